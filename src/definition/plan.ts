@@ -5,6 +5,7 @@ import type { Scenario } from '../nemesis/scenario.generated.ts';
 import type { Deviation } from '../simulation/deviations.ts';
 import type { PriorityPlan } from '../simulation/link-priorities.ts';
 import type { Topology } from '../simulation/topology.ts';
+import type { Shard } from '../support/shard.ts';
 import type { PlannedOperation } from '../workloads/planned-operation.ts';
 
 /** Parameters of a model by name, such as quorum sizes and timeouts. Plain data. */
@@ -66,6 +67,10 @@ export interface Plan {
   readonly fileSystem?: 'ordered';
   /** For an atomicity test. Without it, a run derives all its experiments from the calls of the operations. */
   readonly experiments?: readonly Experiment[];
+  /** For an atomicity test: the part of the experiments that this run performs. Default: all. */
+  readonly shard?: Shard;
+  /** For an atomicity test: the number of copies of the service that share the experiments. Default: 1. */
+  readonly copies?: number;
 }
 
 /** A time at which the run gets a new seed. Steady latencies end there. */

@@ -58,8 +58,10 @@ export interface Call {
 export interface CallReply {
   /** One short line: the command tag with the first rows, a status with the start of the body, or an error. */
   readonly text: string;
+  /** For a reply with rows: like `text`, with the column name before each value. */
+  readonly labelledText?: string;
   readonly isError?: true;
-  /** The longer values in `text` as `{ column: value }`, since only its column shows that a value is a secret. */
+  /** The longer values in these texts as `{ column: value }`, since only its column shows that a value is a secret. */
   readonly cells?: readonly Readonly<Record<string, string>>[];
   /** The number of rows that it returned or changed, if the protocol says so. */
   readonly rows?: number;

@@ -1,6 +1,6 @@
 import type { System } from '../definition/systems/system.ts';
 import { faultEventOf } from '../history/fault-event.ts';
-import { countOf, durationText, instantText } from '../history/text/plain-text.ts';
+import { countOf, durationText, instantText, roughDuration } from '../history/text/plain-text.ts';
 import type { SaveOptions } from '../search/cases/saved-run.ts';
 import type { Topology } from '../simulation/topology.ts';
 import { NANOS_PER_MILLI } from '../support/units.ts';
@@ -122,14 +122,8 @@ class Pace {
     const rate = (this.#done - this.#from.done) / seconds;
     if (seconds < 1 || rate === 0) return '';
     const rest = this.#total - this.#done;
-    return `, ${rate.toFixed(rate < 0.1 ? 2 : 1)} runs/s${rest > 0 ? `, ${describeSeconds(rest / rate)} left` : ''}`;
+    return `, ${rate.toFixed(rate < 0.1 ? 2 : 1)} runs/s${rest > 0 ? `, ${roughDuration((1_000 * rest) / rate)} left` : ''}`;
   }
-}
-
-function describeSeconds(seconds: number): string {
-  if (seconds < 90) return `${Math.ceil(seconds)} s`;
-  const minutes = Math.round(seconds / 60);
-  return minutes < 90 ? `${minutes} min` : `${(minutes / 60).toFixed(1)} h`;
 }
 
 const PROGRESS_NANOS = 10_000 * NANOS_PER_MILLI;

@@ -14,8 +14,13 @@ export const CAUSES: readonly string[] = ['move + rename in courses', 'enroll + 
 
 /** A temporary copy of that example. */
 export function copyCourses(engine = 'server'): Project {
+  return copyProject('examples/courses', engine);
+}
+
+/** A temporary copy of a folder whose test is `atomic.ts`. */
+export function copyProject(folder: string, engine = 'server'): Project {
   const cwd = temporaryFolder();
-  cpSync('examples/courses', cwd, { recursive: true });
+  cpSync(folder, cwd, { recursive: true });
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
   return {
     cli: (line: string) =>

@@ -134,10 +134,19 @@ export function checkTrials(trials: readonly Trial[], { scope, limits, isCutOff 
   const entries: (readonly [string, unknown])[] = [
     [
       FIRST_TRIAL,
-      { operations, omitted: [], readers: [], tickingTables: [], hasInterruptions: true, isCase: false, ...scope },
+      {
+        operations,
+        omitted: [],
+        readers: [],
+        tickingTables: [],
+        hasInterruptions: true,
+        hasSlowCalls: true,
+        isCase: false,
+        ...scope,
+      },
     ],
     ...trials.map((trial) => [TRIAL, trial] as const),
-    ...(isCutOff ? [] : [[LAST_TRIAL, { gaps: [], untested: [], rareJobs: [], ...limits }] as const]),
+    ...(isCutOff ? [] : [[LAST_TRIAL, { gaps: [], untested: [], skipped: 0, rareJobs: [], ...limits }] as const]),
   ];
   const history = new History(operationsOf(...entries.map(([f, value]) => [EXPERIMENTER, 'info', f, value] as const)));
   const guarantee = atomicity({ accept: [], ...accepted });

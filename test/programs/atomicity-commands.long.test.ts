@@ -65,6 +65,6 @@ test.for(['run', 'live'])('Ctrl-C keeps what %s has found', async (command, { sk
     progress += String(chunk);
   });
   const [out] = await Promise.all([text(child.stdout), once(child, 'close')]);
-  expect(progress).not.toContain('interrupting each operation');
+  expect(progress).not.toContain('injecting faults');
   expect(out, progress).toMatch(/^1\. \[lost or repeated\].*page: /s);
 });

@@ -29,11 +29,11 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
     'run --reporter console --reporter json=run.json --reporter junit=run.xml --reporter github=run.txt',
   );
   expectInOrder(run.out, shownOutput(0));
-  expectInOrder(run.err, ['pair 1 of', 'found [lost or repeated] move + rename', 'interrupting']);
+  expectInOrder(run.err, ['racing requests: 1 of', 'found [lost or repeated] move + rename', 'injecting faults']);
   expect(read('run.xml').match(/<failure /g)).toHaveLength(2);
   const { runs, failures } = JSON.parse(read('run.json')) as RunDocument;
   expect([run.code, runs.planned, failures.map(({ cause }) => cause)]).toEqual([1, 1, CAUSES]);
-  for (const file of ['run.xml', 'run.txt']) expectInOrder(read(file), CAUSES);
+  expectInOrder(read('run.txt'), CAUSES);
 
   const line =
     read('server.mjs')
@@ -50,6 +50,7 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
     'PATCH http://api:3000/courses/1 {"title":"Logic 0"}',
     'BEGIN',
     'SELECT',
+    'room: A1',
     "room = 'B1'",
     'COMMIT',
     `server.mjs:${line}`,
@@ -89,6 +90,6 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
     );
   const fixed = await cli('run');
   expectInOrder(fixed.out, shownOutput(1));
-  expect(fixed.out).toMatch(/fixed since the baseline.*courses\.room/);
+  expect(fixed.out).toMatch(/fixed since the baseline.*move \+ rename: lost update/);
   expect(fixed.code).toBe(0);
 });

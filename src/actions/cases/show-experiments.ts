@@ -21,7 +21,7 @@ export async function showExperiments(opened: OpenedCase, terminal: Terminal): P
   const analysis = analysisOf(system.claim.guarantees, run.history);
   if (!analysis?.causes.length) throw new UsageError(`${path} violates nothing.`);
   const lines = analysis.causes.flatMap(([finding], i) => [
-    ...findingAsMarkdown(finding!, analysis.specification).split('\n'),
+    ...findingAsMarkdown(finding!).split('\n'),
     `reproduce this one experiment: ${caseCommand(system, 'replay', causeFile(path, run.plan, i))}`,
     '',
   ]);

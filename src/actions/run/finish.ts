@@ -1,4 +1,6 @@
 import { join } from 'node:path';
+import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
+import { resultsByCombination } from '../../checkers/atomicity/combination-results.ts';
 import { describeUnexpected } from '../../checkers/core/claims/expected-verdict.ts';
 import { partialScore, type Score } from '../../checkers/core/claims/scorecard.ts';
 import { overallVerdict } from '../../checkers/core/verdict.ts';
@@ -138,7 +140,12 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
         writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete),
       )
     : null;
+  const analysis =
+    planned === 1 &&
+    lastRun &&
+    analysisOf(systemNamed(systems, lastRun.result.system).claim.guarantees, lastRun.run.history);
   return {
+    ...(analysis && { combinations: resultsByCombination(analysis) }),
     codeVersion: head.codeVersion,
     verdict: isVacuous ? 'vacuous' : overall,
     ended,
@@ -223,12 +230,13 @@ export function reportProblems(summary: CampaignSummary, terminal: Terminal): nu
     );
   const because: Readonly<Record<StopReason, string>> = {
     complete: '',
-    interrupted: 'interrupted after',
-    'time-limit': 'time limit reached after',
-    bail: 'failure limit reached after',
-    incomplete: 'found results for only',
+    interrupted: 'interrupted',
+    'time-limit': 'time limit reached',
+    bail: 'failure limit reached',
+    incomplete: finished === planned ? 'the results are incomplete' : 'found results',
   };
-  if (ended !== 'complete') terminal.err(`capcheck: ${because[ended]} ${finished} of ${planned} runs.\n`);
+  const count = ` ${ended === 'incomplete' ? 'for only' : 'after'} ${finished} of ${planned} runs`;
+  if (ended !== 'complete') terminal.err(`capcheck: ${because[ended]}${finished === planned ? '' : count}.\n`);
   if (planned === 0) terminal.err('capcheck: this shard has no runs; use more seeds or fewer shards.\n');
   return exitCode(summary);
 }

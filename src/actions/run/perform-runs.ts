@@ -17,6 +17,7 @@ import {
 import { inPlaceEngine, tuneV8, tuneV8ForFewRuns } from '../../search/engine/engine.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
+import type { Shard } from '../../support/shard.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { DEFAULT_DIRECTORY, RUNS_FOLDER } from '../folders.ts';
 import type { Finished } from './finish.ts';
@@ -34,6 +35,8 @@ export interface PerformOptions extends EngineOptions, Omit<Limits, 'stopsIfBrok
   readonly shrink?: boolean;
   /** The directory of results. */
   readonly out?: string;
+  /** The part of an atomicity test to perform. The shard of a campaign is in the head of its results instead. */
+  readonly experimentShard?: Shard | undefined;
 }
 
 /**
@@ -53,8 +56,8 @@ export async function performRuns(
   const mayBlock = systems.some((system) => capabilitiesOf(system).mayBlock);
   const isRealTime = !systems.every(isExact);
   // Such a run takes a minute, so it should show its progress and keep its logs.
-  const isOneLongRun = numbers.total === 1 && queue === 'local' && capabilitiesOf(systems[0]!).runsExperiments;
-  const isNarrated = isRealTime || isOneLongRun;
+  const isAtomic = queue === 'local' && systems.every((system) => capabilitiesOf(system).runsExperiments);
+  const isNarrated = isRealTime || isAtomic;
   const limits = { ...options, stopsIfBroken: mayBlock || isRealTime };
   const isReportWanted = options.out !== undefined;
   const finished = {
@@ -66,7 +69,7 @@ export async function performRuns(
     deadline,
     ...(guarantee && { guarantee }),
   };
-  if (isOneLongRun || systems.some((system) => capabilitiesOf(system).reloadsCode)) tuneV8ForFewRuns();
+  if (isAtomic || systems.some((system) => capabilitiesOf(system).reloadsCode)) tuneV8ForFewRuns();
   else tuneV8();
   if (!isNarrated && options.save !== true) {
     const url = chooseQueue(options);
@@ -84,16 +87,25 @@ export async function performRuns(
     return { ...finished, ended: await runWithProgress(results, engine, limits, terminal) };
   }
   if (queue !== 'local') throw new UsageError('--queue cannot be used for runs that are saved or take real time.');
-  if (isRealTime && workers !== 1) throw new UsageError('--workers must be 1, since runs in real time never overlap.');
+  if (isRealTime && !isAtomic && workers !== 1)
+    throw new UsageError('--workers must be 1, since runs in real time never overlap.');
   prepareDirectory(directory);
   const { signal } = terminal;
   // A handler of Ctrl-C would have to wait for the end of a blocked run.
-  if (mayBlock && !isOneLongRun && !signal.aborted) terminal.releaseSignal?.();
+  if (mayBlock && !isAtomic && !signal.aborted) terminal.releaseSignal?.();
   let lastRun: CheckedRun | undefined;
+  const { onOperation, ...narration } = narrateRuns(terminal);
+  // Other runs are short enough to finish after the deadline.
+  const timeLimit =
+    isAtomic && deadline < Infinity ? [AbortSignal.timeout(Math.max(0, Math.ceil(deadline - Date.now())))] : [];
+  const shard = options.experimentShard;
   const engine = inPlaceEngine(catalog.systems, {
     directory: join(directory, RUNS_FOLDER),
-    signal,
-    ...(isNarrated && narrateRuns(terminal)),
+    signal: AbortSignal.any([signal, ...timeLimit]),
+    ...(isNarrated && narration),
+    ...(isAtomic
+      ? { division: { ...(shard && { shard }), ...(workers > 1 && { copies: workers }) } }
+      : isNarrated && { onOperation }),
     onSaved: (checked) => void (lastRun = checked),
   });
   // A progress bar would overwrite the lines about each run.
@@ -103,5 +115,6 @@ export async function performRuns(
     limits,
     isNarrated ? { ...terminal, isInteractive: false } : terminal,
   );
-  return { ...finished, ended, lastRun };
+  const isTimedOut = timeLimit.some(({ aborted }) => aborted) && lastRun?.run.ending?.type === 'stopped';
+  return { ...finished, ended: isTimedOut && ended === 'complete' ? 'time-limit' : ended, lastRun };
 }

@@ -1,28 +1,43 @@
 import { relative } from 'node:path';
 import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
-import { nextBaseline } from '../../checkers/atomicity/baseline.ts';
+import { byFinding, nextBaseline } from '../../checkers/atomicity/baseline.ts';
 import { describeGaps, whyVacuous } from '../../checkers/atomicity/gaps.ts';
-import type { System } from '../../definition/systems/system.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
 import { writeBaseline } from '../../definition/tests/baseline-file.ts';
-import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
+import { listCauses } from '../../report/reporters/console.ts';
+import type { ChosenReporter } from '../../report/reporters/run-reporters.ts';
 import { exitCodeOf, type Terminal } from '../../report/terminal.ts';
+import { finish, type Finished } from './finish.ts';
 
-/** Writes the baseline of an atomicity test after a run, unless that run has tested too little. Returns the exit code. */
-export function updateBaseline(system: System, history: History, terminal: Terminal): number {
-  const analysis = analysisOf(system.claim.guarantees, history);
+/**
+ * Like `finish`, but accepts the findings of an atomicity test in its baseline, and lists them instead of reporting a failure.
+ * If the run has tested too little, the baseline stays as it is.
+ */
+export async function updateBaseline(
+  finished: Finished,
+  reporters: readonly ChosenReporter[],
+  terminal: Terminal,
+): ReturnType<typeof finish> {
+  const run = finished.lastRun?.run;
+  const analysis = run && analysisOf(systemNamed(finished.systems, run.plan.system).claim.guarantees, run.history);
   const problem = analysis && (describeGaps(analysis)[0] ?? whyVacuous(analysis));
-  if (analysis?.baseline === undefined || problem !== undefined) {
-    terminal.err(`capcheck: the baseline was not updated: ${problem ?? 'the experiments did not start'}.\n`);
-    return exitCodeOf('unknown');
+  if (analysis?.baseline === undefined || problem !== undefined || finished.ended !== 'complete') {
+    const { summary, code } = await finish(finished, reporters, terminal);
+    terminal.err(`capcheck: the baseline was not updated: ${problem ?? 'the experiments did not finish'}.\n`);
+    return { summary, code: Math.max(code, exitCodeOf('unknown')) };
   }
-  const { file, entries: old } = analysis.baseline;
-  const entries = nextBaseline(analysis);
-  writeBaseline(file, entries);
-  const kept = entries.filter((entry) => old.includes(entry)).length;
-  const changes = `${entries.length - kept} new, ${old.length - kept} removed`;
+  const baseline = nextBaseline(analysis, analysis.baseline);
+  writeBaseline(baseline);
+  const others = reporters.filter(({ name, file }) => name !== 'console' || file !== undefined);
+  const { summary } = await finish(finished, others, terminal);
+  if (others.length < reporters.length)
+    terminal.out([...listCauses(summary.failures), `page: ${summary.lastRun?.page ?? 'not written'}\n`].join('\n'));
+  const [before, after] = [byFinding(analysis.baseline.entries), byFinding(baseline.entries)];
+  const kept = [...after.keys()].filter((name) => before.has(name)).length;
+  const changes = `${after.size - kept} new, ${before.size - kept} removed`;
   terminal.err(
-    `baseline: ${relative('.', file)} accepts ${countOf(entries.length, 'difference')} (${changes}). Check it in.\n`,
+    `baseline: ${relative('.', baseline.file)} accepts ${countOf(after.size, 'finding')} (${changes}). Check it in.\n`,
   );
-  return exitCodeOf('holds');
+  return { summary, code: exitCodeOf('holds') };
 }

@@ -39,18 +39,38 @@ export interface AcceptedDifference<Name extends string = string> {
 }
 
 /**
+ * One difference of a known finding.
+ *
+ * @experimental
+ */
+export interface KnownDifference extends AcceptedDifference {
+  /** The name of the finding, such as `move + rename: lost update in feeds`. Format 1 has none. */
+  readonly finding?: string;
+  /** Set if it has occurred only with a lost or a slow call. */
+  readonly needsFault?: 'lost' | 'slow';
+}
+
+/**
+ * The known findings of a test.
+ *
+ * @experimental
+ */
+export interface Baseline {
+  /** An absolute path. The file need not exist. */
+  readonly file: string;
+  readonly entries: readonly KnownDifference[];
+  /** For each affected table and reply, the columns that it had when the baseline was written. */
+  readonly columns?: Readonly<Record<string, readonly string[]>>;
+}
+
+/**
  * The accepted differences of a test.
  *
  * @experimental
  */
 export interface Accepted {
   readonly accept: readonly AcceptedDifference[];
-  /** The absolute path of its baseline, and the entries of that file if it exists. */
-  readonly baseline?: { readonly file: string; readonly entries: readonly AcceptedDifference[] };
-}
-
-export function entriesOf({ accept, baseline }: Accepted): readonly AcceptedDifference[] {
-  return [...accept, ...(baseline?.entries ?? [])];
+  readonly baseline?: Baseline;
 }
 
 /** Whether an entry concerns an experiment. One that names operations does not excuse serial runs that differ. */

@@ -1,36 +1,68 @@
 import type { History } from '../../history/history.ts';
-import { type Accepted, entriesOf } from './accept.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import type { Accepted } from './accept.ts';
 import { groupByCause } from './causes.ts';
 import { byExperiment, type Finding, findingOf, repeatedAmong } from './findings.ts';
 import { type Comparison, Specification } from './specification.ts';
-import { FIRST_TRIAL, isComparable, LAST_TRIAL, type Limits, type Scope, TRIAL, type Trial } from './trial.ts';
+import {
+  FIRST_TRIAL,
+  isComparable,
+  LAST_TRIAL,
+  type Limits,
+  type Position,
+  POSITION,
+  type Scope,
+  TRIAL,
+  type Trial,
+} from './trial.ts';
 
-/** All that the trials of a history show. */
+/** All that the trials on one copy of the service show. Each copy has its own `setup`, and so its own specification. */
 export interface Analysis extends Accepted {
   readonly scope: Scope;
   /** Undefined if the experiments did not finish. */
   readonly limits: Limits | undefined;
+  /** How far the experiments have come. */
+  readonly position: Position | undefined;
   readonly specification: Specification;
   /** With the index of each in the history. */
   readonly trials: ReadonlyMap<Trial, number>;
   readonly compared: readonly Comparison[];
   /** For each experiment with a difference that is not repaired, the trials that have it. */
   readonly different: readonly (readonly Comparison[])[];
+  readonly findings: readonly Finding[];
+}
+
+/** All that a history shows. With workers or merged shards, it has the trials of several copies, one after the other. */
+export interface TestAnalysis extends Accepted {
+  /** Never empty. */
+  readonly copies: readonly Analysis[];
+  readonly compared: readonly Comparison[];
   /** The findings by cause, the most harmful first. The first finding of each cause is the clearest. */
   readonly causes: readonly (readonly Finding[])[];
 }
 
 /** Undefined for a history without experiments. */
-export function analyze(history: History, accepted: Accepted): Analysis | undefined {
-  const scope = history.observations(FIRST_TRIAL)[0]?.value as Scope | undefined;
-  if (scope === undefined) return undefined;
-  const limits = history.observations(LAST_TRIAL)[0]?.value as Limits | undefined;
-  const trials = new Map(history.observations(TRIAL).map(({ value, index }) => [value as Trial, index]));
-  const specification = new Specification(entriesOf(accepted), scope.tickingTables);
+export function analyze(history: History, accepted: Accepted): TestAnalysis | undefined {
+  const starts = history.observations(FIRST_TRIAL).map(({ index }) => index);
+  if (starts.length === 0) return undefined;
+  const copies = starts.map((start, i) => {
+    const isOwn = ({ index }: Operation): boolean => start <= index && index < (starts[i + 1] ?? Infinity);
+    return analyzeCopy((f) => history.observations(f).filter(isOwn), accepted);
+  });
+  const causes = groupByCause(copies.flatMap(({ findings }) => findings));
+  return { ...accepted, copies, causes, compared: copies.flatMap(({ compared }) => compared) };
+}
+
+function analyzeCopy(observations: (f: string) => readonly Operation[], accepted: Accepted): Analysis {
+  const scope = observations(FIRST_TRIAL)[0]!.value as Scope;
+  const limits = observations(LAST_TRIAL)[0]?.value as Limits | undefined;
+  const position = observations(POSITION).at(-1)?.value as Position | undefined;
+  const trials = new Map(observations(TRIAL).map(({ value, index }) => [value as Trial, index]));
+  const specification = new Specification(accepted, scope.tickingTables);
   for (const trial of trials.keys()) specification.add(trial);
   const compared = [...trials.keys()].filter(isComparable).flatMap((trial) => specification.compare(trial) ?? []);
   const experiments = byExperiment(compared);
   const different = experiments.map(repeatedAmong).filter(({ length }) => length > 0);
-  const causes = groupByCause(experiments.flatMap((all) => findingOf(all, specification) ?? []));
-  return { ...accepted, scope, limits, specification, trials, compared, different, causes };
+  const findings = experiments.flatMap((all) => findingOf(all, specification) ?? []);
+  return { ...accepted, scope, limits, position, specification, trials, compared, different, findings };
 }

@@ -2,7 +2,7 @@ import type { History } from '../../history/history.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { verdictOf } from '../core/verdict.ts';
 import type { Accepted } from './accept.ts';
-import { type Analysis, analyze } from './analysis.ts';
+import { analyze, type TestAnalysis } from './analysis.ts';
 import { ANOMALIES } from './anomalies.ts';
 import { anomaliesOf } from './describe.ts';
 import type { Experiment } from './experiment.ts';
@@ -10,12 +10,13 @@ import { describeGaps, whyVacuous } from './gaps.ts';
 import { notesOf } from './notes.ts';
 
 export interface AtomicityGuarantee extends Guarantee {
-  analyze(history: History): Analysis | undefined;
+  readonly accepted: Accepted;
+  analyze(history: History): TestAnalysis | undefined;
 }
 
 /** The guarantee that each trial of a history has the outcome of some serial order. It has one anomaly for each cause. */
 export function atomicity(accepted: Accepted): AtomicityGuarantee {
-  const view = (history: History): Analysis | undefined => analyze(history, accepted);
+  const view = (history: History): TestAnalysis | undefined => analyze(history, accepted);
   return {
     name: 'atomicity',
     promise: 'Concurrent and interrupted requests and jobs have the replies, rows and effects of one serial order.',
@@ -23,14 +24,17 @@ export function atomicity(accepted: Accepted): AtomicityGuarantee {
     anomalies: ANOMALIES,
     isPrefixClosed: true,
     isRequired: true,
+    accepted,
     analyze: (history) => history.view(view),
     check(history) {
       const analysis = history.view(view);
-      if (analysis === undefined) return verdictOf([], {}, 'the history has no experiments');
-      const { trials, compared, causes } = analysis;
+      if (analysis === undefined) return { verdict: 'unknown', exercised: {}, reason: 'the experiments did not start' };
+      const { copies, compared, causes } = analysis;
       const count = (kind: Experiment['kind']): number =>
         compared.filter(({ trial }) => trial.experiment.kind === kind).length;
-      const serialRuns = [...trials.keys()].filter(({ isDisturbed }) => !isDisturbed).length;
+      const serialRuns = copies
+        .flatMap(({ trials }) => [...trials.keys()])
+        .filter(({ isDisturbed }) => !isDisturbed).length;
       const exercised = { races: count('race'), interruptions: count('interruption'), serialRuns };
       const [reason] = describeGaps(analysis);
       if (causes.length === 0 && reason !== undefined) return { verdict: 'unknown', exercised, reason };
@@ -39,12 +43,16 @@ export function atomicity(accepted: Accepted): AtomicityGuarantee {
     notes(history) {
       const analysis = history.view(view);
       if (analysis === undefined) return [];
-      return [...describeGaps(analysis), ...(analysis.limits === undefined ? [] : notesOf(analysis))];
+      return [...describeGaps(analysis), ...notesOf(analysis)];
     },
   };
 }
 
 /** The details behind the verdict on atomicity, if that is among the guarantees. Its causes are in the order of the anomalies. */
-export function analysisOf(guarantees: readonly Guarantee[], history: History): Analysis | undefined {
-  return guarantees.find((one): one is AtomicityGuarantee => 'analyze' in one)?.analyze(history);
+export function analysisOf(guarantees: readonly Guarantee[], history: History): TestAnalysis | undefined {
+  return atomicityAmong(guarantees)?.analyze(history);
+}
+
+export function atomicityAmong(guarantees: readonly Guarantee[]): AtomicityGuarantee | undefined {
+  return guarantees.find((one): one is AtomicityGuarantee => 'analyze' in one);
 }

@@ -1,41 +1,100 @@
 // Turns findings into accepted differences, and finds the accepted differences that no longer occur.
 import { compareCanonically } from '../../history/canonical.ts';
-import { words } from '../../history/text/plain-text.ts';
-import { type AcceptedDifference, appliesTo, covers, nameEntry } from './accept.ts';
-import type { Analysis } from './analysis.ts';
+import { groupBy } from '../../support/group-by.ts';
+import {
+  type AcceptedDifference,
+  appliesTo,
+  type Baseline,
+  covers,
+  type KnownDifference,
+  nameEntry,
+} from './accept.ts';
+import type { Analysis, TestAnalysis } from './analysis.ts';
+import { coveredBy } from './combinations.ts';
+import { nameFinding } from './describe.ts';
+import type { Difference } from './differences.ts';
 import { operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { hiddenPlaces, varyingPlaces } from './gaps.ts';
+import { faultKindOf, knownAmong, recordedName } from './known-damage.ts';
+import { replyTableOf } from './outcome.ts';
 import type { Comparison } from './specification.ts';
+import type { Trial } from './trial.ts';
 
-/** The entries that accept all findings of a cause, and no other damage. */
-export function entriesFor(findings: readonly Finding[]): readonly AcceptedDifference[] {
-  return distinct(findings.flatMap((finding) => entriesOfTrial(finding, findings[0]!)));
+type Label = Pick<KnownDifference, 'finding' | 'reason'>;
+
+/** The entries of `accept` that cover all findings of a cause, and no other damage. */
+export function entriesToAccept(findings: readonly Finding[]): readonly AcceptedDifference[] {
+  const label = { reason: `known: ${nameFinding(findings[0]!)}` };
+  const entries = findings.flatMap(({ trial, differences }) => differences.map((one) => entryOf(trial, one, label)));
+  return distinct(entries.map(({ needsFault: _, ...entry }) => entry));
 }
 
 /**
- * The entries of a baseline after a run: the old ones that may still be needed, with their reasons, and one for each
- * difference of the operations with findings. Rare differences are included, since another run may confirm them.
+ * The baseline after a run: the old entries that may still be needed, with their reasons, and each difference of the
+ * operations with findings. Rare differences are included, since another run may confirm them.
  */
-export function nextBaseline(analysis: Analysis): readonly AcceptedDifference[] {
-  const { baseline, causes, compared } = analysis;
+export function nextBaseline(analysis: TestAnalysis, old: Baseline): Baseline {
+  const { causes, compared } = analysis;
+  const unused = unusedAmong(old.entries, analysis);
+  const kept = old.entries.filter((entry) => !unused.includes(entry));
+  // The columns that known damage has reached since the last update are recorded now, so they need entries of their own.
+  const spread = compared.flatMap(({ trial, accepted }) =>
+    [...knownAmong(accepted, trial.experiment, old)].flatMap(([one, entry]) =>
+      covers(entry, one) ? [] : [entryOf(trial, one, entry)],
+    ),
+  );
   const pairOf = ({ trial }: Comparison): string => operationsOf(trial.experiment).join();
-  const rare = compared.flatMap((comparison) => {
-    const finding = causes.flat().find((one) => pairOf(one) === pairOf(comparison));
-    return finding === undefined || comparison.trial.experiment.repairMillis ? [] : entriesOfTrial(comparison, finding);
-  });
-  const old = baseline?.entries ?? [];
-  const unused = unusedAmong(old, analysis);
-  const all = distinct([...old.filter((entry) => !unused.includes(entry)), ...causes.flatMap(entriesFor), ...rare]);
-  const keyOf = ({ operations, table, column, damage }: AcceptedDifference): string =>
-    [operations, table, column, damage].join(' ');
-  return all.toSorted((a, b) => compareCanonically(keyOf(a), keyOf(b)));
+  const entriesOf = (comparisons: readonly Comparison[], [first]: readonly Finding[]): readonly KnownDifference[] =>
+    comparisons.flatMap(({ trial, differences }) =>
+      differences.map((one) => entryOf(trial, one, { finding: nameFinding(first!), reason: 'known' })),
+    );
+  const confirmed = causes.flatMap((cause) => entriesOf(cause, cause));
+  const rare = causes.flatMap((cause) =>
+    entriesOf(
+      compared.filter((one) => !one.trial.experiment.repairMillis && cause.map(pairOf).includes(pairOf(one))),
+      cause,
+    ),
+  );
+  const keyOf = ({ finding, operations, table, column, damage }: KnownDifference): string =>
+    [finding, operations, table, column, damage].join(' ');
+  const entries = distinct([...kept, ...spread, ...confirmed, ...rare]).toSorted((a, b) =>
+    compareCanonically(keyOf(a), keyOf(b)),
+  );
+  return { file: old.file, entries, columns: columnsFor(entries, analysis, old) };
+}
+
+/** The entries of each known finding, by its name. An entry of format 1 is named by its operations and its reason. */
+export function byFinding(entries: readonly KnownDifference[]): ReadonlyMap<string, readonly KnownDifference[]> {
+  return groupBy(
+    entries,
+    ({ finding, operations, reason }) => finding ?? `${operations?.join(' + ') ?? 'all'}: ${reason}`,
+  );
 }
 
 /** The entries that have matched nothing, although all experiments to which they apply have run. */
-export function unusedAmong(entries: readonly AcceptedDifference[], analysis: Analysis): readonly AcceptedDifference[] {
-  const { scope, limits, compared, specification } = analysis;
-  if (entries.length === 0 || scope.isCase || limits === undefined) return [];
+export function unusedAmong(entries: readonly KnownDifference[], analysis: TestAnalysis): readonly KnownDifference[] {
+  return analysis.copies.reduce(unmatchedIn, testedAmong(entries, analysis));
+}
+
+function testedAmong(entries: readonly KnownDifference[], { copies }: TestAnalysis): readonly KnownDifference[] {
+  const { scope } = copies[0]!;
+  if (scope.isCase) return [];
+  const all = [...scope.operations, ...scope.omitted];
+  const isCovered = coveredBy(copies.flatMap((copy) => (copy.limits === undefined ? [] : [copy.scope])));
+  const isWhole = all.every((one) => isCovered([one]) && all.every((other) => isCovered([one, other])));
+  return entries.filter(({ operations, needsFault }) => {
+    // No run can need the entries of an operation that was removed from the test.
+    if (operations?.some((name) => !all.includes(name))) return true;
+    if (needsFault === 'slow' && !scope.hasSlowCalls) return false;
+    if (!scope.hasInterruptions && (operations?.length ?? 0) < 2) return false;
+    return operations === undefined ? isWhole : isCovered(operations);
+  });
+}
+
+function unmatchedIn(entries: readonly KnownDifference[], copy: Analysis): readonly KnownDifference[] {
+  const { compared, specification } = copy;
+  if (entries.length === 0) return [];
   const serial = specification.orders.flatMap((order) =>
     specification.runsOf(order).map((run, _, [first]) => specification.compareWith(run, first!)),
   );
@@ -45,25 +104,53 @@ export function unusedAmong(entries: readonly AcceptedDifference[], analysis: An
     [...compared, ...serial].some(
       ({ trial, accepted }) => accepted.some((one) => covers(entry, one)) && appliesTo(entry, trial.experiment),
     );
-  const isTested = ({ operations }: AcceptedDifference): boolean =>
-    (scope.hasInterruptions || (operations?.length ?? 0) > 1) &&
-    !scope.omitted.some((name) => operations?.includes(name) ?? true);
-  return entries.filter((entry) => isTested(entry) && !isUsed(entry));
+  return entries.filter((entry) => !isUsed(entry));
 }
 
-function entriesOfTrial({ trial, differences }: Comparison, { diagnosis }: Finding): readonly AcceptedDifference[] {
-  const operations = operationsOf(trial.experiment) as NonNullable<AcceptedDifference['operations']>;
-  const reason = `known: ${words(diagnosis.kind)}`;
-  return differences.map(({ table, column, damage }) => ({
-    operations,
+/** The columns of each table that known damage could spread in. If an entry was not tested, its tables keep their old list. */
+function columnsFor(
+  entries: readonly KnownDifference[],
+  analysis: TestAnalysis,
+  { entries: oldEntries, columns: old = {} }: Baseline,
+): Record<string, readonly string[]> {
+  const tablesOf = ({ operations, table, column }: KnownDifference): readonly string[] => [
+    ...(operations ?? []).map(replyTableOf),
+    ...(table !== undefined && column !== undefined ? [table] : []),
+  ];
+  const tested = testedAmong(oldEntries, analysis);
+  const frozen = oldEntries.filter((entry) => !tested.includes(entry)).flatMap(tablesOf);
+  const outcomes = analysis.copies.flatMap(({ trials, specification }) =>
+    [...trials.keys()].map((trial) => specification.outcomeOf(trial)),
+  );
+  const rows = groupBy(
+    outcomes.flatMap((outcome) => [...outcome.rows, ...outcome.replies.values()]),
+    ({ change }) => change.table,
+  );
+  const listOf = (table: string): readonly string[] => {
+    const seen = frozen.includes(table) ? [] : (rows.get(table) ?? []).flatMap(({ columns }) => columns);
+    return [...new Set([...(old[table] ?? []), ...seen.map((column) => recordedName(table, column))])].sort();
+  };
+  const lists = [...new Set(entries.flatMap(tablesOf))].sort().map((table) => [table, listOf(table)] as const);
+  return Object.fromEntries(lists.filter(([, list]) => list.length > 0));
+}
+
+function entryOf(
+  { experiment }: Trial,
+  { table, column, damage }: Difference,
+  { finding, reason }: Label,
+): KnownDifference {
+  const needsFault = faultKindOf(experiment);
+  return {
+    ...(finding && { finding }),
+    operations: operationsOf(experiment) as NonNullable<AcceptedDifference['operations']>,
+    ...(needsFault && { needsFault }),
     table,
     ...(column && { column }),
     damage,
     reason,
-  }));
+  };
 }
 
-function distinct(entries: readonly AcceptedDifference[]): readonly AcceptedDifference[] {
-  const names = entries.map(nameEntry);
-  return entries.filter((_, i) => names.indexOf(names[i]!) === i);
+function distinct(entries: readonly KnownDifference[]): readonly KnownDifference[] {
+  return [...groupBy(entries, (entry) => `${nameEntry(entry)} ${entry.needsFault}`).values()].map(([first]) => first!);
 }

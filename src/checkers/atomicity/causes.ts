@@ -1,19 +1,26 @@
 // Groups findings by cause. In doubt they stay apart, since a report that hides a second bug is worse than a repeated one.
+import { compareCanonically } from '../../history/canonical.ts';
 import { isEffect } from '../../history/effects.ts';
-import { type Difference, inData, isInTimestamp, placesOf, tablesOf } from './differences.ts';
-import { nameActor, nameExperiment } from './experiment.ts';
+import { combinationsIn } from './combinations.ts';
+import { type Difference, inData, isInTimestamp, tablesOf } from './differences.ts';
+import { nameExperiment, operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { HARMS } from './harm.ts';
 import type { Comparison } from './specification.ts';
+import { Suspects } from './suspects.ts';
 
 /**
  * The findings of the same actors in a common table stay together. They join those of other actors if these already show all
  * of their suspects and tables. The most harmful cause comes first, and the first finding of each is the clearest.
  */
 export function groupByCause(findings: readonly Finding[]): readonly (readonly Finding[])[] {
+  const names = new Suspects(findings);
+  const suspectOf = (finding: Finding): string => names.nameOf(finding, mainDifferences(finding));
+  // A shard cannot know that another one has found a bug in two of the three requests that it races.
+  const echoes = findings.filter((one) => findings.some((pair) => isWithin(pair, one)));
   const groups: Finding[][] = [];
-  for (const finding of findings.toSorted(byRank)) {
-    const group = groups.find(([first]) => overlap(first!, finding));
+  for (const finding of findings.filter((one) => !echoes.includes(one)).sort((a, b) => byRank(a, b) || byName(a, b))) {
+    const group = groups.find(([first]) => overlap(first!, finding, suspectOf));
     if (group === undefined) groups.push([finding]);
     else group.push(finding);
   }
@@ -32,7 +39,29 @@ export function groupByCause(findings: readonly Finding[]): readonly (readonly F
     else causes.push(group);
     for (const suspect of unknown) bySuspect.set(suspect, group);
   }
+  for (const echo of echoes) causes.find((cause) => cause.some((pair) => isWithin(pair, echo)))!.push(echo);
   return causes;
+}
+
+/** Whether a race of three requests has the damage of a race between two of them. */
+function isWithin(pair: Finding, triple: Finding): boolean {
+  const [own, all] = [pair, triple].map(({ trial }) => operationsOf(trial.experiment));
+  const isPart = all!.length > 2 && combinationsIn(all!).some((names) => names.join() === own!.join());
+  return isPart && dataTables(triple).every((table) => tablesOf(pair.differences).includes(table));
+}
+
+/** Makes the order independent of how the test was divided. Small races and lost updates are the easiest to read. */
+function byName(one: Finding, other: Finding): number {
+  const [name, otherName] = [one, other].map(({ trial: { experiment }, diagnosis }) =>
+    [
+      experiment.actors.length,
+      diagnosis.kind !== 'lost-update',
+      new Set(operationsOf(experiment)).size,
+      nameExperiment(experiment),
+      operationsOf(experiment),
+    ].join(),
+  );
+  return compareCanonically(name, otherName);
 }
 
 /** The differences in data that the actors read. The others, such as those in an outbox or a reply, mostly follow from these. */
@@ -65,7 +94,7 @@ function haveSameActors(one: Finding, other: Finding): boolean {
   return nameExperiment(one.trial.experiment) === nameExperiment(other.trial.experiment);
 }
 
-function overlap(one: Finding, other: Finding): boolean {
+function overlap(one: Finding, other: Finding, suspectOf: (finding: Finding) => string): boolean {
   if (!haveSameActors(one, other)) return false;
   // Actors that damage data also report that data, and their success.
   if (['wrong-reply', 'double-success'].includes(other.diagnosis.kind) && dataTables(one).length > 0) return true;
@@ -80,27 +109,4 @@ function overlap(one: Finding, other: Finding): boolean {
   if (kinds.has('repeated-write') && kinds.size > 1) return false;
   const explained = one.diagnosis.table === undefined ? tablesOf(inData(one.differences)) : [one.diagnosis.table];
   return tablesOf(mainDifferences(other)).some((table) => explained.includes(table));
-}
-
-/** The code that would have to be fixed, as far as the trial shows it. */
-function suspectOf(finding: Finding): string {
-  const { experiment, actors } = finding.trial;
-  const { kind, calls } = finding.diagnosis;
-  const first = calls[0];
-  const last = calls.at(-1);
-  const main = mainDifferences(finding);
-  if (main.every(isInTimestamp)) return `stale ${placesOf(main).join()}`;
-  if (kind === 'lost-update') return `${nameActor(actors[last!.actor]!, actors)} overwrites ${last!.writes.join()}`;
-  if (kind === 'duplicate-insert') return `${first!.name} before ${last!.writes.join()}`;
-  // Retries and commits are usually the work of one function, whatever the statement.
-  if (kind === 'repeated-write' && first!.writes.length > 0) return `retries to ${first!.to}`;
-  if (kind === 'lost-write') return `ignores the failure of ${first!.kind === 'commit' ? 'a commit' : first!.name}`;
-  if (inData(main).length === 0) return `${kind} of ${first?.name ?? tablesOf(main).join()}`;
-  const damage = placesOf(main).join();
-  const held = experiment.steps.find(({ until }) => until !== undefined);
-  if (experiment.kind === 'interruption') return `losing ${held!.until!.name} damages ${damage}`;
-  if (held?.until === undefined) return `${nameExperiment(experiment)} damages ${damage}`;
-  // Operations that share a write share its code. A commit or a query says less.
-  const isWrite = finding.trial.calls!.some((call) => call.kind === 'write' && call.name === held.until!.name);
-  return `${isWrite ? 'any' : nameActor(experiment.actors[held.actor]!, actors)} before ${held.until.name} damages ${damage}`;
 }

@@ -2,7 +2,7 @@
 import { sameValue } from '../../history/canonical.ts';
 import type { AnomalyKind } from './anomalies.ts';
 import { CallLog, includes } from './call-log.ts';
-import { type Difference, inData, unchanged } from './differences.ts';
+import { compareRows, type Difference, inData, tablesOf, unchanged } from './differences.ts';
 import { type Experiment, isRequest, ordersAlone } from './experiment.ts';
 import { areAlike } from './masks.ts';
 import { cellAfter, type MaskedRow } from './outcome.ts';
@@ -33,7 +33,7 @@ export function classify({ trial, differences }: Comparison, specification: Spec
   const log = new CallLog(calls);
   const found =
     experiment.kind === 'race'
-      ? diagnoseRace(log, data, sidesOf(experiment, specification))
+      ? diagnoseRace(log, data, sidesOf(experiment, specification), specification.outcomeOf(trial).rows)
       : (repeatedWrite(log, calls) ?? repeatedJob(log, trial, data) ?? interruptedWrite(log, trial));
   return found ?? { kind: 'not-atomic', calls: [] };
 }
@@ -58,9 +58,18 @@ function sidesOf(race: Experiment, specification: Specification): Sides {
   return [sides[0]!, sides.at(-1)!];
 }
 
-function diagnoseRace(log: CallLog, differences: readonly Difference[], [one, other]: Sides): Diagnosis | undefined {
+function diagnoseRace(
+  log: CallLog,
+  differences: readonly Difference[],
+  [one, other]: Sides,
+  rows: readonly MaskedRow[],
+): Diagnosis | undefined {
   for (const difference of differences) {
     const found = lostUpdate(log, difference, [one, other]) ?? lostUpdate(log, difference, [other, one]);
+    if (found !== undefined) return found;
+  }
+  for (const table of tablesOf(differences)) {
+    const found = lostInRewrite(log, table, rows, [one, other]) ?? lostInRewrite(log, table, rows, [other, one]);
     if (found !== undefined) return found;
   }
   return duplicateInsert(log, differences, [one, other]) ?? writeSkew(log, differences, [one, other]);
@@ -82,6 +91,26 @@ function lostUpdate(log: CallLog, { table, column, actual }: Difference, sides: 
   if (read === undefined || !areAlike(cellAfter(actual, column), cellAfter(own ?? unchanged(other), column)))
     return undefined;
   return { kind: 'lost-update', table, calls: [read, missed, write] };
+}
+
+/** The first side has deleted rows and inserted the ones from its old read again, so the table is as if it had run alone. */
+function lostInRewrite(
+  log: CallLog,
+  table: string,
+  rows: readonly MaskedRow[],
+  [own, other]: Sides,
+): Diagnosis | undefined {
+  const inTable = (some: readonly MaskedRow[]): readonly MaskedRow[] =>
+    some.filter(({ change }) => change.table === table);
+  const insert = log.writesOf(own.actor, table).findLast(({ inserts }) => inserts);
+  const deletion = log.writesOf(own.actor, table).find(({ inserts, assigns }) => !inserts && !assigns);
+  const missed = log.writesOf(other.actor, table).at(-1);
+  if (!deletion || !missed || log.commitOf(deletion) < log.commitOf(missed)) return undefined;
+  const read = log.staleReads(deletion, missed).at(-1);
+  const isLost = inTable(other.alone).length > 0 && compareRows(inTable(rows), inTable(own.alone)).length === 0;
+  return read && isLost
+    ? { kind: 'lost-update', table, calls: [read, missed, deletion, ...(insert ? [insert] : [])] }
+    : undefined;
 }
 
 /** A new row is the same one if the service has chosen its key, as in an upsert. */
@@ -138,7 +167,7 @@ function writeSkew(log: CallLog, differences: readonly Difference[], sides: Side
 }
 
 function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Diagnosis | undefined {
-  const lost = calls.find(({ fate }) => fate === 'reply-lost');
+  const lost = calls.find(({ fate }) => fate === 'reply-lost' || fate === 'slow');
   if (lost === undefined) return undefined;
   const writes = log.writesOf(lost.actor);
   const first = writes.find((call) => log.commitOf(call) === log.commitOf(lost));

@@ -3,6 +3,7 @@ import { sameValue } from '../../history/canonical.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import type { Analysis } from './analysis.ts';
 import { claimOf } from './claims.ts';
+import { coveredBy } from './combinations.ts';
 import {
   type Experiment,
   faultOf,
@@ -15,7 +16,7 @@ import {
 } from './experiment.ts';
 import { areAlike } from './masks.ts';
 import { cellAfter, type MaskedRow } from './outcome.ts';
-import { type Access, type FinishedActor, isComparable, isGet, type Trial } from './trial.ts';
+import { type Access, type FinishedActor, hasChangedData, isComparable, isGet, type Trial } from './trial.ts';
 
 const MAX_TEXT_LENGTH = 100;
 
@@ -39,7 +40,13 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
   );
   const runs = orders.map((order) => usualActorsOf(runsOf(order)));
   const unraced = new Map<string, string>();
-  for (const actors of runs)
+  const isOwn = coveredBy([scope]);
+  const namesOf = (actors: readonly FinishedActor[]): readonly string[] => actors.filter(isRequest).map(kindOf).sort();
+  const alone = runs.filter((actors) => namesOf(actors).length === 1);
+  // The races within one operation's work are up to the copy that tests that operation alone.
+  for (const actors of alone.filter((own) => !isOwn(namesOf(own))))
+    for (const [i, one] of actors.entries()) for (const other of actors.slice(0, i)) raced.add(pairOf(one, other));
+  for (const actors of runs.filter((own) => isOwn(namesOf(own))))
     for (const one of actors)
       for (const other of actors)
         if (needsRace(one, other) && !raced.has(pairOf(one, other)))
@@ -47,13 +54,12 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
 
   // The conflicts between two operations show in the runs above only if the two have run together at all.
   const together = new Set(orders.map((order) => operationsOf(order).join()));
-  const alone = runs.filter((actors) => actors.filter(isRequest).length === 1);
   const accessesOf = (actors: readonly FinishedActor[]): readonly Access[] =>
     actors.flatMap((actor) => (isRequest(actor) || actor.hasWritten ? actor.accesses : []));
   for (const ones of alone)
     for (const others of alone) {
-      const names = [...ones, ...others].filter(isRequest).map(kindOf).sort();
-      if (!together.has(names.join()) && countConflicts(accessesOf(ones), accessesOf(others)) > 0)
+      const names = namesOf([...ones, ...others]);
+      if (isOwn(names) && !together.has(names.join()) && countConflicts(accessesOf(ones), accessesOf(others)) > 0)
         unraced.set(names.join(), describePair(names));
     }
   return [...uncompared, ...unraced.values(), ...describeRareJobs(analysis)];
@@ -70,12 +76,7 @@ export function describeIdleOperations({ scope, trials, specification }: Analysi
     );
     const [first] = successes;
     if (first === undefined || scope.readers.includes(name) || isGet(first.reply)) return [];
-    const hasChanged = successes.some(
-      ({ trial, reply }) =>
-        trial.changes.length > 0 &&
-        trial.actors.some(({ caller, hasWritten, isLate }) => caller === reply.caller && hasWritten && !isLate),
-    );
-    if (hasChanged) return [];
+    if (successes.some(({ trial, reply }) => hasChangedData(trial, reply))) return [];
     // A reply that depends on the other operations shows that this one reads.
     const bodies = successes
       .filter(({ reply }) => reply.caller === first.reply.caller)

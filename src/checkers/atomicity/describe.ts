@@ -2,13 +2,13 @@ import { clipped, words } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Anomaly } from '../core/verdict.ts';
-import type { Analysis } from './analysis.ts';
+import type { TestAnalysis } from './analysis.ts';
 import { mainDifferences } from './causes.ts';
 import { type Difference, inData, rowOf, tablesOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
-import type { Comparison, Specification } from './specification.ts';
+import type { Comparison } from './specification.ts';
 import { repliesOf, type Reply } from './trial.ts';
 
 const MAX_ROWS = 3;
@@ -17,7 +17,8 @@ const MAX_VALUE_LENGTH = 80;
 const MAX_ERROR_LENGTH = 160;
 
 /** An anomaly for each cause, with a unique name. Its evidence is the trial of its first finding. */
-export function anomaliesOf({ causes, trials, specification }: Analysis): readonly Anomaly[] {
+export function anomaliesOf({ causes, copies }: TestAnalysis): readonly Anomaly[] {
+  const trials = new Map(copies.flatMap((copy) => [...copy.trials]));
   const names = causes.map(([finding]) => nameCause(finding!));
   return causes.map((findings, i) => {
     const finding = findings[0]!;
@@ -28,16 +29,19 @@ export function anomaliesOf({ causes, trials, specification }: Analysis): readon
     return {
       kind: finding.diagnosis.kind,
       headline: sentence`${summarize(finding)}.`,
-      ...sentence`${describeDifferences(finding, specification)}${also}${advice.join('')}`,
+      ...sentence`${describeDifferences(finding)}${also}${advice.join('')}`,
       operations: [trials.get(finding.trial)!],
       cause: earlier === 0 ? names[i]! : `${names[i]} (${earlier + 1})`,
     };
   });
 }
 
-/** The names of the experiments of a cause, except that of its first finding. */
+/** The names of a cause's further experiments, each with its damage if the first finding has another. */
 export function otherExperiments(findings: readonly Finding[]): readonly string[] {
-  return [...new Set(findings.map(({ trial }) => nameExperiment(trial.experiment)))].slice(1);
+  const [, ...others] = groupBy(findings, ({ trial }) => nameExperiment(trial.experiment));
+  return others.map(([name, [one]]) =>
+    nameDamage(one!) === nameDamage(findings[0]!) ? name : `${name} (${nameDamage(one!)})`,
+  );
 }
 
 function nameCause({ trial, differences }: Comparison): string {
@@ -50,12 +54,21 @@ export function summarize(finding: Finding): string {
 }
 
 export function headlineOf(finding: Finding): string {
-  const { trial, diagnosis } = finding;
+  return `${nameFinding(finding)}; ${describeReplies(finding)}`;
+}
+
+/** Such as `move + rename: lost update in feeds`. */
+export function nameFinding(finding: Finding): string {
+  return `${nameExperiment(finding.trial.experiment)}: ${nameDamage(finding)}`;
+}
+
+function nameDamage(finding: Finding): string {
+  const { diagnosis } = finding;
   const main = mainDifferences(finding);
   const alike = main.filter(({ damage }) => diagnosis.kind !== 'not-atomic' || damage === main[0]!.damage);
   const tables = diagnosis.table ?? tablesOf(inData(alike)).slice(0, MAX_ROWS).join(', ');
   const damage = words(diagnosis.kind === 'not-atomic' ? main[0]!.damage : diagnosis.kind);
-  return `${nameExperiment(trial.experiment)}: ${damage}${tables && ` in ${tables}`}; ${describeReplies(finding)}`;
+  return `${damage}${tables && ` in ${tables}`}`;
 }
 
 function describeReplies({ trial }: Comparison): string {
@@ -92,8 +105,8 @@ export function adviceOn({ trial, differences, diagnosis }: Finding): readonly s
 }
 
 /** The differences from the nearest serial order, as a sentence. */
-export function describeDifferences(finding: Finding, specification: Specification): Sentence {
-  const { trial, serial, differences, diagnosis } = finding;
+export function describeDifferences(finding: Finding): Sentence {
+  const { specification, trial, serial, differences, diagnosis } = finding;
   const replies = [...specification.outcomeOf(trial).replies, ...specification.outcomeOf(serial).replies];
   const replyOf = (row: MaskedRow | undefined): Reply | undefined =>
     replies.find(([, { change }]) => change === row?.change)?.[0];

@@ -18,16 +18,16 @@ export interface Difference {
 /**
  * Empty exactly if two lists of rows are equal up to a renaming of generated values.
  *
- * @param isTolerated any other difference changes the references too, which are then not compared
+ * @param areTolerated any other difference changes the references too, which are then not compared
  */
 export function compareRows(
   actual: readonly MaskedRow[],
   expected: readonly MaskedRow[],
-  isTolerated: (difference: Difference) => boolean,
+  areTolerated: (differences: readonly Difference[]) => boolean = ({ length }) => length === 0,
 ): readonly Difference[] {
   const found = compareValues(actual, expected);
   const differences = withoutRewrites(found).filter((one) => !isImplied(one, found));
-  if (!differences.every(isTolerated)) return differences;
+  if (!areTolerated(differences)) return differences;
   const linked = (rows: readonly MaskedRow[]): readonly MaskedRow[] => withReferences(without(rows, found));
   return [...differences, ...compareValues(linked(actual), linked(expected))];
 }

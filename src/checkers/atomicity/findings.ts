@@ -15,6 +15,8 @@ export const MIN_REPEATS = 3;
 
 /** An experiment that has repeatedly had an outcome which no serial order gives. */
 export interface Finding extends Comparison {
+  /** The serial runs with which it was compared. */
+  readonly specification: Specification;
   readonly diagnosis: Diagnosis;
   readonly harm: Harm;
   /** The number of its trials with this difference, and of all. */
@@ -38,6 +40,7 @@ export function findingOf(all: readonly Comparison[], specification: Specificati
   const harm = harmOf(shown, diagnosis, specification);
   return {
     ...shown,
+    specification,
     diagnosis,
     harm,
     repeats: alike.length,

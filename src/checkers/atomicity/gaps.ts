@@ -1,6 +1,7 @@
 // The reasons for which trials without a finding are no evidence of atomicity.
 import { covers } from './accept.ts';
-import type { Analysis } from './analysis.ts';
+import type { Analysis, TestAnalysis } from './analysis.ts';
+import { combinationsOf } from './combinations.ts';
 import { describeIdleOperations, describeUnraced } from './coverage.ts';
 import { placesOf } from './differences.ts';
 import { nameExperiment, operationsOf, type Experiment } from './experiment.ts';
@@ -11,6 +12,8 @@ import type { Specification } from './specification.ts';
 import { repliesOf, type Trial } from './trial.ts';
 
 const HIDDEN_STATE = 'If the service keeps state in memory, turn that off or clear it in "reset"';
+const ONE_THREAD =
+  'the service handled one request at a time; give it more threads or connections, or a "count" of 2 and use pick()';
 
 /** A value that a serial order has changed or returned. */
 export interface Place {
@@ -22,13 +25,21 @@ export interface Place {
 }
 
 /** One sentence for each operation or pair about which nothing can be said. */
-export function describeGaps(analysis: Analysis): readonly string[] {
-  const { limits, specification, accept } = analysis;
-  if (limits === undefined) return ['the experiments did not finish'];
+export function describeGaps({ copies }: TestAnalysis): readonly string[] {
+  const overlaps = copies.flatMap(({ limits }) => limits?.isConcurrent ?? []);
+  return [...(overlaps.length > 0 && !overlaps.includes(true) ? [ONE_THREAD] : []), ...new Set(copies.flatMap(gapsIn))];
+}
+
+function gapsIn(analysis: Analysis): readonly string[] {
+  const { limits, position, specification, accept } = analysis;
+  if (limits === undefined)
+    return [
+      `the experiments did not finish${position ? ` ${position.phase} (${position.done} of ${position.total} done)` : ''}`,
+    ];
   const isOpen = (place: Place): boolean => !accept.some((entry) => !entry.operations && covers(entry, place));
   const varying = varyingPlaces(specification).filter(isOpen);
   const hidden = hiddenPlaces(specification).filter(isOpen);
-  const gaps = [
+  return [
     ...limits.gaps,
     ...describeFailures(analysis),
     ...describeUnstable(specification),
@@ -41,13 +52,18 @@ export function describeGaps(analysis: Analysis): readonly string[] {
     ...describeIdleOperations(analysis),
     ...describeUnraced(analysis),
   ];
-  return [...new Set(gaps)];
 }
 
-export function whyVacuous({ compared, scope }: Analysis): string | undefined {
+export function whyVacuous({ compared, copies }: TestAnalysis): string | undefined {
+  const { shard: _, ...scope } = copies[0]!.scope;
+  const count = copies.flatMap((copy) => combinationsOf(copy.scope)).length;
+  if (count === 0) return 'this shard has nothing to test; use fewer shards';
   const usesData = (trial: Trial): boolean =>
     trial.changes.length > 0 || (trial.reads.length > 0 && repliesOf(trial).some(({ body }) => !hasNoData(body)));
   if (compared.some(({ trial }) => (scope.isCase || trial.experiment.kind === 'race') && usesData(trial)))
+    return undefined;
+  // The pairs of one shard may have no data in common, and then need no race.
+  if (count < combinationsOf(scope).length && copies.some(({ trials }) => [...trials.keys()].some(usesData)))
     return undefined;
   return 'no two requests that change or return data were raced';
 }
@@ -76,8 +92,8 @@ function describeUnstable(specification: Specification): readonly string[] {
 }
 
 /** A difference that has occurred only once may be due to a rare background job. */
-function describeUnconfirmed({ different, causes, specification }: Analysis): readonly string[] {
-  const reported = new Set(causes.flat().map(({ trial }) => nameExperiment(trial.experiment)));
+function describeUnconfirmed({ different, findings, specification }: Analysis): readonly string[] {
+  const reported = new Set(findings.map(({ trial }) => nameExperiment(trial.experiment)));
   return different.flatMap(([one, again]) => {
     const name = nameExperiment(one!.trial.experiment);
     if (again === undefined || reported.has(name)) return [];

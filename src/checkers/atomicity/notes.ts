@@ -1,44 +1,76 @@
 // The notes of a result: the accepted differences, and the parts that were not tested.
 import { countOf } from '../../history/text/plain-text.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { nameEntry } from './accept.ts';
-import type { Analysis } from './analysis.ts';
-import { unusedAmong } from './baseline.ts';
-import { tablesOf } from './differences.ts';
+import { covers, nameEntry } from './accept.ts';
+import type { Analysis, TestAnalysis } from './analysis.ts';
+import { byFinding, unusedAmong } from './baseline.ts';
+import { combinationsOf } from './combinations.ts';
+import { placesOf, tablesOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
+import { knownAmong } from './known-damage.ts';
 
-export function notesOf(analysis: Analysis): readonly string[] {
-  const { accept, baseline, scope, limits, compared, different, causes } = analysis;
-  const known = baseline?.entries ?? [];
+export function notesOf(analysis: TestAnalysis): readonly string[] {
+  const { accept, compared, copies } = analysis;
   const unused = unusedAmong(accept, analysis);
-  const fixed = unusedAmong(known, analysis);
-  const reported = new Set(causes.flat().map(({ trial }) => nameExperiment(trial.experiment)));
-  const once = different.flatMap(([one, again]) => {
-    const name = nameExperiment(one!.trial.experiment);
-    return again !== undefined || reported.has(name) ? [] : [`${name} in ${tablesOf(one!.differences).join(', ')}`];
-  });
   const used = compared.flatMap(({ differences, exceptions }) => (differences.length === 0 ? exceptions : []));
   const uses = [...groupBy(used, (name) => name)].map(([name, all]) => `${name} (${countOf(all.length, 'trial')})`);
-  const rare = limits!.rareJobs.length;
   return [
     ...accept.map((entry) =>
       unused.includes(entry)
         ? `the entry ${nameEntry(entry)} of "accept" matched nothing; remove it, or check its names`
         : `accepted ${nameEntry(entry)}: ${entry.reason}`,
     ),
-    ...(known.length > fixed.length
-      ? [`the baseline accepts ${countOf(known.length - fixed.length, 'known difference')}`]
-      : []),
-    ...list('fixed since the baseline (remove them with --update-baseline)', fixed.map(nameEntry)),
-    ...list('differed once, but not when repeated', once),
+    ...describeBaseline(analysis),
+    ...list('differed once, but not when repeated', copies.flatMap(describeUnrepeated)),
     ...list('allowed by an exception', uses),
-    ...list('not tested', [
-      ...(scope.omitted.length > 0 ? [`the operations ${scope.omitted.join(', ')}`] : []),
-      ...(scope.hasInterruptions ? [] : ['lost and slow calls']),
-      ...limits!.untested,
-      ...(rare > 0 ? [`${countOf(rare, 'kind')} of rare background work`] : []),
-      'threads in memory, files, SQLite, and bugs that serial requests share',
-    ]),
+    ...list('not tested', describeUntested(analysis)),
+  ];
+}
+
+function describeBaseline(analysis: TestAnalysis): readonly string[] {
+  const { baseline, compared } = analysis;
+  const unused = unusedAmong(baseline?.entries ?? [], analysis);
+  const known = byFinding(baseline?.entries ?? []);
+  const fixed = [...known].flatMap(([name, entries]) => (entries.every((one) => unused.includes(one)) ? [name] : []));
+  const spread = compared.flatMap(({ trial, accepted }) =>
+    [...knownAmong(accepted, trial.experiment, baseline)].flatMap(([one, entry]) => (covers(entry, one) ? [] : [one])),
+  );
+  return [
+    ...(known.size > fixed.length
+      ? [`the baseline accepts ${countOf(known.size - fixed.length, 'known finding')}`]
+      : []),
+    ...list('known findings also affect these new columns and fields', placesOf(spread)),
+    ...list('fixed since the baseline (remove them with --update-baseline)', fixed),
+  ];
+}
+
+function describeUnrepeated({ findings, different, limits }: Analysis): readonly string[] {
+  const reported = new Set(findings.map(({ trial }) => nameExperiment(trial.experiment)));
+  return (limits === undefined ? [] : different).flatMap(([one, again]) => {
+    const name = nameExperiment(one!.trial.experiment);
+    return again !== undefined || reported.has(name) ? [] : [`${name} in ${tablesOf(one!.differences).join(', ')}`];
+  });
+}
+
+function describeUntested({ copies }: TestAnalysis): readonly string[] {
+  const { shard: _, ...scope } = copies[0]!.scope;
+  const { operations, omitted, touching = operations, hasInterruptions, hasSlowCalls } = scope;
+  const untouched = operations.filter((name) => !touching.includes(name));
+  const selected = combinationsOf(scope).length;
+  const elsewhere = selected - copies.flatMap((copy) => combinationsOf(copy.scope)).length;
+  const limits = copies.flatMap((copy) => copy.limits ?? []);
+  const skipped = limits.reduce((sum, own) => sum + own.skipped, 0);
+  const rare = new Set(limits.flatMap(({ rareJobs }) => rareJobs.map(({ job }) => job))).size;
+  return [
+    ...(omitted.length > 0 ? [`the operations ${omitted.join(', ')}`] : []),
+    ...(untouched.length > 0 ? [`${untouched.join(', ')}, except in races with ${touching.join(', ')}`] : []),
+    ...(elsewhere > 0 ? [`${elsewhere} of the ${selected} combinations, which belong to other shards`] : []),
+    ...(hasInterruptions ? [] : ['lost and slow calls']),
+    ...(hasInterruptions && !hasSlowCalls ? ['slow calls (use `capcheck run`, or add --exhaustive)'] : []),
+    ...limits.flatMap(({ untested }) => untested),
+    ...(skipped > 0 ? [`${countOf(skipped, 'schedule')} beyond the budget (add --exhaustive)`] : []),
+    ...(rare > 0 ? [`${countOf(rare, 'kind')} of rare background work`] : []),
+    'threads in memory, files, SQLite, and bugs that serial requests share',
   ];
 }
 

@@ -29,13 +29,22 @@ export interface Outcome {
 }
 
 /** Replies are compared like rows of the table `reply:OPERATION`. */
+export function replyTableOf(operation: string): string {
+  return REPLY + operation;
+}
+
 export function isReplyTable(table: string): boolean {
   return table.startsWith(REPLY);
 }
 
 /** The body of a failure often has a stack trace or a request id, so only its status is compared. */
 function rowOf({ operation, outcome, status, body }: Reply): RowChange {
-  return { table: REPLY + operation, key: [], before: null, after: outcome === 'ok' ? { status, body } : { status } };
+  return {
+    table: replyTableOf(operation),
+    key: [],
+    before: null,
+    after: outcome === 'ok' ? { status, body } : { status },
+  };
 }
 
 export function outcomeOf(options: MaskOptions): Outcome {

@@ -1,9 +1,10 @@
 // A service as its own sequential specification, after Burckhardt, Dern, Musuvathi and Tan, "Line-Up: A Complete and
 // Automatic Linearizability Checker", PLDI 2010.
-import { type AcceptedDifference, appliesTo, covers } from './accept.ts';
+import { type Accepted, appliesTo, covers } from './accept.ts';
 import { compareRows, type Difference, isInTimestamp, rowOf } from './differences.ts';
 import { cachesIn, exceptionFor, type ServiceFacts } from './exceptions.ts';
 import { type Experiment, inOrder } from './experiment.ts';
+import { knownAmong } from './known-damage.ts';
 import { candidatesOf, keyOf } from './orders.ts';
 import { isReplyTable, learnShapes, learnValues, type Outcome, outcomeOf } from './outcome.ts';
 import { pairReplies } from './replies.ts';
@@ -43,13 +44,13 @@ export class Specification implements ServiceFacts {
   readonly tickingTables: readonly string[];
   /** The keys of the orders that have had a disturbed run. */
   readonly #disturbed = new Set<string>();
-  readonly #accepted: readonly AcceptedDifference[];
+  readonly #accepted: Accepted;
   readonly #runs = new Map<string, readonly Trial[]>();
   /** Both are valid until more is learned. */
   #outcomes = new WeakMap<Trial, Outcome>();
   #variants = new WeakMap<readonly Trial[], readonly (readonly Trial[])[]>();
 
-  constructor(accepted: readonly AcceptedDifference[], tickingTables: readonly string[]) {
+  constructor(accepted: Accepted, tickingTables: readonly string[]) {
     this.tickingTables = tickingTables;
     this.#accepted = accepted;
   }
@@ -132,32 +133,35 @@ export class Specification implements ServiceFacts {
   }
 
   compareWith(trial: Trial, serial: Trial): Comparison {
-    const entries = this.#accepted.filter((entry) => appliesTo(entry, trial.experiment));
-    const isAccepted = (difference: Difference): boolean => entries.some((entry) => covers(entry, difference));
+    const { accept, baseline } = this.#accepted;
+    const entries = accept.filter((entry) => appliesTo(entry, trial.experiment));
     const own = this.outcomeOf(trial);
     const other = this.outcomeOf(serial);
     const context = { trial, serial, outcome: own, service: this };
     const isCorrect = (difference: Difference): boolean => exceptionFor(difference, context) !== undefined;
     const replies = pairReplies(trial, own, other);
-    const rows = compareRows(
-      [...own.rows, ...replies.actual],
-      [...other.rows, ...replies.expected],
-      (difference) => isCorrect(difference) || isAccepted(difference),
+    const unacceptedAmong = (some: readonly Difference[]): readonly Difference[] => {
+      const known = knownAmong([...some, ...replies.differences], trial.experiment, baseline);
+      return some.filter((one) => !known.has(one) && !entries.some((entry) => covers(entry, one)));
+    };
+    const rows = compareRows([...own.rows, ...replies.actual], [...other.rows, ...replies.expected], (found) =>
+      unacceptedAmong(found).every(isCorrect),
     );
     const all = [...rows, ...replies.differences];
     const wrong = all.filter((difference) => !isCorrect(difference));
+    const differences = unacceptedAmong(wrong);
     return {
       trial,
       serial,
-      differences: wrong.filter((one) => !isAccepted(one)),
-      accepted: wrong.filter(isAccepted),
+      differences,
+      accepted: wrong.filter((one) => !differences.includes(one)),
       exceptions: [...new Set(all.flatMap((one) => exceptionFor(one, context)?.name ?? []))],
     };
   }
 
   /** All differences between the rows and effects of two trials, whatever their requests are. */
   compareData(one: Trial, other: Trial): readonly Difference[] {
-    return compareRows(this.outcomeOf(one).rows, this.outcomeOf(other).rows, () => false);
+    return compareRows(this.outcomeOf(one).rows, this.outcomeOf(other).rows);
   }
 
   outcomeOf(trial: Trial): Outcome {

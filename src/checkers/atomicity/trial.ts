@@ -1,6 +1,7 @@
 // The results of experiments, as a history has them. All of this is plain data.
 import type { Call, CallReply } from '../../history/call.ts';
 import type { Exchange } from '../../history/exchange.ts';
+import type { Shard } from '../../support/shard.ts';
 import { type CallPoint, type Experiment, isRequest, type Job, type Request } from './experiment.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
@@ -97,7 +98,12 @@ export interface Scope {
   readonly operations: readonly string[];
   /** The other operations of the test. */
   readonly omitted: readonly string[];
+  /** If set, only the combinations with one of these operations are tested. */
+  readonly touching?: readonly string[];
+  /** If set, this copy of the service tests only its share of the combinations. */
+  readonly shard?: Shard;
   readonly hasInterruptions: boolean;
+  readonly hasSlowCalls: boolean;
   /** The operations that the test declares as readers. */
   readonly readers: readonly string[];
   /** The tables that pollers keep changing while the service is idle. */
@@ -112,14 +118,26 @@ export interface Limits {
   readonly gaps: readonly string[];
   /** The parts of the service that no trial has covered. */
   readonly untested: readonly string[];
+  /** For a service that may have only one thread: whether any two requests have overlapped. */
+  readonly isConcurrent?: boolean;
+  /** The number of schedules that were left out for lack of budget. */
+  readonly skipped: number;
   /** The background work that ran too rarely to be raced, with the tables that it may write. */
   readonly rareJobs: readonly { readonly job: string; readonly writes: readonly string[] }[];
+}
+
+/** The value of an observation `POSITION`: how many steps of the current phase have ended. */
+export interface Position {
+  readonly phase: string;
+  readonly done: number;
+  readonly total: number;
 }
 
 /** The process of the following observations. */
 export const EXPERIMENTER = 'experimenter';
 export const FIRST_TRIAL = 'start-of-trials';
 export const TRIAL = 'trial';
+export const POSITION = 'position';
 export const LAST_TRIAL = 'end-of-trials';
 
 export function repliesOf({ actors }: Pick<Trial, 'actors'>): readonly Reply[] {
@@ -138,6 +156,13 @@ export function isComparable(trial: Trial): boolean {
 /** Whether a request has asked for no change. */
 export function isGet({ methods }: Reply): boolean {
   return methods.length > 0 && methods.every((method) => method === 'GET' || method === 'HEAD');
+}
+
+/** Whether a request or its jobs have changed data. If they undo the change of another operation, the trial shows none. */
+export function hasChangedData({ actors, changes }: Trial, { caller, operation }: Reply): boolean {
+  const writers = actors.filter(({ hasWritten, isLate }) => hasWritten && !isLate);
+  const mayUndo = writers.some((one) => isRequest(one) && one.operation !== operation);
+  return writers.some((one) => one.caller === caller) && (changes.length > 0 || mayUndo);
 }
 
 /** The reads, writes and commits of one actor. */

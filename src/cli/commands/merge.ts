@@ -1,24 +1,36 @@
+import { mergeShards, readShards } from '../../actions/run/atomicity-shards.ts';
+import { finish } from '../../actions/run/finish.ts';
 import { mergeCampaign } from '../../actions/run/merge-campaign.ts';
+import { updateBaseline } from '../../actions/run/update-baseline.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { optionNames } from '../options/option.ts';
 import { chooseReporters } from '../options/reporter-options.ts';
 import { OUTPUT_OPTIONS } from '../options/run-options.ts';
-import { TEST_NAMES } from '../options/table.ts';
+import { refuseFlags, TEST_NAMES } from '../options/table.ts';
 
 export const MERGE: CommandDefinition = {
   description:
     'Merges the results of one campaign in run order into --out, and prints a summary. Duplicate runs count once. If ' +
-    'runs are missing and no violation was found, exits with 2; `capcheck campaign --resume` performs the missing runs.',
-  argument: ['<results...>', 'results files or campaign directories'],
-  options: [...optionNames(OUTPUT_OPTIONS), 'shrink', ...TEST_NAMES],
-  examples: ['capcheck merge part-1 part-2 --out merged'],
+    'runs are missing and no violation was found, exits with 2; `capcheck campaign --resume` performs the missing runs. ' +
+    'The shards of an atomicity test are merged into one run, with one list of findings and one report.',
+  argument: ['<results...>', 'results files, or the --out directories of the shards'],
+  options: [...optionNames(OUTPUT_OPTIONS), 'shrink', 'updateBaseline', ...TEST_NAMES],
+  examples: ['capcheck merge part-1 part-2 --out merged', 'capcheck merge shards --module ./shop.ts --out merged'],
   run: merge,
 };
 
-async function merge({ args, flags, load, terminal }: CommandInput): Promise<number> {
+async function merge({ args, flags, given, load, terminal }: CommandInput): Promise<number> {
   const reporters = chooseReporters(flags);
-  const catalog = await load();
   if (flags.out === undefined) throw new UsageError('missing output directory, such as --out merged.');
-  return mergeCampaign(catalog, args, { out: flags.out, shrink: flags.shrink !== false, reporters }, terminal);
+  const shards = readShards(args);
+  if (shards.length > 0) {
+    const { path, run } = shards[0]!;
+    const differing = TEST_NAMES.filter((name) => name !== 'module' && given[name] !== run.plan.options?.[name]);
+    refuseFlags(given, differing, 'differs from the flags that the shards have recorded; leave it out');
+    const finished = await mergeShards(await load({ path, plan: run.plan }), shards, flags.out, terminal);
+    return (await (flags.updateBaseline ? updateBaseline : finish)(finished, reporters, terminal)).code;
+  }
+  refuseFlags(given, ['updateBaseline'], 'requires the shards of an atomicity test');
+  return mergeCampaign(await load(), args, { out: flags.out, shrink: flags.shrink !== false, reporters }, terminal);
 }

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
+import { saveShard } from '../../actions/run/atomicity-shards.ts';
 import { finish } from '../../actions/run/finish.ts';
 import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from '../../actions/run/perform-runs.ts';
 import { updateBaseline } from '../../actions/run/update-baseline.ts';
@@ -69,7 +70,14 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const catalog = await input.load();
   if (flags.out !== undefined) prepareDirectory(flags.out);
   const isWanted = flags.save ?? flags.open ?? LOG_NAMES.some((name) => name in given);
-  const results = openResults(input, catalog, () => {
+  // The shards of an atomicity test divide one run, and not the runs of a campaign.
+  const { shard, ...unsharded } = flags;
+  const experimentShard = shard && (await namesAtomicityTest(input)) ? shard : undefined;
+  if (experimentShard)
+    refuseFlags(given, ['resumable', 'resume', 'queue'], 'cannot be combined with --shard in an atomicity test');
+  if (experimentShard) refuseFlags(given, ['updateBaseline'], 'needs all shards; pass it to `capcheck merge` instead');
+  const campaignFlags = experimentShard ? unsharded : flags;
+  const results = openResults({ ...input, flags: campaignFlags }, catalog, () => {
     const chosen = chooseSettings(catalog, args, { ...flags, save: isWanted }, seeds.first, deadline);
     const settings = settingsThatClaim(catalog, chosen, flags.guarantee);
     const systems = systemsOf(catalog, settings);
@@ -77,7 +85,7 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
       catalog,
       settings,
       chooseSeeds(forSystems(input, systems, sufficientSeeds(systems, settings))),
-      flags,
+      campaignFlags,
     );
   });
   try {
@@ -94,15 +102,15 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
       );
     const [system] = systemsOf(catalog, results.head.settings);
     if (!capabilitiesOf(system!).runsExperiments || results.numbers.total > 1 || flags.queue !== undefined)
-      refuseFlags(given, ['updateBaseline'], 'requires one atomicity test and one seed');
+      refuseFlags(given, experimentShard ? ['shard'] : ['updateBaseline'], 'requires one atomicity test and one seed');
     const save = isWanted || (flags.bin !== undefined && results.numbers.total === 1);
-    const finished = await performRuns(catalog, results, { ...flags, save, deadline }, terminal);
+    const finished = await performRuns(catalog, results, { ...flags, save, deadline, experimentShard }, terminal);
     if (finished.lastRun !== undefined) terminal.err(logText(finished.lastRun.run, flags));
-    const { summary, code } = await finish(finished, reporters, terminal);
+    if (experimentShard && finished.lastRun) saveShard(system!, finished.lastRun.run, finished.directory!, terminal);
+    const { summary, code } = await (flags.updateBaseline ? updateBaseline : finish)(finished, reporters, terminal);
     const page = summary.lastRun?.page;
     if (flags.open === true && page !== undefined) openInBrowser(page);
-    const isUpdate = flags.updateBaseline === true && summary.ended !== 'interrupted';
-    return isUpdate && finished.lastRun ? updateBaseline(system!, finished.lastRun.run.history, terminal) : code;
+    return code;
   } finally {
     results.close();
   }

@@ -1,5 +1,5 @@
 import { parseJson as parseExactly } from '../../history/json/exact-json.ts';
-import type { Shard } from '../../search/campaign/campaign.ts';
+import type { Shard } from '../../support/shard.ts';
 import { MAX_SEEDS, type SeedRange } from '../../search/plans/setting.ts';
 import { MAX_DURATION_MILLIS } from '../../support/units.ts';
 import { UsageError } from '../../support/usage-error.ts';

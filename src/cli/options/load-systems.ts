@@ -81,7 +81,8 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
 /** The flags that a plan records, in the order of the table. */
 function recordFlags(typed: TypedFlags): RecordedOptions {
   const { nodesFile, ...others } = typed;
-  if (typed.select === '') throw new UsageError('--select needs the name of an operation.');
+  for (const name of ['select', 'touching'] as const)
+    if (typed[name] === '') throw new UsageError(`--${name} needs the name of an operation.`);
   if (typed.bin === undefined) refuseFlags(typed, PROGRAM_NAMES, 'requires --bin; a test file has its own settings');
   if ([typed.node, typed.nodes, nodesFile, typed.nodeCount].filter((given) => given !== undefined).length > 1)
     throw new UsageError('--node, --nodes, --nodes-file and --node-count are mutually exclusive.');
@@ -123,6 +124,7 @@ function chooseModules(
     ...(pace !== undefined && { paceMillis: pace }),
     ...(proxies !== undefined && { proxies }),
     ...(select !== undefined && { operations: [...new Set(select.split(','))] }),
+    ...(flags.touching !== undefined && { touching: [...new Set(flags.touching.split(','))] }),
     ...(exhaustive === true && { isExhaustive: true }),
     ...(archiveData !== undefined && { archivesData: archiveData }),
   };

@@ -1,7 +1,7 @@
 // The flags that choose plans, execute them, and report their results.
 import { MAX_OPERATIONS } from '../../definition/plan.ts';
 import { faultListName } from '../../nemesis/fault-separator.ts';
-import type { Shard } from '../../search/campaign/campaign.ts';
+import type { Shard } from '../../support/shard.ts';
 import type { PlanOptions } from '../../search/campaign/choose-settings.ts';
 import { MAX_SEEDS, type SeedRange } from '../../search/plans/setting.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
@@ -70,7 +70,7 @@ export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Search:', {
   guarantee: repeated(text('--guarantee <name>', 'consider only this guarantee')),
   workers: count(
     '--workers <n>',
-    'maximum number of threads; does not affect the result (default: one per core)',
+    'maximum number of threads; does not affect the result (default: one per core). In an atomicity test, the number of copies of the service (default: 1)',
     MAX_WORKERS,
   ),
   maxTime: value(
@@ -84,7 +84,7 @@ export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Search:', {
   resume: toggle('--resume', 'like --resumable, but continue from the results in --out, if any'),
   shard: value(
     '--shard <i/n>',
-    'like --resumable, for only the i-th of n shards; combine them with `capcheck merge`',
+    'perform only the i-th of n parts of the runs, or of an atomicity test, and save it in --out; combine the parts with `capcheck merge`',
     parseShard,
   ),
   canary: text(

@@ -78,6 +78,7 @@ export const EXPERIMENTAL_NAMES: readonly OptionName[] = [
   'exhaustive',
   'maxFaults',
   'select',
+  'touching',
   'updateBaseline',
   'resumable',
   'resume',

@@ -30,6 +30,7 @@ export interface TestFlags {
   readonly pace: number;
   readonly proxies: boolean;
   readonly select: string;
+  readonly touching: string;
   readonly exhaustive: boolean;
   readonly archiveData: boolean;
 }
@@ -65,6 +66,10 @@ export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
     'with --live: connect hosts by loopback proxies even if network namespaces are available',
   ),
   select: text('--select <operations>', 'test only these operations of an atomicity test, separated by commas'),
+  touching: text(
+    '--touching <operations>',
+    'race only these operations of an atomicity test, and their jobs, with all others; separated by commas',
+  ),
   exhaustive: toggle(
     '--exhaustive',
     'skip no race of an atomicity test; with `run` and a small model, run every schedule (default: --node-count 3 --ops 2)',

@@ -1,13 +1,29 @@
-// The baseline of an atomicity test: a file beside the test, with entries like those of `accept`.
+// The baseline of an atomicity test: a file beside the test, with one entry for each known finding.
 import { existsSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import { type Accepted, type AcceptedDifference, checkEntry } from '../../checkers/atomicity/accept.ts';
+import { type Baseline, checkEntry, type KnownDifference } from '../../checkers/atomicity/accept.ts';
+import { byFinding } from '../../checkers/atomicity/baseline.ts';
+import { isPlainObject } from '../../history/canonical.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { ModuleError } from '../../support/module-error.ts';
+import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import type { TestOrigin } from './test.ts';
 import { variantName } from './test-names.ts';
 
-const FORMAT = 'capcheck-baseline/1';
+const FORMAT = 'capcheck-baseline/2';
+/** It lists each difference as an entry of `accept`. */
+const OLD_FORMAT = 'capcheck-baseline/1';
+
+interface StoredFinding {
+  readonly finding: string;
+  readonly reason: string;
+  readonly differences: readonly StoredDifference[];
+}
+
+type StoredDifference = Omit<KnownDifference, 'finding' | 'reason' | 'column'> & {
+  readonly columns?: readonly string[];
+};
 
 /**
  * Reads `shop.baseline.json` for the default export of `shop.ts`, and `shop.VARIANT.baseline.json` for another one. A missing
@@ -15,17 +31,24 @@ const FORMAT = 'capcheck-baseline/1';
  *
  * @throws ModuleError if the file is invalid
  */
-export function readBaseline({ file: testFile, exportName }: TestOrigin): NonNullable<Accepted['baseline']> {
+export function readBaseline({ file: testFile, exportName }: TestOrigin): Baseline {
   const variant = exportName === 'default' ? '' : `.${variantName(exportName)}`;
   const file = `${testFile.slice(0, testFile.length - extname(testFile).length)}${variant}.baseline.json`;
   if (!existsSync(file)) return { file, entries: [] };
   try {
-    const { format, accept } = Object(JSON.parse(readFileSync(file, 'utf8'))) as Record<string, unknown>;
-    if (format !== FORMAT || !Array.isArray(accept))
+    const content = Object(JSON.parse(readFileSync(file, 'utf8'))) as Record<string, unknown>;
+    const { format, accept, columns = {} } = content;
+    if ((format !== FORMAT && format !== OLD_FORMAT) || !Array.isArray(accept))
       throw new Error(`expected { "format": "${FORMAT}", "accept": [ … ] }.`);
-    const entries = accept as readonly AcceptedDifference[];
-    for (const [i, entry] of entries.entries()) checkEntry(`accept[${i}]`, entry);
-    return { file, entries };
+    checkOptionNames('the baseline', content, ['format', 'accept', 'columns']);
+    if (!isPlainObject(columns) || !Object.values(columns).every(Array.isArray))
+      throw new Error('"columns" must have a list of names for each table.');
+    const entries = (accept as readonly unknown[]).flatMap((entry, i) => {
+      if (format === FORMAT) return parseFinding(`accept[${i}]`, Object(entry) as StoredFinding);
+      checkEntry(`accept[${i}]`, entry as KnownDifference);
+      return [entry as KnownDifference];
+    });
+    return { file, entries, columns: columns as Record<string, string[]> };
   } catch (error) {
     throw new ModuleError(
       `${file}: ${(error as Error).message}\nFix the file, or delete it and run with --update-baseline.`,
@@ -33,8 +56,61 @@ export function readBaseline({ file: testFile, exportName }: TestOrigin): NonNul
   }
 }
 
-/** Each entry is one line, so that a review shows which have come and gone. */
-export function writeBaseline(file: string, entries: readonly AcceptedDifference[]): void {
-  const lines = entries.map((entry) => `\n    ${JSON.stringify(entry, undefined, 1).replaceAll(/\n */g, ' ')}`);
-  writeAtomically(file, `{\n  "format": "${FORMAT}",\n  "accept": [${lines.join(',')}\n  ]\n}\n`);
+function parseFinding(field: string, stored: StoredFinding): readonly KnownDifference[] {
+  checkOptionNames(field, stored, ['finding', 'reason', 'differences']);
+  const { finding, reason, differences } = stored;
+  if (typeof finding !== 'string' || typeof reason !== 'string' || !Array.isArray(stored.differences))
+    throw new Error(`${field} needs a "finding", a "reason" and a list of "differences".`);
+  return differences.flatMap((difference, i) => {
+    const place = `${field}.differences[${i}]`;
+    checkOptionNames(place, difference, ['operations', 'needsFault', 'table', 'damage', 'columns']);
+    const { columns = [undefined], needsFault, ...rest } = difference;
+    if (!Array.isArray(difference.columns ?? [])) throw new Error(`${place} must have a list in "columns".`);
+    if (needsFault !== undefined) parseName('fault', needsFault, ['lost', 'slow']);
+    return columns.map((column) => {
+      const entry = { ...rest, ...(column !== undefined && { column }), reason };
+      checkEntry(place, entry);
+      return { ...entry, finding, ...(needsFault && { needsFault }) };
+    });
+  });
+}
+
+/** Each difference is one line, so that a review shows which have come and gone. */
+export function writeBaseline({ file, entries, columns = {} }: Baseline): void {
+  const findings = [...byFinding(entries)].map(([finding, own]) =>
+    block('{}', [
+      `"finding": ${inline(finding)}`,
+      `"reason": ${inline(own[0]!.reason)}`,
+      `"differences": ${block('[]', storedDifferences(own).map(inline))}`,
+    ]),
+  );
+  const tables = Object.entries(columns).map(([table, names]) => `${inline(table)}: ${inline(names)}`);
+  const fields = [`"format": "${FORMAT}"`, `"accept": ${block('[]', findings)}`, `"columns": ${block('{}', tables)}`];
+  writeAtomically(file, `${block('{}', fields)}\n`);
+}
+
+function storedDifferences(entries: readonly KnownDifference[]): readonly StoredDifference[] {
+  const groups = groupBy(entries, ({ operations, needsFault, table, damage, column }) =>
+    [operations, needsFault, table, damage, column === undefined].join(),
+  );
+  return [...groups.values()].map((own) => {
+    const { operations, needsFault, table, damage, column } = own[0]!;
+    return {
+      operations,
+      needsFault,
+      table,
+      damage,
+      columns: column && own.map((one) => one.column),
+    } as StoredDifference;
+  });
+}
+
+function inline(value: unknown): string {
+  return JSON.stringify(value, undefined, 1)
+    .replaceAll(/(?<=\[)\n *|\n *(?=\])/g, '')
+    .replaceAll(/\n */g, ' ');
+}
+
+function block(brackets: '[]' | '{}', items: readonly string[]): string {
+  return items.length === 0 ? brackets : `${brackets[0]}\n${items.join(',\n').replaceAll(/^/gm, '  ')}\n${brackets[1]}`;
 }

@@ -33,7 +33,13 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
   const { name = toWords(basename(file, extname(file))), nodes, live = {} } = definition;
   const { clients = String(definition.clients ?? (hasPrograms(definition) ? '2n' : DEFAULT_CLIENTS)) } = overrides;
   const { recoveryMillis = definition.recoveryMillis ?? 10_000, ...others } = overrides;
-  const { clients: _, operations: __, isExhaustive: ___, ...liveOverrides } = others;
+  const {
+    clients: _,
+    operations: _operations,
+    touching: _touching,
+    isExhaustive: _isExhaustive,
+    ...liveOverrides
+  } = others;
   const { targets = Object.keys(nodes).filter((role) => !isDependency(nodes[role]!)) } = definition;
   return {
     guarantees: [],

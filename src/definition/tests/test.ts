@@ -17,8 +17,9 @@ export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'p
   /** A number, or a number for each node such as `2n`. */
   readonly clients?: string;
   readonly recoveryMillis?: number;
-  /** For an atomicity test: the operations to test, and whether no race is skipped. */
+  /** For an atomicity test: the operations to test, the ones that each experiment must involve, and whether no race is skipped. */
   readonly operations?: readonly string[];
+  readonly touching?: readonly string[];
   readonly isExhaustive?: boolean;
   /** Whether a live run saves the disks of its hosts after a violation. */
   readonly archivesData?: boolean;

@@ -140,3 +140,11 @@ export function fileNameOf(name: string): string {
 export function flagOf(option: string): string {
   return `--${option.replaceAll(/[A-Z]/g, '-$&').toLowerCase()}`;
 }
+
+/** An estimate of real time, such as `12 s`, `4 min` or `1.5 h`. */
+export function roughDuration(millis: number): string {
+  const seconds = millis / 1_000;
+  if (seconds < 90) return `${Math.ceil(seconds)} s`;
+  const minutes = Math.round(seconds / 60);
+  return minutes < 90 ? `${minutes} min` : `${(minutes / 60).toFixed(1)} h`;
+}

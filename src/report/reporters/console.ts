@@ -54,7 +54,7 @@ export function reportOnConsole(
 }
 
 /** One line for each cause of an atomicity test, the most harmful first. */
-function listCauses(failures: readonly KeptGroup[]): readonly string[] {
+export function listCauses(failures: readonly KeptGroup[]): readonly string[] {
   const causes = failures.filter(({ signature }) => signature.cause !== undefined);
   const lines = causes.map(({ headline, signature }, i) => `${i + 1}. ${headline ?? signature.cause}`);
   return lines.length === 0 ? [] : [...lines, ''];

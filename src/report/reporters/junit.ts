@@ -1,3 +1,4 @@
+import type { CombinationResult } from '../../checkers/atomicity/combination-results.ts';
 import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
 import { shownKind } from '../../checkers/core/invariants.ts';
 import type {
@@ -51,14 +52,18 @@ export function reportAsJunit(summary: CampaignSummary): string {
 }
 
 function composeSuites(summary: CampaignSummary): readonly Suite[] {
-  const { settings, failures, broken, canary } = summary;
+  const { settings, failures, broken, canary, combinations } = summary;
   const brokenRuns = groupBy(broken, ({ request }) => settingKey(settingOf(request)));
   const checked = settings.map((scored): Suite => {
     const own = brokenRuns.get(settingKey(scored.setting)) ?? [];
     brokenRuns.delete(settingKey(scored.setting));
     const guarantees = scored.score.guarantees.flatMap((guarantee) => {
-      const causes = groupsOf(guarantee, scored, failures).filter(({ signature }) => signature.cause !== undefined);
-      return causes.length > 0 ? causes.map(composeCause) : [composeCase(guarantee, scored, failures)];
+      const whole = composeCase(guarantee, scored, failures);
+      if (combinations === undefined) return [whole];
+      const pairs = combinations.map((one) => composeCombination(one, failures, guarantee.verdict));
+      return guarantee.verdict === 'violated' && pairs.some(({ outcome }) => outcome === 'failure')
+        ? pairs
+        : [whole, ...pairs];
     });
     const skipped = (scored.score.skippedFaults ?? []).map(({ kind, reason }): Case => ({
       name: `fault ${kind}`,
@@ -113,11 +118,21 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
   return { name, outcome: 'failure', title: `${name} violated, ${shownKind(name, kind)}`, text: text.join('\n') };
 }
 
-/** Each cause of an atomicity test is a test case of its own. */
-function composeCause(group: KeptGroup): Case {
-  const { signature, headline = titleOf(signature), reproduce } = group;
-  const text = `${describeGroup(group)}\nreproduce: ${reproduce}`;
-  return { name: `${signature.guarantee}: ${signature.cause}`, outcome: 'failure', title: headline, text };
+/** Each pair of operations in an atomicity test is a test case, so that a CI server can follow it from run to run. */
+function composeCombination(
+  { name, causes, accepted, isTested, trials }: CombinationResult,
+  groups: readonly KeptGroup[],
+  verdict: GuaranteeScore['verdict'],
+): Case {
+  const own = groups.filter(({ signature }) => causes.includes(signature.cause!));
+  if (own.length > 0) {
+    const title = own.map(({ headline, signature }) => headline ?? titleOf(signature)).join(' ');
+    const text = own.map((group) => `${describeGroup(group)}\nreproduce: ${group.reproduce}`).join('\n\n');
+    return { name, outcome: 'failure', title, text };
+  }
+  if (accepted.length > 0) return { name, outcome: 'skipped', title: `accepted: ${accepted.join('; ')}` };
+  if (!isTested || verdict === 'vacuous') return { name, outcome: 'skipped', title: 'not tested' };
+  return { name, outcome: 'passed', text: count(trials, 'trial') };
 }
 
 function groupsOf(

@@ -4,9 +4,13 @@ import { describeTest } from '../../definition/tests/describe-test.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
+import { type RunCopy, runCopies } from './copies.ts';
 
 /** The system of an atomicity test. Its plans have neither operations nor faults, since a run derives its experiments. */
-export function atomicSystem(test: ServiceTest, runner: Omit<Runner, 'supports'>): System {
+export function atomicSystem(
+  test: ServiceTest,
+  runner: Omit<Runner, 'supports' | 'run'> & { readonly run: RunCopy },
+): System {
   const system = defineSystem({
     ...describeTest({ ...test, clients: 2 }),
     defaults: { preset: DEFAULT_PRESET, operations: 0 },
@@ -22,7 +26,7 @@ export function atomicSystem(test: ServiceTest, runner: Omit<Runner, 'supports'>
       run(plan, options) {
         const { whyOutdated } = test.workload.atomic!;
         if (whyOutdated !== undefined) throw new InvalidTestError(`workloads.atomic(): ${whyOutdated}.`);
-        return runner.run(plan, options);
+        return runCopies(test, plan, options, runner.run);
       },
       supports: () => 'the only faults of an atomicity test are its interruptions, which `--faults none` turns off',
     },

@@ -8,6 +8,8 @@ export interface Environment {
   readonly isSimulated: boolean;
   /** A monotonic clock that also works in the callbacks of `calls`. */
   nowMillis(): number;
+  /** The user's clock, for estimates. It must not influence the experiments. */
+  realMillis(): number;
   /** Calls a function in the process of the experiments. In the simulation, the callbacks of `calls` run outside of it. */
   enter(action: () => void): void;
   record(

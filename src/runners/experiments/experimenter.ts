@@ -1,12 +1,13 @@
-import { entriesOf } from '../../checkers/atomicity/accept.ts';
 import { groupByCause } from '../../checkers/atomicity/causes.ts';
 import { classify } from '../../checkers/atomicity/classify.ts';
+import { combinationsIn, coveredBy } from '../../checkers/atomicity/combinations.ts';
 import { summarize } from '../../checkers/atomicity/describe.ts';
 import type { Difference } from '../../checkers/atomicity/differences.ts';
 import {
   type Actor,
   type Experiment,
   faultOf,
+  inOrder,
   isJob,
   isPoll,
   kindOf,
@@ -22,6 +23,7 @@ import { type Comparison, Specification } from '../../checkers/atomicity/specifi
 import { EXPERIMENTER, isComparable, type Scope, type Trial, TRIAL } from '../../checkers/atomicity/trial.ts';
 import { overlap } from './conflicts.ts';
 import type { DataCall } from './data-call.ts';
+import { Progress } from './progress.ts';
 import type { Scheduler } from './scheduler/scheduler.ts';
 import { runTrial, type TrialResult } from './scheduler/trial-run.ts';
 import type { Contest } from './search/contests.ts';
@@ -44,32 +46,39 @@ export class Experimenter {
   readonly scheduler: Scheduler;
   /** See `Limits.untested`. */
   readonly untested: Set<string> = new Set();
-  /** The plain serial runs in which the search has not looked for actors to race yet. */
-  readonly unexplored: TrialResult[] = [];
-  trialCount = 0;
-  /** The number of schedules that were left out for lack of budget. */
+  readonly progress: Progress;
+  /** The number of races and interruptions so far, without their serial orders and repetitions. */
+  experimentCount = 0;
+  /** See `Limits.skipped`. */
   skipped = 0;
+  /** The plain serial runs in which the search has not looked for actors to race yet, by their order's key. */
+  readonly #unexplored = new Map<string, { readonly names: readonly string[]; readonly result: TrialResult }>();
   /** The latest run of each serial order. */
   readonly #latest = new Map<string, TrialResult>();
   readonly #serialCalls = new Set<string>();
   /** The differences that need no further confirmation. */
   readonly #confirmed = new Set<string>();
-  /** The kinds of the subjects of each race that has differed from all serial orders, even if only in accepted ways. */
+  /** The operations and the subjects' kinds of each race that has differed from all serial orders, even if only in accepted ways. */
   readonly #differing = new Set<string>();
 
-  constructor(scheduler: Scheduler, { tickingTables }: Scope) {
+  constructor(scheduler: Scheduler, scope: Scope) {
     this.scheduler = scheduler;
     this.service = scheduler.service;
-    this.specification = new Specification(entriesOf(this.service.test.workload.atomic!), tickingTables);
+    const accepted = this.service.test.workload.atomic!;
+    this.specification = new Specification(accepted, scope.tickingTables);
+    this.progress = new Progress(this.service.environment);
+    // Only the baseline can tell which of the pairs that this copy does not test would have differed.
+    const isOwn = coveredBy([scope]);
+    for (const { operations: names, needsFault } of accepted.baseline?.entries ?? [])
+      if (names && !needsFault && !isOwn(names)) this.#differing.add(nameRace(names, names));
   }
 
   async runOrder(order: Experiment): Promise<TrialResult> {
     const result = await this.#run(order);
     // The calls of a single operation show what its interrupted jobs should have done.
     this.#record(result.trial, operationsOf(order).length === 1 && result.trial.actors.some(isJob));
-    const earlier = this.unexplored.indexOf(this.#latest.get(keyOf(order))!);
-    if (earlier >= 0) this.unexplored.splice(earlier, 1);
-    if (!order.isCold && !order.repairMillis && order.steps.every(({ until }) => !until)) this.unexplored.push(result);
+    if (!order.isCold && !order.repairMillis && order.steps.every(({ until }) => !until))
+      this.#unexplored.set(keyOf(order), { names: operationsOf(order), result });
     this.#latest.set(keyOf(order), result);
     for (const { actor, calls } of result.runs) for (const call of calls) this.#serialCalls.add(nameCall(actor, call));
     return result;
@@ -78,6 +87,16 @@ export class Experimenter {
   /** The latest run of a serial order. It runs only if it has none. */
   async observe(order: Experiment): Promise<TrialResult> {
     return this.#latest.get(keyOf(order)) ?? this.runOrder(order);
+  }
+
+  /** Removes and returns a serial run that has not been searched for races, if its operations are wanted. */
+  takeUnexplored(isWanted: (operations: readonly string[]) => boolean): TrialResult | undefined {
+    for (const [key, { names, result }] of this.#unexplored) {
+      if (!isWanted(names)) continue;
+      this.#unexplored.delete(key);
+      return result;
+    }
+    return undefined;
   }
 
   /** Whether such an actor has made this call in some serial run. */
@@ -89,7 +108,12 @@ export class Experimenter {
   hasDiffered(work: Contest | Experiment): boolean {
     const subjects = 'kind' in work ? work.subjects.map((i) => work.actors[i]!) : [work.first, work.second];
     const groups = [subjects, ...subjects.map((_, i) => subjects.toSpliced(i, 1))];
-    return groups.some((group) => this.#differing.has(group.map(kindOf).sort().join()));
+    const all = operationsOf(
+      'kind' in work ? work : inOrder(...new Set([...work.before, ...work.between, ...subjects])),
+    );
+    return [all, ...combinationsIn(all)].some((names) =>
+      groups.some((group) => this.#differing.has(nameRace(names, group.map(kindOf)))),
+    );
   }
 
   /** Runs a serial order until its outcomes repeat. Returns whether it can serve as a specification. */
@@ -108,6 +132,7 @@ export class Experimenter {
 
   /** Performs an experiment, confirms any new difference, and returns its first trial. */
   async perform(experiment: Experiment): Promise<TrialResult> {
+    this.experimentCount++;
     const result = await this.#run(experiment);
     const first = await this.#compareAndRecord(result.trial);
     if (first === undefined || first.differences.length + first.accepted.length === 0) return result;
@@ -119,10 +144,10 @@ export class Experimenter {
     if (!isKnown()) await this.#confirm(first);
     if (kind === 'race' && isKnown())
       this.#differing.add(
-        subjects
-          .map((i) => kindOf(actors[i]!))
-          .sort()
-          .join(),
+        nameRace(
+          operationsOf(experiment),
+          subjects.map((i) => kindOf(actors[i]!)),
+        ),
       );
     return result;
   }
@@ -159,9 +184,9 @@ export class Experimenter {
     const finding = findingOf(compared(), specification);
     if (repeats() >= MIN_REPEATS) for (const key of this.#keysOf(finding ?? first)) this.#confirmed.add(key);
     if (finding === undefined) return;
+    const causes = groupByCause(this.findings).length;
     this.findings.push(finding);
-    if (groupByCause(this.findings).some(([one]) => one === finding))
-      service.environment.progress(`found ${summarize(finding)}`);
+    if (groupByCause(this.findings).length > causes) service.environment.progress(`found ${summarize(finding)}`);
   }
 
   /** Runs serial orders until one explains a trial: first those that have never run, and then again, to learn what varies. */
@@ -217,10 +242,11 @@ export class Experimenter {
     return comparison.differences.map(({ table, column, damage }) => [subject, table, column, damage].join());
   }
 
-  #run(experiment: Experiment): Promise<TrialResult> {
+  async #run(experiment: Experiment): Promise<TrialResult> {
     if (this.service.environment.isStopped?.()) throw new Stopped();
-    this.trialCount++;
-    return runTrial(this.scheduler, experiment);
+    const result = await runTrial(this.scheduler, experiment);
+    this.progress.countTrial();
+    return result;
   }
 
   /** The calls of all trials would be most of the history. */
@@ -230,6 +256,10 @@ export class Experimenter {
     this.specification.add(trial);
     this.service.environment.record(EXPERIMENTER, 'info', TRIAL, trial);
   }
+}
+
+function nameRace(operations: readonly string[], kinds: readonly string[]): string {
+  return [operations.toSorted(), kinds.toSorted()].join('\n');
 }
 
 function nameCall(actor: Actor, { name, occurrence }: DataCall): string {

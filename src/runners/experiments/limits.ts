@@ -1,7 +1,6 @@
 import { isRequest, kindOf, nameExperiment } from '../../checkers/atomicity/experiment.ts';
 import type { Limits } from '../../checkers/atomicity/trial.ts';
 import { hostsOf, isDependency, isSupervised } from '../../definition/tests/test.ts';
-import { countOf } from '../../history/text/plain-text.ts';
 import { hasSteps, writtenBy } from './data-call.ts';
 import type { Experimenter } from './experimenter.ts';
 import type { ActorRun, TrialResult } from './scheduler/trial-run.ts';
@@ -26,11 +25,10 @@ export async function limitsOf(
   const preempted = complete.filter(({ trial }) => trial.actors.some(({ heldTurn }) => heldTurn));
   const sequential = namesOf(preempted).filter((name) => !interleaved.includes(name));
   const ofRequests = namesOf(preempted.filter(({ trial }) => trial.experiment.actors.every(isRequest)));
-  // In Node, that takes a deliberate lock. Other servers often have a single thread by default.
-  const isSingleThreaded =
-    ofRequests.length > 0 &&
-    ofRequests.every((name) => sequential.includes(name)) &&
-    Object.values(test.nodes).some((node) => isSupervised(node) && !isDependency(node));
+  // In Node, handling one request at a time takes a deliberate lock. Other servers often have a single thread by default.
+  const mayLackThreads =
+    ofRequests.length > 0 && Object.values(test.nodes).some((node) => isSupervised(node) && !isDependency(node));
+  const isConcurrent = ofRequests.some((name) => !sequential.includes(name));
 
   const gaps = [
     ...(await describeStores(service, runs)),
@@ -42,21 +40,16 @@ export async function limitsOf(
     if (usesSqlServer) untested.push(`the data that ${host} keeps in SQLite`);
     else
       gaps.push(`${host} keeps its data in SQLite, which cannot be tested; configure it for postgres() or mariadb()`);
-  if (isSingleThreaded)
-    gaps.push(
-      'the service handled one request at a time; give it more threads or connections, or a "count" of 2 and use pick()',
-    );
-  else if (sequential.length > 0) untested.push(`${sequential.join(', ')}, which the service handled one at a time`);
+  if (sequential.length > 0) untested.push(`${sequential.join(', ')}, which the service handled one at a time`);
   if (runs.some(({ calls }) => calls.some(({ runsCode }) => runsCode)))
     untested.push('races between consecutive reads or locks within a procedure or a trigger');
-  if (skipped > 0) untested.push(`${countOf(skipped, 'schedule')} beyond the budget (add --exhaustive)`);
   untested.push(`timers of more than ${service.longestPeriodMillis / 1_000} s`);
   const rareJobs = [...scheduler.rareJobs]
     .filter(([job]) => !runs.some(({ actor }) => kindOf(actor) === job))
     .map(([job, writes]) => ({ job, writes }));
   for (const { job, calls, isRare } of scheduler.stage.pollers.values())
     if (isRare) rareJobs.push({ job, writes: writtenBy(calls) });
-  return { gaps, untested, rareJobs };
+  return { gaps, untested, skipped, rareJobs, ...(mayLackThreads && { isConcurrent }) };
 }
 
 function describeNodes({ test, environment }: ServiceUnderTest, runs: readonly ActorRun[]): readonly string[] {

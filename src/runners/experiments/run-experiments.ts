@@ -1,11 +1,12 @@
-import { type Actor, inOrder, operationsOf } from '../../checkers/atomicity/experiment.ts';
+import { type Combination, combinationsIn, combinationsOf } from '../../checkers/atomicity/combinations.ts';
+import { type Experiment, inOrder, operationsOf } from '../../checkers/atomicity/experiment.ts';
 import { EXPERIMENTER, FIRST_TRIAL, LAST_TRIAL, type Scope } from '../../checkers/atomicity/trial.ts';
 import type { Plan } from '../../definition/plan.ts';
 import { Experimenter } from './experimenter.ts';
 import { limitsOf } from './limits.ts';
 import { findPollers } from './scheduler/background.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
-import { observeOperations, requestOf, usageWritesOf } from './search/operations.ts';
+import { findPrerequisite, observeOperations, requestOf, usageWritesOf } from './search/operations.ts';
 import { Search } from './search/search.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { TICK_MILLIS } from './timing.ts';
@@ -18,55 +19,59 @@ import { TICK_MILLIS } from './timing.ts';
 export async function runExperiments(service: ServiceUnderTest, plan: Plan): Promise<void> {
   const { test, environment } = service;
   const all = Object.keys(test.workload.operations);
-  const { operations: names = all, isExhaustive = false } = test.overrides;
+  const { operations: names = all, touching, isExhaustive = false } = test.overrides;
   const scheduler = new Scheduler(service);
   // The work that `setup` has caused belongs to the saved data.
   await scheduler.stage.runFreely(() => service.waiter.sleep(TICK_MILLIS));
   await service.save();
-  environment.progress('watching for pollers');
+  environment.progress(
+    `watching the idle service for pollers (${service.longestPeriodMillis / 1_000} s${environment.isSimulated ? ' of virtual time' : ''})`,
+  );
   await findPollers(scheduler);
   const scope: Scope = {
     operations: names,
     omitted: all.filter((name) => !names.includes(name)),
     readers: test.workload.atomic!.readers,
     tickingTables: [...new Set([...scheduler.stage.pollers.values()].flatMap(({ tickingTables }) => tickingTables))],
+    ...(touching && { touching }),
+    ...(plan.shard && { shard: plan.shard }),
     hasInterruptions: plan.preset !== 'none',
+    // Slow calls cost real time in a live test.
+    hasSlowCalls: plan.preset !== 'none' && (environment.isSimulated || isExhaustive),
     isCase: plan.experiments !== undefined,
   };
   environment.record(EXPERIMENTER, 'info', FIRST_TRIAL, scope);
 
-  environment.progress('running each operation alone');
   const experimenter = new Experimenter(scheduler, scope);
   const operations = await observeOperations(experimenter, names);
   const usageWrites = isExhaustive ? new Set<string>() : usageWritesOf(experimenter, operations);
-  const isWanted = await performCase(experimenter, plan);
-  const search = new Search(experimenter, operations, { isExhaustive, usageWrites, isWanted });
+  const combinations = plan.experiments ? await performCase(experimenter, plan.experiments) : combinationsOf(scope);
+  if (touching ?? plan.shard) for (const one of operations) await findPrerequisite(experimenter, one, operations);
+  const search = new Search(experimenter, combinations, { operations, isExhaustive, usageWrites });
   await search.race();
-  if (scope.hasInterruptions) await search.interrupt();
+  if (scope.hasInterruptions) await search.interrupt(scope.hasSlowCalls);
   // If a session has expired or a rate limit was reached meanwhile, the later experiments have tested nothing.
-  for (const { name } of operations) await experimenter.runOrder(inOrder(requestOf(name, 0)));
+  await experimenter.progress.perform(
+    'checking that each operation still works',
+    operations.map(({ name }) => ({ name, size: 1, run: () => experimenter.runOrder(inOrder(requestOf(name, 0))) })),
+  );
   for (const order of experimenter.specification.orders)
     if (experimenter.specification.variantsOf(order).length > 1) await experimenter.stabilize(order);
   // A restart may end the sessions of `setup`, so it comes last.
-  if (plan.experiments?.some(({ isCold }) => isCold) ?? true) await search.raceColdStarts();
+  if (plan.experiments?.some(({ isCold }) => isCold) ?? true)
+    await search.raceColdStarts((race) => combinations.some((own) => own.join() === operationsOf(race).join()));
   environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await limitsOf(experimenter, operations, search.races));
 }
 
 /**
- * Performs the experiments that a plan lists, and returns a filter for all others. A fix usually changes the statements, so
+ * Performs the experiments that a plan lists, and returns the combinations to test afterwards. A fix usually changes the statements, so
  * that the schedule of a case proves little. If it finds nothing, all experiments of its operations follow.
  */
 async function performCase(
   experimenter: Experimenter,
-  { experiments }: Plan,
-): Promise<(actors: readonly Actor[]) => boolean> {
-  if (experiments === undefined) return () => true;
+  experiments: readonly Experiment[],
+): Promise<readonly Combination[]> {
   for (const experiment of experiments) await experimenter.perform(experiment);
-  const wanted = experimenter.findings.length > 0 ? [] : experiments.map(operationsOf);
-  return (actors) => {
-    const names = operationsOf(inOrder(...actors));
-    // A race of three requests is derived from the races of two.
-    const isPart = (own: readonly string[]): boolean => own.length === 3 && names.every((name) => own.includes(name));
-    return wanted.some((own) => own.join() === names.join() || isPart(own));
-  };
+  const all = experimenter.findings.length > 0 ? [] : experiments.map(operationsOf).flatMap(combinationsIn);
+  return [...new Map(all.map((names) => [names.join(), names])).values()];
 }

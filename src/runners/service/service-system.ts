@@ -21,9 +21,9 @@ const MIN_OPERATIONS_PER_CLIENT = 4;
 export function serviceSystem(test: ServiceTest): System {
   const { file, exportName, overrides } = test;
   const basics = describeTest(test);
-  let current: RunThread | undefined;
-  const thread = (): RunThread =>
-    current?.isAlive === true ? current : (current = new RunThread({ file, exportName, overrides }));
+  const threads: RunThread[] = [];
+  const thread = (copy = 0): RunThread =>
+    threads[copy]?.isAlive === true ? threads[copy] : (threads[copy] = new RunThread({ file, exportName, overrides }));
   const survey = memoized(() => thread().survey());
   const preflight = new Preflight(test, (plan, options) => thread().simulate(plan, options));
   const drawClients = (random: Random): number => {
@@ -52,8 +52,10 @@ export function serviceSystem(test: ServiceTest): System {
   if (isAtomic(test))
     return atomicSystem(test, {
       ...runner,
-      run: (plan, options) =>
-        options.signal ? thread().simulateUntil(options.signal, plan, options) : thread().simulate(plan, options),
+      run: (plan, options, copy) =>
+        options.signal
+          ? thread(copy).simulateUntil(options.signal, plan, options)
+          : thread(copy).simulate(plan, options),
     });
   return defineSystem({
     ...basics,

@@ -114,6 +114,7 @@ export function withEnvironment(
       enter,
       isStopped,
       nowMillis: () => kernel.nowMicros / MICROS_PER_MILLI,
+      realMillis: () => outside(() => Date.now()),
       record: (...entry) => outside(() => void recorder.record(...entry)),
       takeEffects: () =>
         recorder.operations.slice(seen, (seen = recorder.operations.length)).filter(({ f }) => isEffect(f)),

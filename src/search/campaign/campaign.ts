@@ -1,4 +1,5 @@
 import type { PlanRequest } from '../../definition/plan.ts';
+import type { Shard } from '../../support/shard.ts';
 import { type SeedRange, type Setting, settingKey, settingOf } from '../plans/setting.ts';
 
 /** The input of a campaign: every setting runs with every seed. Plain data. */
@@ -10,12 +11,6 @@ export interface Campaign {
    * show that the campaign reports failures.
    */
   readonly canary: Setting | null;
-}
-
-/** One part of a campaign that is divided into `of` parts. `index` begins at 1. */
-export interface Shard {
-  readonly index: number;
-  readonly of: number;
 }
 
 /**

@@ -85,7 +85,7 @@ function selectExport(
   return [[selected.name], others];
 }
 
-const ATOMICITY_FLAGS: readonly string[] = ['select', 'exhaustive'];
+const ATOMICITY_FLAGS: readonly string[] = ['select', 'touching', 'exhaustive'];
 
 function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void {
   const { name, options, source, turns } = system;
@@ -94,10 +94,12 @@ function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void
   const atomic = ATOMICITY_FLAGS.find((flag) => source?.options[flag] !== undefined);
   if (atomic !== undefined && !capabilitiesOf(system).runsExperiments)
     throw new UsageError(`${flagOf(atomic)} applies to atomicity tests, not to ${name}.`);
-  const selected = source?.options['select'];
-  if (selected !== undefined)
-    for (const operation of String(selected).split(','))
-      parseName('operation', operation, Object.keys(system.claim.operations));
+  const [selected, touched = []] = ['select', 'touching'].map((flag) => source?.options[flag]?.toString().split(','));
+  for (const operation of [...(selected ?? []), ...touched]) {
+    parseName('operation', operation, Object.keys(system.claim.operations));
+    if (selected?.includes(operation) === false)
+      throw new UsageError(`--touching names ${operation}, which --select leaves out.`);
+  }
   const unread = Object.keys(source?.options ?? {}).find((flag) => flag !== 'live');
   if (unread !== undefined && options === undefined)
     throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);

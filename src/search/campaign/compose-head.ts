@@ -1,9 +1,9 @@
 import type { Catalog } from '../../runners/catalog.ts';
+import type { Shard } from '../../support/shard.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { codeVersion } from '../cases/code-version.ts';
 import { type SeedRange, type Setting, settingKey } from '../plans/setting.ts';
-import type { Shard } from './campaign.ts';
 import type { ResultsHead } from './results-line.ts';
 
 /** The description of a campaign under the running code. */

@@ -1,9 +1,10 @@
 import { crc32 } from 'node:zlib';
 import type { ValidateFunction } from 'ajv';
 import { compileSchema } from '../../support/schemas.ts';
+import type { Shard } from '../../support/shard.ts';
 import { upgradeResultsLine } from '../cases/former-names.ts';
 import type { BrokenRun, RunOutcome, SeedResult } from '../engine/run-batch.ts';
-import type { Campaign, Shard } from './campaign.ts';
+import type { Campaign } from './campaign.ts';
 
 /** The first line of a results file: the campaign and the version of the code. */
 export interface ResultsHead extends Campaign {

@@ -1,3 +1,4 @@
+import type { CombinationResult } from '../../checkers/atomicity/combination-results.ts';
 import type { ExpectedVerdict } from '../../checkers/core/claims/expected-verdict.ts';
 import type { Score } from '../../checkers/core/claims/scorecard.ts';
 import type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
@@ -33,7 +34,7 @@ export function whyIncomplete(runs: {
   const { ended, planned, finished, broken, omitted = [] } = runs;
   const missing = `${ended === 'interrupted' ? 'interrupted after' : 'results for only'} ${partOf(finished, planned, 'run')}`;
   const reasons = [
-    ...(ended === 'interrupted' || ended === 'incomplete' ? [missing] : []),
+    ...(ended === 'interrupted' || ended === 'incomplete' ? [finished === planned ? ended : missing] : []),
     ...(ended === 'time-limit' && omitted.length > 0 ? [`no time was left for ${omitted.join(', ')}`] : []),
     ...(broken > 0 ? [`${partOf(broken, finished, 'run')} ended in an error and could not be checked`] : []),
   ];
@@ -116,6 +117,8 @@ export interface CampaignSummary {
   readonly settings: readonly SettingScore[];
   readonly systems: readonly SystemScore[];
   readonly failures: readonly KeptGroup[];
+  /** For a single run of an atomicity test: the result of each pair of operations. */
+  readonly combinations?: readonly CombinationResult[];
   readonly broken: readonly ReportedError[];
   readonly canary: CanaryReport | null;
   /** Path of the report's index page; null without a report. */

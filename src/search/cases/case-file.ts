@@ -230,8 +230,9 @@ export function validateCase(systems: readonly System[], path: string, given: un
   for (const field of ['isColdStart', 'savedChanges', 'fileSystem'] as const)
     if (plan[field] !== undefined && system.measure === undefined)
       throw new CaseError(path, `field "plan.${field}" applies only to simulated services.`);
-  if (plan.experiments !== undefined && !capabilitiesOf(system).runsExperiments)
-    throw new CaseError(path, 'field "plan.experiments" applies only to atomicity tests.');
+  for (const field of ['experiments', 'shard', 'copies'] as const)
+    if (plan[field] !== undefined && !capabilitiesOf(system).runsExperiments)
+      throw new CaseError(path, `field "plan.${field}" applies only to atomicity tests.`);
   if (plan.operations.length > 0 && capabilitiesOf(system).runsExperiments)
     throw new CaseError(path, 'field "plan.operations" must be empty in an atomicity test.');
   for (const experiment of plan.experiments ?? []) {

@@ -1,5 +1,5 @@
 // Supervised processes are real programs, so only a second run shows whether their failure can be replayed.
-import type { Run, SimulateOptions } from '../../definition/run.ts';
+import type { Run, RunOutput, SimulateOptions } from '../../definition/run.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { History } from '../../history/history.ts';
@@ -94,12 +94,16 @@ export function packRun({ history, trace: _, invokedAt, stacks = new Map(), ...r
 }
 
 /** Restores a run of `packRun`, and checks it again. */
-export function unpackRun(system: System, { json }: PackedRun): CheckedRun {
-  const { operations, stacks, invokedAt, plan, ...rest } = parseJson(json) as Pick<Run, 'plan'> & {
+export function unpackRun(system: System, packed: PackedRun): CheckedRun {
+  const { plan, ...output } = parseRun(packed);
+  return checkRun(system, completeRun(system, plan, output));
+}
+
+export function parseRun({ json }: PackedRun): RunOutput & Pick<Run, 'plan'> {
+  const { operations, stacks, invokedAt, ...rest } = parseJson(json) as Pick<Run, 'plan'> & {
     readonly operations: readonly Operation[];
     readonly invokedAt: readonly [number, number][];
     readonly stacks: readonly [number, string][];
   };
-  const output = { ...rest, stacks: new Map(stacks), invokedAt: new Map(invokedAt), history: new History(operations) };
-  return checkRun(system, completeRun(system, plan, output));
+  return { ...rest, stacks: new Map(stacks), invokedAt: new Map(invokedAt), history: new History(operations) };
 }

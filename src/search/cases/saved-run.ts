@@ -35,6 +35,8 @@ export interface SaveOptions extends Pick<RunOptions, 'signal' | 'onOperation' |
   readonly monitored?: readonly string[];
   /** Whether the plan comes from `drawPlan`, so that requested faults can be missing. */
   readonly isDrawn?: boolean;
+  /** How the experiments of an atomicity test are divided. It becomes a part of each plan that is drawn. */
+  readonly division?: Pick<Plan, 'shard' | 'copies'>;
   /** Called before the run. */
   readonly onStart?: (plan: Plan) => void;
   /** Called after the run. */
@@ -213,12 +215,17 @@ export function removeRun(caseFile: string): void {
 
 /** The evidence of a cause is one trial. */
 function writeCauses(caseFile: string, { run: { plan, history }, result }: CheckedRun): void {
+  const { shard: _, copies: __, ...undivided } = plan;
   for (const [i, { guarantee, anomaly }] of violationsOf(result).entries()) {
     const entry = history.observations(TRIAL).find(({ index }) => index === anomaly.operations[0]);
     if (anomaly.cause === undefined || entry === undefined) continue;
     const experiments = [(entry.value as Trial).experiment];
     const expected = { guarantee, kind: anomaly.kind };
-    writeCase(causeFile(caseFile, plan, i), { format: 'capcheck-case/1', plan: { ...plan, experiments }, expected });
+    writeCase(causeFile(caseFile, plan, i), {
+      format: 'capcheck-case/1',
+      plan: { ...undivided, experiments },
+      expected,
+    });
   }
 }
 

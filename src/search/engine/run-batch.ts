@@ -80,7 +80,7 @@ export async function runBatch(
 }
 
 async function runRequest(system: System, request: PlanRequest, saving: SaveOptions | undefined): Promise<CheckedRun> {
-  const plan = drawPlan(system, request);
+  const plan = { ...drawPlan(system, request), ...saving?.division };
   if (saving === undefined) return withSkippedFaults(system, await runPlan(system, plan));
   const isLong = (plan.durationMicros ?? 0) > LONG_RUN_MICROS;
   const monitored = isLong ? system.claim.guarantees.map(({ name }) => name) : [];

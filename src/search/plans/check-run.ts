@@ -152,6 +152,8 @@ function checkIncomplete(guarantee: Guarantee, history: History, { type }: Endin
     const reason = `${EARLY_ENDS[type]}, so a suspected violation (${verdict.anomalies[0].kind}) could not be confirmed`;
     return { verdict: 'unknown', exercised: verdict.exercised, reason };
   }
+  if (verdict?.verdict === 'unknown' && guarantee.isPrefixClosed === true)
+    return { ...verdict, reason: `${EARLY_ENDS[type]}; ${verdict.reason}` };
   const reason = `${EARLY_ENDS[type]}; no violation in the ${countOf(history.invocations.length, 'operation')} until then`;
   return { verdict: 'unknown', exercised: verdict?.exercised ?? {}, reason };
 }

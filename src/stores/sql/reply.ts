@@ -17,6 +17,7 @@ export class SqlReply {
   rowCount = 0;
   readonly #cells: { readonly column: string; readonly value: string }[] = [];
   #rows: string[] = [];
+  readonly #labelledRows: string[] = [];
   readonly #lines: string[] = [];
   #total: number | undefined = undefined;
   #checksum = 0;
@@ -28,6 +29,8 @@ export class SqlReply {
     if (this.rowCount < MAX_ROWS) {
       const values = show();
       this.#rows.push(`(${values.join(', ')})`);
+      if (columns.length === values.length)
+        this.#labelledRows.push(`(${columns.map(({ name }, i) => `${name}: ${values[i]}`).join(', ')})`);
       for (const [i, { name }] of columns.entries())
         if (isDistinctive(values[i] ?? '')) this.#cells.push({ column: name, value: values[i]! });
     } else if (this.rowCount === MAX_ROWS) this.#rows.push('…');
@@ -51,11 +54,14 @@ export class SqlReply {
     const text = abbreviate(this.#error ?? this.#lines.join('; '), MAX_LINE_LENGTH);
     if (this.#error !== undefined) return { text, isError: true };
     if (this.#total === undefined) return { text };
-    const lines = this.#lines.join();
+    const rest = this.#lines.length === 1 && this.#total > MAX_ROWS ? `, … (${this.#total} rows)` : '';
+    const labelledText = abbreviate(this.#labelledRows.join(', '), 2 * MAX_LINE_LENGTH) + rest;
+    const lines = [...this.#lines, labelledText].join();
     const shown = this.#cells.filter(({ value }) => lines.includes(value.slice(0, MIN_SECRET_LENGTH)));
     const cells = shown.map(({ column, value }) => ({ [column]: value }));
     return {
       text,
+      ...(this.#labelledRows.length > 0 && { labelledText }),
       ...(cells.length > 0 && { cells }),
       rows: this.#total,
       ...(this.#checksum !== 0 && { checksum: this.#checksum }),

@@ -120,8 +120,8 @@ function CallCell({ call, isProof }: { readonly call: TrialCall; readonly isProo
       {fate !== undefined && <span class="fate">{FATES[fate]}</span>}
       <code title={`to ${to}: ${text}`}>{shortText(call)}</code>
       {reply !== undefined && !isEcho(call) && (
-        <code class={reply.isError ? 'reply bad' : 'reply quiet'} title={reply.text}>
-          → {reply.text}
+        <code class={reply.isError ? 'reply bad' : 'reply quiet'} title={reply.labelledText ?? reply.text}>
+          → {reply.labelledText ?? reply.text}
         </code>
       )}
       {isGuessed && <span class="fate">{GUESSED}</span>}

@@ -1,20 +1,28 @@
 import type { VNode } from 'preact';
-import type { Analysis } from '../../../checkers/atomicity/analysis.ts';
+import type { TestAnalysis } from '../../../checkers/atomicity/analysis.ts';
+import { coveredBy } from '../../../checkers/atomicity/combinations.ts';
 import { operationsOf } from '../../../checkers/atomicity/experiment.ts';
 import type { Trial } from '../../../checkers/atomicity/trial.ts';
+import { groupBy } from '../../../support/group-by.ts';
 import { ScrollTable } from '../document.tsx';
 
 /** The number of trials of each pair and of each interrupted operation, with links to the causes that they show. */
-export function ExperimentMatrix({ analysis: { scope, compared, causes } }: { readonly analysis: Analysis }): VNode {
-  const names = scope.operations;
+export function ExperimentMatrix({
+  analysis: { copies, compared, causes },
+}: {
+  readonly analysis: TestAnalysis;
+}): VNode {
+  const names = copies[0]!.scope.operations;
+  const isTested = coveredBy(copies.flatMap(({ scope, limits }) => (limits === undefined ? [] : [scope])));
+  const trials = groupBy(compared, ({ trial }) => operationsOf(trial.experiment).join());
   const cellOf = (...operations: readonly string[]): VNode => {
     const isOwn = ({ trial }: { readonly trial: Trial }): boolean =>
       operationsOf(trial.experiment).join() === operations.toSorted().join();
     const numbers = causes.flatMap((findings, i) => (findings.some(isOwn) ? [i + 1] : []));
-    const count = compared.filter(isOwn).length;
+    const count = trials.get(operations.toSorted().join())?.length ?? 0;
     return (
       <td key={operations.join()} class={numbers.length > 0 ? 'heat-2' : count > 0 ? 'heat-0' : 'heat-none'}>
-        {count > 0 ? count : '–'}
+        {count > 0 ? count : isTested(operations) ? '–' : 'not tested'}
         {numbers.map((number) => (
           <a key={number} href={`#cause-${number}`}>
             cause {number}

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
-import type { Analysis } from '../../../checkers/atomicity/analysis.ts';
+import type { TestAnalysis } from '../../../checkers/atomicity/analysis.ts';
 import { ANOMALIES, FIXES } from '../../../checkers/atomicity/anomalies.ts';
-import { entriesFor } from '../../../checkers/atomicity/baseline.ts';
+import { entriesToAccept } from '../../../checkers/atomicity/baseline.ts';
 import {
   adviceOn,
   anomaliesOf,
@@ -23,7 +23,7 @@ import { RowsTable } from './rows-table.tsx';
 interface Props {
   readonly view: CaseView;
   readonly failure: FailureCase;
-  readonly analysis: Analysis;
+  readonly analysis: TestAnalysis;
 }
 
 /** The page of a run of an atomicity test: each cause with its calls and rows, and then all that was tested. */
@@ -78,7 +78,9 @@ function Cause({
   const others = otherExperiments(findings);
   // An import would break the playground, which bundles this file for a browser but runs no experiments.
   const { inspect } = process.getBuiltinModule('node:util');
-  const entries = entriesFor(findings).map((entry) => `${inspect(entry, { breakLength: Infinity, compact: true })},`);
+  const entries = entriesToAccept(findings).map(
+    (entry) => `${inspect(entry, { breakLength: Infinity, compact: true })},`,
+  );
   const id = `cause-${position + 1}`;
   return (
     <section aria-labelledby={id}>
@@ -96,12 +98,12 @@ function Cause({
         )}
       </p>
       <CallsTable finding={finding} />
-      <RowsTable finding={finding} specification={analysis.specification} />
+      <RowsTable finding={finding} />
       <p class="quiet">
         It happened in {repeats} of {countOf(attempts, 'trial')} of this experiment
         {others.length > 0 && `, and also in ${others.join(', ')}`}. {adviceOn(finding).join(' ')}
       </p>
-      <Snippet title="As Markdown, for a bug report" text={findingAsMarkdown(finding, analysis.specification)} />
+      <Snippet title="As Markdown, for a bug report" text={findingAsMarkdown(finding)} />
       <Snippet
         title='If it is harmless: entries for "accept" (or run with --update-baseline)'
         text={entries.join('\n')}

@@ -2,7 +2,6 @@ import { ANOMALIES, FIXES } from '../../../checkers/atomicity/anomalies.ts';
 import { describeDifferences, headlineOf } from '../../../checkers/atomicity/describe.ts';
 import { faultOf } from '../../../checkers/atomicity/experiment.ts';
 import type { Finding } from '../../../checkers/atomicity/findings.ts';
-import type { Specification } from '../../../checkers/atomicity/specification.ts';
 import type { Trial } from '../../../checkers/atomicity/trial.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
 import { callLines, shownActors, titleOf } from './steps.ts';
@@ -10,7 +9,7 @@ import { callLines, shownActors, titleOf } from './steps.ts';
 const MAX_BODY_LENGTH = 1_000;
 
 /** A bug report for readers who know the service, but not this tool. */
-export function findingAsMarkdown(finding: Finding, specification: Specification): string {
+export function findingAsMarkdown(finding: Finding): string {
   const { trial, diagnosis, repeats, attempts } = finding;
   const isRace = trial.experiment.kind === 'race';
   const { loses, delayMillis } = faultOf(trial.experiment) ?? {};
@@ -34,7 +33,7 @@ export function findingAsMarkdown(finding: Finding, specification: Specification
       ? 'The same replies and data as in a serial order, that is, when they run one after the other.'
       : 'The same data as in a serial order, in which each attempt takes effect completely or not at all.',
     '### Actual',
-    fenced([describeDifferences(finding, specification).message]),
+    fenced([describeDifferences(finding).message]),
     `This happened in ${repeats} of ${attempts} attempts.`,
     ...(fix === undefined ? [] : ['### Usual fix', fix]),
   ];

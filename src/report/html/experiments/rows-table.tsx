@@ -4,7 +4,6 @@ import { type Difference, rowOf, unchanged } from '../../../checkers/atomicity/d
 import { type Actor, isJob, kindOf } from '../../../checkers/atomicity/experiment.ts';
 import type { Finding } from '../../../checkers/atomicity/findings.ts';
 import { isReplyTable, type MaskedRow, type Outcome } from '../../../checkers/atomicity/outcome.ts';
-import type { Specification } from '../../../checkers/atomicity/specification.ts';
 import { repliesOf, type Trial } from '../../../checkers/atomicity/trial.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
@@ -16,11 +15,6 @@ const MAX_NEW_ROWS = 6;
 /** Columns in which the outcomes differ are shown in any case. */
 const MAX_COLUMNS = 5;
 
-interface Props {
-  readonly finding: Finding;
-  readonly specification: Specification;
-}
-
 /** The part of one outcome in a line of the table. */
 interface Content {
   /** Such as `2 new rows`, `deleted` or `409`. */
@@ -29,8 +23,8 @@ interface Content {
 }
 
 /** The rows and replies in which a trial differs, beside the same ones before it and after each serial order. */
-export function RowsTable({ finding, specification }: Props): VNode {
-  const { trial } = finding;
+export function RowsTable({ finding }: { readonly finding: Finding }): VNode {
+  const { trial, specification } = finding;
   const serial = specification
     .ordersOf(trial)
     .flatMap((order) => (order.actors.length > 0 ? specification.runsOf(order).slice(-1) : []));

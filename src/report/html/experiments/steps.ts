@@ -49,7 +49,7 @@ export function callLines(finding: Finding): readonly string[] {
   return stepsOf(finding).flatMap(({ actor, calls, isRelevant }) =>
     (isRelevant ? calls : []).map((call) => {
       const remarks = [call.fate && FATES[call.fate], call.isGuessed && GUESSED, call.source].filter(Boolean);
-      const reply = call.reply && !isEcho(call) ? ` → ${call.reply.text}` : '';
+      const reply = call.reply && !isEcho(call) ? ` → ${call.reply.labelledText ?? call.reply.text}` : '';
       return `${letterOf(actor)}  ${shortText(call)}${reply}${remarks.map((text) => ` (${text})`).join('')}`;
     }),
   );

@@ -16,7 +16,9 @@ export interface Contest {
 }
 
 export interface FoundContest extends Contest {
-  /** Names the two kinds of actor, and whether they work for the same request. */
+  /** Whether the two work for the same request. */
+  readonly isRelated: boolean;
+  /** Names the two kinds of actor. */
   readonly kinds: string;
   /** Also names the calls that each has made. */
   readonly paths: string;
@@ -39,16 +41,15 @@ export function contestsIn(result: TrialResult, isExhaustive: boolean): readonly
     sequence.flatMap((other, j): readonly FoundContest[] => {
       const isRelated = one.actor.caller === other.actor.caller;
       const comesAfterEnd = isRelated && (other.actor.readyTurn ?? -1) >= one.actor.turns![1];
-      const conflicts = (one.actor.hasWritten || other.actor.hasWritten) && shareData(one.calls, other.calls);
       // A queue may have handed out the second job late only because its worker was busy.
-      if (j <= i || (comesAfterEnd && isRequest(one.actor)) || !(conflicts || isExhaustive)) return [];
+      if (j <= i || (comesAfterEnd && isRequest(one.actor)) || !(conflict(one, other) || isExhaustive)) return [];
       const before = workersAmong(sequence.slice(0, i));
       const causes = workersAmong(sequence.slice(i + 1, j).filter(({ actor }) => actor.caller === other.actor.caller));
       const pair = {
         first: plainActor(one.actor),
         second: plainActor(other.actor),
-        kinds: [isRelated, ...[one, other].map(({ actor }) => kindOf(actor)).sort()].join('\n'),
-        paths: [isRelated, ...[one, other].map(pathOf).sort()].join('\n'),
+        isRelated,
+        ...keysOf(one, other),
       };
       const sideBySide = { ...pair, before: [...before, ...causes], between: [] };
       const overtaking = { ...pair, before, between: causes, isOneWay: true };
@@ -84,6 +85,29 @@ export function nameContest({ before, first, between, second }: Contest): string
   const pair = [first, second].map(nameOf);
   const context = [before, between].map((actors) => [...new Set(actors.map(kindOf))].sort());
   return JSON.stringify([between.length > 0 ? pair : pair.sort(), context, first.caller === second.caller]);
+}
+
+/** The `kinds` and `paths` of each two of these actors that conflict, and of each with a copy of itself. */
+export function conflictKeysAmong(runs: readonly ActorRun[]): ReadonlySet<string> {
+  return new Set(
+    runs.flatMap((one, i) =>
+      runs.slice(i).flatMap((other) => (conflict(one, other) ? Object.values(keysOf(one, other)) : [])),
+    ),
+  );
+}
+
+function conflict(one: ActorRun, other: ActorRun): boolean {
+  return (one.actor.hasWritten || other.actor.hasWritten) && shareData(one.calls, other.calls);
+}
+
+function keysOf(...pair: readonly ActorRun[]): Pick<FoundContest, 'kinds' | 'paths'> {
+  return {
+    kinds: pair
+      .map(({ actor }) => kindOf(actor))
+      .sort()
+      .join('\n'),
+    paths: pair.map(pathOf).sort().join('\n'),
+  };
 }
 
 function pathOf({ actor, calls }: ActorRun): string {

@@ -2,9 +2,11 @@
 import { type Actor, inOrder, isJob, type Job, type Request } from '../../../checkers/atomicity/experiment.ts';
 import { isTime } from '../../../checkers/atomicity/masks.ts';
 import { isNow } from '../../../checkers/atomicity/times.ts';
+import { hasChangedData, isGet, repliesOf } from '../../../checkers/atomicity/trial.ts';
 import { shareData } from '../conflicts.ts';
 import type { DataCall } from '../data-call.ts';
 import type { Experimenter } from '../experimenter.ts';
+import type { Task } from '../progress.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
 import { TICK_MILLIS } from '../timing.ts';
 import { sequenceOf, workersAmong } from './contests.ts';
@@ -51,31 +53,65 @@ export async function observeOperations(
   experimenter: Experimenter,
   names: readonly string[],
 ): Promise<readonly Operation[]> {
-  const { service } = experimenter;
-  const firstRuns = new Map<string, TrialResult[]>(names.map((name) => [name, []]));
-  for (const [name, runs] of firstRuns)
-    for (const caller of [0, 1]) runs.push(await experimenter.runOrder(inOrder(requestOf(name, caller))));
+  const firstRuns = new Map<string, readonly TrialResult[]>();
   const operations: Operation[] = [];
-  for (const [name, runs] of firstRuns) {
-    // A request replies without a branch for which it does not wait, but only if that branch comes last.
-    if (runs[1]!.runs[0]!.hasBranches)
-      await experimenter.runOrder({ ...runs[0]!.trial.experiment, branches: 'reversed' });
-    let isStable = true;
-    for (const { trial } of runs) {
-      // Times in whole seconds must differ between the two runs.
-      await service.waiter.sleep(trial.startMillis + TICK_MILLIS - Date.now());
-      await experimenter.runOrder(trial.experiment);
-      isStable = (await experimenter.stabilize(trial.experiment)) && isStable;
-    }
-    if (!isStable) continue;
-    const alone = await withPolls(experimenter, await experimenter.observe(runs[0]!.trial.experiment));
-    const calls = alone.runs.flatMap((run) =>
-      isJob(run.actor) && run.actor.isPoller && !run.actor.hasWritten ? [] : run.calls,
-    );
-    const warmsUp = runs[0]!.runs[0]!.calls.some((call) => !calls.some((one) => one.name === call.name));
-    operations.push({ name, alone, calls, warmsUp });
-  }
+  const start = async (name: string): Promise<void> => {
+    const run = (caller: number): Promise<TrialResult> => experimenter.runOrder(inOrder(requestOf(name, caller)));
+    firstRuns.set(name, [await run(0), await run(1)]);
+  };
+  const repeat = async (name: string): Promise<void> => {
+    const operation = await repeatOperation(experimenter, name, firstRuns.get(name)!);
+    if (operation !== undefined) operations.push(operation);
+  };
+  const tasksOf = (run: typeof start): readonly Task[] =>
+    names.map((name) => ({ name, size: 2, run: () => run(name) }));
+  await experimenter.progress.perform('running each operation alone', tasksOf(start));
+  await experimenter.progress.perform('learning which values vary', tasksOf(repeat));
   return operations;
+}
+
+/** Repeats the first run of each caller. Undefined if their outcomes do not repeat. */
+async function repeatOperation(
+  experimenter: Experimenter,
+  name: string,
+  runs: readonly TrialResult[],
+): Promise<Operation | undefined> {
+  // A request replies without a branch for which it does not wait, but only if that branch comes last.
+  if (runs[1]!.runs[0]!.hasBranches)
+    await experimenter.runOrder({ ...runs[0]!.trial.experiment, branches: 'reversed' });
+  let isStable = true;
+  for (const { trial } of runs) {
+    // Times in whole seconds must differ between the two runs.
+    await experimenter.service.waiter.sleep(trial.startMillis + TICK_MILLIS - Date.now());
+    await experimenter.runOrder(trial.experiment);
+    isStable = (await experimenter.stabilize(trial.experiment)) && isStable;
+  }
+  if (!isStable) return undefined;
+  const alone = await withPolls(experimenter, await experimenter.observe(runs[0]!.trial.experiment));
+  const calls = alone.runs.flatMap((run) =>
+    isJob(run.actor) && run.actor.isPoller && !run.actor.hasWritten ? [] : run.calls,
+  );
+  const warmsUp = runs[0]!.runs[0]!.calls.some((call) => !calls.some((one) => one.name === call.name));
+  return { name, alone, calls, warmsUp };
+}
+
+/**
+ * Runs an operation that fails or changes nothing alone after each of the others, until it works. A refund works only after a
+ * payment, for example, and would look broken to a shard that does not test that pair.
+ */
+export async function findPrerequisite(
+  experimenter: Experimenter,
+  { name, alone }: Operation,
+  all: readonly Operation[],
+): Promise<void> {
+  const works = ({ trial }: TrialResult): boolean => {
+    const reply = repliesOf(trial).at(-1)!;
+    return reply.outcome === 'ok' && (hasChangedData(trial, reply) || isGet(reply));
+  };
+  if (works(alone)) return;
+  for (const other of all)
+    for (const caller of [0, 1])
+      if (works(await experimenter.observe(inOrder(...actorsOf(other, caller), requestOf(name, 1 - caller))))) return;
 }
 
 /** Adds rounds of pollers to a run until they find no more work. The idle rounds stay, since a race may give them work. */

@@ -104,6 +104,7 @@ export function environmentOf(cluster: Cluster, journal: Journal): Environment {
     calls: cluster.calls,
     isSimulated: false,
     nowMillis: () => performance.now(),
+    realMillis: () => performance.now(),
     enter: (action) => action(),
     record: (...entry) => journal.record(...entry),
     takeEffects: () => effects.splice(0),

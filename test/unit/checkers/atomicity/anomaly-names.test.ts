@@ -67,13 +67,13 @@ test.for<[string, string, TrialCall[]]>([
   expect(checkTrials([...serialRuns('a0 a1', () => [updated('t', { n: 1 })]), ...trials]).kinds).toEqual([kind]);
 });
 
-test('it is no write skew if a request deletes the row of the other one', () => {
+test('it is a lost update, and no write skew, if a request deletes the row of the other one', () => {
   const rows = [updated('t', { n: 1 }), inserted('u', { n: 1 })];
   const calls = [
     ...[statement(0, 'SELECT n FROM u'), read(1), statement(1, 'INSERT INTO u VALUES (1)')],
     ...[write(0), statement(0, 'DELETE FROM u')],
   ];
-  expect(kindOf((callers) => callers.map((caller) => rows[caller]!), [rows[0]!], calls)).toBe('not-atomic');
+  expect(kindOf((callers) => callers.map((caller) => rows[caller]!), [rows[0]!], calls)).toBe('lost-update');
 });
 
 test('repeated writes to different tables of a store have one cause', () => {
@@ -156,7 +156,7 @@ test('findings are ranked by harm, and ignored commits have one cause', () => {
     ...ignoring('archive'),
   ]);
   expect(anomalies.map(({ headline }) => headline!.message)).toEqual([
-    '[lost or repeated] save interrupted: lost write in save; the client was told ok.',
+    '[lost or repeated] archive interrupted: lost write in archive; the client was told ok.',
     '[wrong data] spoils + spoils: wrong value in t; both clients were told ok.',
     '[error] fails + fails: unexpected error; the clients were told ok and 500.',
     '[leftover] logs + logs: extra row in log; both clients were told ok.',

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { nextBaseline } from '../../../../src/checkers/atomicity/baseline.ts';
 import { inOrder } from '../../../../src/checkers/atomicity/experiment.ts';
 import type { Trial } from '../../../../src/checkers/atomicity/trial.ts';
 import {
@@ -242,36 +241,6 @@ test.for([
   const { verdict, anomalies } = checkTrials([...CORRECT, ...runs, ...times(3, () => interruption('c0', []))]);
   expect(verdict).toBe(expected);
   for (const { message } of anomalies) expect(message).toContain("{ table: 'page:*', damage: 'missing-row'");
-});
-
-describe('a baseline', () => {
-  const baseline = { file: '', entries: nextBaseline(checkTrials(losing('a0 b1')).analysis) };
-
-  test('accepts the findings from which it was made', () => {
-    expect(baseline.entries).toMatchObject([
-      { operations: ['a', 'b'], table: 'totals', column: 'n', damage: 'wrong-value' },
-    ]);
-    const { verdict, analysis } = checkTrials(losing('a0 b1'), { baseline });
-    expect([verdict, nextBaseline(analysis)]).toEqual(['holds', baseline.entries]);
-  });
-
-  test.for([
-    ['another column', 'a0 b1', [updated('totals', { n: 1, m: 1 })]],
-    ['an extra row', 'a0 b1', [...total(1), inserted('totals', { n: 2 })]],
-    ['an error', 'a0 b1:500', total(1)],
-    ['another pair', 'a0 c1', total(1)],
-  ] as const)('does not hide %s', ([, pair, changes]) => {
-    const trials = [...adding('a0 b1'), ...adding('a0 c1'), ...times(3, () => race(pair, changes))];
-    expect(checkTrials(trials, { baseline }).verdict).toBe('violated');
-  });
-
-  test('loses a fixed finding, but not one whose operations were left out', () => {
-    const { notes, analysis } = checkTrials(CORRECT, { baseline });
-    expect([notes, nextBaseline(analysis)]).toEqual([expect.stringContaining('fixed since the baseline'), []]);
-    expect(nextBaseline(checkTrials(adding('a0 a1'), { baseline, scope: { omitted: ['b'] } }).analysis)).toEqual(
-      baseline.entries,
-    );
-  });
 });
 
 test('one serial run that fails does not erase a finding', () => {

@@ -1,0 +1,80 @@
+// Names the code that would have to be fixed for a finding, as far as its trial shows it.
+import { compareRows, type Difference, inData, isInTimestamp, placesOf } from './differences.ts';
+import { isRequest, nameActor, nameExperiment } from './experiment.ts';
+import type { Finding } from './findings.ts';
+import { replyTableOf } from './outcome.ts';
+import { dataCallsOf, type Trial } from './trial.ts';
+
+export class Suspects {
+  /** A route that all requests post to, as in GraphQL, says nothing about their handlers. */
+  readonly #hasOneEndpoint: boolean;
+
+  constructor(findings: readonly Finding[]) {
+    const routes = new Set(findings.flatMap(({ trial }) => trial.actors.flatMap((_, i) => routeOf(trial, i) ?? [])));
+    this.#hasOneEndpoint = routes.size === 1 && [...routes][0]!.startsWith('POST');
+  }
+
+  /** Equal for findings that one change would probably fix. @param main the finding's `mainDifferences` */
+  nameOf(finding: Finding, main: readonly Difference[]): string {
+    const { trial } = finding;
+    const { experiment, actors } = trial;
+    const { kind, calls } = finding.diagnosis;
+    const first = calls[0];
+    const last = calls.at(-1);
+    const held = experiment.steps.find(({ until }) => until !== undefined);
+    if (main.every(isInTimestamp)) return `stale ${placesOf(main).join()}`;
+    if (kind === 'lost-update') return `${this.#handlerOf(trial, last!.actor)} overwrites ${last!.writes.join()}`;
+    // A unique index prevents duplicates, but not different records that should exclude each other.
+    if (hasRivalRecords(finding, main)) {
+      const handlers = experiment.subjects.map((subject) => this.#handlerOf(trial, subject));
+      if (new Set(handlers).size > 1) return `${handlers.sort().join()} exclude each other`;
+    }
+    if (kind === 'duplicate-insert') return `${first!.name} before ${last!.writes.join()}`;
+    // Retries and commits are usually the work of one function, whatever the statement.
+    if (kind === 'repeated-write' && first!.writes.length > 0) return `retries to ${first!.to}`;
+    if (kind === 'lost-write') return `ignores the failure of ${first!.kind === 'commit' ? 'a commit' : first!.name}`;
+    if (inData(main).length === 0) {
+      const handlers = actors.flatMap((actor, i) =>
+        isRequest(actor) && main.some(({ table }) => table === replyTableOf(actor.operation))
+          ? [this.#handlerOf(trial, i)]
+          : [],
+      );
+      return `${kind} of ${first?.name ?? [...new Set(handlers)].sort().join()}`;
+    }
+    const damage = placesOf(main).join();
+    if (experiment.kind === 'interruption') return `losing ${held!.until!.name} damages ${damage}`;
+    if (held?.until === undefined) return `${nameExperiment(experiment)} damages ${damage}`;
+    // Operations that share a write share its code. A commit or a query says less.
+    const isWrite = trial.calls!.some((call) => call.kind === 'write' && call.name === held.until!.name);
+    return `${isWrite ? 'any' : this.#handlerOf(trial, held.actor)} before ${held.until.name} damages ${damage}`;
+  }
+
+  /** Several operations run one handler if they use one route, and read the same before their first write. */
+  #handlerOf(trial: Trial, position: number): string {
+    const route = this.#hasOneEndpoint ? undefined : routeOf(trial, position);
+    if (route === undefined) return nameActor(trial.actors[position]!, trial.actors);
+    const calls = dataCallsOf(trial, position);
+    const check = calls[calls.findIndex(({ kind }) => kind === 'write') - 1] ?? calls[0];
+    return [route, check?.name, check?.source].join(' ');
+  }
+}
+
+/** The method and URL of an actor's requests, without the host and without ids. */
+function routeOf({ exchanges }: Trial, position: number): string | undefined {
+  const routes = (exchanges?.[position] ?? []).flatMap(({ method, url }) =>
+    method === undefined ? [] : [`${method} ${url.replace(/^\w+:\/\/[^/]+/, '').replaceAll(ID, '*')}`],
+  );
+  return routes.length === 0 ? undefined : routes.join();
+}
+
+/** A number, a UUID or a hexadecimal id as a whole path segment or query value. */
+const ID = /(?<=[/=])(\d+|[\da-f-]{16,})(?=$|[/?&.])/gi;
+
+/** Whether a race has left a row too many, and the new rows of that table all differ. */
+function hasRivalRecords({ trial, specification }: Finding, main: readonly Difference[]): boolean {
+  return main.some(({ table, damage }) => {
+    const rows = specification.outcomeOf(trial).rows.filter((row) => row.change.table === table && !row.identity);
+    const hasTwins = rows.some((one, i) => rows.slice(0, i).some((other) => compareRows([one], [other]).length === 0));
+    return damage === 'extra-row' && rows.length > 1 && !hasTwins;
+  });
+}

@@ -1,0 +1,209 @@
+import type { Combination } from '../../../checkers/atomicity/combinations.ts';
+import {
+  type Experiment,
+  inOrder,
+  isPoll,
+  isRequest,
+  kindOf,
+  operationsOf,
+} from '../../../checkers/atomicity/experiment.ts';
+import type { Experimenter } from '../experimenter.ts';
+import type { TrialResult } from '../scheduler/trial-run.ts';
+import { type Contest, contestsIn, nameContest, sequenceOf, workersAmong } from './contests.ts';
+import { actorsOf, type Operation, pollsSharing, requestOf } from './operations.ts';
+import { type RaceOptions, Races } from './races.ts';
+import { contestsAfter, racesOnNewPath } from './third-request.ts';
+
+/**
+ * A combination may add this share of its required races as optional ones. It also gets `minimum` divided by the number of
+ * operations, so that a small test searches more deeply.
+ */
+const BUDGET = { share: 0.3, minimum: 40 };
+
+export interface SearchOptions extends RaceOptions {
+  /** All operations whose outcome repeats. Any of them may be the third request of a race. */
+  readonly operations: readonly Operation[];
+}
+
+/** Lower ranks run first. */
+interface Optional {
+  readonly rank: number;
+  readonly work: Contest | Experiment;
+}
+
+/**
+ * Chooses the races of one combination. Each two actors that share data are raced with one preemption. Second preemptions,
+ * third requests and later rounds of loops share a budget.
+ *
+ * Combinations share no search state and no budget. Otherwise a shard or `--touching` would search deeper than the whole test,
+ * and report old bugs that its baseline lacks.
+ */
+export class CombinationSearch {
+  readonly members: readonly Operation[];
+  readonly names: Combination;
+  /** The races with one preemption at a call. */
+  readonly races: TrialResult[] = [];
+  readonly #experimenter: Experimenter;
+  readonly #options: SearchOptions;
+  readonly #optional: Optional[] = [];
+  /** The names, kinds and paths of the contests that have been run or planned. */
+  readonly #known = new Set<string>();
+  /** The kinds and paths of the contests that some pair has without any third request. */
+  readonly #usualConflicts: ReadonlySet<string>;
+  /** The kinds and paths of the contests that a member has alone. */
+  readonly #innerConflicts: ReadonlySet<string>;
+
+  constructor(
+    experimenter: Experimenter,
+    members: readonly Operation[],
+    usualConflicts: ReadonlySet<string>,
+    options: SearchOptions,
+  ) {
+    this.members = members;
+    this.names = members.map(({ name }) => name).sort();
+    this.#experimenter = experimenter;
+    this.#usualConflicts = usualConflicts;
+    this.#options = options;
+    const inner = members.flatMap(({ alone }) => contestsIn(alone, options.isExhaustive));
+    this.#innerConflicts = new Set(inner.flatMap(({ kinds, paths }) => [kinds, paths]));
+  }
+
+  get hasBackgroundWork(): boolean {
+    return this.members.some(({ alone }) => alone.runs.length > 1);
+  }
+
+  /** Races the two requests of a pair. */
+  async raceRequests(): Promise<void> {
+    const [one, other] = this.members;
+    const picksHost = this.members.every(({ alone }) => alone.runs[0]!.picksHost);
+    for (const instance of picksHost ? [1, 0] : [1])
+      await this.#run({
+        before: [],
+        first: requestOf(one!.name, 0),
+        between: [],
+        second: { ...requestOf(other!.name, 1), instance },
+      });
+  }
+
+  async raceBackgroundWork(): Promise<void> {
+    const [one, other] = this.members;
+    if (other === undefined) await this.#raceAllIn(one!.alone, true);
+    else
+      for (const order of this.#ordersOf(one!, other))
+        await this.#raceAllIn(await this.#experimenter.observe(order), true);
+    await this.followUp();
+  }
+
+  async raceFurther(): Promise<void> {
+    const experimenter = this.#experimenter;
+    const { isExhaustive, operations } = this.#options;
+    await this.followUp();
+    const budget = Math.max(BUDGET.minimum / operations.length, BUDGET.share * this.races.length);
+    const limit = isExhaustive ? Infinity : experimenter.experimentCount + budget;
+    while (this.#optional.length > 0) {
+      const { work } = this.#optional.sort((a, b) => a.rank - b.rank).shift()!;
+      // If one preemption has shown a bug, further ones mostly show the same bug again.
+      if (!isExhaustive && experimenter.hasDiffered(work)) continue;
+      if (experimenter.experimentCount >= limit) experimenter.skipped++;
+      else await ('kind' in work ? experimenter.perform(work) : this.#run(work));
+      await this.followUp();
+    }
+  }
+
+  /** Any serial run may show a job or a path that no earlier run had. */
+  async followUp(): Promise<void> {
+    const take = (): TrialResult | undefined =>
+      this.#experimenter.takeUnexplored((names) => names.length > 2 || names.join() === this.names.join());
+    for (let result = take(); result !== undefined; result = take()) {
+      await this.#raceAllIn(result, false);
+      await this.#raceBranchesIn(result);
+      this.#plan(
+        contestsAfter(result, this.#options.operations).filter((contest) => this.#isNew(nameContest(contest))),
+        1,
+      );
+    }
+  }
+
+  /** Both orders of two operations with their jobs, and then the pollers that may find work only after both. */
+  #ordersOf(one: Operation, other: Operation): readonly Experiment[] {
+    const sides = [actorsOf(one, 0), actorsOf(other, 1)];
+    return (one === other ? [sides] : [sides, sides.toReversed()]).map(([first, second]) => {
+      const polls = pollsSharing(this.#experimenter, second![0]!.caller, one.calls, other.calls);
+      return inOrder(
+        ...first!,
+        ...second!,
+        ...polls.filter(({ job }) => !second!.some((actor) => isPoll(actor) && kindOf(actor) === job)),
+      );
+    });
+  }
+
+  /** @param isRequired whether a new path is raced whatever the budget is. A new pair of kinds always is. */
+  async #raceAllIn(result: TrialResult, isRequired: boolean): Promise<void> {
+    for (const contest of contestsIn(result, this.#options.isExhaustive)) {
+      const { before, first, between, second, kinds, paths, isRelated } = contest;
+      const isOwn = (key: string): boolean => !this.#isRacedElsewhere(key, isRelated, result);
+      const isNewPair = isOwn(kinds) && this.#isNew(`${isRelated} ${kinds}`);
+      const isNewPath = isOwn(paths) && this.#isNew(`${isRelated} ${between.length > 0} ${paths}`);
+      const isNewContext = isRequired && first.caller !== second.caller && !isPoll(first) && !isPoll(second);
+      if (!(isNewPair || isNewPath || isNewContext) || !this.#isNew(nameContest(contest))) continue;
+      const requests = [...before, first, ...between, second].filter(isRequest);
+      // See `racesOnNewPath` for why a job meets no third request.
+      if (!isNewPair && requests.length > 2 && ![first, second].every(isRequest)) continue;
+      // The race of two actors would show again, under another name, when the job of one of them joins in.
+      if (!isNewPair && between.some((one) => this.#experimenter.hasDiffered({ ...contest, second: one }))) continue;
+      if (!isNewPair && (!isRequired || (isRequest(first) && between.some(isRequest))))
+        this.#plan([contest], isRequired ? 0 : 1);
+      // If an actor has not appeared, a rare timer may have looked like a job. Another run then corrects the record.
+      else if (!(await this.#run(contest))) await this.#experimenter.runOrder(result.trial.experiment);
+    }
+  }
+
+  /** Whether a smaller combination has the same contest. A pair of equal operations repeats it with the work of two requests. */
+  #isRacedElsewhere(key: string, isRelated: boolean, { trial }: TrialResult): boolean {
+    const [one, other] = this.members;
+    if (operationsOf(trial.experiment).length > 2) return this.#usualConflicts.has(key);
+    return other !== undefined && (isRelated || one !== other) && this.#innerConflicts.has(key);
+  }
+
+  /** A worker that processes a batch concurrently is one actor, but the items of the batch can race. */
+  async #raceBranchesIn(result: TrialResult): Promise<void> {
+    const sequence = sequenceOf(result);
+    for (const [i, { actor, hasBranches, calls }] of sequence.entries()) {
+      const order = inOrder(...workersAmong(sequence.slice(0, i + 1)));
+      if (isRequest(actor) || !hasBranches || !actor.hasWritten) continue;
+      if (operationsOf(order).length < this.members.length) continue;
+      if (this.#isNew(['branches', operationsOf(order), ...calls.map(({ name }) => name)].join()))
+        await this.#experimenter.perform({
+          ...order,
+          kind: 'race',
+          subjects: [order.actors.length - 1],
+          branches: 'interleaved',
+        });
+    }
+  }
+
+  /** Returns whether all actors have appeared. */
+  async #run(contest: Contest): Promise<boolean> {
+    const races = new Races(this.#experimenter, contest, this.#options);
+    this.#known.add(nameContest(contest));
+    await races.run();
+    this.races.push(...races.results);
+    this.#plan(
+      races.results.flatMap((race) => racesOnNewPath(this.#experimenter, race, this.#options.operations)),
+      0,
+    );
+    this.#plan(races.further(), 1);
+    return races.results.every(({ trial }) => trial.actors.every(({ turns }) => turns));
+  }
+
+  /** Ranks a list so that any cut of the budget leaves an even sample of it, and as much of it as of each other list. */
+  #plan(list: readonly Optional['work'][], firstRank: number): void {
+    const goldenRatio = (1 + Math.sqrt(5)) / 2;
+    const ranked = list.map((work, i) => ({ work, rank: firstRank * (1 + ((i * goldenRatio) % 1) * list.length) }));
+    this.#optional.push(...ranked);
+  }
+
+  #isNew(key: string): boolean {
+    return this.#known.size < this.#known.add(key).size;
+  }
+}
