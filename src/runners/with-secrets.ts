@@ -8,10 +8,9 @@ import type { Test } from '../definition/tests/test.ts';
  * Gives the system of a test the secrets that are known before any run, and keeps them out of its errors and progress
  * messages. `checkRun` redacts the runs themselves.
  */
-export function withSecrets(system: System, { secrets: given = {}, nodes }: Test): System {
-  if (given === false) return system;
-  const { found } = new Redactor(given).learn([process.env, Object.values(nodes).map((node) => node.configuration)]);
-  const secrets: Secrets = { ...given, values: [...(given.values ?? []), ...[...found.keys()].filter(isDistinctive)] };
+export function withSecrets(system: System, test: Test): System {
+  const secrets = secretsOf(test);
+  if (secrets === undefined) return system;
   const rethrow = (error: unknown): never => {
     throw new Redactor(secrets).redactError(error);
   };
@@ -39,4 +38,11 @@ export function withSecrets(system: System, { secrets: given = {}, nodes }: Test
       },
     },
   };
+}
+
+/** The secrets that are known before any run; undefined if the test turns redaction off. */
+export function secretsOf({ secrets: given = {}, nodes }: Test): Secrets | undefined {
+  if (given === false) return undefined;
+  const { found } = new Redactor(given).learn([process.env, Object.values(nodes).map((node) => node.configuration)]);
+  return { ...given, values: [...(given.values ?? []), ...[...found.keys()].filter(isDistinctive)] };
 }

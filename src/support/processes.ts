@@ -87,3 +87,10 @@ export function unlessExited<T>(access: () => T): T | undefined {
     return undefined;
   }
 }
+
+/** Whether a thread of a process is running or waits for the disk. Always false without /proc. */
+export function isBusy(pid: number): boolean {
+  const stateOf = (id: string): string =>
+    unlessExited(() => readFileSync(`/proc/${pid}/task/${id}/stat`, 'utf8')) ?? '';
+  return (unlessExited(() => readdirSync(`/proc/${pid}/task`)) ?? []).some((id) => /\) [RD] [^)]*$/.test(stateOf(id)));
+}

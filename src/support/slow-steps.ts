@@ -3,9 +3,26 @@ import { channel } from 'node:diagnostics_channel';
 
 const steps = channel('capcheck:slow-step');
 
-/** @param step a phrase such as `starting db` */
-export function reportSlowStep(step: string, elapsedMillis: number): void {
-  steps.publish(`${step} (${Math.round(elapsedMillis / 1000)} s)`);
+const FIRST_REPORT_MILLIS = 3_000;
+/** The pause before a line that says something new, and before one that repeats the previous line. */
+const CHANGE_MILLIS = 5_000;
+const REPEAT_MILLIS = 15_000;
+
+/**
+ * Returns a function to call at any rate with the current step of a wait, such as `starting db`. It prints a line every
+ * few seconds, so that a terminal is never silent for long, and a CI log stays short.
+ *
+ * @param print by default, the listeners of `onSlowStep` get the lines
+ */
+export function slowStepReporter(print = (line: string): void => steps.publish(line)): (step: string) => void {
+  const startMillis = performance.now();
+  let last = { step: '', millis: FIRST_REPORT_MILLIS - CHANGE_MILLIS };
+  return (step) => {
+    const millis = performance.now() - startMillis;
+    if (millis - last.millis < (step === last.step ? REPEAT_MILLIS : CHANGE_MILLIS)) return;
+    last = { step, millis };
+    print(`${step} (${Math.round(millis / 1000)} s)`);
+  };
 }
 
 /** The listener gets a line for each report in this thread. */

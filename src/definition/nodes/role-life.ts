@@ -43,7 +43,9 @@ export function describeExits(count: number, code: number): string {
 /** Why a host whose `ready` has thrown is not ready. @throws ServiceError if no later call can succeed */
 export function describeReadyError(role: string, error: unknown): string {
   if (error instanceof ReferenceError) throw new ServiceError(`"ready" of ${role} threw ${describeError(error)}`);
-  return `"ready" threw ${describeError(error)}`;
+  // The message of a failed `fetch` says nothing without its cause.
+  const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : '';
+  return `"ready" threw ${describeError(error)}${String(error).includes(cause) ? '' : ` (${cause})`}`;
 }
 
 /** @param output the last output of the role's hosts */

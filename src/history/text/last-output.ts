@@ -63,6 +63,14 @@ export class LastOutput {
     this.lines = this.lines.map((line) => ({ ...line, micros: Math.min(-1, line.micros - elapsedMicros) }));
   }
 
+  /** The end of a progress line, with the latest line of a host; empty if it has written none. */
+  latestOf(host: string): string {
+    const line = this.lines.findLast(({ node }) => node === host);
+    return line === undefined
+      ? ''
+      : `; last output: ${clipped(stripVTControlCharacters(line.text).trim(), MAX_LINE_LENGTH)}`;
+  }
+
   /** As `formatOutput`. Lines of several hosts are labelled. */
   of(...nodes: readonly string[]): string {
     return formatOutput(

@@ -42,6 +42,8 @@ interface Listener extends Binding {
 export class TcpStack implements EndpointOwner {
   /** The number of packets that this host has sent. */
   sent = 0;
+  /** Whether this boot has tried to connect to another host. */
+  hasConnected = false;
   onSend: ((to: string, packet: Packet) => void) | undefined = undefined;
   /** The layer of calls for a connection from a host, if it is to have one. */
   tapFor: (peer: string) => Tap | undefined = () => undefined;
@@ -59,6 +61,8 @@ export class TcpStack implements EndpointOwner {
   /** The names that this host has failed to resolve. */
   readonly unresolved: Set<string> = new Set();
   #program: Program | undefined = undefined;
+  /** Each delivers a packet that waits for the first listener. */
+  #held: (() => void)[] | undefined = undefined;
   #connects = 0;
   #isPowered = true;
   #isBatching = false;
@@ -112,6 +116,12 @@ export class TcpStack implements EndpointOwner {
   boot(program: Program): void {
     this.#program = program;
     this.#isPowered = true;
+    this.hasConnected = false;
+  }
+
+  /** Lets new connections from other hosts wait until this host listens, instead of refusing them. */
+  holdConnections(): void {
+    this.#held ??= [];
   }
 
   /** Closes the sockets of a killed program. Data that it has written is still delivered. */
@@ -174,6 +184,10 @@ export class TcpStack implements EndpointOwner {
     const listener = { ...binding, accept, room: backlog + 1 };
     this.listeners.sockets.add(listener);
     this.history.addListener(binding);
+    if (this.#held !== undefined && this.isListening) {
+      for (const deliver of this.#held) this.after(0, deliver);
+      this.#held = undefined;
+    }
     return () => void this.listeners.sockets.delete(listener);
   }
 
@@ -191,6 +205,7 @@ export class TcpStack implements EndpointOwner {
     const connection = `${this.#node.name}:${++this.#connects}`;
     const endpoint = this.#add({ connection, peer: peer ?? host, route, isServer: false });
     endpoint.handler = handler;
+    this.hasConnected ||= peer !== undefined && peer !== this.#node.name;
     if (peer === undefined) this.after(LOOKUP_MICROS, () => endpoint.abort('ENOTFOUND'));
     else endpoint.open();
     return endpoint;
@@ -216,6 +231,8 @@ export class TcpStack implements EndpointOwner {
     if (!('connection' in packet)) return this.udp.receive(packet);
     const { connection, route, isFromServer } = packet;
     const known = this.#endpoints.get(keyOf(connection, !isFromServer));
+    if (known === undefined && this.#held !== undefined && from !== this.#node.name)
+      return void this.#held.push(() => this.receive(from, packet));
     const endpoint = known ?? this.#add({ connection, peer: from, route, isServer: true });
     const wasAborted = endpoint.isAborted;
     if (known === undefined) this.#answerSyn(endpoint, packet);

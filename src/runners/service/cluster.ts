@@ -104,6 +104,10 @@ export class Cluster {
     return this.#stacks.get(server)!.hasAccepted;
   }
 
+  tcpOf(name: string): Pick<TcpStack, 'hasConnected' | 'holdConnections'> {
+    return this.#stacks.get(name)!;
+  }
+
   /** The bytes that some hosts send from now on, by their receiver. */
   capture(hosts: readonly string[]): ReadonlyMap<string, string> {
     const received = new Map<string, string>();

@@ -1,8 +1,10 @@
 import { dirname } from 'node:path';
 import { migratingRolesOf } from '../../definition/nodes/migrations.ts';
 import type { PreparedNode } from '../../definition/nodes/node-implementation.ts';
+import { possibleWorkersOf } from '../../definition/nodes/workers.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { SimulateOptions } from '../../definition/run.ts';
+import { Redactor } from '../../definition/secrets/redactor.ts';
 import { ownFaultsOf } from '../../definition/tests/defined-faults.ts';
 import { buildTestTopology } from '../../definition/tests/describe-test.ts';
 import { loadTest } from '../../definition/tests/load-test.ts';
@@ -17,6 +19,7 @@ import {
 } from '../../definition/tests/test.ts';
 import { LastOutput } from '../../history/text/last-output.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
+import { secretsOf } from '../with-secrets.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import type { SupervisedHosts } from './commands/supervised-role.ts';
 import { prepareSupervised } from './commands/supervised-role.ts';
@@ -48,8 +51,11 @@ interface AssemblyOptions extends Pick<ClusterOptions, 'calls'>, Pick<SimulateOp
 }
 
 /** Loads a test file, and prepares its nodes for simulations in this thread. */
-export async function deploy(origin: TestOrigin, watcher: Watcher): Promise<Deployment> {
+export async function deploy(origin: TestOrigin, { onEvent, onStep }: Watcher): Promise<Deployment> {
   const test = withSupervisedProcesses(await loadTest(origin));
+  const secrets = secretsOf(test);
+  const redactor = secrets && new Redactor(secrets);
+  const watcher: Watcher = { onEvent, onStep: (step) => onStep(redactor?.redact(step) ?? step) };
   const nodes = new Map<string, PreparedNode>();
   process.on('exit', () => {
     for (const node of nodes.values()) node.close?.();
@@ -77,6 +83,7 @@ export class Deployment {
   readonly supervised: ReadonlyMap<string, SupervisedHosts>;
   readonly sharedModules: Readonly<Record<string, unknown>>;
   readonly watcher: Watcher;
+  readonly #possibleWorkers: readonly string[];
   /** That of the latest simulation. */
   output: LastOutput = new LastOutput();
 
@@ -86,6 +93,7 @@ export class Deployment {
     this.supervised = parts.supervised;
     this.sharedModules = parts.sharedModules;
     this.watcher = parts.watcher;
+    this.#possibleWorkers = possibleWorkersOf(parts.test);
   }
 
   /** Adds the servers to a simulation. With supervised nodes, migrations or defined faults, they wait for their operator. */
@@ -131,6 +139,7 @@ export class Deployment {
       supervised,
       migrators,
       restored,
+      possibleWorkers: this.#possibleWorkers,
       onStep: watcher.onStep,
     };
     return { cluster, operator: new RoleOperator(simulation, cluster, options) };

@@ -54,7 +54,7 @@ function withoutData(host: LiveHost, caller: string): LiveHost {
   const get = (): never =>
     runningProcess().abort(
       `${caller} uses the data folder of ${host.name}, which it cannot reach in the simulation. ` +
-        'Write files in "prepare", ask the host over TCP, or run the test with capcheck live',
+        'Write files in "prepare", or ask the host over TCP',
     );
   return Object.defineProperty({ ...host }, 'data', { get, enumerable: false });
 }

@@ -12,6 +12,7 @@ import {
   startOrderOf,
   startTimeoutOf,
 } from '../../definition/nodes/role-life.ts';
+import { describeNotListening, WORKER_IDLE_MILLIS } from '../../definition/nodes/workers.ts';
 import type { Ending } from '../../definition/run.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { allHosts, hostsOf, isSupervised, type ServiceTest } from '../../definition/tests/test.ts';
@@ -52,6 +53,8 @@ interface OperatorOptions {
   readonly migrators: ReadonlyMap<string, SupervisedHosts>;
   /** The stores whose data already has the effects of `afterReady`. */
   readonly restored: readonly string[];
+  /** See `possibleWorkersOf`. */
+  readonly possibleWorkers: readonly string[];
   readonly onStep: (step: string) => void;
 }
 
@@ -71,6 +74,10 @@ export class RoleOperator implements Operator {
   readonly #test: ServiceTest;
   readonly #output: LastOutput;
   readonly #options: OperatorOptions;
+  /** The hosts that need not listen. A host is removed once it has listened. */
+  readonly #possibleWorkers: Set<string>;
+  /** Since when each possible worker has been connected, and its number of exits at that time. */
+  readonly #connected = new Map<string, { readonly micros: number; readonly exits: number }>();
   #host!: Host;
   #hooks!: HookProcess;
   #faults!: SimulatedFaults;
@@ -84,6 +91,7 @@ export class RoleOperator implements Operator {
     this.#cluster = cluster;
     this.#test = test;
     this.#output = output;
+    this.#possibleWorkers = new Set(options.possibleWorkers.flatMap((role) => hostsOf(test, role)));
     this.finalPhase = new Future(simulation.kernel);
     simulation.operator = this;
     simulation.kernel.network.spared = HOOK_HOST;
@@ -209,8 +217,9 @@ export class RoleOperator implements Operator {
       return (yield* awaitStart(this.#test, this.#host, this.#cluster, awaited, listeners === undefined, hosts)).micros;
     }
     const startedAt = this.#host.now();
-    const failure = yield* this.#awaitRole(role);
+    const failure = yield* this.#awaitRole(role, this.#options.onStep);
     if (failure !== undefined) throw new ServiceError(failure.message);
+    this.#options.onStep(`starting ${role}`);
     const micros = this.#host.now() - startedAt;
     if (!this.#options.restored.includes(role)) yield* this.#call(role, 'afterReady');
     return micros;
@@ -245,7 +254,8 @@ export class RoleOperator implements Operator {
     return yield* this.#awaitSurvivors(role);
   }
 
-  *#awaitRole(role: string): Task<Failure | undefined> {
+  *#awaitRole(role: string, onStep?: (step: string) => void): Task<Failure | undefined> {
+    this.#connected.clear();
     const { operations } = this.#simulation.recorder;
     const since = operations.length;
     const deadline = this.#host.now() + startTimeoutOf(this.#test) * MICROS_PER_MILLI;
@@ -260,6 +270,7 @@ export class RoleOperator implements Operator {
         waiting.shift();
         continue;
       }
+      onStep?.(`waiting for ${waiting[0]}: ${reason}${this.#output.latestOf(waiting[0]!)}`);
       // The first host may only be waiting for a later one that exits.
       for (const name of waiting) {
         const exits = operations.slice(since).filter(({ process, f }) => process === name && f === 'exit');
@@ -282,11 +293,23 @@ export class RoleOperator implements Operator {
   }
 
   #whyNotListening(name: string): string | undefined {
-    if (this.#cluster.listeners().includes(name)) return undefined;
+    if (this.#cluster.listeners().includes(name)) return void this.#possibleWorkers.delete(name);
+    if (this.#isIdleWorker(name)) return void this.#cluster.tcpOf(name).holdConnections();
     const [hidden] = this.#cluster.hiddenListenersOf(name);
     return hidden === undefined
-      ? 'it listens on no TCP port; for a program that never does, set "ready"'
+      ? describeNotListening(this.#possibleWorkers.has(name))
       : `it listens on ${hidden}, which other hosts cannot reach; make it listen on 0.0.0.0`;
+  }
+
+  /** Virtual time passes while a program waits, so the time since its first connection counts as idle. */
+  #isIdleWorker(name: string): boolean {
+    if (!this.#possibleWorkers.has(name) || !this.#cluster.tcpOf(name).hasConnected) return false;
+    const micros = this.#host.now();
+    const exits = this.#simulation.recorder.operations.filter(
+      ({ process, f }) => process === name && f === 'exit',
+    ).length;
+    if (this.#connected.get(name)?.exits !== exits) this.#connected.set(name, { micros, exits });
+    return micros - this.#connected.get(name)!.micros >= WORKER_IDLE_MILLIS * MICROS_PER_MILLI;
   }
 
   *#askForLeader(): Task<void> {

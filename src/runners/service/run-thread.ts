@@ -7,7 +7,7 @@ import type { TestOrigin } from '../../definition/tests/test.ts';
 import { History } from '../../history/history.ts';
 import type { EventLog } from '../../simulation/digest.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import { reportSlowStep } from '../../support/slow-steps.ts';
+import { slowStepReporter } from '../../support/slow-steps.ts';
 import type { Survey } from './preparation/survey.ts';
 import {
   type PlainRun,
@@ -43,7 +43,8 @@ export class RunThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #counters = new Int32Array(new SharedArrayBuffer((STOP + 1) * Int32Array.BYTES_PER_ELEMENT));
-  readonly #startMillis = performance.now();
+  readonly #report = slowStepReporter();
+  #step: string | undefined;
   #isAlive = true;
   #hasRun = false;
 
@@ -78,6 +79,7 @@ export class RunThread {
       for (let idleMillis = 0; read(REPLIES) === wait.value && idleMillis < GRACE_MILLIS;) {
         const progress = read(PROGRESS);
         await sleep(POLL_MILLIS);
+        this.#reportStep();
         idleMillis = read(PROGRESS) === progress && read(SUPERVISED) === 0 ? idleMillis + POLL_MILLIS : 0;
         if (!signal.aborted) continue;
         Atomics.store(this.#counters, STOP, 1);
@@ -124,22 +126,24 @@ export class RunThread {
   *#exchange(request: RunRequest, onProgress: RunOptions['onProgress']): Waits<RunReply> {
     const before = Atomics.load(this.#counters, REPLIES);
     this.#port.postMessage(request, []);
-    let step: string | undefined = 'preparing the nodes';
-    // Later runs are counted by their command.
-    const onWait = (): void => {
-      if (step !== undefined && !this.#hasRun) reportSlowStep(step, performance.now() - this.#startMillis);
-    };
+    this.#step = 'preparing the nodes';
     for (let received = before; ; received++) {
       yield received;
       // A debugger may stop the thread for any time.
       if (request.options.breakpoint !== undefined) while (Atomics.wait(this.#counters, REPLIES, received) === 'ok');
-      else if (!waitForReply(this.#counters, received, onWait)) this.#abandon(NO_PROGRESS);
+      else if (!waitForReply(this.#counters, received, () => this.#reportStep())) this.#abandon(NO_PROGRESS);
       const message = receiveMessageOnPort(this.#port)!.message as ThreadMessage;
       if ('log' in message) return message;
       if ('exit' in message) this.#abandon(`the thread that runs the test ${message.exit}`);
-      step = 'step' in message ? message.step : undefined;
+      this.#step = 'step' in message ? message.step : undefined;
+      this.#reportStep();
       if ('progress' in message) onProgress?.(message.progress);
     }
+  }
+
+  /** Only the first run reports its steps, since the command counts later runs. */
+  #reportStep(): void {
+    if (this.#step !== undefined && !this.#hasRun) this.#report(this.#step);
   }
 
   #abandon(reason: string): never {

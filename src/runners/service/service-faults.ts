@@ -12,6 +12,7 @@ import { CALL_FAULTS, type FaultKind, supportsForServices } from '../../nemesis/
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { minorityOf } from '../../nemesis/test-limits.ts';
+import { liveCommandOf } from './live-command.ts';
 import { turnsOf } from './timing.ts';
 
 const FAULT_STYLE: FaultStyle = {
@@ -54,8 +55,15 @@ export function maxDamagedDisks(test: ServiceTest): number {
 
 /** `Runner.supports` for a test. */
 export function supportsFault(test: ServiceTest, kind: FaultKind): true | string {
-  const reasons = rolesAimedAt(kind, test).map((role) => whyImmune(kind, test.nodes[role]!));
-  return (reasons.includes(undefined) ? undefined : reasons[0]) ?? supportsForServices(kind);
+  const nodes = rolesAimedAt(kind, test).map((role) => test.nodes[role]!);
+  const reasons = nodes.map((node) => whyImmune(kind, node));
+  if (nodes.length === 0 || reasons.includes(undefined)) return supportsForServices(kind);
+  const worksLive = nodes.every(({ live }) =>
+    kind === 'read-only'
+      ? live?.demote !== undefined
+      : kind === 'terminated-session' && live?.terminateSessions !== undefined,
+  );
+  return worksLive ? `${reasons[0]}; "${liveCommandOf(test)}" supports it` : reasons[0]!;
 }
 
 /** The hosts of one role rarely call each other, and a run that waits for their calls would have no fault. */

@@ -1,6 +1,6 @@
 // Entry point of the thread that runs a test. See `RunThread`.
 import { workerData } from 'node:worker_threads';
-import { ServiceError } from '../../definition/tests/service-error.ts';
+import { NotSimulatedError, ServiceError } from '../../definition/tests/service-error.ts';
 import { showWaitsIn } from '../../hosts/linux/channel.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
 import { onLongComputation } from '../../hosts/node/process/steps.ts';
@@ -9,6 +9,7 @@ import { InternalError } from '../../support/internal-error.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import type { Deployment } from './deployment.ts';
 import { deploy } from './deployment.ts';
+import { liveCommandOf } from './live-command.ts';
 import { PreparedTest } from './prepared-test.ts';
 import {
   PROGRESS,
@@ -62,7 +63,12 @@ function run({ plan, options, isLogged }: RunRequest): RunReply {
     const error = isOfTest(cause) ? cause : thrown;
     const isInvalidTest = isOfTest(error) || (prepared.status === 'rejected' && !(error instanceof InternalError));
     const output = prepared.status === 'fulfilled' ? prepared.value.deployment.output.lines : [];
-    return { error: error instanceof Error ? error.message : String(error), isInvalidTest, output, log: log.entries };
+    const message = error instanceof Error ? error.message : String(error);
+    const advice =
+      error instanceof NotSimulatedError
+        ? `\nTo run the test with real processes instead: ${liveCommandOf(origin)}`
+        : '';
+    return { error: message + advice, isInvalidTest, output, log: log.entries };
   }
 }
 

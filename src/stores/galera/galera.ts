@@ -1,5 +1,5 @@
 import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
-import { ServiceError } from '../../definition/tests/service-error.ts';
+import { NotSimulatedError } from '../../definition/tests/service-error.ts';
 import { commandStore, formatFlags, requireNamespaces, type StoreOptions } from '../command-store.ts';
 import { query } from '../mariadb/connection.ts';
 import { createData, REQUIREMENTS, serverArgv } from '../mariadb/mariadb.ts';
@@ -20,7 +20,7 @@ const PROVIDER_OPTIONS = [
 ].join(';');
 
 function refuseSimulation(): never {
-  throw new ServiceError('cannot simulate galera(): its state transfer needs "ps" and "ss". Use "capcheck live".');
+  throw new NotSimulatedError('cannot simulate galera(): its state transfer needs "ps" and "ss".');
 }
 
 /**

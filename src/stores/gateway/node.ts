@@ -1,7 +1,7 @@
 import type { RoleHooks, RunningServer } from '../../definition/nodes/live-role.ts';
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
-import { ServiceError } from '../../definition/tests/service-error.ts';
+import { NotSimulatedError } from '../../definition/tests/service-error.ts';
 
 export interface UrlOption {
   /**
@@ -64,9 +64,7 @@ export function runningStore(
     live: { ...hooks, server, storePort: STORES[store].port, processes: () => [], ready: () => true },
     prepare: ({ role }) =>
       Promise.reject(
-        new ServiceError(
-          `${role}: a server that already runs cannot be simulated. Use "capcheck live", or remove "url".`,
-        ),
+        new NotSimulatedError(`${role}: a server that already runs cannot be simulated. Remove "url" to simulate one.`),
       ),
   });
 }

@@ -1,5 +1,5 @@
 // Features that would silently behave differently in the shared session of PGlite, or block it.
-import { ServiceError } from '../../definition/tests/service-error.ts';
+import { NotSimulatedError, ServiceError } from '../../definition/tests/service-error.ts';
 
 type Patterns = Readonly<Record<string, RegExp>>;
 
@@ -49,7 +49,7 @@ export function bodiesOf(sql: string): { readonly text: string; readonly isStore
 }
 
 export function needsServer(feature: string): ServiceError {
-  return new ServiceError(
+  return new NotSimulatedError(
     `${feature} is not supported with PGlite: install PostgreSQL (apt-get install postgresql gcc) ` +
       "and use postgres({ engine: 'server' })",
   );

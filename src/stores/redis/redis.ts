@@ -1,7 +1,7 @@
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { BootedStore, Machine } from '../../definition/nodes/node-implementation.ts';
 import type { Snapshot } from '../../definition/nodes/snapshot.ts';
-import { ServiceError } from '../../definition/tests/service-error.ts';
+import { NotSimulatedError } from '../../definition/tests/service-error.ts';
 import { handlerFor } from '../../hosts/tcp/session.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { runningStore, type UrlOption } from '../gateway/node.ts';
@@ -93,8 +93,8 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     ...store,
     async prepare({ role, directory }) {
       if (isCommand)
-        throw new ServiceError(
-          `${role}: redis() cannot be simulated with both "settings" and "replica". Remove one, or run this test with "capcheck live".`,
+        throw new NotSimulatedError(
+          `${role}: redis() cannot be simulated with both "settings" and "replica". Remove one.`,
         );
       const isReal = usesServer(options.engine, 'CAPCHECK_REDIS', hasRealRedis);
       const engine = isReal ? realRedis() : await embeddedRedis(directory);

@@ -1,6 +1,6 @@
 import { type AsyncHook, AsyncResource, createHook } from 'node:async_hooks';
 import { clearImmediate, clearInterval } from 'node:timers';
-import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
 import { applicationFrames, sources } from '../process/call-stack.ts';
 import { currentProcess } from '../process/context.ts';
 
@@ -32,7 +32,7 @@ export const realResourceHook: AsyncHook = createHook({
     if (isConnectionCheck(resource)) return;
     // An error thrown by a hook would end the real process.
     machine.fail(
-      new ServiceError(
+      new NotSimulatedError(
         `${machine.host.name}: real asynchronous work (${type}) cannot complete in a simulation. ` +
           `docs/reference/service-platform.md lists what is simulated.${applicationFrames()}`,
       ),

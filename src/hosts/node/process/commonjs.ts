@@ -4,7 +4,7 @@ import RealModule from 'node:module';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
-import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
 import { File } from '../../../simulation/files/inode.ts';
 import { memoized } from '../../../support/memoized.ts';
 import { isPath, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';
@@ -142,7 +142,7 @@ export function createModuleClass(
       },
       // Packages catch this error to fall back to JavaScript, so it fails the run only if it is uncaught.
       '.node'(_: Module, file: string) {
-        throw new ServiceError(
+        throw new NotSimulatedError(
           `a native add-on cannot be simulated: ${file}. Use the option replace, or ${USE_COMMAND}.`,
         );
       },

@@ -67,7 +67,7 @@ export interface ProcessContext {
   exit(code: number): never;
   /** Like `exit`, for a process whose host is about to crash: no listener runs, and it is not restarted. */
   halt(): never;
-  /** Fails the run, ends the process and throws. The error has the caller's stack. */
+  /** Refuses what cannot be simulated: fails the run, ends the process and throws. The error has the caller's stack. */
   abort(problem: string): never;
 }
 

@@ -7,7 +7,7 @@ import type {
   ProcessOptions,
   SimulatedProcess,
 } from '../../../definition/nodes/node-implementation.ts';
-import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { NotSimulatedError, ServiceError } from '../../../definition/tests/service-error.ts';
 import type { Future } from '../../../simulation/future.ts';
 import { createBuiltin } from '../platform/builtins.ts';
 import { claimNewGlobals, createGlobals } from '../platform/globals.ts';
@@ -230,7 +230,8 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   #fail(message: string, cause?: Error): void {
-    this.machine.fail(new ServiceError(`${this.machine.host.name}: ${message}`, { cause }));
+    const Failure = cause === undefined || cause instanceof NotSimulatedError ? NotSimulatedError : ServiceError;
+    this.machine.fail(new Failure(`${this.machine.host.name}: ${message}`, { cause }));
     this.#end(false);
     exhaustSteps();
   }

@@ -45,6 +45,7 @@ import { Clocks } from '../clocks.ts';
 import { adviceFor, describeForeign } from '../proxies/advice.ts';
 import { HOST_FILES } from '../proxies/host-files.ts';
 import { ProxyNetwork } from '../proxies/proxy-network.ts';
+import { DefaultReadiness } from './default-readiness.ts';
 import { Disks } from './disks.ts';
 import { Host, type Launch } from './host.ts';
 import type { Journal } from './journal.ts';
@@ -92,7 +93,7 @@ export class Cluster {
   readonly #roles: readonly string[];
   readonly #mayWipe: boolean;
   readonly #lost = new Set<string>();
-  readonly #haveListened = new Set<string>();
+  readonly #readiness: DefaultReadiness;
   /** The processes that each store had when it was last ready. */
   readonly #readyStores = new Map<string, string>();
   readonly #disturbances = new Set<Disturbance>();
@@ -127,6 +128,7 @@ export class Cluster {
           onFailure,
         })
       : new NamespaceNetwork(test, this.disks.root, onUnknown);
+    this.#readiness = new DefaultReadiness(test, this.network, proxies);
     if (proxies) journal.advise = adviceFor;
   }
 
@@ -242,17 +244,13 @@ export class Cluster {
         const isReady = await within(PROBE_MILLIS, Promise.resolve(live.ready(context)));
         return isReady === false ? '"ready" returns false' : undefined;
       }
-      const mayBeIdle = live.mayNotListen === true && !this.#haveListened.has(name);
-      if (await this.network.isListening(name)) return void this.#haveListened.add(name);
-      if (mayBeIdle && this.network.hasSettled(host)) return undefined;
-      const where = this.proxies
-        ? 'that is known to be its own (see "fixedPorts" in docs/reference/proxies.md)'
-        : 'of 0.0.0.0';
-      return `it listens on no TCP port ${where}; for a program that never does, set "ready"`;
+      return this.#readiness.whyNotReady(host);
     };
+    const report = this.#journal.waitingFor(name);
     for (;;) {
       const reason = await whyNotReady().catch((error: unknown) => describeReadyError(role, error));
       if (reason === undefined) break;
+      report(`waiting for ${name}: ${reason}`);
       // By now, its last output has arrived.
       const exits = host.exits.slice(exitsBefore);
       await sleep(POLL_MILLIS);
@@ -272,7 +270,11 @@ export class Cluster {
 
   async #call(role: string, hook: 'prepare' | 'afterReady' | 'promote'): Promise<void> {
     try {
-      await within(startTimeoutOf(this.test), Promise.resolve(this.#liveOf(role)[hook]?.(this.#contextOf(role))));
+      const result = within(
+        startTimeoutOf(this.test),
+        Promise.resolve(this.#liveOf(role)[hook]?.(this.#contextOf(role))),
+      );
+      await this.#journal.during(`waiting for "${hook}" of ${role}`, hostsOf(this.test, role)[0]!, result);
     } catch (error) {
       throw hookFailure(role, hook, error, this.#journal.lastOutputOf(...hostsOf(this.test, role)));
     }

@@ -3,9 +3,11 @@ import { effectReader } from '../../../history/effects.ts';
 import type { Operation, Process } from '../../../history/operation.generated.ts';
 import { LastOutput } from '../../../history/text/last-output.ts';
 import type { OutputLine } from '../../../history/text/output-lines.ts';
+import { slowStepReporter } from '../../../support/slow-steps.ts';
 import { monotonicNanos, type Report } from './messages.ts';
 
 const MAX_QUOTE = 160;
+const REPORT_POLL_MILLIS = 1_000;
 
 /** Stamps the entries of the history and the output of hosts with the time, and sends them out of the driver. */
 export class Journal {
@@ -79,6 +81,18 @@ export class Journal {
 
   progress(message: string): void {
     this.#send({ type: 'progress', message });
+  }
+
+  /** Returns a function to call repeatedly while waiting for a host. It reports the step if the wait is long. */
+  waitingFor(host: string): (step: string) => void {
+    const report = slowStepReporter((line) => this.progress(line));
+    return (step) => report(step + this.#lastOutput.latestOf(host));
+  }
+
+  /** Reports a step of a host until its result has settled. */
+  during<T>(step: string, host: string, result: Promise<T>): Promise<T> {
+    const timer = setInterval(this.waitingFor(host), REPORT_POLL_MILLIS, step);
+    return result.finally(() => clearInterval(timer));
   }
 
   output(node: string, stream: OutputLine['stream'], text: string): void {

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { OWN_PORTS, type ProcessCommand } from '../../../definition/nodes/live-role.ts';
 import { aliasesOf, allHosts, hostsOf, type Test } from '../../../definition/tests/test.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
-import { execute, unlessExited } from '../../../support/processes.ts';
+import { execute, isBusy } from '../../../support/processes.ts';
 import { tlsFront } from '../aliases.ts';
 import type { Host } from './host.ts';
 import { startNameServer } from './name-server.ts';
 import { amountFor, type Disturbance, type Network } from './network.ts';
-import { socketsOf } from './sockets.ts';
+import { type Endpoint, socketsOf } from './sockets.ts';
 
 const SUBNET = '10.77.0';
 const CLIENTS_ADDRESS = `${SUBNET}.254`;
@@ -21,6 +21,7 @@ const ABORT = ['ss', '--kill', '--tcp', '--numeric'];
 
 /** A program that has been found idle this often has started, and will not listen. */
 const IDLE_POLLS = 15;
+const HOLD_POLL_MILLIS = 500;
 
 /**
  * A network namespace for each host, connected by a bridge in the namespace of the clients. Faults are packet filters
@@ -94,11 +95,29 @@ export class NamespaceNetwork implements Network {
   }
 
   hasSettled({ pids, groups }: Host): boolean {
-    const stateOf = (pid: number): string | undefined => unlessExited(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
-    const isIdle = pids.every((pid) => stateOf(pid)?.includes(') S ') === true);
-    const polls = (this.#idlePolls.get(groups.join()) ?? 0) + Number(isIdle);
+    const polls = (this.#idlePolls.get(groups.join()) ?? 0) + Number(!pids.some(isBusy));
     this.#idlePolls.set(groups.join(), polls);
     return polls >= IDLE_POLLS;
+  }
+
+  hasConnected(host: string): boolean {
+    return socketsOf(this.#holders.get(host)!).some(({ peer }) => (this.hostAt(host, peer) ?? host) !== host);
+  }
+
+  /** A caller repeats a SYN that gets no answer. */
+  async holdConnections(host: string): Promise<void> {
+    const chain =
+      'chain input { type filter hook input priority 0; iifname eth0 tcp flags & (syn | ack) == syn drop; }';
+    await this.#on(host, ['nft', '-f', '-'], `table inet held {\n${chain}\n}\n`);
+    const timer = setInterval(() => {
+      if (this.#portsOf(host).length === 0) return;
+      clearInterval(timer);
+      void this.#on(host, ['nft', 'delete table inet held']);
+    }, HOLD_POLL_MILLIS);
+  }
+
+  hostAt(_caller: string, { address }: Endpoint): string | undefined {
+    return this.#hosts.find((host) => this.#addressOf(host) === address);
   }
 
   #portsOf(host: string): readonly number[] {
@@ -135,7 +154,11 @@ export class NamespaceNetwork implements Network {
     if (rules === this.#rules.get(host) || (!this.#rules.has(host) && input.length + output.length === 0)) return;
     this.#rules.set(host, rules);
     // One transaction replaces the old rules by the new ones.
-    await this.#on(host, ['nft', '-f', '-'], `flush ruleset\ntable inet faults {\n${rules}}\n`);
+    await this.#on(
+      host,
+      ['nft', '-f', '-'],
+      `table inet faults\ndelete table inet faults\ntable inet faults {\n${rules}}\n`,
+    );
     if (output.length > 0) this.#losingReplies.add(host);
     else if (this.#losingReplies.delete(host)) await this.#abortHalfOpen(host);
   }

@@ -1,5 +1,6 @@
 import type { LiveHost, ProcessCommand } from '../../../definition/nodes/live-role.ts';
 import type { Host } from './host.ts';
+import type { Endpoint } from './sockets.ts';
 
 /** A directed link. Either end may be `CLIENTS`. */
 export type Link = readonly [from: string, to: string];
@@ -27,6 +28,12 @@ export interface Network {
   isListening(host: string): Promise<boolean>;
   /** Polled for a Node program that does not listen: whether it has waited for so long that it has started. */
   hasSettled(host: Host): boolean;
+  /** Whether a host has connected to another one since its processes started. */
+  hasConnected(host: string): boolean;
+  /** Lets connections to a presumed worker wait until it listens, in case it is a slow server. */
+  holdConnections(host: string): Promise<void>;
+  /** The host that a program on `caller` reaches at a real address; undefined if that is outside the test. */
+  hostAt(caller: string, endpoint: Endpoint): string | undefined;
   /** Called when a role has started, before others use it. */
   refresh?(): Promise<void>;
   /** Replaces the active disturbances. Calls must not overlap. */

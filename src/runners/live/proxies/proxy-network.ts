@@ -73,6 +73,8 @@ export class ProxyNetwork implements Network {
   /** For each caller, the ports of its proxies by `ADDRESS:PORT`. */
   readonly #routes = new Map<string, Record<string, number>>([[CLIENTS, {}]]);
   readonly #sources: WriteSources;
+  readonly #haveConnected = new Set<string>();
+  readonly #held = new Set<string>();
   readonly #pipes = new Set<Pipe>();
   readonly #secureContext: ReturnType<typeof secureContextFor>;
   /** A proxy must not inherit the context of the client that first used it, whose sockets are counted. */
@@ -140,6 +142,7 @@ export class ProxyNetwork implements Network {
   adapt(host: string, commands: readonly ProcessCommand[]): readonly ProcessCommand[] {
     const member = this.#member(host);
     if (member.node.isStore === true) return commands;
+    this.#haveConnected.delete(host);
     const adapted = commands.map((command) => {
       const { argv, env } = this.#translate(member, command);
       const options = env['NODE_OPTIONS'] ?? (command.inheritsEnv && process.env['NODE_OPTIONS']) ?? '';
@@ -163,6 +166,19 @@ export class ProxyNetwork implements Network {
   hasSettled({ name }: Host): boolean {
     const notices = this.#member(name).files.readNotices();
     return notices.some(({ type }) => type === 'idle');
+  }
+
+  hasConnected(host: string): boolean {
+    return this.#haveConnected.has(host);
+  }
+
+  async holdConnections(host: string): Promise<void> {
+    this.#held.add(host);
+  }
+
+  hostAt(caller: string, { address, port }: Endpoint): string | undefined {
+    const route = Object.entries(this.#routes.get(caller)!).find(([, real]) => address === LOOPBACK && real === port);
+    return this.#named.get(route?.[0].split(':')[0] ?? address)?.name;
   }
 
   /** Brings the routes up to date. */
@@ -252,6 +268,7 @@ export class ProxyNetwork implements Network {
         const listeners = sockets.filter(({ state }) => state === 'listening');
         for (const { ports } of this.#members) ports.update(listeners);
         for (const socket of sockets) this.#refuseForeignStore(socket);
+        for (const { host, peer } of sockets) if (host && this.#named.has(peer.address)) this.#haveConnected.add(host);
         return this.#publish();
       })
       .catch(this.#options.onFailure)
@@ -291,7 +308,8 @@ export class ProxyNetwork implements Network {
 
   /** The port of the proxy for one caller. */
   #route(from: string, to: Member, port: number): number {
-    const open = (): number => listenAnywhere(this.#createProxy(to, port, () => from));
+    const open = (): number =>
+      listenAnywhere(this.#createProxy(to, port, () => from).on('connection', () => this.#haveConnected.add(from)));
     return (this.#routes.get(from)![`${to.address}:${port}`] ??= this.#context.runInAsyncScope(open));
   }
 
@@ -352,7 +370,9 @@ export class ProxyNetwork implements Network {
     // A program that is idle while it migrates counts as started before it listens, so wait for its first port.
     const isLate = (): boolean => node.live?.mayNotListen === true && published.size === 0 && ports.known.length === 0;
     const end = performance.now() + startTimeoutOf(this.#options.test);
-    while (isLate() && performance.now() < end) await sleep(POLL_MILLIS);
+    const isHeld = async (): Promise<boolean> => this.#held.has(name) && !(await this.isListening(name));
+    while ((isLate() || (await isHeld())) && performance.now() < end) await sleep(POLL_MILLIS);
+    this.#held.delete(name);
     const host = this.#options.hosts.find((one) => one.name === name)!;
     if (host.groups.length === 0) return undefined;
     return ports.endpointOf(port) ?? this.#scan().then(() => ports.endpointOf(port));

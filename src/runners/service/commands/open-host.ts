@@ -1,6 +1,6 @@
 import { mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { NotSimulatedError, ServiceError } from '../../../definition/tests/service-error.ts';
 import { aliasesOf, allHosts, type Test } from '../../../definition/tests/test.ts';
 import { stateFolders, temporaryEntries } from '../../../hosts/linux/real-paths.ts';
 import { HOST_FOLDER, type Launch, Session, type SessionOptions } from '../../../hosts/linux/session.ts';
@@ -9,8 +9,6 @@ import { parseAddress } from '../../../hosts/tcp/addresses.ts';
 import { writeFiles } from '../../../support/write-files.ts';
 import { machineFiles } from './machine-files.ts';
 import { describeHost } from './role-context.ts';
-
-export const USE_LIVE = 'To test without the simulation, use "capcheck live".';
 
 interface HostOptions extends SessionOptions {
   readonly diskMebibytes: number;
@@ -55,7 +53,7 @@ export function withAdvice<T>(who: string, action: () => T): T {
   } catch (error) {
     if (!(error instanceof SupervisorError)) throw error;
     // A missing program would be missing in a live run too.
-    const advice = error.message.startsWith('cannot start') ? '' : ` ${USE_LIVE}`;
-    throw new ServiceError(`${who}: ${error.message}.${advice}`);
+    const Failure = error.message.startsWith('cannot start') ? ServiceError : NotSimulatedError;
+    throw new Failure(`${who}: ${error.message}.`);
   }
 }

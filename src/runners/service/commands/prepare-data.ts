@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DISK_MEBIBYTES } from '../../../definition/nodes/live-role.ts';
 import { startOrderOf, startTimeoutOf } from '../../../definition/nodes/role-life.ts';
-import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { NotSimulatedError, ServiceError } from '../../../definition/tests/service-error.ts';
 import { hostsOf, type Test } from '../../../definition/tests/test.ts';
 import { excerptOf } from '../../../history/text/last-output.ts';
 import { HOST_FOLDER, type Session, type StepListener } from '../../../hosts/linux/session.ts';
@@ -63,7 +63,7 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
       runToExit(session, who, startTimeoutOf(test) * MICROS_PER_MILLI);
       const [stray] = readdirSync(join(root, HOST_FOLDER, 'changes')).filter((name) => !CACHES.includes(name));
       if (stray !== undefined)
-        throw new ServiceError(`${who}: "prepare" wrote to ${stray}, but only the hosts' data folders are kept.`);
+        throw new NotSimulatedError(`${who}: "prepare" wrote to ${stray}, but only the hosts' data folders are kept.`);
       return new Map(hosts.map(({ name, data }) => [name, readImage(join(root, data))]));
     } finally {
       session.close();

@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
 import type { Message, Report } from '../../../hosts/linux/messages.ts';
 import type { Hardware } from '../../../hosts/node/process/context.ts';
 import { formatAddress, parseAddress } from '../../../hosts/tcp/addresses.ts';
@@ -7,7 +7,6 @@ import type { Endpoint, EndpointHandler } from '../../../hosts/tcp/endpoint.ts';
 import type { TcpOptions } from '../../../hosts/tcp/options.ts';
 import type { Route } from '../../../simulation/operating-system.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../../support/units.ts';
-import { USE_LIVE } from './open-host.ts';
 
 /** The ways to pass a message to a supervised host. */
 interface Inbox {
@@ -64,8 +63,8 @@ export class SocketBridge {
     this.#connections.set(id, connection);
     // The stack redirects https to a fake's plain server, which works only for the clients of a simulated Node.
     if (connection.remotePort !== to.port)
-      throw new ServiceError(
-        `${this.#machine.host.name}: a command cannot reach the fake ${connection.peer} by https; give it an http URL. ${USE_LIVE}`,
+      throw new NotSimulatedError(
+        `${this.#machine.host.name}: a command cannot reach the fake ${connection.peer} by https; give it an http URL.`,
       );
   }
 

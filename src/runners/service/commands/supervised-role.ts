@@ -6,7 +6,7 @@ import { DISK_MEBIBYTES, type LiveRole, type StartContext } from '../../../defin
 import { migratingRolesOf } from '../../../definition/nodes/migrations.ts';
 import type { PathListener, PreparedNode } from '../../../definition/nodes/node-implementation.ts';
 import { missingRequirements } from '../../../definition/nodes/requirements.ts';
-import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { NotSimulatedError, ServiceError } from '../../../definition/tests/service-error.ts';
 import { hostsOf, isDependency, isSupervised, supervisedRolesOf, type Test } from '../../../definition/tests/test.ts';
 import { whyNoHosts } from '../../../hosts/linux/availability.ts';
 import { buildExtension } from '../../../hosts/linux/build-supervisor.ts';
@@ -22,7 +22,7 @@ import { type Change, isBytecode, isFolder, readBytecode, readChanges, writeChan
 import { HostDisk } from './host-disk.ts';
 import { launchesOf } from './launches.ts';
 import { describeMachine } from './machine-files.ts';
-import { openHost, USE_LIVE, withAdvice } from './open-host.ts';
+import { openHost, withAdvice } from './open-host.ts';
 import { prepareData } from './prepare-data.ts';
 import { describeHost, roleContext } from './role-context.ts';
 
@@ -30,7 +30,7 @@ const EXTENSION = `${HOST_FOLDER}/extension.so`;
 /** Files that a service does not need from its migrations. */
 const DISPOSABLE = /\/\.cache\/|\.log$/;
 const LIVE_NEEDS =
-  'That needs only loopback and ordinary processes, and is meant for macOS, ARM and Docker: see docs/reference/proxies.md.';
+  'A live run needs only loopback and ordinary processes, and is meant for macOS, ARM and Docker: see docs/reference/proxies.md.';
 
 /**
  * Prepares the roles whose real processes or migrations run under the supervisor.
@@ -45,7 +45,7 @@ export function prepareSupervised(test: Test): ReadonlyMap<string, SupervisedHos
     isSupervised(test.nodes[role]!) ? hostsOf(test, role) : `the migrations of ${role}`,
   );
   if (reason !== undefined)
-    throw new ServiceError(`cannot simulate ${hosts.join(', ')}: ${reason}. ${USE_LIVE} ${LIVE_NEEDS}`);
+    throw new NotSimulatedError(`cannot simulate ${hosts.join(', ')}: ${reason}. ${LIVE_NEEDS}`);
   const missing = missingRequirements(
     roles.flatMap((role) => test.nodes[role]!.live!.requires ?? []),
     test.file,
@@ -183,7 +183,7 @@ export class SupervisedHosts implements PreparedNode {
           change[0].startsWith(`${folder}/`) && !isFolder(change) && !isBytecode(change) && !DISPOSABLE.test(change[0]),
       ) ?? [];
     if (path !== undefined)
-      throw new ServiceError(
+      throw new NotSimulatedError(
         `${name}: a migration has changed ${relative(folder, path)}, but a simulated node() sees only its writes to stores. ` +
           `Run that step before the test, or use command(['node', …]).`,
       );

@@ -1,6 +1,6 @@
 import type * as Library from 'js-redis-server/core';
 import type { Machine } from '../../../definition/nodes/node-implementation.ts';
-import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
 import type { DemotableSession, Peer } from '../../../hosts/tcp/session.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { READ_ONLY_TEXT } from '../demotion.ts';
@@ -44,7 +44,7 @@ function failRun(machine: Machine, error: Error): void {
 /** Ends the run with an error that names the real server. */
 export function refuseFeature(machine: Machine, feature: string): void {
   const advice = "install Redis (apt-get install redis-server gcc) and use redis({ engine: 'server' })";
-  failRun(machine, new ServiceError(`${feature} is not supported with js-redis-server: ${advice}`));
+  failRun(machine, new NotSimulatedError(`${feature} is not supported with js-redis-server: ${advice}`));
 }
 
 /**

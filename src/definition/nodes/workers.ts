@@ -1,0 +1,33 @@
+// Tells a queue worker, which never listens, from a server that does not listen yet. Both runners use these rules.
+import { readFileSync } from 'node:fs';
+import { hostsOf, isDependency, isSupervised, type Test } from '../tests/test.ts';
+
+/** A worker is ready once it has connected to another host, and has then been idle for this time. */
+export const WORKER_IDLE_MILLIS = 3_000;
+
+/**
+ * The commands that need not listen. An idle server looks just like a worker, so a role is left out if the test shows
+ * its address. If the test shows no address of any service, the first service is taken to be the server.
+ */
+export function possibleWorkersOf(test: Test): readonly string[] {
+  const { nodes, file } = test;
+  const services = Object.keys(nodes).filter((role) => !isDependency(nodes[role]!));
+  if (services.length < 2) return [];
+  const text = readFileSync(file, 'utf8') + JSON.stringify(Object.values(nodes).map((node) => node.configuration));
+  const servers = services.filter((role) => {
+    const name = `(?:${[role, ...hostsOf(test, role)].join('|')})`;
+    // A URL, `name:port`, `pick('name')`, `hosts('name')`, or a setting such as `API_HOST: 'name'`.
+    const address = String.raw`//${name}\b|\b${name}:[\d$]|(?:pick|host\w*)\W{1,4}${name}["']`;
+    return new RegExp(address, 'i').test(text);
+  });
+  return services
+    .slice(servers.length === 0 ? 1 : 0)
+    .filter((role) => !servers.includes(role) && isSupervised(nodes[role]!));
+}
+
+/** Why a host without `ready` is not ready. @param where restricts the ports that count */
+export function describeNotListening(mayBeWorker: boolean, where = ''): string {
+  return mayBeWorker
+    ? 'it neither listens on a TCP port, nor has connected to another node and become idle; if it never does, set "ready"'
+    : `it listens on no TCP port${where}; for a program that never does, set "ready"`;
+}

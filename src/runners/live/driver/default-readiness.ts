@@ -1,0 +1,48 @@
+import { POLL_MILLIS } from '../../../definition/nodes/role-life.ts';
+import { describeNotListening, possibleWorkersOf, WORKER_IDLE_MILLIS } from '../../../definition/nodes/workers.ts';
+import type { Test } from '../../../definition/tests/test.ts';
+import { isBusy } from '../../../support/processes.ts';
+import type { Host } from './host.ts';
+import type { Network } from './network.ts';
+
+const IDLE_POLLS = WORKER_IDLE_MILLIS / POLL_MILLIS;
+
+/** Decides whether a host without the hook `ready` has started: it listens, or it is an idle worker. */
+export class DefaultReadiness {
+  readonly #test: Test;
+  readonly #network: Network;
+  readonly #where: string;
+  readonly #possibleWorkers: readonly string[];
+  readonly #haveListened = new Set<string>();
+  readonly #workers = new Set<string>();
+  /** By the processes of a host, so that a restart begins anew. */
+  readonly #idlePolls = new Map<string, number>();
+
+  constructor(test: Test, network: Network, proxies: boolean) {
+    this.#test = test;
+    this.#network = network;
+    this.#where = proxies
+      ? ' that is known to be its own (see "fixedPorts" in docs/reference/proxies.md)'
+      : ' of 0.0.0.0';
+    this.#possibleWorkers = possibleWorkersOf(test);
+  }
+
+  /** To be called every `POLL_MILLIS`. Returns undefined if the host is ready. */
+  async whyNotReady(host: Host): Promise<string | undefined> {
+    const { name, role, groups } = host;
+    const polls = this.#idlePolls.get(groups.join()) ?? 0;
+    // Each trial asks again, and a search for listening sockets is slow.
+    if (polls >= IDLE_POLLS) return undefined;
+    if (await this.#network.isListening(name)) return void this.#haveListened.add(name);
+    const isServer = this.#haveListened.has(name);
+    if (!isServer && this.#test.nodes[role]!.live!.mayNotListen && this.#network.hasSettled(host)) return undefined;
+    if (isServer || !this.#possibleWorkers.includes(role)) return describeNotListening(false, this.#where);
+    const isIdle = this.#network.hasConnected(name) && !host.pids.some(isBusy);
+    this.#idlePolls.set(groups.join(), isIdle ? polls + 1 : Math.max(0, polls - 1));
+    if (isIdle && !this.#workers.has(name) && polls + 1 === IDLE_POLLS) {
+      this.#workers.add(name);
+      await this.#network.holdConnections(name);
+    }
+    return describeNotListening(true);
+  }
+}
