@@ -37,7 +37,11 @@ export function compileClockLibrary(source: string, output: string, others: read
 
 /** Compiles a library for `LD_PRELOAD`. The output is a copy, since servers may run as a user who cannot read the cache. */
 export function compileLibrary(sources: readonly string[], output: string): void {
-  const flags = ['-shared', '-fPIC', '-O2', '-ldl'];
+  compileCached(sources, ['-shared', '-fPIC', '-O2', '-ldl'], output);
+}
+
+/** Like `compileC`, but copies the output from the cache if possible. */
+export function compileCached(sources: readonly string[], flags: readonly string[], output: string): void {
   // The compiler prints its version and its target.
   const compiler = String(spawnSync('cc', ['-v']).stderr);
   const entry = cacheEntry(fileURLToPath(packageFile(sources[0]!)), 'library', [

@@ -71,7 +71,7 @@ test('without user namespaces, one message names the host and the alternative', 
   // The limit applies only within the namespace of this test.
   const limited = ['unshare', '-Ur', 'sh', '-c', 'echo 0 > /proc/sys/user/max_user_namespaces; exec "$@"', 'sh'];
   const stderr = expect.stringMatching(
-    /^.*cannot simulate api: .*cannot create user namespaces.*"capcheck live".*proxies\.md\.\n$/,
+    /^.*cannot simulate api: .*cannot create user namespaces.*proxies\.md\.\n.*npx capcheck live .*\n$/,
   );
   expect(execute([...limited, ...RUN])).toMatchObject({ status: 254, stderr });
 });

@@ -35,6 +35,6 @@ test('Galera is refused, with the alternative', async (context) => {
   requireHosts(context, 'mariadbd', 'rsync', '/usr/lib/galera/libgalera_smm.so');
   expect(await runBuiltCli(['run', 'galera'], { cwd: temporaryFolder() })).toMatchObject({
     code: 254,
-    err: expect.stringMatching(/cannot simulate galera\(\).*"capcheck live"/),
+    err: expect.stringMatching(/cannot simulate galera\(\).*\n.*npx capcheck live galera/),
   });
 });

@@ -160,6 +160,17 @@ export interface RoleHooks {
   promote?(context: RoleContext): unknown;
 }
 
+/** How a live run caches the migrated data of a store with one host. */
+export interface KeptData {
+  /** The entries of its data folder that hold all data once SIGTERM has ended the server. */
+  readonly entries: readonly string[];
+  /** Changes with the data on which the migrations begin, such as the schema. */
+  fingerprint(directory: string): string;
+  beforeStop?(host: LiveHost): Promise<unknown>;
+  /** Called when the server is ready again with the migrated data. */
+  afterRestart?(host: LiveHost): Promise<unknown>;
+}
+
 /** The live side of a node definition. */
 export interface LiveRole extends RoleHooks {
   /** Called at each start of a host. Must always return the same number of processes. */
@@ -174,6 +185,8 @@ export interface LiveRole extends RoleHooks {
   readonly front?: { readonly port: number; readonly argv: Argv; open(dataFolder: string): Front };
   /** For a store that has no processes, since its server already runs. */
   readonly server?: RunningServer;
+  /** For a store whose migrated data can be cached. */
+  readonly keptData?: KeptData;
   /** For a store: the programs that it starts by name, apart from the system's basic ones. */
   readonly tools?: readonly string[];
   /** For a store: further arguments of its first process, in a run in which no disk fails. */

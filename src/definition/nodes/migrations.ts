@@ -10,8 +10,8 @@ const MAX_SHOWN_CHARACTERS = 80;
 export interface MigrationOptions {
   /**
    * Migrations and fixtures: commands such as `[['python', 'manage.py', 'migrate']]`, which must exit with code 0. They run
-   * in order on the role's first host, with its `env` and working directory, when the stores are ready. The simulation
-   * caches their result until a file that they have read changes.
+   * in order on the role's first host, with its `env` and working directory, when the stores are ready. Their result
+   * is cached until a file that they have read changes.
    */
   readonly migrate?: readonly Argv[];
 }

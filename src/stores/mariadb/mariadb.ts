@@ -6,7 +6,7 @@ import { execute } from '../../support/processes.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { runningStore, type UrlOption } from '../gateway/node.ts';
-import { readSqlFiles } from '../sql/files.ts';
+import { hashSqlFiles, readSqlFiles } from '../sql/files.ts';
 import { query } from './connection.ts';
 import { mysqlProtocol } from './protocol.ts';
 import { loadSchema, sendSchema } from './schema.ts';
@@ -101,12 +101,13 @@ export function mariadb(options: MariadbOptions = {}): NodeDefinition {
       ready: ({ host }) => query(host.name, 'select 1'),
     },
   );
+  const fingerprint = (directory: string): string => hashSqlFiles(readSqlFiles('mariadb', [schema].flat(), directory));
   const { live, ...node } = implementationOf(store);
   return defineNode({
     ...node,
     save: saveTables,
     uncacheable: /engine\s*=?\s*['"`]?(?:memory|heap)\b|set\s+(?:@@)?global\b/i,
     supervised: { initialData: () => '' },
-    live: { ...live!, storePort, noSyncFlags: NO_SYNC },
+    live: { ...live!, storePort, noSyncFlags: NO_SYNC, keptData: { entries: ['db'], fingerprint } },
   });
 }

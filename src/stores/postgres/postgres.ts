@@ -66,6 +66,8 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
   const access = { query: queryPostgres, protocol: postgresProtocol, save: saveTables };
   if (options.url !== undefined)
     return runningStore('postgres', options, access, { afterReady: (context) => loadSchema(schema, context) });
+  const initialData = (directory: string): string => hashSqlFiles(readSqlFiles('postgres', schema, directory));
+  const isKept = keepMigrated && (options.count ?? 1) === 1;
   const store: NodeImplementation = {
     count: options.count ?? 1,
     isStore: true,
@@ -73,11 +75,12 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
     uncacheable:
       /copy\s[^;]{0,2000}?\sfrom\s+(?:program\b|e?'|%L)|\b(?:pg_read_\w*file|pg_ls_dir|lo_import)\s*\(|\bfile_fdw\b/i,
     hasSessions: true,
-    live: livePostgres(schema, options),
+    live: {
+      ...livePostgres(schema, options),
+      ...(isKept && { keptData: { entries: ['postgres'], fingerprint: initialData } }),
+    },
   };
   if (needsCommand('postgres', options)) {
-    const initialData = (directory: string): string => hashSqlFiles(readSqlFiles('postgres', schema, directory));
-    const isKept = keepMigrated && store.count === 1;
     return defineNode({ ...store, supervised: { ...supervisedPostgres(options), ...(isKept && { initialData }) } });
   }
   return defineNode({

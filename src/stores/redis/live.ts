@@ -1,8 +1,9 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { LiveHost, LiveRole, ProcessCommand } from '../../definition/nodes/live-role.ts';
+import type { KeptData, LiveHost, LiveRole, ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { execute } from '../../support/processes.ts';
 import { formatLines, type ServerSettings, type StoreOptions } from '../command-store.ts';
+import { waitUntil } from '../requests.ts';
 import { PORT, REDIS_SERVER } from './connection.ts';
 import { formatSentinelConfig, SENTINEL_HOOKS } from './sentinel.ts';
 
@@ -43,6 +44,18 @@ export function liveRedis(options: LiveOptions): LiveRole {
     const login = password === '' ? [] : ['--no-auth-warning', '-a', password];
     return execute(['redis-cli', '-e', '-s', resolve(data, settings.unixsocket), ...login, ...words]);
   };
+  const keptData: KeptData = {
+    entries: ['dump.rdb', 'appendonlydir', 'appendonly.aof'],
+    fingerprint: () => JSON.stringify(options),
+    beforeStop: (host) => administer(host, 'save'),
+    async afterRestart(host) {
+      await waitUntil(`${host.name} has loaded its data`, async () =>
+        /^loading:0/m.test(await administer(host, 'info', 'persistence')),
+      );
+      // Without persistence, a crash must still lose the migrated data.
+      rmSync(join(host.data, 'dump.rdb'));
+    },
+  };
   return {
     ...(count > 1 ? SENTINEL_HOOKS : { requires: [REDIS_SERVER] }),
     async terminateSessions(host, probability) {
@@ -56,6 +69,7 @@ export function liveRedis(options: LiveOptions): LiveRole {
     ...(count === 1 &&
       replica === undefined && {
         storePort: port,
+        ...(options.settings === undefined && { keptData }),
         noSyncFlags: ['--appendfsync', 'no'],
         // A replica of a master that it never reaches keeps its data.
         demote: (host, isDemoted) => administer(host, 'replicaof', ...(isDemoted ? [host.bind, '0'] : ['no', 'one'])),

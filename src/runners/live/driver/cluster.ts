@@ -11,12 +11,6 @@ import {
   type StartContext,
 } from '../../../definition/nodes/live-role.ts';
 import {
-  describeFailedMigration,
-  describeMigration,
-  migratingRolesOf,
-  MIGRATION_MILLIS,
-} from '../../../definition/nodes/migrations.ts';
-import {
   describeExits,
   describeReadyError,
   describeSlowStart,
@@ -30,7 +24,6 @@ import {
 } from '../../../definition/nodes/role-life.ts';
 import { workingFolder } from '../../../definition/nodes/working-folder.ts';
 import type { Plan } from '../../../definition/plan.ts';
-import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { hostsOf, isAtomic, isDependency, type ServiceTest } from '../../../definition/tests/test.ts';
 import { describeUnresolved } from '../../../definition/tests/unresolved-names.ts';
 import { describeExit } from '../../../history/text/exit.ts';
@@ -42,6 +35,7 @@ import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { within } from '../../../support/within.ts';
 import { trustFor } from '../aliases.ts';
 import { Clocks } from '../clocks.ts';
+import { Migrations } from '../migrations/migrations.ts';
 import { adviceFor, describeForeign } from '../proxies/advice.ts';
 import { HOST_FILES } from '../proxies/host-files.ts';
 import { ProxyNetwork } from '../proxies/proxy-network.ts';
@@ -105,7 +99,7 @@ export class Cluster {
     this.#journal = journal;
     this.#roles = startOrderOf(test);
     this.hosts = Object.keys(test.nodes).flatMap((role) =>
-      hostsOf(test, role).map((name) => new Host(name, role, (isFirst) => this.#launchesOf(name, isFirst), journal)),
+      hostsOf(test, role).map((name) => new Host(name, role, (isFirst) => this.launchesOf(name, isFirst), journal)),
     );
     const names = this.hosts.map(({ name }) => name);
     const has = (kind: FaultKind): boolean => plan.faults.some((fault) => fault.kind === kind);
@@ -150,7 +144,7 @@ export class Cluster {
     if (this.#mayWipe) await this.disks.keepPrepared();
     const migrating = this.#roles.find((role) => this.#liveOf(role).migrations !== undefined);
     for (const role of this.#roles) {
-      if (role === migrating) await this.#migrate();
+      if (role === migrating) await new Migrations(this, this.#journal).apply();
       this.#journal.progress(`starting ${role}`);
       const hosts = this.hosts.filter((host) => host.role === role);
       await this.#startHosts(hosts);
@@ -280,28 +274,14 @@ export class Cluster {
     }
   }
 
-  async #migrate(): Promise<void> {
-    for (const role of migratingRolesOf(this.test)) {
-      const host = this.host(hostsOf(this.test, role)[0]!);
-      for (const command of this.#liveOf(role).migrations!(this.#startOf(host.name, true))) {
-        this.#journal.progress(`running ${describeMigration(command.argv)}`);
-        const code = await host.runOnce(this.#launchesOf(host.name, true, [command])[0]!, MIGRATION_MILLIS);
-        if (code !== 0)
-          throw new ServiceError(
-            describeFailedMigration(host.name, command.argv, code) + this.#journal.lastOutputOf(host.name),
-          );
-      }
-    }
-  }
-
-  #startOf(name: string, isFirstStart: boolean): StartContext {
+  startOf(name: string, isFirstStart: boolean): StartContext {
     const { version, mode } = this.host(name);
     return { ...this.hostContextOf(name), isFirstStart, version, mode };
   }
 
   /** @param commands by default, the host's own processes */
-  #launchesOf(name: string, isFirstStart: boolean, commands?: readonly ProcessCommand[]): readonly Launch[] {
-    const context = this.#startOf(name, isFirstStart);
+  launchesOf(name: string, isFirstStart: boolean, commands?: readonly ProcessCommand[]): readonly Launch[] {
+    const context = this.startOf(name, isFirstStart);
     const live = this.#liveOf(this.host(name).role);
     const flags = isAtomic(this.test) ? (live.noSyncFlags ?? []) : [];
     return this.network.adapt(name, commands ?? live.processes(context)).map((command, i) => {

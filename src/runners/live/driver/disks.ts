@@ -90,8 +90,8 @@ export class Disks {
   }
 
   /** Gives the disks to the user `nobody`, for servers that refuse to run as root. */
-  async handOver(): Promise<void> {
-    const folders = [...this.#mebibytes.keys()].map((host) => this.dataOf(host));
+  async handOver(hosts: readonly string[] = [...this.#mebibytes.keys()]): Promise<void> {
+    const folders = hosts.map((host) => this.dataOf(host));
     if (canBecomeNobody()) await Promise.all(folders.map(giveToNobody));
   }
 

@@ -11,7 +11,7 @@ import { cached, cacheEntryAt, hashOf } from '../../../support/disk-cache.ts';
 import { isReadableFile, labelOf, labelOfFile } from '../../../support/content-label.ts';
 import { findProgram } from '../../../support/machine.ts';
 import { MICROS_PER_SECOND } from '../../../support/units.ts';
-import { cachedByFiles } from '../preparation/traced-cache.ts';
+import { cachedByFiles } from '../../traced-cache.ts';
 import { interpreterOf } from './interpreter.ts';
 import { inheritedEnvironment } from './launches.ts';
 import { openHost } from './open-host.ts';

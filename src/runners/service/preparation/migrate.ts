@@ -1,12 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import { migratingRolesOf } from '../../../definition/nodes/migrations.ts';
 import type { PathListener } from '../../../definition/nodes/node-implementation.ts';
-import { startOrderOf } from '../../../definition/nodes/role-life.ts';
-import { hostsOf, isDependency, isSupervised } from '../../../definition/tests/test.ts';
+import { hostsOf, isSupervised } from '../../../definition/tests/test.ts';
 import { Simulation } from '../../../simulation/simulation.ts';
+import {
+  describeRepetition,
+  rolesBeforeMigrations,
+  WAITING_FOR_MIGRATIONS,
+  whyOrderPreventsCaching,
+} from '../../migration-rules.ts';
+import { cachedByFiles } from '../../traced-cache.ts';
 import type { Deployment } from '../deployment.ts';
 import { EMPTY_STATE, type InitialState } from '../deployment.ts';
-import { cachedByFiles } from './traced-cache.ts';
 
 /** No run has this seed, so none generates the ids that the migrations have stored. */
 const SEED = -1;
@@ -28,17 +33,15 @@ export function migrate(deployment: Deployment): Migrated {
   const { test } = deployment;
   const migrating = migratingRolesOf(test);
   if (migrating.length === 0) return EMPTY_STATE;
-  const order = startOrderOf(test);
-  const earlier = order.slice(
-    0,
-    order.findIndex((role) => migrating.includes(role)),
-  );
-  const service = earlier.find((role) => !isDependency(test.nodes[role]!));
-  if (service !== undefined)
-    return repeated(`${service} starts before them; if they do not need it, list it after ${migrating[0]}`);
+  const obstacle = whyOrderPreventsCaching(test);
+  if (obstacle !== undefined) return repeated(obstacle);
+  const earlier = rolesBeforeMigrations(test);
   const key = deployment.fingerprint([...earlier, ...migrating]);
-  return cachedByFiles([test.file, test.exportName, 'migrations'], key, (onPath) =>
-    simulate(deployment, earlier, onPath),
+  return cachedByFiles(
+    [test.file, test.exportName, 'migrations'],
+    key,
+    (onPath) => simulate(deployment, earlier, onPath),
+    () => deployment.watcher.onStep(WAITING_FOR_MIGRATIONS),
   );
 }
 
@@ -71,5 +74,5 @@ function simulate(deployment: Deployment, dependencies: readonly string[], onPat
 }
 
 function repeated(reason: string): Migrated {
-  return { ...EMPTY_STATE, caveat: `Each run repeats the migrations, since ${reason}.` };
+  return { ...EMPTY_STATE, caveat: describeRepetition(reason) };
 }

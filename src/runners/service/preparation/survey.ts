@@ -3,13 +3,13 @@ import type { PathListener, PreparedNode } from '../../../definition/nodes/node-
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { allHosts, isSupervised } from '../../../definition/tests/test.ts';
 import { Simulation } from '../../../simulation/simulation.ts';
+import { cachedByFiles } from '../../traced-cache.ts';
 import type { HostFiles } from '../commands/supervised-role.ts';
 import type { Deployment } from '../deployment.ts';
 import { EMPTY_STATE, type InitialState } from '../deployment.ts';
 import { awaitStart, type Start } from '../readiness.ts';
 import { runTask } from '../setup-phase.ts';
 import type { Migrated } from './migrate.ts';
-import { cachedByFiles } from './traced-cache.ts';
 
 /** A first start that is shorter than this is not worth keeping, so each run repeats it. */
 const MIN_MIGRATION_MICROS = 100_000;
@@ -50,6 +50,7 @@ function surveyCommands(deployment: Deployment, migrated: Migrated): Surveyed {
         [test.file, test.exportName, 'survey'],
         [migrated.id ?? '', ...deployment.fingerprint([...nodes.keys()])],
         measure,
+        deployment.watcher.onEvent,
       )
     : measure();
   const kept = new Map(migrated.kept);

@@ -1,9 +1,9 @@
 import { readdirSync, rmSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { cachedByFiles } from '../../../../src/runners/service/preparation/traced-cache.ts';
-import { writeProject } from '../../../helpers/project.ts';
-import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
+import { cachedByFiles } from '../../../src/runners/traced-cache.ts';
+import { writeProject } from '../../helpers/project.ts';
+import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 let folder: string;
 let cache: string;

@@ -1,0 +1,61 @@
+import {
+  type LiveHost,
+  OWN_PORTS,
+  type ProcessCommand,
+  type StartContext,
+} from '../../../definition/nodes/live-role.ts';
+import type { Test } from '../../../definition/tests/test.ts';
+import { type Image, readImage } from '../../../support/folder-image.ts';
+import { findProgram } from '../../../support/machine.ts';
+import { fingerprintOf } from '../../traced-cache.ts';
+import { trustFor } from '../aliases.ts';
+
+/** Variables that differ between shells or runs, and configure no application. */
+const INCIDENTAL =
+  /^(?:_|OLDPWD|PWD|SHLVL|WINDOWID|COLUMNS|LINES|npm_lifecycle_\w+|(?:CAPCHECK|TERM|TMUX|SSH|VSCODE|VITEST|XDG_SESSION)(?:_\w+)?)$/;
+
+/** A role's migrations or a store's server, with names in place of the addresses and ports that each run chooses anew. */
+export function stableCommandsOf(test: Test, role: string, context: StartContext): readonly ProcessCommand[] {
+  const live = test.nodes[role]!.live!;
+  const stable = (host: LiveHost): LiveHost => ({ ...host, ...OWN_PORTS, address: host.name, bind: host.name });
+  const named = {
+    ...context,
+    host: stable(context.host),
+    hosts: context.hosts.map(stable),
+    hostsOf: (other: string) => context.hostsOf(other).map(stable),
+  };
+  return live.migrations?.(named) ?? live.processes(named);
+}
+
+/** All that a migrating role or a store contributes to the migrated data, except for the files that the migrations read. */
+export function keyOf(test: Test, role: string, context: StartContext): string {
+  const commands = stableCommandsOf(test, role, context);
+  const { keptData } = test.nodes[role]!.live!;
+  if (keptData !== undefined) {
+    const program = String(commands[0]!.argv[0]);
+    return JSON.stringify([
+      role,
+      commands,
+      fingerprintOf(findProgram(program) ?? program, false),
+      keptData.fingerprint(context.directory),
+    ]);
+  }
+  const inherited = Object.keys(process.env)
+    .filter((name) => !INCIDENTAL.test(name) && !(name in trustFor(test)))
+    .sort();
+  return JSON.stringify([
+    role,
+    commands,
+    inherited.map((name) => [name, process.env[name]]),
+    describeFiles(context.host.data),
+  ]);
+}
+
+/** The names and contents of all files in a folder, as text that can be searched. */
+export function describeFiles(folder: string): string {
+  const describe = (image: Image): unknown => {
+    if ('entries' in image) return [...image.entries].map(([name, entry]) => [name, describe(entry)]);
+    return 'bytes' in image ? [image.mode, image.bytes.toString('latin1')] : image;
+  };
+  return JSON.stringify(describe(readImage(folder)));
+}

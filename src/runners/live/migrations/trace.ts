@@ -1,0 +1,115 @@
+import { spawnSync } from 'node:child_process';
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { compileCached } from '../../../support/compile-c.ts';
+import { fingerprintOf, type Input, listingOf, statusOf, TICK_MILLIS, VOLATILE } from '../../traced-cache.ts';
+import type { Endpoint } from '../driver/sockets.ts';
+
+/** Logs and compiled code, which change without an effect on the data. Each runtime checks such code against its source. */
+const DISPOSABLE = /\/(?:__pycache__|cache\/bootsnap|node-compile-cache|\.npm\/_logs)(?:\/|$)|\.log$/;
+/** Each run with namespaces has new copies of these files. */
+const NAME_FILES = /^\/etc\/(?:hosts|resolv\.conf)$/;
+/** The C library looks up names and writes logs through these sockets. */
+const SYSTEM_SOCKET = /\/run\/(?:nscd|systemd)\/|^\/dev\/log$/;
+const DNS_PORT = 53;
+
+/** The files and connections that the migrations of one host use. `trace.c` describes the records. */
+export class Trace {
+  /** Prefix of the command line for a traced program. */
+  readonly prefix: readonly [program: string, records: string, sent: string];
+  readonly #startMillis = Date.now() - TICK_MILLIS;
+
+  /** @param path the start of the paths of its files @throws Error if this machine cannot trace programs */
+  constructor(path: string) {
+    if (process.platform !== 'linux') throw new Error('that requires Linux');
+    this.prefix = [`${path}.tracer`, `${path}.records`, `${path}.sent`];
+    const [program, ...files] = this.prefix;
+    compileCached(['src/runners/live/migrations/trace.c'], ['-O2'], program);
+    for (const file of files) {
+      writeFileSync(file, '');
+      // A migration may run as `nobody`.
+      chmodSync(file, 0o666);
+    }
+    if (
+      spawnSync(program, [...files, '/bin/sh', '-c', ':'], { cwd: '/', env: {} }).status !== 0 ||
+      !this.isComplete ||
+      !existsSync('/proc/self')
+    )
+      throw new Error('that requires ptrace and /proc');
+  }
+
+  get isComplete(): boolean {
+    return this.#records('?').length === 0;
+  }
+
+  /** All bytes that were written to sockets. */
+  get sent(): string {
+    return readFileSync(this.prefix[2], 'latin1');
+  }
+
+  /** Without name lookups, which also connect to port 0 to sort their results. */
+  get connections(): readonly Endpoint[] {
+    return this.#records('c')
+      .map((text) => ({ port: Number.parseInt(text, 10), address: text.replace(/^\d+ (?:::ffff:)?/, '') }))
+      .filter(({ port }) => port !== 0 && port !== DNS_PORT);
+  }
+
+  /** The Unix sockets of servers that still run, such as Docker's. What those servers read is unknown. */
+  get unixSockets(): readonly string[] {
+    return this.#records('u').filter((path) => existsSync(path) && !SYSTEM_SOCKET.test(path));
+  }
+
+  get written(): readonly string[] {
+    return this.#paths('w');
+  }
+
+  /**
+   * The current state of all paths that were used outside the folder of the run. That includes the written ones, so a
+   * cached result is used only while they are as the migrations left them.
+   *
+   * @returns undefined if another process has changed a path meanwhile, so that either version may have been read
+   */
+  inputs(isOfRun: (path: string) => boolean): readonly Input[] | undefined {
+    const [listed, existing, missing, written] = ['l', 'r', 'm', 'w'].map((kind) => new Set(this.#paths(kind)));
+    const inputs = this.#paths('lrmw')
+      .filter((path) => !isOfRun(path))
+      .map((path): Input => [path, listed!.has(path), fingerprintOf(path, listed!.has(path))]);
+    const isOwn = (path: string): boolean =>
+      DISPOSABLE.test(path) || written!.has(path) || (path !== '/' && isOwn(join(path, '..')));
+    const isNew = (path: string): boolean => (statusOf(path)?.ctimeMs ?? 0) >= this.#startMillis && !isOwn(path);
+    const hasChanged = ([path, isListed]: Input): boolean => {
+      const status = statusOf(path);
+      if ((status === undefined ? existing : missing)!.has(path)) return !isOwn(path);
+      if (status?.isDirectory() !== true) return isNew(path);
+      // A folder also changes when bytecode is written to it, so only new entries count.
+      return (
+        isListed &&
+        isNew(path) &&
+        listingOf(path).some((name) => this.#isNewEntry(join(path, name)) && !isOwn(join(path, name)))
+      );
+    };
+    return inputs.some(hasChanged) ? undefined : inputs;
+  }
+
+  /** Moving a folder changes its ctime alone, whereas a change among its entries also sets its mtime. */
+  #isNewEntry(path: string): boolean {
+    const status = statusOf(path);
+    if (status === undefined) return false;
+    const isInPlace = status.isDirectory() && status.ctimeNs === status.mtimeNs && status.birthtimeMs > 0;
+    return (isInPlace ? status.birthtimeMs : status.ctimeMs) >= this.#startMillis;
+  }
+
+  /** `..` stays in a path, since it may follow a link. */
+  #paths(kinds: string): readonly string[] {
+    return this.#records(kinds)
+      .map((path) => path.replaceAll(/\/\.?(?=\/|$)/g, ''))
+      .filter(
+        (path) => path.startsWith('/') && ![VOLATILE, DISPOSABLE, NAME_FILES].some((ignored) => ignored.test(path)),
+      );
+  }
+
+  #records(kinds: string): readonly string[] {
+    const records = readFileSync(this.prefix[1], 'utf8').split('\0').slice(0, -1);
+    return [...new Set(records.filter((text) => kinds.includes(text[0]!)).map((text) => text.slice(1)))];
+  }
+}
