@@ -36,6 +36,7 @@ test.each([
   ['configured', 'hz 7', [], 'their changes to db cannot be cached'],
   ['default', 'a', [], "outside their host's data folder"],
   ['stored-address', 'PONG', ['--proxies'], 'differs in each run'],
+  ['rendered-address', 'PONG', ['--proxies'], 'differs in each run'],
   ['changed-by-service', 'a', ['--proxies'], 'holds'],
 ])('%s: the migrations run again', async (variant, expected, flags, text) => {
   const { run } = migratedProject('live');

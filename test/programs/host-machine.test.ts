@@ -6,6 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { command } from '../../src/definition/nodes/command.ts';
+import { NotSimulatedError } from '../../src/definition/tests/service-error.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { python, runHosts } from '../helpers/supervised-hosts.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -126,6 +127,8 @@ describe('errors name the host', () => {
   test('an endless loop', async () => {
     vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '0.5');
     const api = command(['sh', '-c', 'i=0; while :; do i=$((i + 1)); done']);
-    await expect(runHosts({ api })).rejects.toThrow(/^api: .* endless loop/);
+    const run = runHosts({ api });
+    await expect(run).rejects.toThrow(/^api: .* endless loop/);
+    await expect(run).rejects.toThrow(NotSimulatedError);
   });
 });

@@ -5,6 +5,7 @@ import { clipped } from './plain-text.ts';
 
 const MAX_LINES = 20;
 const MAX_LINE_LENGTH = 400;
+const MAX_PROGRESS_LENGTH = 160;
 const LINES_BEFORE_ERROR = 2;
 const LINES_FROM_ERROR = 14;
 /** The first error may be harmless, so the end of the output follows it. */
@@ -68,7 +69,7 @@ export class LastOutput {
     const line = this.lines.findLast(({ node }) => node === host);
     return line === undefined
       ? ''
-      : `; last output: ${clipped(stripVTControlCharacters(line.text).trim(), MAX_LINE_LENGTH)}`;
+      : `; last output: ${clipped(stripVTControlCharacters(line.text).trim(), MAX_PROGRESS_LENGTH)}`;
   }
 
   /** As `formatOutput`. Lines of several hosts are labelled. */

@@ -136,7 +136,8 @@ export class RunThread {
       if ('log' in message) return message;
       if ('exit' in message) this.#abandon(`the thread that runs the test ${message.exit}`);
       this.#step = 'step' in message ? message.step : undefined;
-      this.#reportStep();
+      // A wait repeats its step so often that `waitForReply` never times out.
+      if (this.#step?.startsWith('waiting for') === true) this.#reportStep();
       if ('progress' in message) onProgress?.(message.progress);
     }
   }

@@ -1,4 +1,4 @@
-import { readdirSync, realpathSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ProcessCommand, StartContext } from '../../../definition/nodes/live-role.ts';
@@ -18,7 +18,7 @@ import {
   WAITING_FOR_MIGRATIONS,
   whyOrderPreventsCaching,
 } from '../../migration-rules.ts';
-import { TracedEntry } from '../../traced-cache.ts';
+import { statusOf, TracedEntry } from '../../traced-cache.ts';
 import { trustFor } from '../aliases.ts';
 import type { Disks } from '../driver/disks.ts';
 import type { Host, Launch } from '../driver/host.ts';
@@ -141,8 +141,13 @@ export class Migrations {
   async #save(entry: TracedEntry<Migrated>, traces: ReadonlyMap<Host, Trace>, millis: number): Promise<void> {
     const { test, disks, network } = this.#cluster;
     const trusted = Object.values(trustFor(test));
-    const isOfRun = (path: string): boolean => `${path}/`.startsWith(`${disks.root}/`) || trusted.includes(path);
-    const inputs = [...traces.values()].map((trace) => trace.inputs(isOfRun));
+    // The data of another host is not in the key, so it counts as an input, which no later run can match.
+    const inputs = [...traces].map(([host, trace]) =>
+      trace.inputs(
+        (path) =>
+          trusted.includes(path) || (isInside(path, [disks.root]) && !isInside(path, this.#otherDataFolders(host))),
+      ),
+    );
     if (!inputs.every((some) => some !== undefined))
       return this.#journal.progress('the migrated data is not cached, since a file changed during the migrations');
     const [obstacle] = [...traces].flatMap(([host, trace]) => this.#whyUncacheable(host, trace) ?? []);
@@ -166,6 +171,7 @@ export class Migrations {
     const { test, disks, network } = this.#cluster;
     const { sent, unixSockets, written } = trace;
     if (!trace.isComplete) return 'one of their processes cannot be traced';
+    if (sent === undefined) return 'they send too much data';
     if (unixSockets.length > 0) return `they connect to ${unixSockets[0]}`;
     for (const to of trace.connections) {
       const name = network.hostAt(host.name, to);
@@ -175,19 +181,21 @@ export class Migrations {
         return `their changes to ${name} cannot be cached`;
     }
     const data = disks.dataOf(host.name);
-    const transient = [
-      ...allHosts(test)
-        .map((name) => disks.dataOf(name))
-        .filter((folder) => folder !== data),
-      ...(disks.isolates(host.name) ? [realpathSync(dirname(test.file))] : []),
-    ];
-    const lost = written.find((path) => transient.some((folder) => path.startsWith(`${folder}/`)));
+    const overlay = disks.isolates(host.name) ? [realpathSync(dirname(test.file))] : [];
+    const lost = written.find((path) => isInside(path, [...this.#otherDataFolders(host), ...overlay]));
     if (lost !== undefined) return `they change ${lost}, which is outside their host's data folder`;
-    const stored = sent + describeFiles(data);
-    const value = this.#valuesOfRun(host).find((one) =>
-      new RegExp(`(?<!\\d)${one.replaceAll(/\W/g, '\\$&')}(?!\\d)`).test(stored),
-    );
+    const files = written.filter((path) => !isInside(path, [disks.root]) && statusOf(path)?.isFile() === true);
+    const stored = [sent, describeFiles(data), ...files.map((path) => readFileSync(path, 'latin1'))];
+    const value = this.#valuesOfRun(host).find((one) => {
+      const pattern = new RegExp(`(?<!\\d)${one.replaceAll(/\W/g, '\\$&')}(?!\\d)`);
+      return stored.some((text) => pattern.test(text));
+    });
     return value && `they store ${value}, a path or an address that differs in each run`;
+  }
+
+  #otherDataFolders(host: Host): readonly string[] {
+    const { test, disks } = this.#cluster;
+    return allHosts(test).flatMap((name) => (name === host.name ? [] : disks.dataOf(name)));
   }
 
   /** The texts in a host's commands that will be different in the next run. */
@@ -236,4 +244,8 @@ export class Migrations {
   #noteRepetition(reason: string): void {
     this.#journal.caveat(describeRepetition(reason));
   }
+}
+
+function isInside(path: string, folders: readonly string[]): boolean {
+  return folders.some((folder) => `${path}/`.startsWith(`${folder}/`));
 }

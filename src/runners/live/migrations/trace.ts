@@ -1,16 +1,17 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileCached } from '../../../support/compile-c.ts';
 import { fingerprintOf, type Input, listingOf, statusOf, TICK_MILLIS, VOLATILE } from '../../traced-cache.ts';
 import type { Endpoint } from '../driver/sockets.ts';
 
-/** Logs and compiled code, which change without an effect on the data. Each runtime checks such code against its source. */
-const DISPOSABLE = /\/(?:__pycache__|cache\/bootsnap|node-compile-cache|\.npm\/_logs)(?:\/|$)|\.log$/;
+/** Compiled code and npm's logs, which change without an effect on the data. Each runtime checks such code against its source. */
+const DISPOSABLE = /\/(?:__pycache__|cache\/bootsnap|node-compile-cache|\.npm\/_logs)(?:\/|$)/;
 /** Each run with namespaces has new copies of these files. */
 const NAME_FILES = /^\/etc\/(?:hosts|resolv\.conf)$/;
 /** The C library looks up names and writes logs through these sockets. */
 const SYSTEM_SOCKET = /\/run\/(?:nscd|systemd)\/|^\/dev\/log$/;
+const MAX_SENT_BYTES = 2 ** 28;
 const DNS_PORT = 53;
 
 /** The files and connections that the migrations of one host use. `trace.c` describes the records. */
@@ -42,9 +43,9 @@ export class Trace {
     return this.#records('?').length === 0;
   }
 
-  /** All bytes that were written to sockets. */
-  get sent(): string {
-    return readFileSync(this.prefix[2], 'latin1');
+  /** All bytes that were written to sockets; undefined if there are too many to search. */
+  get sent(): string | undefined {
+    return statSync(this.prefix[2]).size > MAX_SENT_BYTES ? undefined : readFileSync(this.prefix[2], 'latin1');
   }
 
   /** Without name lookups, which also connect to port 0 to sort their results. */
@@ -59,8 +60,9 @@ export class Trace {
     return this.#records('u').filter((path) => existsSync(path) && !SYSTEM_SOCKET.test(path));
   }
 
+  /** Without logs. */
   get written(): readonly string[] {
-    return this.#paths('w');
+    return this.#paths('w').filter((path) => !path.endsWith('.log'));
   }
 
   /**
@@ -70,16 +72,19 @@ export class Trace {
    * @returns undefined if another process has changed a path meanwhile, so that either version may have been read
    */
   inputs(isOfRun: (path: string) => boolean): readonly Input[] | undefined {
-    const [listed, existing, missing, written] = ['l', 'r', 'm', 'w'].map((kind) => new Set(this.#paths(kind)));
+    const listed = new Set(this.#paths('l'));
+    const existing = new Set(this.#paths('r'));
+    const missing = new Set(this.#paths('m'));
+    const written = new Set(this.#paths('w'));
     const inputs = this.#paths('lrmw')
-      .filter((path) => !isOfRun(path))
-      .map((path): Input => [path, listed!.has(path), fingerprintOf(path, listed!.has(path))]);
+      .filter((path) => !isOfRun(path) && !(written.has(path) && path.endsWith('.log')))
+      .map((path): Input => [path, listed.has(path), fingerprintOf(path, listed.has(path))]);
     const isOwn = (path: string): boolean =>
-      DISPOSABLE.test(path) || written!.has(path) || (path !== '/' && isOwn(join(path, '..')));
+      DISPOSABLE.test(path) || written.has(path) || (path !== '/' && isOwn(join(path, '..')));
     const isNew = (path: string): boolean => (statusOf(path)?.ctimeMs ?? 0) >= this.#startMillis && !isOwn(path);
     const hasChanged = ([path, isListed]: Input): boolean => {
       const status = statusOf(path);
-      if ((status === undefined ? existing : missing)!.has(path)) return !isOwn(path);
+      if ((status === undefined ? existing : missing).has(path)) return !isOwn(path);
       if (status?.isDirectory() !== true) return isNew(path);
       // A folder also changes when bytecode is written to it, so only new entries count.
       return (
