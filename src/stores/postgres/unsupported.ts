@@ -1,5 +1,5 @@
 // Features that would silently behave differently in the shared session of PGlite, or block it.
-import { NotSimulatedError, ServiceError } from '../../definition/tests/service-error.ts';
+import { NotSimulatedError } from '../../definition/tests/service-error.ts';
 
 type Patterns = Readonly<Record<string, RegExp>>;
 
@@ -48,7 +48,7 @@ export function bodiesOf(sql: string): { readonly text: string; readonly isStore
   }));
 }
 
-export function needsServer(feature: string): ServiceError {
+export function needsServer(feature: string): NotSimulatedError {
   return new NotSimulatedError(
     `${feature} is not supported with PGlite: install PostgreSQL (apt-get install postgresql gcc) ` +
       "and use postgres({ engine: 'server' })",

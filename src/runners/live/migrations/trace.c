@@ -32,17 +32,17 @@ static const struct {
   const char *arguments;
 } CALLS[] = {
 #ifdef SYS_open
-    {SYS_open, "o"},         {SYS_stat, "r"},        {SYS_lstat, "r"},       {SYS_access, "r"},
-    {SYS_readlink, "r"},     {SYS_creat, "w"},       {SYS_mkdir, "n"},       {SYS_rmdir, "w"},
-    {SYS_unlink, "w"},       {SYS_rename, "ww"},     {SYS_link, "rw"},       {SYS_symlink, "-w"},
-    {SYS_chmod, "w"},        {SYS_getdents, "l"},
+    {SYS_open, "o"},           {SYS_stat, "r"},        {SYS_lstat, "r"},       {SYS_access, "r"},
+    {SYS_readlink, "r"},       {SYS_creat, "w"},       {SYS_mkdir, "n"},       {SYS_rmdir, "w"},
+    {SYS_unlink, "w"},         {SYS_rename, "ww"},     {SYS_link, "rw"},       {SYS_symlink, "-w"},
+    {SYS_chmod, "w"},          {SYS_getdents, "l"},
 #endif
-    {SYS_openat, "do"},      {SYS_newfstatat, "dr"}, {SYS_statx, "dr"},      {SYS_faccessat, "dr"},
-    {SYS_faccessat2, "dr"},  {SYS_readlinkat, "dr"}, {SYS_execve, "r"},      {SYS_execveat, "dr"},
-    {SYS_chdir, "r"},        {SYS_mkdirat, "dn"},    {SYS_unlinkat, "dw"},   {SYS_renameat, "dwdw"},
-    {SYS_renameat2, "dwdw"}, {SYS_linkat, "drdw"},   {SYS_symlinkat, "-dw"}, {SYS_truncate, "w"},
-    {SYS_fchmodat, "dw"},    {SYS_getdents64, "l"},  {SYS_connect, "-c"},    {SYS_write, "sb"},
-    {SYS_sendto, "sb"},      {SYS_writev, "sv"},     {SYS_sendmsg, "sm"},    {SYS_openat2, "!"},
+    {SYS_openat, "do"},        {SYS_newfstatat, "dr"}, {SYS_statx, "dr"},      {SYS_faccessat, "dr"},
+    {SYS_faccessat2, "dr"},    {SYS_readlinkat, "dr"}, {SYS_execve, "r"},      {SYS_execveat, "dr"},
+    {SYS_chdir, "r"},          {SYS_mkdirat, "dn"},    {SYS_unlinkat, "dw"},   {SYS_renameat, "dwdw"},
+    {SYS_renameat2, "dwdw"},   {SYS_linkat, "drdw"},   {SYS_symlinkat, "-dw"}, {SYS_truncate, "w"},
+    {SYS_fchmodat, "dw"},      {SYS_getdents64, "l"},  {SYS_connect, "-c"},    {SYS_write, "sb"},
+    {SYS_sendto, "sb"},        {SYS_writev, "sv"},     {SYS_sendmsg, "sm"},    {SYS_openat2, "!"},
     {SYS_io_uring_setup, "!"},
 };
 enum { CALL_COUNT = sizeof CALLS / sizeof *CALLS, FAILED = 125, NOT_FOUND = 127 };
@@ -126,25 +126,41 @@ static void record_call(const char *letter, const uint64_t *argument) {
   int folder = AT_FDCWD;
   struct msghdr message;
   for (; *letter; letter++, argument++) switch (*letter) {
-    case 'd': folder = *argument; break;
+    case 'd':
+      folder = *argument;
+      break;
     case 'r':
     case 'w':
-    case 'n': record_path(*letter, folder, *argument); break; // n: a path that changes only if it is new
-    case 'o': record_path(kind_of_open(argument[1]), folder, *argument); break;
-    case 'l': record('l', path_of(*argument)); break;
-    case 'c': record_connection(*argument, argument[1]); break;
+    case 'n':
+      record_path(*letter, folder, *argument);
+      break; // n: a path that changes only if it is new
+    case 'o':
+      record_path(kind_of_open(argument[1]), folder, *argument);
+      break;
+    case 'l':
+      record('l', path_of(*argument));
+      break;
+    case 'c':
+      record_connection(*argument, argument[1]);
+      break;
     case 's': // The data counts only for a socket. The standard streams may be sockets too.
       if ((int)*argument <= STDERR_FILENO || strncmp(path_of(*argument), "socket:", 7) != 0) return;
       break;
-    case 'b': copy_bytes(*argument, argument[1]); break;
-    case 'v': copy_vectors(*argument, argument[1]); break;
+    case 'b':
+      copy_bytes(*argument, argument[1]);
+      break;
+    case 'v':
+      copy_vectors(*argument, argument[1]);
+      break;
     case 'm':
-      if (peek(*argument, &message, sizeof message) > 0) copy_vectors((unsigned long)message.msg_iov, message.msg_iovlen);
+      if (peek(*argument, &message, sizeof message) > 0)
+        copy_vectors((unsigned long)message.msg_iov, message.msg_iovlen);
     }
 }
 
 static int install_filter(void) {
-  struct sock_filter rules[2 * CALL_COUNT + 2] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr))};
+  struct sock_filter rules[2 * CALL_COUNT + 2] = {
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr))};
   for (int i = 0; i < CALL_COUNT; i++) {
     unsigned action = *CALLS[i].arguments == '!' ? SECCOMP_RET_ERRNO | ENOSYS : SECCOMP_RET_TRACE | i;
     rules[2 * i + 1] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, CALLS[i].number, 0, 1);
