@@ -29,7 +29,7 @@ const MAX_ENTRIES = 100;
 export const VOLATILE: RegExp = /^\/(?:(?:dev|proc|run|sys)(?!\/shm\/)(?:\/.*)?|tmp|var\/tmp)$/;
 /** The exit code that `flock` is told to use after its timeout. */
 const LOCKED = 99;
-const REPORT_ENTRY = /^(?:cases|logs|runs|results\.jsonl.*|.*\.html)$/;
+const REPORT_ENTRY = /^(?:cases|logs|runs|results\.jsonl.*|shard-.*\.json|.*\.html)$/;
 /** The times of files lag behind the clock by up to a tick of the kernel. */
 export const TICK_MILLIS = 10;
 

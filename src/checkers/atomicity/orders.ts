@@ -1,7 +1,16 @@
 // The serial orders that could explain a trial.
 import { canonicalText } from '../../history/canonical.ts';
 import { EXCEPTIONS } from './exceptions.ts';
-import { type CallPoint, type Experiment, faultOf, isJob, isPoll, isRequest, plainActor } from './experiment.ts';
+import {
+  type CallPoint,
+  type Experiment,
+  faultOf,
+  isJob,
+  isPoll,
+  isRequest,
+  kindOf,
+  plainActor,
+} from './experiment.ts';
 import { dataCallsOf, type FinishedActor, type Trial } from './trial.ts';
 
 export interface Candidate {
@@ -22,16 +31,26 @@ interface Form extends Pick<Candidate, 'exceptions'> {
   readonly parts: readonly Part[];
 }
 
-const known = new WeakMap<Trial, readonly Candidate[]>();
+const known = { all: new WeakMap<Trial, readonly Candidate[]>(), writers: new WeakMap<Trial, readonly Candidate[]>() };
+
+/** The kinds of job that the experiment does not list, and that have changed nothing in its trial. */
+export function idleJobsOf({ actors, experiment }: Trial): readonly string[] {
+  const busy = actors.filter((actor, i) => actor.hasWritten || i < experiment.actors.length).map(kindOf);
+  return actors.filter(isJob).flatMap(({ job }) => (busy.includes(job) ? [] : [job]));
+}
 
 /**
  * The orders of a trial's actors that keep their order in real time: an actor that had ended before another one began comes
  * first. No client sees when a job runs, so each job may also follow its request at once. Orders without an exception come first.
+ *
+ * @param jobs with `writers`, the `idleJobsOf` the trial get no place in the orders, and run whenever they are due
  */
-export function candidatesOf(trial: Trial): readonly Candidate[] {
-  if (known.has(trial)) return known.get(trial)!;
+export function candidatesOf(trial: Trial, jobs: 'all' | 'writers' = 'all'): readonly Candidate[] {
+  if (known[jobs].has(trial)) return known[jobs].get(trial)!;
+  const omitted = jobs === 'all' ? [] : idleJobsOf(trial);
+  const positions = trial.actors.flatMap((actor, i) => (omitted.includes(kindOf(actor)) ? [] : [i]));
   let forms: readonly Form[] = [{ parts: [], exceptions: [] }];
-  for (const position of trial.actors.keys())
+  for (const position of positions)
     forms = formsOf(trial, position).flatMap((own) =>
       forms.map(({ parts, exceptions }) => ({
         parts: [...parts, ...own.parts],
@@ -44,7 +63,7 @@ export function candidatesOf(trial: Trial): readonly Candidate[] {
     for (const order of [...sequences, ...sequences.map(withJobsAtOnce)].flatMap((one) => ordersFor(trial, one)))
       if (!distinct.has(keyOf(order))) distinct.set(keyOf(order), { order, exceptions });
   }
-  return known.set(trial, [...distinct.values()]).get(trial)!;
+  return known[jobs].set(trial, [...distinct.values()]).get(trial)!;
 }
 
 /** Equal for equal orders. */

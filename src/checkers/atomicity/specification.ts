@@ -3,9 +3,9 @@
 import { type Accepted, appliesTo, covers } from './accept.ts';
 import { compareRows, type Difference, isInTimestamp, rowOf } from './differences.ts';
 import { cachesIn, exceptionFor, type ServiceFacts } from './exceptions.ts';
-import { type Experiment, inOrder } from './experiment.ts';
+import { type Experiment, inOrder, kindOf } from './experiment.ts';
 import { knownAmong } from './known-damage.ts';
-import { candidatesOf, keyOf } from './orders.ts';
+import { type Candidate, candidatesOf, idleJobsOf, keyOf } from './orders.ts';
 import { isReplyTable, learnShapes, learnValues, type Outcome, outcomeOf } from './outcome.ts';
 import { pairReplies } from './replies.ts';
 import type { Trial } from './trial.ts';
@@ -113,13 +113,13 @@ export class Specification implements ServiceFacts {
 
   /** The serial orders that could explain a trial, the likeliest first. */
   ordersOf(trial: Trial): readonly Experiment[] {
-    return candidatesOf(trial).flatMap(({ order }) => (this.isImpossible(order) ? [] : [order]));
+    return this.#candidatesOf(trial).flatMap(({ order }) => (this.isImpossible(order) ? [] : [order]));
   }
 
   /** Compares a trial with the runs of all its serial orders. Undefined if none of them has run. */
   compare(trial: Trial): Comparison | undefined {
     const comparisons: Comparison[] = [];
-    for (const { order, exceptions } of candidatesOf(trial))
+    for (const { order, exceptions } of this.#candidatesOf(trial))
       for (const [run] of this.variantsOf(order).toSorted((a, b) => b.length - a.length)) {
         const own = this.compareWith(trial, run!);
         const comparison = { ...own, exceptions: [...exceptions, ...own.exceptions] };
@@ -167,6 +167,15 @@ export class Specification implements ServiceFacts {
   outcomeOf(trial: Trial): Outcome {
     if (!this.#outcomes.has(trial)) this.#outcomes.set(trial, outcomeOf({ variation: this.variation, trial }));
     return this.#outcomes.get(trial)!;
+  }
+
+  /** Jobs multiply the orders, but the place of a job that changes nothing matters only if it does write in another place. */
+  #candidatesOf(trial: Trial): readonly Candidate[] {
+    const idle = idleJobsOf(trial);
+    const few = candidatesOf(trial, 'writers');
+    const mayWrite = ({ order }: Candidate): boolean =>
+      this.runsOf(order).some(({ actors }) => actors.some((one) => one.hasWritten && idle.includes(kindOf(one))));
+    return idle.length > 0 && few.some(mayWrite) ? [...few, ...candidatesOf(trial)] : few;
   }
 
   #forget(): void {

@@ -48,6 +48,30 @@ export function readsThenWrites(own: readonly DataCall[], others: readonly DataC
   });
 }
 
+/**
+ * Whether a call that followed all calls of an intruder could as well have preceded them.
+ *
+ * @param own all calls of its actor in that race
+ * @param undisturbed the same call in a serial run that its actor begins
+ */
+export function commutesWith(
+  intruder: readonly DataCall[],
+  call: DataCall,
+  own: readonly DataCall[],
+  undisturbed: DataCall,
+): boolean {
+  // A transaction's snapshot and its commit concern all of its tables.
+  if (!shareData(transactionOf(call, { asFirst: own, asSecond: [] }), intruder)) return true;
+  const { kind, transaction, locks, isCompound, runsCode, reply } = call;
+  const isPlainRead = kind === 'read' && transaction === undefined && !locks && !isCompound && !runsCode;
+  return (
+    isPlainRead &&
+    reply?.rows !== undefined &&
+    reply.rows === undisturbed.reply?.rows &&
+    reply.checksum === undisturbed.reply.checksum
+  );
+}
+
 /** @param ordered the tables that the two serial orders leave in different states */
 export function conflictsOf(sides: readonly [Side, Side], ordered: Tables): readonly Conflict[] {
   const ones = accessesOf(sides[0], sides[1]);

@@ -152,14 +152,13 @@ export class Experimenter {
     return result;
   }
 
-  /** Repeats an experiment, and then its serial orders, in case the service has changed meanwhile. */
+  /** Repeats an experiment, and then its nearest serial order, in case the service has changed meanwhile. */
   async #confirm(first: Comparison): Promise<void> {
     const { specification, service } = this;
     const { experiment } = first.trial;
     const orders = specification.ordersOf(first.trial).filter(({ actors }) => actors.length > 0);
     if (!orders.every((order) => specification.repeats(order))) return;
     const trials = [first.trial];
-    let runs = 2;
     const compared = (): readonly Comparison[] => trials.filter(isComparable).map((one) => specification.compare(one)!);
     const repeats = (): number => repeatedAmong(compared()).length;
     const repeat = async (again: Experiment): Promise<void> => {
@@ -178,8 +177,11 @@ export class Experimenter {
     if (repeats() < 2) return;
     const mayBeChance = (): boolean =>
       attempts > MIN_REPEATS || first.differences.every(isReordering) || mayBeRandom(first, specification);
-    do for (const order of orders) await this.runOrder(order);
-    while (repeats() > 0 && mayBeChance() && ++runs < MAX_RANDOM_RUNS);
+    const nearest = orders.find((order) => keyOf(order) === keyOf(first.serial.experiment)) ?? orders[0];
+    if (nearest !== undefined) await this.runOrder(nearest);
+    const hasChanged = nearest !== undefined && specification.variantsOf(nearest).length > 1;
+    for (let runs = 2; runs < MAX_RANDOM_RUNS && repeats() > 0 && (mayBeChance() || (hasChanged && runs === 2)); runs++)
+      for (const order of orders) await this.runOrder(order);
     for (const order of orders) await this.stabilize(order);
     const finding = findingOf(compared(), specification);
     if (repeats() >= MIN_REPEATS) for (const key of this.#keysOf(finding ?? first)) this.#confirmed.add(key);
@@ -191,16 +193,17 @@ export class Experimenter {
 
   /** Runs serial orders until one explains a trial: first those that have never run, and then again, to learn what varies. */
   async #compareAndRecord(trial: Trial, mayRepeat = true): Promise<Comparison | undefined> {
-    const orders = isComparable(trial) ? this.specification.ordersOf(trial) : [];
-    let comparison = orders.length === 0 ? undefined : this.specification.compare(trial);
-    const steps = [
-      ...orders.map((order) => () => this.observe(order)),
-      ...(mayRepeat ? orders : []).map((order) => () => this.stabilize(order)),
-    ];
-    for (const step of steps) {
-      if (comparison !== undefined && this.#isExplained(comparison)) break;
-      await step();
-      comparison = this.specification.compare(trial);
+    const ordersOf = (): readonly Experiment[] => (isComparable(trial) ? this.specification.ordersOf(trial) : []);
+    let comparison = isComparable(trial) ? this.specification.compare(trial) : undefined;
+    for (const step of mayRepeat ? (['observe', 'stabilize'] as const) : (['observe'] as const)) {
+      // A run may rule out its own order, or add further ones.
+      const tried = new Set<Experiment>();
+      const next = (): Experiment | undefined => ordersOf().find((order) => !tried.has(order));
+      for (let order = next(); order && !(comparison && this.#isExplained(comparison)); order = next()) {
+        tried.add(order);
+        await this[step](order);
+        comparison = this.specification.compare(trial);
+      }
     }
     this.#record(
       trial,

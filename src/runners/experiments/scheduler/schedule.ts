@@ -61,7 +61,11 @@ export class Schedule {
   async #step(step: Step): Promise<void> {
     const scheduler = this.#scheduler;
     const isFirst = this.listed[step.actor] === undefined;
-    const actor = (this.listed[step.actor] ??= await start(scheduler, this.#experiment.actors[step.actor]!));
+    const actor = (this.listed[step.actor] ??= await start(
+      scheduler,
+      this.#experiment.actors[step.actor]!,
+      this.#experiment.actors,
+    ));
     if (actor === undefined) return;
     resume(actor);
     const isStale = isFirst && actor.isPoll && this.#precedesWrite(actor);

@@ -1,18 +1,26 @@
 // The ways in which an actor starts. From its first call on, the scheduler treats all actors alike.
-import { type Actor, isRequest, type Job, type Request } from '../../../checkers/atomicity/experiment.ts';
+import { type Actor, isRequest, type Job, kindOf, type Request } from '../../../checkers/atomicity/experiment.ts';
 import type { Reply } from '../../../checkers/atomicity/trial.ts';
 import { sameValue } from '../../../history/canonical.ts';
 import { PAUSE_MILLIS, STALL_MILLIS } from '../timing.ts';
 import type { ActiveActor } from './active-actor.ts';
 import type { Scheduler } from './scheduler.ts';
 
-/** Starts an actor of an experiment. Undefined if it does not appear, as when its worker is busy. */
-export async function start(scheduler: Scheduler, actor: Actor): Promise<ActiveActor | undefined> {
+/**
+ * Starts an actor of an experiment. Undefined if it does not appear, as when its worker is busy.
+ *
+ * @param listed all actors of the experiment
+ */
+export async function start(
+  scheduler: Scheduler,
+  actor: Actor,
+  listed: readonly Actor[] = [],
+): Promise<ActiveActor | undefined> {
   const active = await (isRequest(actor)
     ? startRequest(scheduler, actor, (sender) => scheduler.service.perform(actor, sender))
     : actor.isPoller
       ? startPoll(scheduler, actor)
-      : startJob(scheduler, actor));
+      : startJob(scheduler, actor, listed));
   if (active !== undefined) active.isListed = true;
   return active;
 }
@@ -36,11 +44,20 @@ export async function startRequest(
 }
 
 /** Delivers wake-ups until the job has appeared. A fork needs none. */
-async function startJob(scheduler: Scheduler, job: Job): Promise<ActiveActor | undefined> {
+async function startJob(scheduler: Scheduler, job: Job, listed: readonly Actor[]): Promise<ActiveActor | undefined> {
   const find = (): ActiveActor | undefined =>
     scheduler.stage.actors.find(({ identity, isListed }) => !isListed && sameValue(identity, job));
   const deadline = scheduler.busyMillis + scheduler.service.test.timeoutMillis;
-  while (find() === undefined && scheduler.busyMillis < deadline && (await deliverWakeUp(scheduler, job.caller)));
+  // A kind of job that the experiment does not mention may be occupying the worker.
+  const makeRoom = async (): Promise<boolean> => {
+    const kinds = listed.map(kindOf);
+    const other = scheduler.stage.actors.find(
+      (one) => one.isParked && one.wakeUp && !one.isPoll && one.kind && !kinds.includes(one.kind),
+    );
+    return other !== undefined && (await scheduler.run(other)) === 'ended';
+  };
+  while (find() === undefined && scheduler.busyMillis < deadline)
+    if (!(await deliverWakeUp(scheduler, job.caller)) && !(await makeRoom())) break;
   return find();
 }
 

@@ -141,13 +141,17 @@ export class Races {
   /** Whether the two send the same, and their order changes neither the calls, nor the data, nor the replies. */
   #areInterchangeable(forward: TrialResult, backward: TrialResult): boolean {
     const [one, other] = [forward, backward].map(({ trial: { actors, exchanges }, runs }) => ({
-      actors: actors.map((actor) => (isJob(actor) && !actor.isPoller ? [actor.job, actor.caller] : kindOf(actor))),
+      actors: actors.map((actor, i) =>
+        isJob(actor) && !actor.isPoller && i < this.#actors.length ? [actor.job, actor.caller] : kindOf(actor),
+      ),
       sent: exchanges?.flat().map(({ method, url, body }) => [method, url, body]),
       calls: runs.map(({ calls }) => calls.map(({ name }) => name)),
     }));
-    return (
-      sameValue(one, other) &&
-      this.#experimenter.specification.compareWith(forward.trial, backward.trial).differences.length === 0
+    if (!sameValue(one, other)) return false;
+    // Whichever of two equal requests comes first may get another reply than the second.
+    const actors = backward.trial.actors.map((actor, i) => ({ ...actor, caller: forward.trial.actors[i]!.caller }));
+    return [backward.trial, ...(one!.sent?.length ? [{ ...backward.trial, actors }] : [])].some(
+      (trial) => this.#experimenter.specification.compareWith(forward.trial, trial).differences.length === 0,
     );
   }
 
@@ -190,6 +194,12 @@ export class Races {
     const hasErrors = result.trial.calls!.some(({ reply }) => reply?.isError);
     const isLock = blocked >= 0 && calls[blocked]!.name === this.#reduction.calls[other]![blocked]?.name && !hasErrors;
     this.#reduction.add(cut, isLock ? blocked : undefined);
+    // The calls that a job needs in order to start are not among its own.
+    const isUnhinderedRequest = this.#sides[other]!.every(
+      (i) => isRequest(this.#actors[i]!) && !result.runs[i]!.waitedFor,
+    );
+    if (isUnhinderedRequest && blocked < 0 && !hasErrors)
+      this.#reduction.addEquivalents(cut, this.#callsOf(result, first), calls);
   }
 
   /** Preempts a statement with several steps at each stall point. Some deadlocks need two such statements halfway at once. */

@@ -1,4 +1,4 @@
-import { callsOf, type Conflict, conflictsOf, type Side } from '../conflicts.ts';
+import { callsOf, commutesWith, type Conflict, conflictsOf, type Side } from '../conflicts.ts';
 import { isSamePoint, type DataCall } from '../data-call.ts';
 
 /**
@@ -52,6 +52,21 @@ export class Reduction {
       this.#blocking.push({ ...cut, otherAt: blockedAt + 1 });
     this.#performed.push(this.#asBlocked(cut));
     this.#covered.add(this.#traceOf(this.#asBlocked(cut)));
+  }
+
+  /**
+   * Notes the later preemptions that a race has shown to have its own outcome. The serial orders cannot show that if the
+   * actors take other paths there, as when the second of two requests is refused.
+   *
+   * @param own the calls of the preempted actor
+   * @param intruder the calls of the other actor, which has run to its end meanwhile
+   */
+  addEquivalents(cut: Cut, own: readonly DataCall[], intruder: readonly DataCall[]): void {
+    const serial = this.sides[cut.first].asFirst;
+    const isOnPath = (at: number): boolean =>
+      at < Math.min(own.length, serial.length) && isSamePoint(own[at]!, serial[at]!);
+    for (let { at } = cut; isOnPath(at) && isOnPath(at + 1) && commutesWith(intruder, own[at]!, own, serial[at]!); at++)
+      this.add({ ...cut, at: at + 1 }, undefined);
   }
 
   isNew(cut: Cut): boolean {

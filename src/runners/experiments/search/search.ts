@@ -10,7 +10,7 @@ import { conflictKeysAmong, sequenceOf } from './contests.ts';
 import { faultsOf, slowRacesAfter } from './faults.ts';
 import { type Operation, pollsSharing } from './operations.ts';
 
-/** A restart costs as much as many trials, so an operation gets only this many races after one. */
+/** A restart costs as much as many trials, so the operations share this many races after one. Each gets at least one. */
 const MAX_COLD_RACES = 4;
 
 /**
@@ -76,15 +76,16 @@ export class Search {
   async raceColdStarts(isOwn: (race: Experiment) => boolean): Promise<void> {
     const experimenter = this.#experimenter;
     const { operations, isExhaustive } = this.#options;
+    const warming = operations.filter(({ warmsUp }) => warmsUp);
+    const limit = isExhaustive ? Infinity : Math.ceil(MAX_COLD_RACES / warming.length);
     const race = async (operation: Operation): Promise<void> => {
       const races = await coldRacesOf(experimenter, operation, operations);
-      const limit = isExhaustive ? Infinity : MAX_COLD_RACES;
       for (const one of races.slice(0, limit).filter(isOwn)) await experimenter.perform(one);
       experimenter.skipped += races.slice(limit).filter(isOwn).length;
     };
     await experimenter.progress.perform(
       'racing after a restart',
-      operations.filter(({ warmsUp }) => warmsUp).map((one) => ({ name: one.name, size: 50, run: () => race(one) })),
+      warming.map((one) => ({ name: one.name, size: 50, run: () => race(one) })),
     );
   }
 
