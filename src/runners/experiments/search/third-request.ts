@@ -20,13 +20,14 @@ export function racesOnNewPath(
   const { calls, actor: finished } = runs[actor]!;
   // A job that works through a batch is atomic for each item, which a third request could tell from being atomic as a whole.
   if (!isRequest(finished)) return [];
+  const caller = [2, 1, 0].find((free) => actors.filter(isRequest).every((one) => one.caller !== free))!;
   const start = calls.findIndex((call) => !experimenter.isOnSerialPath(finished, call));
   return (start < 0 ? [] : calls.slice(start + 1)).flatMap((call) =>
     operations
       .filter((third) => mayWrite(call) && shareData(calls.slice(start), third.calls))
       .map(({ name }) => ({
         ...experiment,
-        actors: [...actors, requestOf(name, 2)],
+        actors: [...actors, requestOf(name, caller)],
         subjects: [actor, ...subjects.filter((one) => one !== actor), actors.length],
         steps: [...steps, { actor, until: pointOf(call) }, { actor: actors.length }],
       })),

@@ -161,5 +161,5 @@ test('findings are ranked by harm, and ignored commits have one cause', () => {
     '[error] fails + fails: unexpected error; the clients were told ok and 500.',
     '[leftover] logs + logs: extra row in log; both clients were told ok.',
   ]);
-  expect(anomalies[0]?.message).toContain('Also in archive interrupted');
+  expect(anomalies[0]?.message).toContain('Also in save interrupted (lost write in save)');
 });
