@@ -1,5 +1,7 @@
 import { fileURLToPath } from 'node:url';
+import type { ServerAddress } from '../definition/nodes/live-role.ts';
 import { entryFile } from '../support/package-files.ts';
+import type { Gateway } from './gateway/gateway.ts';
 
 /** The bundled stores. Each has a folder of that name, with the test file tests.ts. */
 export const STORE_NAMES: readonly string[] = [
@@ -14,6 +16,13 @@ export const STORE_NAMES: readonly string[] = [
   'kafka',
   'nats',
 ];
+
+/** The stores that take the `url` of a server that already runs. */
+export const GATEWAYS: Readonly<Record<string, (address: ServerAddress) => Promise<Gateway>>> = {
+  postgres: async (address) => (await import('./postgres/gateway.ts')).openPostgres(address),
+  mariadb: async (address) => (await import('./mariadb/gateway.ts')).openMariadb(address),
+  redis: async (address) => (await import('./redis/gateway.ts')).openRedis(address),
+};
 
 /** The stores by their names in a simulation, where `kafka` is a reference system. Live runs accept both names. */
 export const SIMULATED_STORES: ReadonlyMap<string, string> = new Map(

@@ -3,6 +3,10 @@
 /** The way out for whatever `node()` refuses, as part of a sentence. */
 export const USE_COMMAND = "run the service with command(['node', …]) instead of node()";
 
+/** SQLite runs inside the service, where its statements cannot be held. */
+export const SQLITE_ADVICE =
+  'configure it for postgres() or mariadb(), but note that such a test cannot show races in SQLite drivers';
+
 /** Native add-ons, and the JavaScript packages that have the same API. */
 export const PURE_REPLACEMENTS: Readonly<Record<string, string>> = {
   bcrypt: 'bcryptjs',

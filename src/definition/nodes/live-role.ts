@@ -127,8 +127,17 @@ export interface Front {
 
 /** A server that runs without capcheck. A process, the gateway, confines the test to a database of its own there. */
 export interface RunningServer {
-  readonly store: 'postgres' | 'mariadb' | 'redis';
-  readonly url: string;
+  /** Its name in the catalogue of stores. */
+  readonly store: string;
+  readonly address: ServerAddress;
+}
+
+export interface ServerAddress {
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  readonly password: string;
+  readonly database: string;
 }
 
 /** A message from a gateway: the port of 127.0.0.1 on which it serves, or an error that must end the run. */

@@ -37,5 +37,5 @@ export function paymentProvider(options: PaymentProviderOptions = {}): NodeDefin
 /** Its payments are compared as effects, but a used idempotency key must not outlast an experiment. */
 async function save(host: string): Promise<Snapshot> {
   await http.post(`http://${host}/capcheck/save`);
-  return { restore: () => http.post(`http://${host}/capcheck/restore`).then(() => []) };
+  return { capabilities: {}, restore: () => http.post(`http://${host}/capcheck/restore`).then(() => []) };
 }

@@ -1,6 +1,6 @@
 import type { CallPoint } from '../../checkers/atomicity/experiment.ts';
 import type { TrialCall } from '../../checkers/atomicity/trial.ts';
-import type { Footprint } from '../../definition/nodes/snapshot.ts';
+import type { Footprint } from '../../definition/nodes/capabilities.ts';
 import type { Call } from '../../history/call.ts';
 
 /** A call that has read, written or committed, with all the tables that it may touch. */
@@ -23,11 +23,6 @@ export function writtenBy(calls: readonly DataCall[]): readonly string[] {
 export function isDurable(call: DataCall, all: readonly DataCall[]): boolean {
   if (call.kind !== 'commit') return mayWrite(call) && call.transaction === undefined;
   return all.some((one) => mayWrite(one) && one.transaction === call.transaction);
-}
-
-/** Whether a call may write in several steps, or after a read, so that another actor can come in between. */
-export function hasSteps({ kind, isCompound, runsCode }: DataCall): boolean {
-  return runsCode || (kind === 'write' && isCompound === true);
 }
 
 export function isSamePoint(one: CallPoint, other: CallPoint): boolean {

@@ -1,7 +1,8 @@
 import { isRequest, kindOf, nameExperiment } from '../../checkers/atomicity/experiment.ts';
 import type { Limits } from '../../checkers/atomicity/trial.ts';
+import { SQLITE_ADVICE } from '../../definition/nodes/known-packages.ts';
 import { hostsOf, isDependency, isSupervised } from '../../definition/tests/test.ts';
-import { hasSteps, writtenBy } from './data-call.ts';
+import { writtenBy } from './data-call.ts';
 import type { Experimenter } from './experimenter.ts';
 import type { ActorRun, TrialResult } from './scheduler/trial-run.ts';
 import type { Operation } from './search/operations.ts';
@@ -35,11 +36,10 @@ export async function limitsOf(
     ...[...scheduler.endless].map((job) => `background work did not end within "timeoutMillis" (${job})`),
   ];
   const untested = [...describeNodes(service, runs), ...experimenter.untested];
-  const usesSqlServer = runs.some(({ calls }) => calls.some(({ reply }) => reply?.rows !== undefined));
+  const usesDatabase = runs.some(({ calls }) => calls.some(({ to }) => service.capabilitiesOf(to).catalogue));
   for (const host of environment.sqliteHosts())
-    if (usesSqlServer) untested.push(`the data that ${host} keeps in SQLite`);
-    else
-      gaps.push(`${host} keeps its data in SQLite, which cannot be tested; configure it for postgres() or mariadb()`);
+    if (usesDatabase) untested.push(`the data that ${host} keeps in SQLite`);
+    else gaps.push(`${host} keeps its data in SQLite, which cannot be tested; ${SQLITE_ADVICE}`);
   if (sequential.length > 0) untested.push(`${sequential.join(', ')}, which the service handled one at a time`);
   if (runs.some(({ calls }) => calls.some(({ runsCode }) => runsCode)))
     untested.push('races between consecutive reads or locks within a procedure or a trigger');
@@ -55,7 +55,7 @@ export async function limitsOf(
 function describeNodes({ test, environment }: ServiceUnderTest, runs: readonly ActorRun[]): readonly string[] {
   return Object.entries(test.nodes).flatMap(([role, node]) => {
     if (node.save !== undefined) return [];
-    if (node.isStore) return [`the data of ${role} (only postgres(), mariadb() and redis() are compared)`];
+    if (node.isStore) return [`the data of ${role}, which this kind of store cannot restore`];
     if (hostsOf(test, role).some((host) => environment.calls.opaqueHosts.includes(host)))
       return [`the calls to ${role}, whose protocol is unknown`];
     if (node.count > 1 && !isDependency(node) && !runs.some(({ picksHost }) => picksHost))
@@ -67,26 +67,12 @@ function describeNodes({ test, environment }: ServiceUnderTest, runs: readonly A
 async function describeStores(service: ServiceUnderTest, runs: readonly ActorRun[]): Promise<readonly string[]> {
   const { test, environment } = service;
   const stores = Object.keys(test.nodes).flatMap((role) => (test.nodes[role]!.save ? hostsOf(test, role) : []));
-  return [
-    ...stores.flatMap((host) => whyNoOverlap(service, host, runs) ?? []),
-    ...stores
-      .filter((host) => environment.calls.opaqueHosts.includes(host))
-      .map((host) => `some calls to ${host} could not be read; turn off encryption and compression in its clients`),
-    ...(await service.newTables()).map(
-      (table) => `the table ${table} was created during the experiments; let "setup" create it`,
-    ),
-  ];
-}
-
-function whyNoOverlap(service: ServiceUnderTest, host: string, runs: readonly ActorRun[]): string | undefined {
-  const snapshot = service.snapshotOf(host);
-  const calls = runs.flatMap((run) => run.calls).filter(({ to }) => to === host);
-  if (snapshot?.hasOneSession && calls.some((call) => call.transaction !== undefined || hasSteps(call)))
-    return `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``;
-  if (snapshot?.stallWrites !== undefined && snapshot.stallStatement === undefined && calls.some(hasSteps))
-    return `races within statements need triggers, which could not be created in ${host}; see docs/how-to/running-database.md`;
-  const early = calls.find((call) => hasSteps(call) && snapshot?.releasesLockEarly?.(call));
-  if (early !== undefined)
-    return `"${early.name}" may release a lock before its last write is committed, and ${host} cannot hold it there; keep its locks until the commit`;
-  return undefined;
+  const gaps: string[] = [];
+  for (const host of stores) {
+    const calls = runs.flatMap((run) => run.calls).filter(({ to }) => to === host);
+    gaps.push(...((await service.capabilitiesOf(host).limits?.gapsIn(calls)) ?? []));
+    if (environment.calls.opaqueHosts.includes(host))
+      gaps.push(`some calls to ${host} could not be read; turn off encryption and compression in its clients`);
+  }
+  return gaps;
 }

@@ -2,7 +2,8 @@ import type { Request } from '../../checkers/atomicity/experiment.ts';
 import type { Reply, RowChange, Trial } from '../../checkers/atomicity/trial.ts';
 import { ClientContract, textOf } from '../../definition/clients/client-functions.ts';
 import { EXCHANGES } from '../../definition/clients/http/exchanges.ts';
-import type { Footprint, Snapshot } from '../../definition/nodes/snapshot.ts';
+import type { Capabilities, Footprint } from '../../definition/nodes/capabilities.ts';
+import type { Snapshot } from '../../definition/nodes/snapshot.ts';
 import { hostsOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
 import type { Call } from '../../history/call.ts';
 import { isPlainObject } from '../../history/canonical.ts';
@@ -86,7 +87,10 @@ export class ServiceUnderTest {
       this.#attempt(`restoring the data of ${host}`, () => snapshot.restore()),
     );
     const changes = (await Promise.all(restoring)).flat();
-    return { changes, drawn: [...this.#snapshots.values()].flatMap((snapshot) => snapshot.takeDrawn?.() ?? []) };
+    return {
+      changes,
+      drawn: [...this.#snapshots.values()].flatMap(({ capabilities }) => capabilities.sequences?.drawn() ?? []),
+    };
   }
 
   /** Calls the workload's `reset`. */
@@ -103,21 +107,9 @@ export class ServiceUnderTest {
       .map(({ f, value }) => ({ table: f, key: [], before: null, after: isPlainObject(value) ? value : { value } }));
   }
 
-  async hasLockWait(host: string): Promise<boolean> {
-    return (await this.#snapshots.get(host)?.hasLockWait?.()) ?? false;
-  }
-
-  /** The ways in which a store can make statements overlap. */
-  snapshotOf(
-    host: string,
-  ): Pick<Snapshot, 'releasesLockEarly' | 'hasOneSession' | 'stallWrites' | 'stallStatement'> | undefined {
-    return this.#snapshots.get(host);
-  }
-
-  async newTables(): Promise<readonly string[]> {
-    return (
-      await Promise.all([...this.#snapshots.values()].map(async (snapshot) => (await snapshot.newTables?.()) ?? []))
-    ).flat();
+  /** Empty for a host whose data is not saved. */
+  capabilitiesOf(host: string): Partial<Capabilities> {
+    return this.#snapshots.get(host)?.capabilities ?? {};
   }
 
   isStore(host: string): boolean {
@@ -134,7 +126,7 @@ export class ServiceUnderTest {
     if (!this.isStore(to)) return { reads: [to], writes: kind === 'write' ? [to] : [], runsCode: false };
     if (NOTIFICATION.test(name)) return { reads: [], writes: [to], runsCode: false };
     const [reads, writes] = [call.reads, call.writes].map((tables) => tables.map((table) => table.toLowerCase()));
-    return this.#snapshots.get(to)?.footprintOf?.(call) ?? { reads: reads!, writes: writes!, runsCode: false };
+    return this.capabilitiesOf(to).catalogue?.footprintOf(call) ?? { reads: reads!, writes: writes!, runsCode: false };
   }
 
   /** @throws ServiceError if an operation has used an unknown role */

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import { abbreviate, MAX_LINE_LENGTH } from '../../definition/calls/abbreviate.ts';
-import type { ServerAddress } from './node.ts';
+import type { ServerAddress } from '../../definition/nodes/live-role.ts';
 
 const LOGIN_MILLIS = 30_000;
 

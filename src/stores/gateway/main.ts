@@ -3,13 +3,9 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { GatewayReport, RunningServer } from '../../definition/nodes/live-role.ts';
 import { within } from '../../support/within.ts';
-import { openMariadb } from '../mariadb/gateway.ts';
-import { openPostgres } from '../postgres/gateway.ts';
-import { openRedis } from '../redis/gateway.ts';
+import { GATEWAYS } from '../catalogue.ts';
 import { ConnectionClosed, type Gateway, Link } from './gateway.ts';
-import { addressOf } from './node.ts';
 
-const OPENERS = { postgres: openPostgres, mariadb: openMariadb, redis: openRedis };
 const TIMEOUT_MILLIS = 120_000;
 
 const report = (message: GatewayReport): void => void process.send!(message, () => undefined);
@@ -34,12 +30,11 @@ async function serve(gateway: Gateway): Promise<void> {
   for (const socket of clients) socket.destroy();
 }
 
-async function run(server: RunningServer): Promise<void> {
-  const address = addressOf(server);
+async function run({ store, address }: RunningServer): Promise<void> {
   const place = `${address.host}:${address.port}`;
   let gateway: Gateway | undefined;
   try {
-    gateway = await within(TIMEOUT_MILLIS, OPENERS[server.store](address));
+    gateway = await within(TIMEOUT_MILLIS, GATEWAYS[store]!(address));
     await serve(gateway);
   } catch (error) {
     report({ error: `cannot use the server at ${place}: ${(error as Error).message}` });

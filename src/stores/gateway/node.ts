@@ -1,4 +1,4 @@
-import type { RoleHooks, RunningServer } from '../../definition/nodes/live-role.ts';
+import type { RoleHooks, ServerAddress } from '../../definition/nodes/live-role.ts';
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { NotSimulatedError } from '../../definition/tests/service-error.ts';
@@ -11,23 +11,16 @@ export interface UrlOption {
   readonly url?: string | undefined;
 }
 
-export interface ServerAddress {
-  readonly host: string;
+/** The URLs that a store accepts, and its default port. */
+interface UrlForm {
+  readonly store: string;
+  readonly scheme: RegExp;
   readonly port: number;
-  readonly user: string;
-  readonly password: string;
-  readonly database: string;
+  readonly example: string;
 }
 
-const STORES = {
-  postgres: { scheme: /^postgres(ql)?:/, port: 5432, example: 'postgres://postgres:secret@localhost:5432' },
-  mariadb: { scheme: /^(mysql|mariadb):/, port: 3306, example: 'mysql://root:secret@localhost:3306' },
-  redis: { scheme: /^(redis|valkey):\/\/[^/]*(\/\d*)?$/, port: 6379, example: 'redis://localhost:6379/9' },
-};
-
 /** @throws TypeError, which does not quote the URL, since that may have a password */
-export function addressOf({ store, url }: RunningServer): ServerAddress {
-  const { scheme, port, example } = STORES[store];
+function addressOf(url: string, { store, scheme, port, example }: UrlForm): ServerAddress {
   const parsed = URL.canParse(url) && scheme.test(url) ? new URL(url) : undefined;
   if (!parsed?.hostname || !/^(\?sslmode=(disable|allow|prefer))?$/.test(parsed.search))
     throw new TypeError(`${store}(): url must have the form ${example}, without TLS or parameters.`);
@@ -46,13 +39,13 @@ export function addressOf({ store, url }: RunningServer): ServerAddress {
  * @throws TypeError for an invalid URL, or for options that would configure the server
  */
 export function runningStore(
-  store: RunningServer['store'],
+  form: UrlForm,
   options: UrlOption,
   parts: Pick<NodeImplementation, 'protocol' | 'save' | 'query'>,
   hooks: RoleHooks = {},
 ): NodeDefinition {
-  const server = { store, url: options.url! };
-  addressOf(server);
+  const { store, port } = form;
+  const server = { store, address: addressOf(options.url!, form) };
   const other = Object.keys(options).find((name) => name !== 'url' && name !== 'schema');
   if (other !== undefined)
     throw new TypeError(`${store}(): "${other}" does not apply to a server that already runs; remove it, or "url".`);
@@ -60,8 +53,8 @@ export function runningStore(
     ...parts,
     count: 1,
     isStore: true,
-    configuration: { url: server.url },
-    live: { ...hooks, server, storePort: STORES[store].port, processes: () => [], ready: () => true },
+    configuration: { url: options.url },
+    live: { ...hooks, server, storePort: port, processes: () => [], ready: () => true },
     prepare: ({ role }) =>
       Promise.reject(
         new NotSimulatedError(`${role}: a server that already runs cannot be simulated. Remove "url" to simulate one.`),

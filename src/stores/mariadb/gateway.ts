@@ -1,5 +1,5 @@
+import type { ServerAddress } from '../../definition/nodes/live-role.ts';
 import { type Gateway, Link, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
-import type { ServerAddress } from '../gateway/node.ts';
 import { confine } from './confine.ts';
 import { logIn, readAnswer } from './login.ts';
 import { companionOf } from './session.ts';

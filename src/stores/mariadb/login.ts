@@ -1,7 +1,7 @@
 // The client and the server must agree on their capabilities themselves, so only the credentials of a login are replaced.
 import { createHash, publicEncrypt } from 'node:crypto';
+import type { ServerAddress } from '../../definition/nodes/live-role.ts';
 import type { Link } from '../gateway/gateway.ts';
-import type { ServerAddress } from '../gateway/node.ts';
 import { CAPABILITY, encodePacket, HEADER, type Packet, readPacket, UNREADABLE } from './wire.ts';
 
 const NATIVE = 'mysql_native_password';

@@ -12,6 +12,13 @@ import { mysqlProtocol } from './protocol.ts';
 import { loadSchema, sendSchema } from './schema.ts';
 import { saveTables } from './tables.ts';
 
+const URL_FORM = {
+  store: 'mariadb',
+  scheme: /^(mysql|mariadb):/,
+  port: 3306,
+  example: 'mysql://root:secret@localhost:3306',
+};
+
 const DRIVER: Requirement = { package: 'mysql2', install: 'npm install mysql2' };
 export const REQUIREMENTS: readonly Requirement[] = [
   { program: 'mariadbd', install: 'apt-get install mariadb-server' },
@@ -74,7 +81,7 @@ export function mariadb(options: MariadbOptions = {}): NodeDefinition {
     const afterReady = ({ hosts, directory }: RoleContext): Promise<void> =>
       sendSchema(readSqlFiles('mariadb', [schema].flat(), directory), hosts[0]!.name);
     return runningStore(
-      'mariadb',
+      URL_FORM,
       options,
       { protocol: mysqlProtocol, save: saveTables },
       { requires: [DRIVER], afterReady },

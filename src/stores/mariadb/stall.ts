@@ -1,4 +1,4 @@
-import type { Stall, StatementStall } from '../../definition/nodes/snapshot.ts';
+import type { Stall, StatementStall } from '../../definition/nodes/capabilities.ts';
 import { ENABLED, GATES, stallWith } from '../sql/stall.ts';
 import { aggregate, ERROR, type Session, unlessRefused } from './session.ts';
 

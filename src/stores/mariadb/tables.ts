@@ -1,7 +1,9 @@
 // Saves and restores the rows of a running server. A database of its own has a copy of each table.
 import type { Row } from '../../checkers/atomicity/trial.ts';
+import { hasSteps } from '../../definition/nodes/capabilities.ts';
 import { compareTables, type Snapshot } from '../../definition/nodes/snapshot.ts';
 import { footprintsIn } from '../sql/footprint.ts';
+import { describeNewTable } from '../sql/new-tables.ts';
 import type { Sequences } from '../sql/sequences.ts';
 import { readCatalogue, readReferences } from './catalogue.ts';
 import { watchChanges } from './changes.ts';
@@ -36,8 +38,6 @@ export async function saveTables(host: string): Promise<Snapshot> {
   const findChanges = await watchChanges(session, tables, cascades, hasTriggers);
   let drawn: Sequences['drawn'] = [];
   return {
-    footprintOf: footprintsIn(catalogue),
-    takeDrawn: () => drawn,
     async restore() {
       const changed = [...(await findChanges())];
       const versions = await Promise.all(changed.map(([table, places]) => table.read(places)));
@@ -46,12 +46,29 @@ export async function saveTables(host: string): Promise<Snapshot> {
       drawn = await updateSequences();
       return compareTables(versions);
     },
-    stallWrites: () => (hasTriggers ? stallInTriggers(session) : stallAtTables(session, paths)),
-    ...(hasTriggers && { stallStatement: () => stallInTriggers(session) }),
-    releasesLockEarly: (call) => releasesLockEarly(call, routines),
-    hasLockWait: () => hasLockWait(session),
-    newTables: async () =>
-      (await listTables(session)).flatMap((table) => (paths.includes(pathOf(table)) ? [] : [table.name])),
+    capabilities: {
+      catalogue: { footprintOf: footprintsIn(catalogue) },
+      sequences: { drawn: () => drawn },
+      locks: { hasWaiter: () => hasLockWait(session) },
+      lockstep: { stall: () => (hasTriggers ? stallInTriggers(session) : stallAtTables(session, paths)) },
+      ...(hasTriggers && { preemption: { stall: () => stallInTriggers(session) } }),
+      limits: {
+        async gapsIn(calls) {
+          const created = (await listTables(session)).filter((table) => !paths.includes(pathOf(table)));
+          const gaps = created.map(({ name }) => describeNewTable(name));
+          const early = calls.find((call) => hasSteps(call) && releasesLockEarly(call, routines));
+          if (!hasTriggers && calls.some(hasSteps))
+            gaps.push(
+              `races within statements need triggers, which could not be created in ${host}; see docs/how-to/running-database.md`,
+            );
+          else if (early !== undefined)
+            gaps.push(
+              `"${early.name}" may release a lock before its last write is committed, and ${host} cannot hold it there; keep its locks until the commit`,
+            );
+          return gaps;
+        },
+      },
+    },
   };
 }
 

@@ -1,6 +1,6 @@
 import { serialize } from 'pg-protocol';
+import type { ServerAddress } from '../../definition/nodes/live-role.ts';
 import { type Gateway, Link, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
-import type { ServerAddress } from '../gateway/node.ts';
 import { isServerWide, nestedStatements } from '../sql/server-wide.ts';
 import { nameOf } from '../sql/wording.ts';
 import { POSTGRES } from './engine.ts';

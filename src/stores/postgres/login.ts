@@ -1,8 +1,8 @@
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { serialize } from 'pg-protocol';
+import type { ServerAddress } from '../../definition/nodes/live-role.ts';
 import { memoized } from '../../support/memoized.ts';
 import { Link } from '../gateway/gateway.ts';
-import type { ServerAddress } from '../gateway/node.ts';
 import { POSTGRES } from './engine.ts';
 import { type Message, messageAt, rowsOf, sizeOf } from './wire.ts';
 

@@ -14,6 +14,13 @@ import { serve } from './serve.ts';
 import { hasRealPostgres, realPostgres } from './server.ts';
 import { saveTables } from './tables.ts';
 
+const URL_FORM = {
+  store: 'postgres',
+  scheme: /^postgres(ql)?:/,
+  port: 5432,
+  example: 'postgres://postgres:secret@localhost:5432',
+};
+
 /** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
 const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
 
@@ -65,7 +72,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
   const schema = [options.schema ?? []].flat();
   const access = { query: queryPostgres, protocol: postgresProtocol, save: saveTables };
   if (options.url !== undefined)
-    return runningStore('postgres', options, access, { afterReady: (context) => loadSchema(schema, context) });
+    return runningStore(URL_FORM, options, access, { afterReady: (context) => loadSchema(schema, context) });
   const initialData = (directory: string): string => hashSqlFiles(readSqlFiles('postgres', schema, directory));
   const isKept = keepMigrated && (options.count ?? 1) === 1;
   const store: NodeImplementation = {

@@ -1,4 +1,4 @@
-import type { StatementStall } from '../../definition/nodes/snapshot.ts';
+import type { StatementStall } from '../../definition/nodes/capabilities.ts';
 import { ENABLED, GATES, stallWith } from '../sql/stall.ts';
 
 /** The first key of the advisory locks of a stall. */

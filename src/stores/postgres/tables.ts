@@ -1,13 +1,10 @@
 // Saves and restores the rows of a running server. A schema of its own has a copy of each table, and triggers mark the
 // tables that change, so that the others cost nothing. In a large table, they also note the first column of each changed row's key.
 import { quoteLongNumbers } from '../../checkers/atomicity/values.ts';
-import {
-  compareTables,
-  type Snapshot,
-  type StatementStall,
-  type TableVersions,
-} from '../../definition/nodes/snapshot.ts';
+import { hasSteps } from '../../definition/nodes/capabilities.ts';
+import { compareTables, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
 import { type Catalogue, footprintsIn } from '../sql/footprint.ts';
+import { describeNewTable } from '../sql/new-tables.ts';
 import { type Sequence, Sequences } from '../sql/sequences.ts';
 import { CATALOGUE } from './catalogue.ts';
 import { openSession } from './connection.ts';
@@ -118,21 +115,31 @@ export async function saveTables(host: string): Promise<Snapshot> {
   const sequences = new Sequences(JSON.parse(await query(saveScript(!hasOneSession))) as Sequence[], (id, next) =>
     query(`select setval(${id}, ${next}, false)`).then(() => true),
   );
-  const stall = (): Promise<StatementStall> => stallInTriggers(query);
+  const inTriggers = { stall: () => stallInTriggers(query) };
   return {
-    footprintOf: footprintsIn(catalogue),
-    takeDrawn: () => sequences.drawn,
-    hasOneSession,
     async restore() {
       const json = quoteLongNumbers(await query(RESTORE));
       const [tables, positions] = JSON.parse(json) as [TableVersions[], Record<string, string | null>];
       await sequences.update(positions);
       return compareTables(tables);
     },
-    // In PGlite, the question would itself wait for the session.
-    hasLockWait: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't',
-    // PGlite refuses advisory locks, and its statements cannot overlap anyway.
-    ...(!hasOneSession && { stallWrites: stall, stallStatement: stall }),
-    newTables: async () => JSON.parse((await query(NEW_TABLES)) || '[]') as string[],
+    capabilities: {
+      catalogue: { footprintOf: footprintsIn(catalogue) },
+      sequences: { drawn: () => sequences.drawn },
+      // In PGlite, the question would itself wait for the session.
+      locks: { hasWaiter: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't' },
+      // PGlite refuses advisory locks, and its statements cannot overlap anyway.
+      ...(!hasOneSession && { lockstep: inTriggers, preemption: inTriggers }),
+      limits: {
+        async gapsIn(calls) {
+          const gaps = (JSON.parse((await query(NEW_TABLES)) || '[]') as string[]).map(describeNewTable);
+          if (hasOneSession && calls.some((call) => call.transaction !== undefined || hasSteps(call)))
+            gaps.push(
+              `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``,
+            );
+          return gaps;
+        },
+      },
+    },
   };
 }

@@ -1,6 +1,6 @@
 import { exists, hasFlag } from '@ioredis/commands';
+import type { ServerAddress } from '../../definition/nodes/live-role.ts';
 import { type Gateway, Link, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
-import type { ServerAddress } from '../gateway/node.ts';
 import { SNAPSHOT_PASSWORD } from './connection.ts';
 import { readCommand } from './protocol.ts';
 import { parseValue } from './resp.ts';

@@ -106,6 +106,7 @@ export async function saveKeys(host: string, password: string | undefined): Prom
   };
   for (const database of await databases()) saved.set(database, lasting(await readAll(send, database)));
   return {
+    capabilities: {},
     async restore() {
       const changes: RowChange[] = [];
       for (const database of await databases()) {

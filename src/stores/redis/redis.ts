@@ -17,6 +17,13 @@ import { redisProtocol } from './protocol.ts';
 import { bootReplica, replicationProtocol, ReplicaLink } from './replication.ts';
 import { hasRealRedis, realRedis } from './server.ts';
 
+const URL_FORM = {
+  store: 'redis',
+  scheme: /^(redis|valkey):\/\/[^/]*(\/\d*)?$/,
+  port: 6379,
+  example: 'redis://localhost:6379/9',
+};
+
 export interface RedisOptions extends StoreOptions, UrlOption {
   /**
    * `server` is the installed `redis-server`: Redis or Valkey, version 7 or later, on Linux. `embedded` is the package
@@ -64,7 +71,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     url: undefined,
   });
   if (options.url !== undefined)
-    return runningStore('redis', options, {
+    return runningStore(URL_FORM, options, {
       protocol: redisProtocol,
       save: (host) => saveKeys(host, SNAPSHOT_PASSWORD),
     });

@@ -1,4 +1,4 @@
-import type { Footprint } from '../../definition/nodes/snapshot.ts';
+import type { Footprint } from '../../definition/nodes/capabilities.ts';
 import type { Call } from '../../history/call.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { isBuiltIn } from './functions.ts';
@@ -33,7 +33,7 @@ export interface ForeignKey {
   readonly cascades: boolean;
 }
 
-/** Implements `Snapshot.footprintOf`. */
+/** Implements `catalogue.footprintOf`. */
 export function footprintsIn(catalogue: Catalogue): (call: Call) => Footprint {
   const relations = groupBy(catalogue.relations, ({ name }) => name);
   const keysFrom = groupBy(catalogue.foreignKeys, ({ child }) => child);

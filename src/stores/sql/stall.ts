@@ -1,6 +1,6 @@
 // Stalls statements inside of an SQL server, with three named locks of the snapshot's session. While that session has the
 // lock `ENABLED`, triggers make statements wait at the one of two gates that is locked.
-import type { StatementStall } from '../../definition/nodes/snapshot.ts';
+import type { StatementStall } from '../../definition/nodes/capabilities.ts';
 
 export const ENABLED = 0;
 export const GATES = [1, 2] as const;

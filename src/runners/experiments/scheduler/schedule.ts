@@ -1,7 +1,7 @@
 // Performs the steps of one schedule.
 import { isConflict } from '../../../checkers/atomicity/exceptions.ts';
 import { type Experiment, faultOf, type Request, type Step } from '../../../checkers/atomicity/experiment.ts';
-import type { Stall } from '../../../definition/nodes/snapshot.ts';
+import type { Stall } from '../../../definition/nodes/capabilities.ts';
 import { STEP_MILLIS, TICK_MILLIS } from '../timing.ts';
 import type { ActiveActor } from './active-actor.ts';
 import { hasWritten } from './record.ts';

@@ -172,7 +172,7 @@ export class Scheduler {
     if (
       query !== undefined &&
       !isAlone &&
-      (query.fate === 'blocked' || (await service.hasLockWait(query.held.call.to)))
+      (query.fate === 'blocked' || (await service.capabilitiesOf(query.held.call.to).locks?.hasWaiter()))
     ) {
       await stage.settle(true);
       if (hasSign()) return true;

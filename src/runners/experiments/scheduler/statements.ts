@@ -1,5 +1,5 @@
 // Races within statements. The network cannot hold a statement halfway, so its store does.
-import type { StatementStall } from '../../../definition/nodes/snapshot.ts';
+import type { StatementStall } from '../../../definition/nodes/capabilities.ts';
 import { PAUSE_MILLIS, STEP_MILLIS } from '../timing.ts';
 import type { ActiveCall, Event } from './active-actor.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -11,7 +11,7 @@ export const MAX_STALL_POINTS = 32;
 export async function releaseTogether(scheduler: Scheduler): Promise<void> {
   const { stage, service } = scheduler;
   const held = stage.actors.flatMap(({ events }) => events.filter(({ call }) => call?.isHeld));
-  const stall = await service.snapshotOf(held[0]!.call!.held.call.to)?.stallWrites?.();
+  const stall = await service.capabilitiesOf(held[0]!.call!.held.call.to).lockstep?.stall();
   for (const event of held) await scheduler.advance(event.call!.owner, event);
   const hasOneEnded = (): boolean => held.some(({ call }) => call!.hasEnded);
   for (let step = 0; step < MAX_STALL_POINTS && !(await service.waiter.until(hasOneEnded, STEP_MILLIS)); step++)
@@ -26,7 +26,7 @@ export async function holdHalfway(
   stallPoint: number,
 ): Promise<StatementStall | undefined> {
   const call = event.call!;
-  const stall = await scheduler.service.snapshotOf(call.held.call.to)?.stallStatement?.();
+  const stall = await scheduler.service.capabilitiesOf(call.held.call.to).preemption?.stall();
   await scheduler.advance(call.owner, event);
   if (stall === undefined || !(await reaches(scheduler, call, stall, stallPoint))) return void (await stall?.end());
   await stall.admitOthers();

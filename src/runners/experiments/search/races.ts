@@ -8,9 +8,10 @@ import {
   kindOf,
   type Step,
 } from '../../../checkers/atomicity/experiment.ts';
+import { hasSteps } from '../../../definition/nodes/capabilities.ts';
 import { sameValue } from '../../../history/canonical.ts';
 import { shareData, type Side } from '../conflicts.ts';
-import { type DataCall, hasSteps, mayWrite, pointOf, usesData } from '../data-call.ts';
+import { type DataCall, mayWrite, pointOf, usesData } from '../data-call.ts';
 import type { Experimenter } from '../experimenter.ts';
 import { MAX_STALL_POINTS } from '../scheduler/statements.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
@@ -210,7 +211,7 @@ export class Races {
     if (this.#contest.between.length > 0) return;
     for (const cut of this.#cuts) {
       const call = this.#callAt(cut);
-      if (!hasSteps(call) || experimenter.service.snapshotOf(call.to)?.stallStatement === undefined) continue;
+      if (!hasSteps(call) || experimenter.service.capabilitiesOf(call.to).preemption === undefined) continue;
       if (
         !isExhaustive &&
         (call.occurrence >= MAX_OCCURRENCES || !conflicts.some((pair) => pair[cut.first] === cut.at))

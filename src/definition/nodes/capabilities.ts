@@ -1,0 +1,65 @@
+// What a store can do for an atomicity test besides restoring its data. Each capability is independent of the others.
+import type { Call } from '../../history/call.ts';
+
+export interface Capabilities {
+  /** The store is a database that knows its tables. Without this, a call touches only what it names. */
+  readonly catalogue: {
+    /** Adds the tables that a call reaches indirectly, as through views and foreign keys. */
+    footprintOf(call: Call): Footprint;
+  };
+  /** The store generates numeric ids. It never resets them, and keeps them apart, so equal new ids mean the same row. */
+  readonly sequences: {
+    /** The ranges of values that were handed out between the last `restore` and the one before. */
+    drawn(): readonly (readonly [first: number, last: number])[];
+  };
+  /** One call can block another. Without this, the scheduler waits for the reply to each call. */
+  readonly locks: {
+    /** Whether some session waits for another session's lock. A stall does not count. */
+    hasWaiter(): Promise<boolean>;
+  };
+  /** Two statements can be advanced together, one write at a time. */
+  readonly lockstep: {
+    /** Makes all statements wait at each of their writes. */
+    stall(): Promise<Stall>;
+  };
+  /** One statement can be held halfway while others run. */
+  readonly preemption: {
+    /** Makes statements wait at each stall point, such as after a changed row or before a commit. */
+    stall(): Promise<StatementStall>;
+  };
+  /** The store knows calls that it cannot race, or changes that it cannot undo. */
+  readonly limits: {
+    /**
+     * Called after the last trial, with the calls that the operations send to this store. Returns one sentence with a remedy
+     * for each gap. Any gap prevents a pass.
+     */
+    gapsIn(calls: readonly (Call & Footprint)[]): Promise<readonly string[]>;
+  };
+}
+
+/** The tables that a call may touch, in lower case. A partition has the name of its root. */
+export interface Footprint {
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** Whether it may run code of the application in the server, such as a trigger, and so touch any other table. */
+  readonly runsCode: boolean;
+}
+
+/** Writes that wait inside of a store. */
+export interface Stall {
+  /** Lets each waiting statement continue until its next stall point. */
+  step(): Promise<unknown>;
+  end(): Promise<unknown>;
+}
+
+/** A stall that can be limited to one statement. */
+export interface StatementStall extends Stall {
+  hasWaiter(): Promise<boolean>;
+  /** Keeps the statement that waits now until `end`, and stalls no others. */
+  admitOthers(): Promise<unknown>;
+}
+
+/** Whether a call may write in several steps, or after a read, so that another actor can come in between. */
+export function hasSteps({ kind, isCompound, runsCode }: Call & Footprint): boolean {
+  return runsCode || (kind === 'write' && isCompound === true);
+}
