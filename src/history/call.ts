@@ -4,7 +4,7 @@
  */
 export type CallKind = 'read' | 'write' | 'wait' | 'begin' | 'commit' | 'rollback' | 'other';
 
-/** One request between two nodes: an SQL statement, a Redis command or an HTTP request. Plain data. */
+/** One request between two nodes: an SQL statement, a store's command or an HTTP request. Plain data. */
 export interface Call {
   /** Host names. */
   readonly from: string;
@@ -39,12 +39,20 @@ export interface Call {
    * or a join, several statements, a procedure, or a read into a variable.
    */
   readonly isCompound?: true;
+  /** Set for a write whose rows become visible one by one. */
+  readonly commitsEachRow?: true;
+  /** Where it can be held halfway, in a form that only its store reads. */
+  readonly stallPoints?: unknown;
+  /** Set for a write that its driver sends once more after a lost connection. Both attempts have the same id. */
+  readonly retryId?: string;
   /** The SQL functions that it calls, in lower case. `?` stands for code that its text does not show, as with `EXECUTE`. */
   readonly functions?: readonly string[];
   /** Set if a queue such as BullMQ updates its own records. The reply to a `dequeue` may hand a job to a worker. */
   readonly queue?: 'bookkeeping' | 'dequeue';
   /** Unique in a run; shared by all calls of a transaction, including its first and last. Absent outside of one. */
   readonly transaction?: number;
+  /** Set if its transaction belongs to a session, and so may use another connection for each call. */
+  readonly spansConnections?: true;
   /**
    * Set if it is in a transaction that no call of its own begins or ends, so that it may lack `transaction`: the text
    * `begin; …; commit`, and on PostgreSQL a text of several statements, or a batch before one Sync.
@@ -65,6 +73,8 @@ export interface CallReply {
   readonly cells?: readonly Readonly<Record<string, string>>[];
   /** The number of rows that it returned or changed, if the protocol says so. */
   readonly rows?: number;
-  /** Of all the rows that an SQL statement has returned, if any. */
+  /** Set if an upsert has found no row, and so inserted one. */
+  readonly hasUpserted?: true;
+  /** Of all the rows that a query has returned, if any. */
   readonly checksum?: number;
 }

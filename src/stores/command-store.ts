@@ -1,8 +1,7 @@
-import type { Protocol } from '../definition/calls/protocol.ts';
 import { command, type CommandOptions } from '../definition/nodes/command.ts';
 import type { LiveRole, RoleContext } from '../definition/nodes/live-role.ts';
 import { defineNode, implementationOf, type NodeDefinition } from '../definition/nodes/node-definition.ts';
-import type { FileSystemName } from '../simulation/files/disk-files.ts';
+import type { NodeImplementation } from '../definition/nodes/node-implementation.ts';
 import { checkOptions } from '../support/unknown-name-error.ts';
 
 export type ServerSettings = Readonly<Record<string, string | number>>;
@@ -17,10 +16,9 @@ export interface StoreOptions {
 
 /** The arguments of `command()`. With `count`, a store has a fixed size; otherwise the default is three hosts. */
 type Launcher = CommandOptions &
+  Pick<NodeImplementation, 'protocol' | 'save' | 'fileSystem'> &
   Pick<LiveRole, 'faults' | 'tools' | 'assumesSingleFaults'> & {
     readonly argv: Parameters<typeof command>[0];
-    readonly protocol?: Protocol;
-    readonly fileSystem?: FileSystemName;
   };
 
 /** @param others the store's own options, as for `checkOptions` */
@@ -38,7 +36,16 @@ export function checkStoreOptions(name: string, options: StoreOptions, others: o
 export function commandStore(
   name: string,
   options: StoreOptions,
-  { argv, protocol, fileSystem = 'posix', faults = [], tools = [], assumesSingleFaults = false, ...launcher }: Launcher,
+  {
+    argv,
+    protocol,
+    save,
+    fileSystem = 'posix',
+    faults = [],
+    tools = [],
+    assumesSingleFaults = false,
+    ...launcher
+  }: Launcher,
 ): NodeDefinition {
   if (launcher.count !== undefined) checkOptions<object>(name, options, { settings: undefined });
   checkStoreOptions(name, options);
@@ -50,6 +57,7 @@ export function commandStore(
     isStore: true,
     fileSystem,
     ...(protocol && { protocol }),
+    ...(save && { save }),
   });
 }
 

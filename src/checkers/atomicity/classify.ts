@@ -130,16 +130,21 @@ function pairsOfWrites(
   return log.writesOf(one.actor, table).flatMap((write) => others.map((twin) => [write, twin] as const));
 }
 
-/** Both actors sent the same query, which found nothing. */
+/** Both actors sent the same query or upsert, which found nothing. */
 function duplicateInsert(log: CallLog, differences: readonly Difference[], sides: Sides): Diagnosis | undefined {
   for (const { table, damage, actual } of differences) {
     if (damage !== 'extra-row' || actual!.identity !== undefined) continue;
-    for (const [one, other] of pairsOfWrites(log, sides, table).filter((pair) => pair.every(({ inserts }) => inserts)))
+    for (const [one, other] of pairsOfWrites(log, sides, table).filter((pair) =>
+      pair.every(({ inserts }) => inserts),
+    )) {
+      if (one.name === other.name && one.reply!.hasUpserted && other.reply!.hasUpserted)
+        return { kind: 'duplicate-insert', table, calls: [one, other] };
       for (const read of log.staleReads(one, other).toReversed()) {
         const twin = log.staleReads(other, one).find(({ text }) => text === read.text);
         if (read.reply!.rows === 0 && twin?.reply!.rows === 0)
           return { kind: 'duplicate-insert', table, calls: [read, twin, one, other] };
       }
+    }
   }
   return undefined;
 }
@@ -171,7 +176,11 @@ function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Diagnosis | u
   if (lost === undefined) return undefined;
   const writes = log.writesOf(lost.actor);
   const first = writes.find((call) => log.commitOf(call) === log.commitOf(lost));
-  const second = writes.find((call) => call.text === first?.text && log.commitOf(call) > log.commitOf(lost));
+  // A retry may set a new modification time. The store itself ignores a second write with the same `retryId`.
+  const timeless = (call?: TrialCall): string | undefined => call?.text.replaceAll(/\d\d:\d\d:[\d.]+/g, '');
+  const isRepeat = (call: TrialCall): boolean =>
+    timeless(call) === timeless(first) && (call.retryId === undefined || call.retryId !== lost.retryId);
+  const second = writes.find((call) => isRepeat(call) && log.commitOf(call) > log.commitOf(lost));
   return second && { kind: 'repeated-write', calls: [first!, second] };
 }
 

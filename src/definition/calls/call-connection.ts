@@ -3,7 +3,7 @@ import type { HeldCall, HeldMessage, UnsentReply } from './interceptor.ts';
 import type { ClientPart, Protocol, Request } from './protocol.ts';
 import { lineOf } from './source-line.ts';
 import { Splitter } from './splitter.ts';
-import { Transactions } from './transactions.ts';
+import type { Transactions } from './transactions.ts';
 
 /** The I/O of a connection. Its functions are also called from the methods of a `HeldCall`. */
 export interface Transport {
@@ -19,7 +19,7 @@ export interface Transport {
 interface Owner {
   /** The folder of the test file. */
   readonly directory: string;
-  readonly nextTransaction: () => number;
+  readonly transactions: Transactions;
   turn(): number;
   onCall(held: HeldCall): void;
   onPush(message: HeldMessage): void;
@@ -39,7 +39,6 @@ export class CallConnection {
   readonly #transport: Transport;
   readonly #owner: Owner;
   readonly #splitter: Splitter;
-  readonly #transactions: Transactions;
   readonly #unanswered: Forwarded[] = [];
   /** Output is collected, so that parts which arrived together are sent in one write. */
   readonly #output = { toServer: [] as Buffer[], toClient: [] as Buffer[] };
@@ -64,7 +63,6 @@ export class CallConnection {
     this.#transport = transport;
     this.#owner = owner;
     this.#splitter = new Splitter(protocol);
-    this.#transactions = new Transactions(owner.nextTransaction);
   }
 
   /** @param source the file and line that wrote the bytes */
@@ -172,7 +170,7 @@ export class CallConnection {
     while (this.#sources[0]!.end <= this.#readBytes) this.#sources.shift();
     this.#readBytes += bytes.length;
     const pass = (): void => {
-      this.#output.toServer.push(bytes);
+      this.#output.toServer.push(part.replacement ?? bytes);
       this.#flush = part.flush;
     };
     this.#held = part.request;
@@ -182,7 +180,13 @@ export class CallConnection {
   }
 
   #hold(request: Request, pass: () => void): HeldCall {
-    const { leavesTransactionOpen: _open, reply: _reply, source = this.#sources[0]!.source, ...facts } = request;
+    const {
+      leavesTransactionOpen: _open,
+      transactionKey: _key,
+      reply: _reply,
+      source = this.#sources[0]!.source,
+      ...facts
+    } = request;
     const call = { ...this.#identity, ...facts };
     const release = (action: () => void): void => {
       if (this.#held !== request) throw new Error(`the call "${call.name}" was released twice`);
@@ -199,7 +203,7 @@ export class CallConnection {
       call: Object.assign(
         call,
         source !== undefined && { source: lineOf(source, this.#owner.directory) },
-        this.#transactions.add(request),
+        this.#owner.transactions.add(request),
       ),
       turn: this.#sources[0]!.turn,
       queuedTurns: () => this.#sources.map(({ turn }) => turn),
@@ -221,7 +225,7 @@ export class CallConnection {
     else deliver();
     // The transaction status in a reply is out of date if the client has already sent further requests.
     if (isInTransaction !== undefined && !this.#held && this.#unanswered.every(({ request }) => request.reply))
-      this.#transactions.setOpen(isInTransaction);
+      this.#owner.transactions.setOpen(isInTransaction);
     return true;
   }
 

@@ -4,6 +4,7 @@ import { hostsOf, type Test } from '../tests/test.ts';
 import { CallConnection, type Transport } from './call-connection.ts';
 import { httpProtocol } from './http-protocol.ts';
 import type { CallSource, HeldCall, HeldMessage } from './interceptor.ts';
+import { type Transaction, Transactions } from './transactions.ts';
 
 /** Turns the bytes of the connections of one run into calls. It does no I/O, so both runners use it. */
 export class CallLayer implements CallSource {
@@ -17,6 +18,7 @@ export class CallLayer implements CallSource {
   /** The role of each host. */
   readonly #roles: ReadonlyMap<string, string>;
   readonly #opaqueHosts = new Set<string>();
+  readonly #sharedTransactions = new Map<string, Transaction>();
   #onCall: ((held: HeldCall) => void) | undefined = undefined;
   #onPush: ((message: HeldMessage) => void) | undefined = undefined;
   #connections = 0;
@@ -63,7 +65,7 @@ export class CallLayer implements CallSource {
     const { protocol = httpProtocol } = this.#nodes[this.roleOf(to)]!;
     return new CallConnection({ from, to, connection: ++this.#connections }, protocol, transport, {
       directory: this.#directory,
-      nextTransaction: () => ++this.#transactions,
+      transactions: new Transactions(() => ++this.#transactions, this.#sharedTransactions),
       onCall: (held) =>
         this.#onCall ? this.#onCall(held) : held.forward((...end) => this.onEarlierReply?.(held.call, ...end)),
       onPush: (message) => (this.#onPush ? this.#onPush(message) : message.deliver()),

@@ -23,6 +23,8 @@ export interface Part {
 export interface ClientPart extends Part {
   /** Absent for bytes that start no call, such as a handshake or the rest of a body. */
   readonly request?: Request;
+  /** The bytes that the server gets in place of this part. */
+  readonly replacement?: Buffer;
   /** Bytes that make the server send its reply to this part without waiting for the next one. */
   readonly flush?: Buffer;
 }
@@ -40,6 +42,8 @@ export interface ServerPart extends Part {
 export interface Request extends Omit<Call, 'from' | 'to' | 'connection' | 'transaction'> {
   /** Whether a transaction is open after it, unless it fails. Absent if it neither begins nor ends one. */
   readonly leavesTransactionOpen?: boolean;
+  /** Identifies its transaction among all connections, in a protocol in which each request names its transaction. */
+  readonly transactionKey?: string;
   /** The conversation sets it when it reads the end of the reply, or knows that none will come. */
   reply?: CallReply;
 }

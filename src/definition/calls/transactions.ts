@@ -1,7 +1,7 @@
 import type { Call } from '../../history/call.ts';
 import type { Request } from './protocol.ts';
 
-interface Transaction {
+export interface Transaction {
   readonly id: number;
   readonly tables: Set<string>;
   hasWritten: boolean;
@@ -10,28 +10,48 @@ interface Transaction {
 /** Follows the transactions of one connection. A pipeline runs ahead of its replies, so the requests predict the state. */
 export class Transactions {
   readonly #nextId: () => number;
+  readonly #byKey: Map<string, Transaction>;
   #open: Transaction | undefined = undefined;
 
-  constructor(nextId: () => number) {
+  /** @param byKey the transactions that all connections share. They stay after their commit, which may be sent again. */
+  constructor(nextId: () => number, byKey: Map<string, Transaction>) {
+    this.#byKey = byKey;
     this.#nextId = nextId;
   }
 
   setOpen(isOpen: boolean): void {
-    this.#open = isOpen ? (this.#open ?? { id: this.#nextId(), tables: new Set(), hasWritten: false }) : undefined;
+    this.#open = isOpen ? (this.#open ?? this.#begin()) : undefined;
   }
 
   /** Returns the fields of the request's call that depend on its transaction. */
-  add({ name, kind, writes, leavesTransactionOpen }: Request): Partial<Call> {
+  add(request: Request): Partial<Call> {
+    const { kind, leavesTransactionOpen, transactionKey } = request;
+    if (transactionKey !== undefined) {
+      if (!this.#byKey.has(transactionKey)) this.#byKey.set(transactionKey, this.#begin());
+      return { ...join(this.#byKey.get(transactionKey)!, request), spansConnections: true };
+    }
     const isLast = kind === 'commit' || kind === 'rollback' || leavesTransactionOpen === false;
     if (leavesTransactionOpen && !isLast) this.setOpen(true);
     const open = this.#open;
     if (isLast) this.setOpen(false);
     if (leavesTransactionOpen) this.setOpen(true);
-    if (open === undefined) return {};
-    for (const table of writes) open.tables.add(table);
-    open.hasWritten ||= kind === 'write' || writes.length > 0;
-    if (kind !== 'commit' || !open.hasWritten) return { transaction: open.id };
-    const tables = [...open.tables].sort();
-    return { transaction: open.id, name: `${name} of ${tables.join(', ') || 'unknown tables'}`, writes: tables };
+    return open === undefined ? {} : join(open, request);
   }
+
+  #begin(): Transaction {
+    return { id: this.#nextId(), tables: new Set(), hasWritten: false };
+  }
+}
+
+/** Identifies the owner of a call's transaction, which is usually its connection. */
+export function sessionOf({ connection, transaction, spansConnections }: Call): string {
+  return spansConnections ? `transaction ${transaction}` : `connection ${connection}`;
+}
+
+function join(open: Transaction, { name, kind, writes }: Request): Partial<Call> {
+  for (const table of writes) open.tables.add(table);
+  open.hasWritten ||= kind === 'write' || writes.length > 0;
+  if (kind !== 'commit' || !open.hasWritten) return { transaction: open.id };
+  const tables = [...open.tables].sort();
+  return { transaction: open.id, name: `${name} of ${tables.join(', ') || 'unknown tables'}`, writes: tables };
 }

@@ -1,5 +1,5 @@
 // What a store can do for an atomicity test besides restoring its data. Each capability is independent of the others.
-import type { Call } from '../../history/call.ts';
+import type { Call, CallReply } from '../../history/call.ts';
 
 export interface Capabilities {
   /** The store is a database that knows its tables. Without this, a call touches only what it names. */
@@ -24,8 +24,11 @@ export interface Capabilities {
   };
   /** One statement can be held halfway while others run. */
   readonly preemption: {
-    /** Makes statements wait at each stall point, such as after a changed row or before a commit. */
-    stall(): Promise<StatementStall>;
+    /**
+     * Makes statements wait at each stall point, such as after a changed row or before a commit. A store may instead hold
+     * only this call at this point, which counts from 1, and return undefined if the call has no such point.
+     */
+    stall(call: Call, stallPoint: number): Promise<StatementStall | undefined>;
   };
   /** The store knows calls that it cannot race, or changes that it cannot undo. */
   readonly limits: {
@@ -60,6 +63,8 @@ export interface StatementStall extends Stall {
 }
 
 /** Whether a call may write in several steps, or after a read, so that another actor can come in between. */
-export function hasSteps({ kind, isCompound, runsCode }: Call & Footprint): boolean {
+export function hasSteps(call: Call & Footprint & { readonly reply?: CallReply }): boolean {
+  const { kind, isCompound, commitsEachRow, runsCode, reply } = call;
+  if (commitsEachRow) return (reply?.rows ?? Infinity) > 1;
   return runsCode || (kind === 'write' && isCompound === true);
 }

@@ -96,6 +96,7 @@ export function mariadb(options: MariadbOptions = {}): NodeDefinition {
       count: 1,
       refusesRoot: true,
       protocol: mysqlProtocol,
+      save: saveTables,
       requires: REQUIREMENTS,
       tools: ['mariadb-install-db', 'mariadb'],
       async prepare(context) {
@@ -112,7 +113,6 @@ export function mariadb(options: MariadbOptions = {}): NodeDefinition {
   const { live, ...node } = implementationOf(store);
   return defineNode({
     ...node,
-    save: saveTables,
     uncacheable: /engine\s*=?\s*['"`]?(?:memory|heap)\b|set\s+(?:@@)?global\b/i,
     supervised: { initialData: () => '' },
     live: { ...live!, storePort, noSyncFlags: NO_SYNC, keptData: { entries: ['db'], fingerprint } },

@@ -3,6 +3,14 @@ import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
 import { PORT, run } from './connection.ts';
+import { mongodbProtocol } from './protocol.ts';
+import { saveCollections } from './snapshot.ts';
+
+/** For atomicity tests, which need readable calls and fail points. Clients that offer compression then do without it. */
+const SINGLE_HOST_FLAGS = ['--networkMessageCompressors=disabled', '--setParameter=enableTestCommands=1'];
+
+const refuseReplicas = (): Promise<never> =>
+  Promise.reject(new Error('an atomicity test does not control replication; use mongodb({ count: 1 }).'));
 
 // All versions know `isMaster`, but its newer name `hello` only those from 4.2.10 on.
 const isPrimary = async (host: string): Promise<boolean> => (await run(host, { isMaster: 1 }))['ismaster'] === true;
@@ -20,7 +28,7 @@ async function initiate({ hosts }: RoleContext): Promise<void> {
 
 /**
  * The MongoDB replica set `rs` on port 27017. It has three hosts by default. `settings` are server
- * parameters, as for `--setParameter`.
+ * parameters, as for `--setParameter`. An atomicity test needs `count: 1`.
  *
  * @experimental
  * @example
@@ -32,12 +40,16 @@ async function initiate({ hosts }: RoleContext): Promise<void> {
  * ```
  */
 export function mongodb(options: StoreOptions = {}): NodeDefinition {
+  const isSingle = options.count === 1;
   return commandStore('mongodb', options, {
     argv: ({ host }) => [
       ...['mongod', '--replSet', 'rs', '--bind_ip', host.bind, '--dbpath', host.data, '--nounixsocket', '--quiet'],
       ...['--wiredTigerCacheSizeGB', 0.25, '--oplogSize', 100],
+      ...(isSingle ? SINGLE_HOST_FLAGS : []),
       ...formatFlags({ diagnosticDataCollectionEnabled: 'false', ...options.settings }, '--setParameter='),
     ],
+    protocol: mongodbProtocol,
+    save: isSingle ? saveCollections : refuseReplicas,
     requires: [
       { program: 'mongod', install: 'micromamba install --channel conda-forge mongodb' },
       { package: 'mongodb', install: 'npm install mongodb' },

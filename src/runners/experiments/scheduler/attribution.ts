@@ -12,7 +12,7 @@ interface Scene {
   readonly habits: Habits;
   readonly pollers: ReadonlyMap<string, Poller>;
   jobOf(call: Call): string;
-  latestOn(connection: number): ActiveCall | undefined;
+  latestBefore(call: Call): ActiveCall | undefined;
 }
 
 /** The sender of a call, or the way in which the call starts a new actor. */
@@ -25,7 +25,7 @@ export type Sender =
  */
 export function senderOf(held: HeldCall, cause: ActiveActor | undefined, isPrompt: boolean, scene: Scene): Sender {
   const { call, turn } = held;
-  const previous = scene.latestOn(call.connection);
+  const previous = scene.latestBefore(call);
   if (call.transaction !== undefined && previous?.held.call.transaction === call.transaction)
     return { actor: previous.owner, isGuessed: false };
   // A request that has replied makes no further calls, and no actor changes its host.

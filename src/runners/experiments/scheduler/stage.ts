@@ -1,6 +1,7 @@
 import type { Experiment, Job } from '../../../checkers/atomicity/experiment.ts';
 import type { RowChange } from '../../../checkers/atomicity/trial.ts';
 import type { HeldCall, HeldMessage } from '../../../definition/calls/interceptor.ts';
+import { sessionOf } from '../../../definition/calls/transactions.ts';
 import { roleOf } from '../../../definition/tests/test.ts';
 import type { Call } from '../../../history/call.ts';
 import { compareCanonically } from '../../../history/canonical.ts';
@@ -25,7 +26,7 @@ export class Stage {
   readonly #service: ServiceUnderTest;
   /** The actor of each turn. */
   readonly #turns = new Map<number, ActiveActor | undefined>();
-  readonly #latest = new Map<number, ActiveCall>();
+  readonly #latest = new Map<string, ActiveCall>();
   /** The stalled replies, in the order in which their connections must deliver them. */
   readonly #replies = new Set<HeldMessage>();
   /** The connections that get notifications even when no actor runs. */
@@ -49,14 +50,15 @@ export class Stage {
     return `${roleOf(this.#service.test, from)}: ${name}`;
   }
 
-  latestOn(connection: number): ActiveCall | undefined {
-    return this.#latest.get(connection);
+  /** The latest call of the same session. */
+  latestBefore(call: Call): ActiveCall | undefined {
+    return this.#latest.get(sessionOf(call));
   }
 
   /** Forgets all actors that have ended. */
   clear(): void {
     this.actors = this.actors.filter(({ isSilent }) => !isSilent);
-    for (const [connection, { hasEnded }] of this.#latest) if (hasEnded) this.#latest.delete(connection);
+    for (const [session, { hasEnded }] of this.#latest) if (hasEnded) this.#latest.delete(session);
     this.#turns.clear();
     this.log.clear();
     this.effects.length = this.traffic.boundaries.length = 0;
@@ -168,7 +170,7 @@ export class Stage {
   }
 
   #admit(held: HeldCall, isPrompt: boolean): void {
-    const { from, name, connection } = held.call;
+    const { from, name } = held.call;
     const cause = this.#turns.get(held.turn);
     const sender = senderOf(held, cause, isPrompt, this);
     const owner =
@@ -177,7 +179,7 @@ export class Stage {
     const habit = this.habits.afterCall(owner);
     if (owner === cause && !isGuessed) habit.next.add(name);
     const call = { held, owner, habit, isGuessed, turn: 0, occurrence: 0, hasEnded: false, isHeld: false };
-    this.#latest.set(connection, call);
+    this.#latest.set(sessionOf(held.call), call);
     // The newest calls come first, so that concurrent branches of an actor run one after the other.
     const siblings = owner.events.filter((event) => event.call?.held.turn === held.turn).length;
     const position =

@@ -26,7 +26,7 @@ export async function holdHalfway(
   stallPoint: number,
 ): Promise<StatementStall | undefined> {
   const call = event.call!;
-  const stall = await scheduler.service.capabilitiesOf(call.held.call.to).preemption?.stall();
+  const stall = await scheduler.service.capabilitiesOf(call.held.call.to).preemption?.stall(call.held.call, stallPoint);
   await scheduler.advance(call.owner, event);
   if (stall === undefined || !(await reaches(scheduler, call, stall, stallPoint))) return void (await stall?.end());
   await stall.admitOthers();

@@ -1,4 +1,5 @@
 import type { HeldCall, HeldMessage, UnsentReply } from '../../../definition/calls/interceptor.ts';
+import { sessionOf } from '../../../definition/calls/transactions.ts';
 import type { Call, CallReply } from '../../../history/call.ts';
 import { usesData } from '../data-call.ts';
 import type { ServiceUnderTest } from '../service-under-test.ts';
@@ -28,10 +29,12 @@ export class Traffic {
   isFree = true;
   readonly #service: ServiceUnderTest;
   readonly #unanswered = new Set<Call>();
-  /** The connections whose open transactions have used data. */
-  readonly #transactions = new Set<number>();
+  /** The sessions whose open transactions have used data. */
+  readonly #transactions = new Set<string>();
   /** The waiting calls that have got work, and have not been sent again. */
   readonly #working: Call[] = [];
+  /** A driver's own retry of these is lost too. Otherwise no write would ever fail, as it does in an outage or a crash. */
+  readonly #lostWrites = new Set<string | undefined>();
   #replyMillis = -Infinity;
 
   constructor(service: ServiceUnderTest) {
@@ -68,20 +71,21 @@ export class Traffic {
 
   send(held: HeldCall, sending: Sending, onEnd?: (reply?: CallReply, unsent?: UnsentReply) => void): void {
     const { call } = held;
-    const { kind, connection, transaction } = call;
+    const { kind, transaction } = call;
     const end = (reply?: CallReply, unsent?: UnsentReply): void => {
       if (this.#unanswered.delete(call)) this.#replyMillis = this.#service.environment.nowMillis();
       const isOpen = sending === 'forward' && reply !== undefined && transaction !== undefined;
-      if (!isOpen || kind === 'commit' || kind === 'rollback') this.#transactions.delete(connection);
+      if (!isOpen || kind === 'commit' || kind === 'rollback') this.#transactions.delete(sessionOf(call));
       onEnd?.(reply, unsent);
       this.#service.waiter.notify();
     };
     if (this.#isDataCall(call)) {
       this.#unanswered.add(call);
-      if (transaction !== undefined) this.#transactions.add(connection);
+      if (transaction !== undefined) this.#transactions.add(sessionOf(call));
       this.hasWritten ||= kind === 'write' || this.#service.footprintOf(call).runsCode;
     }
     if (sending !== 'lose') return held[sending](end);
+    if (call.retryId !== undefined) this.#lostWrites.add(call.retryId);
     held.lose();
     end();
   }
@@ -89,6 +93,7 @@ export class Traffic {
   #receive(held: HeldCall): void {
     const { call } = held;
     const { from: host, name } = call;
+    if (this.#lostWrites.delete(call.retryId)) return held.lose();
     if (!this.isFree && this.#isDataCall(call)) {
       this.calls.push(held);
       return this.#service.waiter.notify();
@@ -114,7 +119,7 @@ export class Traffic {
   }
 
   #isDataCall(call: Call): boolean {
-    if (call.kind === 'commit') return this.#transactions.has(call.connection);
+    if (call.kind === 'commit') return call.spansConnections ?? this.#transactions.has(sessionOf(call));
     if (call.kind === 'other') return this.#service.footprintOf(call).runsCode;
     return usesData(call) && call.queue === undefined;
   }

@@ -1,0 +1,52 @@
+// Restores one collection exactly: with the BSON types of its values, and the order in which a query without a sort sees it.
+import type * as Mongo from 'mongodb';
+import { importPackage } from '../../support/machine.ts';
+import { bson } from './documents.ts';
+
+/** The bytes of each document by its encoded `_id`, in natural order. */
+export type Documents = ReadonlyMap<string, Buffer>;
+
+export async function readDocuments(collection: Mongo.Collection): Promise<Documents> {
+  const { deserialize, EJSON } = bson();
+  const all = await collection.find<Uint8Array>({}, { raw: true }).toArray();
+  const idOf = (bytes: Uint8Array): string =>
+    EJSON.stringify(deserialize(bytes, { bsonRegExp: true })['_id'], { relaxed: false });
+  return new Map(all.map((bytes) => [idOf(bytes), Buffer.from(bytes)]));
+}
+
+/** The ids of the documents that differ, or that only one version has. */
+export function changedIds(old: Documents, now: Documents): readonly string[] {
+  return [...new Set([...old.keys(), ...now.keys()])].filter(
+    (id) => !now.has(id) || !old.get(id)?.equals(now.get(id)!),
+  );
+}
+
+export async function undoChanges(collection: Mongo.Collection, old: Documents, now: Documents): Promise<void> {
+  // The driver accepts only the values of its own copy of `bson`.
+  const { BSON, MongoServerError } = await importPackage<typeof Mongo>('mongodb');
+  const parse = (bytes: Buffer): Mongo.WithId<Mongo.Document> =>
+    BSON.deserialize(bytes, { promoteValues: false, bsonRegExp: true }) as Mongo.WithId<Mongo.Document>;
+  const filterOf = (id: string): Mongo.Document => ({ _id: parse(now.get(id)!)._id });
+  const insert = (id: string): Mongo.AnyBulkWriteOperation => ({ insertOne: { document: parse(old.get(id)!) } });
+  const write = async (operations: Mongo.AnyBulkWriteOperation[]): Promise<unknown> =>
+    operations.length > 0 &&
+    collection.bulkWrite(operations, { bypassDocumentValidation: true, forceServerObjectId: true });
+
+  // An insert always goes to the end, so all documents after a deleted one are inserted again.
+  const oldIds = [...old.keys()];
+  const ids = [...now.keys()];
+  let kept = 0;
+  while (kept < oldIds.length && oldIds[kept] === ids[kept]) kept++;
+  const updated = ids.slice(0, kept).filter((id) => !old.get(id)!.equals(now.get(id)!));
+  try {
+    await write([
+      ...ids.slice(kept).map((id) => ({ deleteOne: { filter: filterOf(id) } })),
+      ...updated.map((id) => ({ replaceOne: { filter: filterOf(id), replacement: parse(old.get(id)!) } })),
+      ...oldIds.slice(kept).map(insert),
+    ]);
+  } catch (error) {
+    if (!(error instanceof MongoServerError)) throw error;
+    // Documents that have swapped a unique value cannot be replaced one by one, and neither can those of a time series.
+    await write([{ deleteMany: { filter: {} } }, ...oldIds.map(insert)]);
+  }
+}

@@ -1,0 +1,141 @@
+// Saves and restores the documents of a running server. The server's hashes show which collections have changed.
+import type * as Mongo from 'mongodb';
+import type { Row, RowChange } from '../../checkers/atomicity/trial.ts';
+import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
+import { footprintOf, listCollections, type Listing } from './catalogue.ts';
+import { connect } from './connection.ts';
+import { decode } from './documents.ts';
+import { changedIds, type Documents, readDocuments, undoChanges } from './saved-collection.ts';
+import { stallCommand } from './stall.ts';
+
+/** A new document that a TTL index removes within this time is like a key that expires. A longer TTL is a retention period. */
+const MAX_LEASE_MILLIS = 3_600_000;
+
+type Indexes = Mongo.IndexDescriptionInfo[];
+
+interface Saved extends Listing {
+  readonly documents: Documents;
+  readonly indexes: Indexes;
+}
+
+export async function saveCollections(host: string): Promise<Snapshot> {
+  const client = await connect(host, 1);
+  const admin = client.db('admin');
+  // It would delete saved documents in the middle of some trial.
+  await admin.command({ setParameter: 1, ttlMonitorEnabled: false });
+  await endTransactions(admin);
+  const saved = new Map<string, Saved>();
+  let listings = await listCollections(client);
+  for (const [namespace, listing] of listings) {
+    const { collection, isView } = listing;
+    if (!isView)
+      saved.set(namespace, {
+        ...listing,
+        documents: await readDocuments(collection),
+        indexes: await collection.indexes(),
+      });
+  }
+  return {
+    async restore() {
+      await endTransactions(admin);
+      listings = await listCollections(client);
+      // A collection is created by its first write. It stays, since the service may remember having created its indexes.
+      for (const [namespace, listing] of listings)
+        if (!listing.isView && !saved.has(namespace))
+          saved.set(namespace, { ...listing, hash: undefined, documents: new Map(), indexes: [] });
+      const changes: (readonly RowChange[])[] = [];
+      for (const [namespace, old] of saved) {
+        const listing = listings.get(namespace);
+        const wasDropped = listing === undefined || listing.uuid !== old.uuid;
+        if (!wasDropped && old.hash !== undefined && listing.hash === old.hash) continue;
+        const now = await readDocuments(old.collection);
+        changes.push(compare(old, now, [...saved.values()]));
+        if (wasDropped) saved.set(namespace, await recreate(client, old));
+        await undoChanges(old.collection, old.documents, wasDropped ? new Map() : now);
+      }
+      return changes.flat();
+    },
+    capabilities: {
+      catalogue: { footprintOf: (call) => footprintOf(call, listings.values()) },
+      locks: {
+        // A write that meets an open transaction takes no lock, but tries again until the transaction ends.
+        hasWaiter: async () =>
+          (await findOperations(admin, [{ waitingForLock: true }, { active: true, writeConflicts: { $gt: 0 } }]))
+            .length > 0,
+      },
+      preemption: { stall: (call, stallPoint) => stallCommand(admin, call, stallPoint) },
+      limits: { gapsIn: () => describeChangedIndexes(saved) },
+    },
+  };
+}
+
+function findOperations(admin: Mongo.Db, filters: readonly Mongo.Document[]): Promise<Mongo.Document[]> {
+  return admin
+    .aggregate([{ $currentOp: { allUsers: true, idleCursors: true } }, { $match: { $or: filters } }])
+    .toArray();
+}
+
+/**
+ * A transaction outlives its connection by a minute, and would block the restore.
+ *
+ * @throws Error if a service follows changes, since it would take each restore for new work
+ */
+async function endTransactions(admin: Mongo.Db): Promise<void> {
+  const open = await findOperations(admin, [
+    { 'cursor.tailable': true },
+    { 'transaction.parameters.autocommit': false },
+  ]);
+  const stream = open.find(({ transaction }) => transaction === undefined);
+  if (stream !== undefined)
+    throw new Error(
+      `a change stream or a tailable cursor is open on ${String(stream['ns'])}, and would see the data being restored after each trial. Turn it off for this test.`,
+    );
+  if (open.length > 0) await admin.command({ killSessions: open.map(({ lsid }) => lsid as unknown) });
+}
+
+async function recreate(client: Mongo.MongoClient, old: Saved): Promise<Saved> {
+  const { collection, options, indexes } = old;
+  const { dbName, collectionName, namespace } = collection;
+  // Before MongoDB 7, dropping a missing collection is an error. After any other failure, `create` or the inserts fail too.
+  await collection.drop().catch(() => undefined);
+  await client.db(dbName).command({ create: collectionName, ...options });
+  if (indexes.length > 0) await client.db(dbName).command({ createIndexes: collectionName, indexes });
+  return { ...old, uuid: (await listCollections(client)).get(namespace)!.uuid };
+}
+
+/** Calls name collections without their database, so that becomes a column for all but the first collection of a name. */
+function compare(old: Saved, now: Documents, all: readonly Saved[]): readonly RowChange[] {
+  const { collectionName, dbName } = old.collection;
+  const isFirst = all.find(({ collection }) => collection.collectionName === collectionName) === old;
+  const place = isFirst ? {} : { '(database)': dbName };
+  const rowsOf = (bytes: Buffer | undefined): readonly Row[] => (bytes ? [{ ...place, ...decode(bytes) }] : []);
+  const key = [...Object.keys(place), '_id'];
+  return changedIds(old.documents, now)
+    .flatMap((id) => compareRows(collectionName, key, rowsOf(old.documents.get(id)), rowsOf(now.get(id))))
+    .map((change) => (change.before === null ? withExpiry(change, old.indexes) : change));
+}
+
+function withExpiry(change: RowChange, indexes: Indexes): RowChange {
+  for (const { key, expireAfterSeconds, partialFilterExpression } of indexes) {
+    const date = change.after![Object.keys(key)[0]!];
+    if (expireAfterSeconds === undefined || partialFilterExpression !== undefined || typeof date !== 'string') continue;
+    const end = Date.parse(date) + expireAfterSeconds * 1_000;
+    if (end <= Date.now() + MAX_LEASE_MILLIS)
+      return { ...change, after: { ...change.after, '(expires)': new Date(end).toISOString() }, expires: true };
+  }
+  return change;
+}
+
+/** The first requests ran without a unique index that all later trials had, so their races were not tested. */
+async function describeChangedIndexes(saved: ReadonlyMap<string, Saved>): Promise<readonly string[]> {
+  const uniqueIn = (indexes: Indexes): string =>
+    indexes
+      .flatMap(({ unique, name }) => (unique ? [name!] : []))
+      .sort()
+      .join();
+  const gaps: string[] = [];
+  for (const [namespace, { collection, indexes }] of saved)
+    if (uniqueIn(await collection.indexes()) !== uniqueIn(indexes))
+      gaps.push(`the unique indexes of ${namespace} changed during the experiments; let "setup" cause their creation`);
+  return gaps;
+}
