@@ -27,5 +27,5 @@ test.for(IS_FULL ? Object.keys(TWINS) : SAMPLE)('%s is found, and its correct tw
 
 test('a service on SQLite is told so', async (context) => {
   const output = await runVariant(context, 'test/fixtures/services/races/sqlite.ts', 'buggy', { needs: ['python3'] });
-  expect(output).toMatch(/api keeps its data in SQLite.*exit 2$/s);
+  expect(output).toMatch(/api keeps its data in SQLite.*cannot show races in SQLite drivers.*exit 2$/s);
 });

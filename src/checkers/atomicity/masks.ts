@@ -56,6 +56,7 @@ export interface MaskOptions {
 export function mask(value: unknown, column: string, options: MaskOptions): Cell {
   if (value === undefined) return { parts: ['<absent>'], shape: '<absent>', generated: [], measures: [] };
   const parts = mapValue<readonly Part[]>(value, column, {
+    trial: options.trial,
     leaf: (leaf, path) => maskLeaf(leaf, path, options).map(inSlot),
     list(items, path, isOrdered) {
       options.onShapes?.('list', path, items.map(shapeOf));

@@ -52,8 +52,8 @@ export function outcomeOf(options: MaskOptions): Outcome {
   const numbers = new Map<string, number>();
   const numberOf = ({ value }: Generated): number => numbers.get(value) ?? numbers.set(value, numbers.size + 1).size;
   const maskRow = (change: RowChange, identity: string | undefined): MaskedRow => {
-    const before = columnsOf(change.before ?? unsetColumns(change));
-    const after = columnsOf(change.after ?? {});
+    const before = columnsOf(change.before ?? unsetColumns(change), trial);
+    const after = columnsOf(change.after ?? {}, trial);
     const columns = [...new Set([...before.keys(), ...after.keys()])];
     const cellOf = (column: string, isOld: boolean): Cell =>
       mask((isOld ? before : after).get(column), `${change.table}.${column}`, { ...options, isOld });

@@ -1,13 +1,27 @@
 // The values in rows and replies, seen as trees whose leaves can be masked.
 import { isPlainObject } from '../../history/canonical.ts';
-import type { Row } from './trial.ts';
+import type { Row, Trial } from './trial.ts';
 
 export type Leaf = string | number | boolean | null;
 
 /** A name of a field that is data, as in a map by id. */
 const DATA_AS_NAME = /^\d+$|\d{4}|^(?=.*\d).{16}/;
 
+const NEW_IDS = new WeakMap<Trial, ReadonlySet<unknown>>();
+
+/** The ids of a trial's new rows, unless they are plain words. A short random id is known as data only from being such an id. */
+function newIdsOf(trial: Trial): ReadonlySet<unknown> {
+  if (!NEW_IDS.has(trial)) {
+    const inserts = trial.changes.filter(({ before, key, expires }) => before === null && key.length === 1 && !expires);
+    const ids = inserts.map(({ key, after }) => after![key[0]!]);
+    NEW_IDS.set(trial, new Set(ids.filter((id) => /[\dA-Z]/.test(String(id)))));
+  }
+  return NEW_IDS.get(trial)!;
+}
+
 export interface Mapping<Result> {
+  /** The trial that the value comes from. */
+  readonly trial: Trial;
   leaf(value: Leaf, path: string): Result;
   /** The entries of a map by id are a list, too, but one without order. */
   list(items: readonly Result[], path: string, isOrdered: boolean): Result;
@@ -18,7 +32,7 @@ export interface Mapping<Result> {
 export function mapValue<Result>(given: unknown, path: string, mapping: Mapping<Result>): Result {
   const value = parseIfJson(given);
   if (typeof value !== 'object' || value === null) return mapping.leaf((value ?? null) as Leaf, path);
-  if (isRecord(value)) {
+  if (isRecord(value, mapping.trial)) {
     const names = Object.keys(value).sort();
     return mapping.record(names.map((name) => [name, mapValue(value[name], `${path}.${quoteName(name)}`, mapping)]));
   }
@@ -28,11 +42,11 @@ export function mapValue<Result>(given: unknown, path: string, mapping: Mapping<
 }
 
 /** The columns of a row, with one for each field of an object, as in `settings.theme`. An empty object is a value. */
-export function columnsOf(row: Row): ReadonlyMap<string, unknown> {
+export function columnsOf(row: Row, trial: Trial): ReadonlyMap<string, unknown> {
   const columns = new Map<string, unknown>();
   const add = (name: string, given: unknown): void => {
     const value = parseIfJson(given);
-    const fields = isRecord(value) ? Object.entries(value) : [];
+    const fields = isRecord(value, trial) ? Object.entries(value) : [];
     for (const [field, content] of fields) add(`${name}.${quoteName(field)}`, content);
     if (fields.length === 0) columns.set(name, value);
   };
@@ -45,8 +59,10 @@ function quoteName(name: string): string {
   return /[."]/.test(name) ? JSON.stringify(name) : name;
 }
 
-function isRecord(value: unknown): value is Row {
-  return isPlainObject(value) && !Object.keys(value).some((name) => DATA_AS_NAME.test(name));
+function isRecord(value: unknown, trial: Trial): value is Row {
+  return (
+    isPlainObject(value) && !Object.keys(value).some((name) => DATA_AS_NAME.test(name) || newIdsOf(trial).has(name))
+  );
 }
 
 function parseIfJson(value: unknown): unknown {

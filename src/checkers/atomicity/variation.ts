@@ -104,7 +104,7 @@ function learnQuantities(variation: PathVariation, samples: readonly Sample[]): 
 
 function samplesOf(run: Trial, rows: readonly RowChange[]): Samples {
   const leaves = rows.flatMap(({ table, key, before, after }) =>
-    leavesOf(after ?? {}, table).map(({ path, text }) => {
+    leavesOf(after ?? {}, table, run).map(({ path, text }) => {
       const isId = before === null && (ID_COLUMN.test(path) || key.includes(path.slice(table.length + 1)));
       return { path, text, isId };
     }),
@@ -127,9 +127,10 @@ function samplesOf(run: Trial, rows: readonly RowChange[]): Samples {
   return samples;
 }
 
-function leavesOf(row: Row, table: string): readonly { readonly path: string; readonly text: string }[] {
-  return [...columnsOf(row)].flatMap(([column, content]) =>
+function leavesOf(row: Row, table: string, trial: Trial): readonly { readonly path: string; readonly text: string }[] {
+  return [...columnsOf(row, trial)].flatMap(([column, content]) =>
     mapValue<ReturnType<typeof leavesOf>>(content, `${table}.${column}`, {
+      trial,
       leaf: (value, path) => (value === null || typeof value === 'boolean' ? [] : [{ path, text: String(value) }]),
       list: (items) => items.flat(),
       record: (fields) => fields.flatMap(([, leaves]) => leaves),

@@ -101,7 +101,11 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
   http2: refusing('http2', ['connect', 'createServer', 'createSecureServer'], `Use HTTP/1.1, or ${USE_COMMAND}`),
   inspector: createInspector,
   'inspector/promises': createInspector,
-  sqlite: refusing('sqlite', ['DatabaseSync'], `It writes to the real disk: use postgres(), or ${USE_COMMAND}`),
+  sqlite: refusing(
+    'sqlite',
+    ['DatabaseSync'],
+    `It writes to the real disk: use postgres(), which cannot show races in SQLite drivers, or ${USE_COMMAND}`,
+  ),
   wasi: refusing('wasi', ['WASI'], `It uses the real clock and disk: ${USE_COMMAND}`),
   // A program must see itself as the main thread, even if the simulation runs in a worker thread.
   worker_threads: refusing(

@@ -3,7 +3,7 @@ import type { Finding } from '../../../checkers/atomicity/findings.ts';
 import type { Trial, TrialCall } from '../../../checkers/atomicity/trial.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { ScrollTable, ValueCell } from '../document.tsx';
-import { FATES, GUESSED, isEcho, shortText, shownActors, type Step, stepsOf, titleOf } from './steps.ts';
+import { describeFate, GUESSED, isEcho, shortText, shownActors, type Step, stepsOf, titleOf } from './steps.ts';
 
 /** The calls of a trial in the order of execution, with a column for each request, attempt or job. */
 export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
@@ -117,7 +117,7 @@ function CallCell({ call, isProof }: { readonly call: TrialCall; readonly isProo
           {source.split('/').slice(-2).join('/')}
         </span>
       )}
-      {fate !== undefined && <span class="fate">{FATES[fate]}</span>}
+      {fate !== undefined && <span class="fate">{describeFate(call)}</span>}
       <code title={`to ${to}: ${text}`}>{shortText(call)}</code>
       {reply !== undefined && !isEcho(call) && (
         <code class={reply.isError ? 'reply bad' : 'reply quiet'} title={reply.labelledText ?? reply.text}>

@@ -13,7 +13,7 @@ export interface Step {
   readonly isRelevant: boolean;
 }
 
-export const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
+const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
   held: 'held until here',
   slow: 'this call was slow',
   'held-halfway': 'this statement was paused halfway, in the database',
@@ -22,6 +22,13 @@ export const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
   lost: 'connection lost before this call',
   'reply-lost': 'connection lost before this reply',
 };
+
+/** What the experiment did to a call, if anything. */
+export function describeFate({ fate, retryId }: TrialCall): string | undefined {
+  return fate === 'lost' && retryId !== undefined
+    ? `${FATES.lost}, and before the driver's retry`
+    : fate && FATES[fate];
+}
 
 export const GUESSED = 'its sender is uncertain';
 
@@ -48,7 +55,7 @@ export function titleOf({ actors, experiment }: Trial, position: number): string
 export function callLines(finding: Finding): readonly string[] {
   return stepsOf(finding).flatMap(({ actor, calls, isRelevant }) =>
     (isRelevant ? calls : []).map((call) => {
-      const remarks = [call.fate && FATES[call.fate], call.isGuessed && GUESSED, call.source].filter(Boolean);
+      const remarks = [describeFate(call), call.isGuessed && GUESSED, call.source].filter(Boolean);
       const reply = call.reply && !isEcho(call) ? ` → ${call.reply.labelledText ?? call.reply.text}` : '';
       return `${letterOf(actor)}  ${shortText(call)}${reply}${remarks.map((text) => ` (${text})`).join('')}`;
     }),

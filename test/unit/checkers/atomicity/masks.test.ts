@@ -62,6 +62,19 @@ test.for<[string, () => unknown, () => unknown]>([
   expect(verdictOf(rowWith(usual), rowWith(wrong))).toBe('violated');
 });
 
+test('the short id of a new row may name a field', () => {
+  const userWho =
+    (mayWrite: boolean): Changes =>
+    () => {
+      const name = `U${token()
+        .replaceAll(/[^a-z]/gi, '')
+        .slice(0, 9)}`;
+      return [inserted('users', { id: name, rights: { [name]: { mayWrite } } })];
+    };
+  expect(verdictOf(userWho(true))).toBe('holds');
+  expect(verdictOf(userWho(true), userWho(false))).toBe('violated');
+});
+
 test('a short code may consist of digits', () => {
   expect(
     verdictOf(
