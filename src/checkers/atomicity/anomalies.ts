@@ -27,9 +27,9 @@ export const ANOMALIES: Readonly<Record<AnomalyKind, string>> = {
 
 export const FIXES: Readonly<Partial<Record<AnomalyKind, string>>> = {
   'lost-update':
-    'Compute the new value in the store, write only the changed columns, or lock the row when reading it (FOR UPDATE; WATCH in Redis).',
+    'Compute the new value in the store, write only the changed columns, make the old value a condition of the write, or lock the row when reading it (FOR UPDATE; WATCH).',
   'duplicate-insert': 'Add a unique index, and handle the conflict.',
-  'write-skew': 'Make both lock a common row first, add a constraint, or use SERIALIZABLE with retries.',
+  'write-skew': 'Make both lock or write a common row first, add a constraint, or use SERIALIZABLE with retries.',
   'lost-write': 'Report the error of the write to the client.',
   'partial-write': 'Make the writes in one transaction, and give calls to other services an idempotency key.',
   'repeated-write': 'Give the write an id, and let the receiver ignore an id that it has seen.',

@@ -9,9 +9,15 @@ export type Documents = ReadonlyMap<string, Buffer>;
 export async function readDocuments(collection: Mongo.Collection): Promise<Documents> {
   const { deserialize, EJSON } = bson();
   const all = await collection.find<Uint8Array>({}, { raw: true }).toArray();
-  const idOf = (bytes: Uint8Array): string =>
-    EJSON.stringify(deserialize(bytes, { bsonRegExp: true })['_id'], { relaxed: false });
-  return new Map(all.map((bytes) => [idOf(bytes), Buffer.from(bytes)]));
+  const documents = new Map<string, Buffer>();
+  for (const bytes of all) {
+    const document = deserialize(bytes, { bsonRegExp: true });
+    // In a time series, `_id` may be missing or repeated.
+    let id = EJSON.stringify('_id' in document ? document['_id'] : document, { relaxed: false });
+    while (documents.has(id)) id += '+';
+    documents.set(id, Buffer.from(bytes));
+  }
+  return documents;
 }
 
 /** The ids of the documents that differ, or that only one version has. */
@@ -46,7 +52,7 @@ export async function undoChanges(collection: Mongo.Collection, old: Documents, 
     ]);
   } catch (error) {
     if (!(error instanceof MongoServerError)) throw error;
-    // Documents that have swapped a unique value cannot be replaced one by one, and neither can those of a time series.
+    // Documents that have swapped a unique value cannot be replaced one by one.
     await write([{ deleteMany: { filter: {} } }, ...oldIds.map(insert)]);
   }
 }

@@ -49,9 +49,12 @@ export async function saveCollections(host: string): Promise<Snapshot> {
         const wasDropped = listing === undefined || listing.uuid !== old.uuid;
         if (!wasDropped && old.hash !== undefined && listing.hash === old.hash) continue;
         const now = await readDocuments(old.collection);
+        if (!wasDropped && changedIds(old.documents, now).length === 0) continue;
         changes.push(compare(old, now, [...saved.values()]));
-        if (wasDropped) saved.set(namespace, await recreate(client, old));
-        await undoChanges(old.collection, old.documents, wasDropped ? new Map() : now);
+        // The documents of a time series cannot be addressed one by one.
+        const startsEmpty = wasDropped || 'timeseries' in old.options;
+        if (startsEmpty) saved.set(namespace, await recreate(client, old));
+        await undoChanges(old.collection, old.documents, startsEmpty ? new Map() : now);
       }
       return changes.flat();
     },
