@@ -7,14 +7,15 @@ export type Leaf = string | number | boolean | null;
 /** A name of a field that is data, as in a map by id. */
 const DATA_AS_NAME = /^\d+$|\d{4}|^(?=.*\d).{16}/;
 
+const MIN_RANDOM_ID_LENGTH = 8;
 const NEW_IDS = new WeakMap<Trial, ReadonlySet<unknown>>();
 
-/** The ids of a trial's new rows, unless they are plain words. A short random id is known as data only from being such an id. */
+/** The ids of a trial's new rows. A field with such a name is data, even if the name looks like a word. */
 function newIdsOf(trial: Trial): ReadonlySet<unknown> {
   if (!NEW_IDS.has(trial)) {
     const inserts = trial.changes.filter(({ before, key, expires }) => before === null && key.length === 1 && !expires);
     const ids = inserts.map(({ key, after }) => after![key[0]!]);
-    NEW_IDS.set(trial, new Set(ids.filter((id) => /[\dA-Z]/.test(String(id)))));
+    NEW_IDS.set(trial, new Set(ids.filter((id) => String(id).length >= MIN_RANDOM_ID_LENGTH)));
   }
   return NEW_IDS.get(trial)!;
 }

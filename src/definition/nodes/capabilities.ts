@@ -1,4 +1,4 @@
-// What a store can do for an atomicity test besides restoring its data. Each capability is independent of the others.
+// The ways in which a store supports atomicity tests, besides restoring its data. Each is independent of the others.
 import type { Call, CallReply } from '../../history/call.ts';
 
 export interface Capabilities {

@@ -23,7 +23,7 @@ const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
   'reply-lost': 'connection lost before this reply',
 };
 
-/** What the experiment did to a call, if anything. */
+/** The remark on a call that the experiment has disturbed. */
 export function describeFate({ fate, retryId }: TrialCall): string | undefined {
   return fate === 'lost' && retryId !== undefined
     ? `${FATES.lost}, and before the driver's retry`
