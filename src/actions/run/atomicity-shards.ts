@@ -9,7 +9,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { canonicalText, sameValue } from '../../history/canonical.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import type { Catalog } from '../../runners/catalog.ts';
-import { joinRuns } from '../../runners/experiments/copies.ts';
+import { joinRuns } from '../../runners/join-runs.ts';
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { MemoryResults } from '../../search/campaign/memory-results.ts';
 import { readJson } from '../../search/cases/case-file.ts';
