@@ -47,8 +47,8 @@ export interface Call {
   readonly retryId?: string;
   /** The SQL functions that it calls, in lower case. `?` stands for code that its text does not show, as with `EXECUTE`. */
   readonly functions?: readonly string[];
-  /** Set if a queue such as BullMQ updates its own records. The reply to a `dequeue` may hand a job to a worker. */
-  readonly queue?: 'bookkeeping' | 'dequeue';
+  /** Its exact keys, or its tables and user-defined functions with any schema but `public`. Default: `reads` and `writes`. */
+  readonly fullNames?: readonly string[];
   /** Unique in a run; shared by all calls of a transaction, including its first and last. Absent outside of one. */
   readonly transaction?: number;
   /** Set if its transaction belongs to a session, and so may use another connection for each call. */

@@ -4,6 +4,7 @@ import type { Vocabulary } from '../history/text/vocabulary.ts';
 import type { Untyped } from '../support/json-data.ts';
 import type { DrawnOperation, PlannedOperation } from './planned-operation.ts';
 import type { Random } from './random.ts';
+import type { JobQueue } from './job-queues/job-queue.ts';
 
 /**
  * Client operations and the guarantees on their history, independent of where it runs (Jepsen's workload). An operation that
@@ -49,6 +50,7 @@ export type AtomicOperation<Setup = Untyped> = (context: AtomicContext<Setup>) =
 export interface AtomicOperations extends Accepted {
   readonly operations: Readonly<Record<string, AtomicOperation>>;
   readonly readers: readonly string[];
+  readonly queues: readonly JobQueue[];
   readonly reset?: AtomicOperation;
   readonly repairMillis?: number;
   /** Set if it uses an option of an earlier version. It is refused when it runs, so the other tests of its file still work. */

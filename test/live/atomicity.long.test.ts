@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { expectQueueTwins } from '../helpers/queue-twins.ts';
 import { expectTwins } from '../helpers/race-twins.ts';
 import { runVariant, serverOf } from '../helpers/run-variant.ts';
 
@@ -39,10 +40,6 @@ const TWINS = [
 
 test.for(TWINS)('%s is found, and its correct twin is not', (name, context) => expectTwins(context, name, 'live'));
 
-test.for([
-  ['buggy', /job of start \+ job of start.*UniqueViolation.*exit 1$/s],
-  ['correct', /racing background work.*exit 0$/s],
-] as const)('the tasks of a Celery worker are raced: %s', async ([variant, expected], context) => {
-  const options = { command: 'live', needs: [serverOf('postgres'), serverOf('redis'), 'celery'] } as const;
-  expect(await runVariant(context, 'test/fixtures/services/races/celery.ts', variant, options)).toMatch(expected);
-});
+test.for(['bee-queue', 'celery', 'rq'])('the jobs of %s are raced', (queue, context) =>
+  expectQueueTwins(context, { QUEUE: queue }, 'live'),
+);

@@ -1,11 +1,12 @@
 // The departures from a serial order that are correct in every service. See docs/reference/atomicity.md.
+import { isEffect } from '../../history/effects.ts';
 import { includes } from './call-log.ts';
 import { claimOf, skippedLockOf } from './claims.ts';
 import { type Difference, rowOf } from './differences.ts';
-import { faultOf, isPoll } from './experiment.ts';
+import { faultOf, isJob, isPoll } from './experiment.ts';
 import { isQueueRecord, isUncertainEffect, isUndoneWork } from './interrupted-jobs.ts';
 import { cellAfter, type Outcome } from './outcome.ts';
-import { isGet, repliesOf, type Reply, type Trial, type TrialCall } from './trial.ts';
+import { FINISHED_JOBS, isGet, JOBS, repliesOf, type Reply, type Trial, type TrialCall } from './trial.ts';
 
 const CONFLICTS: ReadonlySet<number | undefined> = new Set([409, 412, 423, 429]);
 
@@ -101,6 +102,12 @@ export const EXCEPTIONS: readonly Exception[] = [
     allowsDifference: (difference, { trial, serial }) => isUncertainEffect(difference, trial, serial),
   },
   {
+    name: 'finished jobs were judged by their work',
+    allowsDifference: ({ table }, { trial, serial, service }) =>
+      table.startsWith(FINISHED_JOBS) &&
+      (service.tickingTables.includes(table) || [trial, serial].some(showsWorkOfJobs)),
+  },
+  {
     name: 'a poller changed its own table while time passed',
     allowsDifference: ({ table }, { trial: { actors }, service }) =>
       service.tickingTables.includes(table) &&
@@ -123,6 +130,15 @@ export function isConflict({ outcome, status }: Reply): boolean {
 export function cachesIn(run: Trial): readonly string[] {
   if (!repliesOf(run).every(isGet)) return [];
   return run.changes.flatMap(({ table, before, expires }) => (expires && before === null ? [table] : []));
+}
+
+/** A job that only sends a mail leaves no trace outside of its queue, so only its count can show that it ran twice or never. */
+function showsWorkOfJobs({ actors, changes }: Trial): boolean {
+  const writes = actors.flatMap((actor) => (isJob(actor) ? actor.accesses.map((access) => access.writes) : []));
+  return (
+    changes.some(({ table }) => isEffect(table)) ||
+    writes.some((tables) => tables.length > 0 && !tables.some((table) => table.startsWith(JOBS)))
+  );
 }
 
 function replyOf({ actual }: Difference, { outcome }: Context): Reply | undefined {

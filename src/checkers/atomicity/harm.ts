@@ -5,7 +5,7 @@ import { type Difference, inData, isInTimestamp, rowOf } from './differences.ts'
 import { isJob, ordersAlone } from './experiment.ts';
 import { isReplyTable, type MaskedRow } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
-import { repliesOf, type Trial } from './trial.ts';
+import { FINISHED_JOBS, JOBS, jobStateOf, repliesOf, type Trial } from './trial.ts';
 
 /** The classes of findings, the worst first. */
 export const HARMS = ['lost or repeated', 'wrong data', 'error', 'leftover'] as const;
@@ -43,6 +43,8 @@ function writeDifferentData({ experiment }: Trial, specification: Specification)
 function isMinor(difference: Difference, { trial }: Comparison, specification: Specification): boolean {
   const { table, damage, actual } = difference;
   if (isInTimestamp(difference)) return true;
+  if (table.startsWith(JOBS) || table.startsWith(FINISHED_JOBS))
+    return (jobStateOf(rowOf(difference).change) ?? 'waiting') !== 'waiting';
   if (isEffect(table) || isReplyTable(table) || rowOf(difference).identity !== undefined) return false;
   const isOrphan =
     damage === 'extra-row' &&

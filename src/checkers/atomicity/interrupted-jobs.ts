@@ -5,10 +5,7 @@ import { claimOf } from './claims.ts';
 import { type Difference, rowOf } from './differences.ts';
 import { faultOf, isJob } from './experiment.ts';
 import { isReplyTable } from './outcome.ts';
-import { isGet, repliesOf, type Trial, type TrialCall } from './trial.ts';
-
-/** The prefix of the tables in which known queues list their failed jobs. */
-const FAILED_JOBS = 'jobs:';
+import { isGet, JOBS, jobStateOf, repliesOf, type RowChange, type Trial, type TrialCall } from './trial.ts';
 
 function lostCallOfJob({ calls, actors }: Trial): TrialCall | undefined {
   return calls?.find(({ fate, actor }) => fate === 'lost' && isJob(actors[actor]!));
@@ -29,7 +26,7 @@ export function isUndoneWork({ table, column, actual }: Difference, trial: Trial
     !claim.includes(call) &&
     planned.some(({ name }) => name === call.name) &&
     serial.changes.some((change) => includes(call.writes, change.table) && !isQueue(change.table, claim));
-  const isListed = trial.changes.some((change) => change.table.startsWith(FAILED_JOBS));
+  const isListed = trial.changes.some((change) => mayBeInterruptedJob(change, serial));
   if (!isListed && new CallLog(trial.calls!).writesOf(lost.actor).some(isWork)) return false;
   // An error handler may record the failure, but not compensate for work that was never done.
   const sets = (call: TrialCall): boolean => includes(call.writes, table) && includes(call.assigns ?? [], column ?? '');
@@ -62,7 +59,7 @@ export function isQueueRecord(difference: Difference, trial: Trial, serial: Tria
     rowOf(difference).change.before === null &&
     writers.some(({ turn }) => turn > faulty.turn) &&
     !serial.calls?.some(({ writes }) => includes(writes, table));
-  return table.startsWith(FAILED_JOBS) || isErrorLog;
+  return mayBeInterruptedJob(rowOf(difference).change, serial) || isErrorLog;
 }
 
 /**
@@ -73,6 +70,12 @@ export function isUncertainEffect({ table, column }: Difference, trial: Trial, s
   const lost = lostCallOfJob(trial);
   if (lost === undefined || !isEffect(table) || column !== undefined) return false;
   return serial.changes.some((change) => change.table === table) || !isRedone(lost, trial);
+}
+
+/** If jobs wait in the serial run too, a waiting job is a result of the work, and must be neither lost nor repeated. */
+function mayBeInterruptedJob(change: RowChange, serial: Trial): boolean {
+  const isWaiting = (one: RowChange): boolean => one.table === change.table && jobStateOf(one) === 'waiting';
+  return change.table.startsWith(JOBS) && !(isWaiting(change) && serial.changes.some(isWaiting));
 }
 
 function isQueue(table: string, claim: readonly TrialCall[]): boolean {

@@ -7,6 +7,7 @@ import { byFinding, unusedAmong } from './baseline.ts';
 import { combinationsOf } from './combinations.ts';
 import { placesOf, tablesOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
+import { describeGaps } from './gaps.ts';
 import { knownAmong } from './known-damage.ts';
 
 export function notesOf(analysis: TestAnalysis): readonly string[] {
@@ -15,6 +16,7 @@ export function notesOf(analysis: TestAnalysis): readonly string[] {
   const used = compared.flatMap(({ differences, exceptions }) => (differences.length === 0 ? exceptions : []));
   const uses = [...groupBy(used, (name) => name)].map(([name, all]) => `${name} (${countOf(all.length, 'trial')})`);
   return [
+    ...suggestQueues(analysis),
     ...accept.map((entry) =>
       unused.includes(entry)
         ? `the entry ${nameEntry(entry)} of "accept" matched nothing; remove it, or check its names`
@@ -72,6 +74,17 @@ function describeUntested({ copies }: TestAnalysis): readonly string[] {
     ...(rare > 0 ? [`${countOf(rare, 'kind')} of rare background work`] : []),
     'threads in memory, files, SQLite, and bugs that serial requests share',
   ];
+}
+
+function suggestQueues(analysis: TestAnalysis): readonly string[] {
+  const gaps = describeGaps(analysis).join();
+  const queues = analysis.copies
+    .flatMap(({ limits }) => limits?.suspectedQueues ?? [])
+    .filter(({ names, hasFinding }) => hasFinding || names.some((name) => gaps.includes(name)));
+  return [...groupBy(queues, ({ names }) => names[0])].map(
+    ([stem, [queue]]) =>
+      `${stem} looks like a job queue. If none of the following is your own data, add it to the options of workloads.atomic(): queues: [${queue!.declaration}]`,
+  );
 }
 
 function list(heading: string, items: readonly string[]): readonly string[] {

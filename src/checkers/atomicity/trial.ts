@@ -15,8 +15,17 @@ export interface RowChange {
   readonly after: Row | null;
   /** Set if the store will delete it by itself. */
   readonly expires?: true;
-  /** Set for a job that has failed, and that its queue will run again. */
-  readonly isRetried?: true;
+  /** The exact key, or the table with any schema but `public`. Default: `table`. */
+  readonly fullName?: string;
+}
+
+/** The prefixes of the two tables that stand for a job queue's data: its waiting and failed jobs, and its finished ones. */
+export const JOBS = 'jobs:';
+export const FINISHED_JOBS = 'finished-jobs:';
+
+/** See `JobTable.states`. Undefined for any other row. */
+export function jobStateOf({ before, after }: RowChange): unknown {
+  return (after ?? before)?.['(state)'];
 }
 
 /** How a request ended. */
@@ -124,6 +133,17 @@ export interface Limits {
   readonly skipped: number;
   /** The background work that ran too rarely to be raced, with the tables that it may write. */
   readonly rareJobs: readonly { readonly job: string; readonly writes: readonly string[] }[];
+  readonly suspectedQueues?: readonly SuspectedQueue[];
+}
+
+/** Tables that look like those of a job queue which the test does not declare. */
+export interface SuspectedQueue {
+  /** Their common stem, and then the tables. */
+  readonly names: readonly string[];
+  /** Whether some finding may concern only the queue's own records or calls. */
+  readonly hasFinding: boolean;
+  /** A `JobQueue` as source code. */
+  readonly declaration: string;
 }
 
 /** The value of an observation `POSITION`: how many steps of the current phase have ended. */

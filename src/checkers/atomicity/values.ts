@@ -66,7 +66,7 @@ function isRecord(value: unknown, trial: Trial): value is Row {
   );
 }
 
-function parseIfJson(value: unknown): unknown {
+export function parseIfJson(value: unknown): unknown {
   if (typeof value !== 'string' || !/^[[{]/.test(value)) return value;
   try {
     return JSON.parse(quoteLongNumbers(value));

@@ -207,6 +207,7 @@ export class CallConnection {
       ),
       turn: this.#sources[0]!.turn,
       queuedTurns: () => this.#sources.map(({ turn }) => turn),
+      isAbandoned: () => this.#isClosed || this.#client !== 'open',
       forward: (onEnd) => release(() => send(onEnd, false)),
       loseReply: (onEnd) => release(() => send(onEnd, true)),
       lose: () => release(() => this.#reset()),

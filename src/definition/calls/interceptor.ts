@@ -10,6 +10,8 @@ export interface HeldCall {
   readonly turn: number;
   /** The turns of this call and of the unread bytes that wait behind it. */
   queuedTurns(): readonly number[];
+  /** Whether its client has closed the connection, as it does after a timeout. */
+  isAbandoned(): boolean;
   /** Passes it on. `onEnd` is called once: with the reply, or without one if the connection ends first. */
   forward(onEnd: (reply: CallReply | undefined, unsent?: UnsentReply) => void): void;
   /** Like `forward`, but the connection is reset in place of the reply. */

@@ -6,8 +6,8 @@ import type { Capabilities } from './capabilities.ts';
 /** The saved data of a store. Calls must not overlap. */
 export interface Snapshot {
   readonly capabilities: Partial<Capabilities>;
-  /** Returns how the data differs from the saved data, and undoes that. */
-  restore(): Promise<readonly RowChange[]>;
+  /** Returns how the data differs from the saved data, and undoes that. Redis leaves out the keys that are to be kept. */
+  restore(isKept?: (key: string) => boolean): Promise<readonly RowChange[]>;
 }
 
 /** Two versions of the rows of an SQL table, or of one of its partitions. Rows that are in both may be left out. */
@@ -15,6 +15,8 @@ export interface TableVersions {
   readonly table: string;
   /** Only if another schema has a table of this name. */
   readonly schema: string | null;
+  /** See `RowChange.fullName`. */
+  readonly fullName?: string | null;
   readonly key: readonly string[];
   readonly old: readonly Row[] | null;
   readonly now: readonly Row[] | null;
@@ -23,11 +25,17 @@ export interface TableVersions {
 /** Calls name tables without their schema, so that becomes a column. */
 export function compareTables(tables: readonly TableVersions[]): readonly RowChange[] {
   return [...groupBy(tables, ({ schema, table }) => `${schema}.${table}`).values()].flatMap((partitions) => {
-    const { table, schema, key } = partitions[0]!;
+    const { table, schema, fullName, key } = partitions[0]!;
     const place = schema === null ? {} : { '(schema)': schema };
     const rows = (version: 'old' | 'now'): readonly Row[] =>
       partitions.flatMap((partition) => partition[version] ?? []).map((row) => ({ ...place, ...row }));
-    return compareRows(table, key.length === 0 ? key : [...Object.keys(place), ...key], rows('old'), rows('now'));
+    const changes = compareRows(
+      table,
+      key.length === 0 ? key : [...Object.keys(place), ...key],
+      rows('old'),
+      rows('now'),
+    );
+    return fullName ? changes.map((change) => ({ ...change, fullName })) : changes;
   });
 }
 

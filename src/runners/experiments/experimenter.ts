@@ -20,7 +20,14 @@ import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
 import { keyOf } from '../../checkers/atomicity/orders.ts';
 import { cellAfter } from '../../checkers/atomicity/outcome.ts';
 import { type Comparison, Specification } from '../../checkers/atomicity/specification.ts';
-import { EXPERIMENTER, isComparable, type Scope, type Trial, TRIAL } from '../../checkers/atomicity/trial.ts';
+import {
+  EXPERIMENTER,
+  isComparable,
+  jobStateOf,
+  type Scope,
+  type Trial,
+  TRIAL,
+} from '../../checkers/atomicity/trial.ts';
 import { overlap } from './conflicts.ts';
 import type { DataCall } from './data-call.ts';
 import { Progress } from './progress.ts';
@@ -230,7 +237,7 @@ export class Experimenter {
     const polls = [...this.scheduler.stage.pollers.values()].flatMap(({ calls }) => calls);
     const isPolled = polls.some(({ reads, runsCode }) => runsCode || reads.length === 0 || overlap(reads, tables));
     const hasFailedJob =
-      trial.changes.some(({ isRetried }) => isRetried) ||
+      trial.changes.some((change) => jobStateOf(change) === 'retrying') ||
       trial.calls!.some(({ actor, reply, fate }) => isJob(actors[actor]!) && (reply?.isError ?? fate === 'lost'));
     const isRepairable = faultOf(experiment) ? isPolled || repairMillis !== undefined : isPolled && actors.some(isPoll);
     if (experiment.repairMillis !== undefined || !(hasFailedJob || isRepairable)) return [];

@@ -4,6 +4,7 @@ import { SQLITE_ADVICE } from '../../definition/nodes/known-packages.ts';
 import { hostsOf, isDependency, isSupervised } from '../../definition/tests/test.ts';
 import { writtenBy } from './data-call.ts';
 import type { Experimenter } from './experimenter.ts';
+import { suspectedQueuesOf } from './queues/suggestions.ts';
 import type { ActorRun, TrialResult } from './scheduler/trial-run.ts';
 import type { Operation } from './search/operations.ts';
 import { hasIntruded } from './search/races.ts';
@@ -49,7 +50,11 @@ export async function limitsOf(
     .map(([job, writes]) => ({ job, writes }));
   for (const { job, calls, isRare } of scheduler.stage.pollers.values())
     if (isRare) rareJobs.push({ job, writes: writtenBy(calls) });
-  return { gaps, untested, skipped, rareJobs, ...(mayLackThreads && { isConcurrent }) };
+  for (const { name } of service.queues.unmatched)
+    if (test.overrides.operations) untested.push(`the queue ${name}, which the selected operations do not use`);
+    else gaps.push(`the entry ${name} of "queues" matched no call and no row; remove it, or check its prefix`);
+  const suspectedQueues = suspectedQueuesOf(experimenter, operations);
+  return { gaps, untested, skipped, rareJobs, suspectedQueues, ...(mayLackThreads && { isConcurrent }) };
 }
 
 function describeNodes({ test, environment }: ServiceUnderTest, runs: readonly ActorRun[]): readonly string[] {

@@ -12,6 +12,7 @@ import { clipped } from '../../history/text/plain-text.ts';
 import { within } from '../../support/within.ts';
 import type { AtomicContext, AtomicOperations } from '../../workloads/workload.ts';
 import { type Environment, Waiter } from './environment.ts';
+import { Queues } from './queues/queues.ts';
 import { describeFailure, describeResult, type Ending, isClosedConnection } from './reply.ts';
 import { LEASE_MILLIS, REPAIR_MILLIS, STORE_TIMEOUT_MILLIS } from './timing.ts';
 
@@ -31,6 +32,7 @@ export class ServiceUnderTest {
   readonly test: ServiceTest;
   readonly environment: Environment;
   readonly waiter: Waiter;
+  readonly queues: Queues;
   /** Gets each HTTP request that an operation sends. */
   onExchange: ((exchange: Exchange) => void) | undefined = undefined;
   readonly #atomic: AtomicOperations;
@@ -48,6 +50,7 @@ export class ServiceUnderTest {
     this.test = test;
     this.environment = environment;
     this.waiter = new Waiter(environment);
+    this.queues = new Queues(atomic.queues);
     this.#atomic = atomic;
     this.#contract = new ClientContract(test, { connects: 0, writes: 0 });
     this.#setup = setup;
@@ -84,9 +87,9 @@ export class ServiceUnderTest {
   /** Returns how the stores differ from their saved data, and undoes that. */
   async restore(): Promise<Pick<Trial, 'changes' | 'drawn'>> {
     const restoring = [...this.#snapshots].map(([host, snapshot]) =>
-      this.#attempt(`restoring the data of ${host}`, () => snapshot.restore()),
+      this.#attempt(`restoring the data of ${host}`, () => snapshot.restore((key) => this.queues.isWorkerKey(key))),
     );
-    const changes = (await Promise.all(restoring)).flat();
+    const changes = this.queues.withoutRecords((await Promise.all(restoring)).flat());
     return {
       changes,
       drawn: [...this.#snapshots.values()].flatMap(({ capabilities }) => capabilities.sequences?.drawn() ?? []),
@@ -126,7 +129,12 @@ export class ServiceUnderTest {
     if (!this.isStore(to)) return { reads: [to], writes: kind === 'write' ? [to] : [], runsCode: false };
     if (NOTIFICATION.test(name)) return { reads: [], writes: [to], runsCode: false };
     const [reads, writes] = [call.reads, call.writes].map((tables) => tables.map((table) => table.toLowerCase()));
-    return this.capabilitiesOf(to).catalogue?.footprintOf(call) ?? { reads: reads!, writes: writes!, runsCode: false };
+    const { catalogue } = this.capabilitiesOf(to);
+    const own = catalogue?.footprintOf(call) ?? { reads: reads!, writes: writes!, runsCode: false };
+    const table = this.queues.classify(call)?.table;
+    if (table === undefined) return own;
+    // The functions and triggers of a queue touch only that queue.
+    return { reads: [...own.reads, table], writes: kind === 'write' ? [...own.writes, table] : [], runsCode: false };
   }
 
   /** @throws ServiceError if an operation has used an unknown role */

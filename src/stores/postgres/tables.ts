@@ -84,7 +84,8 @@ begin
     execute format('with rows as (insert into %s (%s) overriding system value
         select %2$s from capcheck.%3$I r where $2 or %4$s and (r.*)::text = any($1) returning *)
       select json_agg(r.*) from rows r where (r.*)::text = any($1)', t.id::regclass, t.columns, t.id, touched) into old using texts, t.is_small;
-    return next json_build_object('table', t.name, 'key', t.key, 'old', old, 'now', new, 'schema',
+    return next json_build_object('table', t.name, 'key', t.key, 'old', old, 'now', new,
+      'fullName', nullif(t.schema, 'public') || '.' || t.name, 'schema',
       (select t.schema from capcheck.tables o where o.name = t.name and o.schema <> t.schema limit 1));
   end loop;
   execute resume;

@@ -4,7 +4,6 @@ import { abbreviate, MAX_CALL_LENGTH, quote } from '../../definition/calls/abbre
 import type { Request } from '../../definition/calls/protocol.ts';
 import type { CallKind } from '../../history/call.ts';
 import { patternOf } from './key-pattern.ts';
-import { queueRoleOf } from './queues.ts';
 
 const MAX_WORDS = 100;
 const MAX_NAMED_KEYS = 3;
@@ -43,7 +42,6 @@ export function redisRequest(words: readonly Buffer[]): Request {
   const effect = KINDS.get(command) ?? effectOf(command);
   const exact = effect === 'other' ? [] : keysOf(command, args);
   const keys = [...new Set(exact.map(patternOf))];
-  const queue = queueRoleOf(command, exact);
   const detail = detailOf(command, args[0] ?? '');
   // A client sends a script by EVAL once on each connection, and later by EVALSHA.
   const verb = command.replace('evalsha', 'eval').toUpperCase();
@@ -60,7 +58,7 @@ export function redisRequest(words: readonly Buffer[]): Request {
     kind: effect !== 'other' && mayBlock(command, args) ? 'wait' : effect,
     reads: WITH_GLOBS.test(command) ? [...new Set([...keys, ANY_KEY])] : keys,
     writes: effect === 'write' ? keys : [],
-    ...(queue && { queue }),
+    fullNames: exact.filter(Boolean),
     ...(command === 'watch' && { locks: true }),
     ...(/^(?:multi|exec|discard|reset)$/.test(command) && { leavesTransactionOpen: command === 'multi' }),
   };

@@ -4,7 +4,6 @@ import type { Row, RowChange } from '../../checkers/atomicity/trial.ts';
 import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { patternOf } from './key-pattern.ts';
-import { bullmqQueuesIn, isQueueSetup, withoutBookkeeping } from './queues.ts';
 import { openSession, type Send } from './session.ts';
 import { streamCommands, type StreamEntry } from './stream-commands.ts';
 
@@ -107,17 +106,14 @@ export async function saveKeys(host: string, password: string | undefined): Prom
   for (const database of await databases()) saved.set(database, lasting(await readAll(send, database)));
   return {
     capabilities: {},
-    async restore() {
+    async restore(isKept) {
       const changes: RowChange[] = [];
       for (const database of await databases()) {
         const old = saved.get(database) ?? new Map<string, Entry>();
         const now = await readAll(send, database);
-        const all = new Map([...old, ...now]);
-        const keys = [...all].flatMap(([key, { content }]) => (isQueueSetup(key, content) ? [] : [key])).sort();
+        const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => !isKept?.(decode(key))).sort();
         const kept = lasting(now);
-        const queues = bullmqQueuesIn(all);
-        for (const key of keys)
-          changes.push(...withoutBookkeeping(key, compareEntries(database, key, old.get(key), kept.get(key)), queues));
+        for (const key of keys) changes.push(...compareEntries(database, key, old.get(key), kept.get(key)));
         const commands = keys.flatMap((key) => undo(key, old.get(key), now.get(key)));
         // A client that is blocked on a stream must not see it deleted.
         if (commands.length > 0) await Promise.all([['MULTI'], ...commands, ['EXEC']].map((words) => send(...words)));
@@ -178,7 +174,8 @@ function compareEntries(
     rowsOf(old),
     rowsOf(now),
   );
-  return changes.map((change) => (now !== undefined && now.ttlMillis >= 0 ? { ...change, expires: true } : change));
+  const expires = now !== undefined && now.ttlMillis >= 0;
+  return changes.map((change) => ({ ...change, fullName: decode(name), ...(expires && { expires }) }));
 }
 
 /** The commands that turn a key back. Its time to live begins again, so that no later experiment misses it. */

@@ -23,7 +23,7 @@ const BUILT_IN = keywords(`
   make_interval make_timestamp max md5 min minute mod mode month nextval now nth_value ntile nullif num_nonnulls obj_description
   octet_length overlay percent_rank percentile_cont percentile_disc pi position pow power quarter quote_ident quote_literal radians
   rand random rank release_all_locks release_lock repeat replace reverse right round row_count row_number row_to_json rpad rtrim
-  schema second set_config setweight sha1 sha2 sha256 sign similarity sin sleep split_part sqrt starts_with statement_timestamp
+  schema second set_config setweight sha1 sha2 sha224 sha256 sign similarity sin sleep split_part sqrt starts_with statement_timestamp
   stddev stddev_pop stddev_samp str_to_date strcmp string_agg string_to_array strpos subdate substr substring substring_index sum
   sysdate tan time time_to_sec timediff timestamp timestampadd timestampdiff timezone transaction_timestamp translate trim trunc
   truncate tsrange tstzrange txid_current ucase unaccent unhex unix_timestamp unnest upper user utc_date utc_timestamp uuid

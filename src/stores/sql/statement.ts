@@ -25,7 +25,7 @@ interface Analysis {
 
 const FLAGS = ['locks', 'skipsLocked', 'inserts', 'isCompound'] as const;
 
-type Lists = Pick<Request, 'reads' | 'writes' | 'assigns' | 'functions'>;
+type Lists = Pick<Request, 'reads' | 'writes' | 'assigns' | 'functions' | 'fullNames'>;
 type Statement = Pick<Request, 'name' | 'kind'> & Lists & Partial<Record<(typeof FLAGS)[number], boolean>>;
 
 const caches = { postgres: new Map<string, Analysis>(), mysql: new Map<string, Analysis>() };
@@ -77,6 +77,7 @@ function analyze(sql: string, dialect: Dialect): Analysis {
       kind: endsEarlier ? first.kind : (strongest ?? (leavesTransactionOpen ? 'begin' : 'other')),
       reads: all('reads'),
       writes: all('writes'),
+      fullNames: all('fullNames'),
       ...Object.fromEntries(flags.map((flag) => [flag, true])),
       ...(isBatched && { isBatched }),
       ...(assigns.length > 0 && { assigns }),
@@ -101,7 +102,7 @@ function describeStatement(whole: readonly Token[], dialect: Dialect): Statement
   // Sequelize inserts through a temporary function, which it creates and calls in one query.
   const body = verb === 'DO' || verb === 'CREATE' ? tokens.find(({ text }) => /^\$\w*\$/.test(text)) : undefined;
   const code = body === undefined ? tokens : tokenize(body.text.replaceAll(/^\$\w*\$|\$\w*\$$/g, ''), dialect).tokens;
-  const { reads, writes, mentions } = tablesOf(code, dialect);
+  const { reads, writes, qualified, mentions } = tablesOf(code, dialect);
   const locks = verb === 'LOCK' || code.some((_, i) => locksAt(code, i));
   const isQuery = verb === 'LOCK' || QUERIES.has(verb);
   const functions = isQuery || CHANGES.has(verb) ? functionsOf(tokens) : [HIDDEN_CODE];
@@ -119,6 +120,10 @@ function describeStatement(whole: readonly Token[], dialect: Dialect): Statement
     reads,
     writes,
     functions,
+    fullNames: [
+      ...qualified.filter((table) => !table.startsWith('pg_')),
+      ...functions.filter((one) => !isBuiltIn(one)),
+    ].map((one) => one.replace(/^public\./, '')),
     assigns: assignedColumns(code, dialect),
     locks,
     skipsLocked: code.some(({ key }, i) => key === 'SKIP' && code[i + 1]?.key === 'LOCKED'),

@@ -19,6 +19,8 @@ interface Scope {
 interface Tables {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
+  /** With their schemas, where the statement names them. */
+  readonly qualified: readonly string[];
   /** The index of each token that names a table. A table that is joined with itself has two. */
   readonly mentions: readonly number[];
 }
@@ -37,6 +39,7 @@ const BEFORE_ACTIONS = keywords('for key do on');
 /** The tables in some statements. It may also return other names, such as those of variables. */
 export function tablesOf(tokens: readonly Token[], dialect: Dialect): Tables {
   const mentions: number[] = [];
+  const qualified: string[] = [];
   const reads = new Set<string>();
   const writes = new Set<string>();
   const scopes: Scope[] = [{}];
@@ -66,6 +69,7 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): Tables {
       mentions.push(i);
       const isCommon = tokens[i - 1]?.key !== '.' && scopes.some(({ common }) => (common?.get(name) ?? i) < i);
       if (isCommon && scope.use === 'read') continue;
+      qualified.push(tokens[i - 1]?.key === '.' ? `${identifierOf(tokens[i - 2]!, dialect)}.${name}` : name);
       if (scope.use !== 'insert' || isUpsert) reads.add(name);
       if (scope.use !== 'read') writes.add(name);
     } else if (key !== '') {
@@ -77,7 +81,7 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): Tables {
       scope.expectsTable = use !== undefined;
     }
   }
-  return { reads: [...reads], writes: [...writes], mentions };
+  return { reads: [...reads], writes: [...writes], qualified, mentions };
 }
 
 /** If a token names a new common table expression, the position of the bracket before its query. */

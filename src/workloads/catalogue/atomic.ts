@@ -2,6 +2,8 @@ import { type AcceptedDifference, checkEntry } from '../../checkers/atomicity/ac
 import { atomicity } from '../../checkers/atomicity/atomicity.ts';
 import type { Untyped } from '../../support/json-data.ts';
 import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
+import { completeQueue } from '../job-queues/declared-queues.ts';
+import type { JobQueue } from '../job-queues/job-queue.ts';
 import type { AtomicContext, AtomicOperation, Workload } from '../workload.ts';
 
 /**
@@ -12,6 +14,8 @@ import type { AtomicContext, AtomicOperation, Workload } from '../workload.ts';
 export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
   /** Differences that do not fail the test, like those of its baseline. The result points out each that has matched nothing. */
   readonly accept?: readonly AcceptedDifference<Name>[];
+  /** Job queues that capcheck does not recognize by itself. One that matches nothing makes the verdict unknown. */
+  readonly queues?: readonly JobQueue[];
   /** Operations that only read, although they send no `http.get`. Any other operation that never changes data counts as not tested. */
   readonly readers?: readonly Name[];
   /** The time that background work gets to finish or undo an interrupted request, or to retry a job. Default: 10,000. */
@@ -54,9 +58,10 @@ export function atomic<Name extends string, Setup = Untyped>(
     throw invalid(`it needs operations by name, as in { pay: () => api.post('/pay') }`);
   for (const name of names) if (typeof operations[name] !== 'function') throw invalid(`"${name}" must be a function`);
   const { compare, ...current } = options as typeof options & { readonly compare?: unknown };
-  checkOptionNames('atomic()', current, ['accept', 'readers', 'reset', 'repairMillis']);
-  const { accept = [], readers = [], reset, repairMillis } = options;
+  checkOptionNames('atomic()', current, ['accept', 'queues', 'readers', 'reset', 'repairMillis']);
+  const { accept = [], queues = [], readers = [], reset, repairMillis } = options;
   if (!Array.isArray(options.accept ?? [])) throw invalid('"accept" must be a list');
+  if (!Array.isArray(options.queues ?? [])) throw invalid('"queues" must be a list');
   if (!Array.isArray(options.readers ?? [])) throw invalid('"readers" must be a list of operations');
   for (const name of readers) parseName('operation', name, names);
   if (reset !== undefined && typeof reset !== 'function') throw invalid('"reset" must be a function');
@@ -74,6 +79,7 @@ export function atomic<Name extends string, Setup = Untyped>(
       operations,
       accept,
       readers,
+      queues: queues.map((queue, i) => completeQueue(`queues[${i}] of workloads.atomic()`, queue)),
       ...(reset && { reset }),
       ...(repairMillis && { repairMillis }),
       ...(compare !== undefined && { whyOutdated: 'every table is compared now; remove "compare"' }),

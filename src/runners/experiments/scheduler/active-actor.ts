@@ -102,6 +102,11 @@ export class ActiveActor {
     return this.turns === undefined && this.events.length > 0 && !this.isPreempted;
   }
 
+  /** Whether it was parked for so long that its client has given up. */
+  get isAbandoned(): boolean {
+    return this.isParked && this.events.every(({ call }) => call?.held.isAbandoned());
+  }
+
   /** Whether its worker has got work, and has shown no reaction at all. */
   get isUnresponsive(): boolean {
     return (

@@ -12,6 +12,7 @@ interface Scene {
   readonly habits: Habits;
   readonly pollers: ReadonlyMap<string, Poller>;
   jobOf(call: Call): string;
+  isQueueCall(call: Call): boolean;
   latestBefore(call: Call): ActiveCall | undefined;
 }
 
@@ -53,7 +54,8 @@ export function senderOf(held: HeldCall, cause: ActiveActor | undefined, isPromp
   if (own === undefined) return { forkOf: requestOwing(call, scene) ?? cause };
   const earlier = own.identity === undefined || fitsOwn ? undefined : requestOwing(call, scene);
   if (earlier !== undefined || claimsAgain(own, held)) return { forkOf: earlier ?? own };
-  return { actor: own, isGuessed: fitsRival };
+  // If neither has made a call yet, this one begins a new job in any case.
+  return { actor: own, isGuessed: fitsRival && (own.identity ?? rival.identity) !== undefined };
 }
 
 /** Whether such an actor has made this call at this point before. */
@@ -69,6 +71,8 @@ function beginsRound(
   isPrompt: boolean,
   scene: Scene,
 ): boolean {
+  // A worker that prefetches goes on polling while the jobs of its earlier rounds run.
+  if (own?.isPoll && scene.isQueueCall(call)) return true;
   if (own?.kind !== undefined && own.kind !== poller.job && own.isSilent) {
     const mustGoOn = own.awaitsReply || !scene.habits.current(own).mayEnd;
     if (expects(own, call, scene) || (isPrompt && mustGoOn)) return false;

@@ -13,6 +13,8 @@ const MAX_PARKED_ROUNDS = 2;
 /** Watches the idle service. It does so in several periods, since a client would give up on a call that is held for a minute. */
 export async function findPollers(scheduler: Scheduler): Promise<void> {
   const { stage, service } = scheduler;
+  service.queues.hasNewPolls = false;
+  stage.clear();
   for (let rest = service.longestPeriodMillis; rest > 0; rest -= REPAIR_MILLIS) {
     await parkRounds(scheduler, Math.min(rest, REPAIR_MILLIS));
     for (const poller of stage.pollers.values()) {
@@ -49,7 +51,7 @@ function registerPollers({ stage }: Scheduler): void {
     const [host] = own[0]!.hosts;
     if (!stage.pollers.has(job)) stage.pollers.set(job, { job, loops: new Map(), calls: [], tickingTables: [] });
     const { loops } = stage.pollers.get(job)!;
-    const count = Math.max(own.filter(({ isParked }) => isParked).length, loops.get(host!) ?? 1);
+    const count = Math.max(own.filter((one) => one.isParked && !one.isAbandoned).length, loops.get(host!) ?? 1);
     loops.set(host!, count > MAX_PARKED_ROUNDS ? Infinity : count);
     for (const round of own) round.identity = { job, caller: 0, isPoller: true };
   }

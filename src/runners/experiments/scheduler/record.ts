@@ -42,7 +42,12 @@ export function trialCallsOf(actors: readonly (ActiveActor | undefined)[], { sta
 }
 
 export function dataCallsOf({ calls }: ActiveActor, { service }: Scheduler): readonly DataCall[] {
-  return calls.map((call) => ({ ...plainCall(call), ...service.footprintOf(call.held.call) }));
+  return calls.map((call) => {
+    const { isCompound, ...plain } = plainCall(call);
+    // A queue's own statement counts as one step.
+    const hasSteps = isCompound && service.queues.classify(call.held.call) === undefined;
+    return { ...plain, ...(hasSteps && { isCompound }), ...service.footprintOf(call.held.call) };
+  });
 }
 
 /** Redis does not say whether a command has changed anything. A poll has not if it got nothing, or the replies of an idle round. */
@@ -59,8 +64,10 @@ export function hasWritten(active: ActiveActor, scheduler: Scheduler): boolean {
 }
 
 function plainCall({ held, turn, occurrence, isGuessed, reply, fate }: ActiveCall): Omit<TrialCall, 'actor'> {
+  // An exact key may contain a secret.
+  const { fullNames: _fullNames, ...call } = held.call;
   return {
-    ...held.call,
+    ...call,
     turn,
     occurrence,
     ...(isGuessed && { isGuessed }),

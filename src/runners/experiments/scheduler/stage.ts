@@ -34,7 +34,10 @@ export class Stage {
 
   constructor(service: ServiceUnderTest) {
     this.#service = service;
-    this.traffic = new Traffic(service);
+    this.traffic = new Traffic(service, ({ call, turn }) => {
+      const cause = this.#turns.get(turn);
+      return cause !== undefined && cause.awaitsReply && cause.mayRunOn(call.from);
+    });
   }
 
   get turn(): number {
@@ -45,9 +48,17 @@ export class Stage {
     return this.#turns.get(this.turn);
   }
 
-  /** The name of a job that begins with a call. */
-  jobOf({ from, name }: Call): string {
-    return `${roleOf(this.#service.test, from)}: ${name}`;
+  /** The name of a job that begins with a call. One statement may poll several named queues, and each is a poller of its own. */
+  jobOf(call: Call, isTimer = false): string {
+    const { test, queues } = this.#service;
+    const role = roleOf(test, call.from);
+    const words = queues.classify(call)?.words;
+    const poller = `${role} (${words}): ${call.name}`;
+    return words && (isTimer || this.pollers.has(poller)) ? poller : `${role}: ${call.name}`;
+  }
+
+  isQueueCall(call: Call): boolean {
+    return this.#service.queues.classify(call) !== undefined;
   }
 
   /** The latest call of the same session. */
@@ -100,6 +111,7 @@ export class Stage {
 
   admitArrivals(isPrompt: boolean): void {
     const { current, traffic } = this;
+    this.#dropAbandonedPolls();
     const effects = this.#service.takeEffects();
     this.effects.push(...effects);
     if (current !== undefined && effects.length > 0) {
@@ -151,6 +163,14 @@ export class Stage {
     await this.traffic.takeControl();
   }
 
+  /** Such a poll would take a job that no worker gets. A new poller keeps its round until that has been observed. */
+  #dropAbandonedPolls(): void {
+    const polls = this.actors.filter(
+      (one) => one.isPoll && !one.isListed && one.isAbandoned && this.pollers.get(one.kind!)!.calls.length > 0,
+    );
+    for (const { call } of polls.flatMap(({ events }) => events.splice(0))) call!.held.lose();
+  }
+
   #release(call: ActiveCall, sending: Sending): void {
     const { owner, held } = call;
     call.occurrence = owner.pointOf(call).occurrence;
@@ -186,7 +206,7 @@ export class Stage {
       this.branches === 'interleaved' ? owner.events.length : this.branches === 'reversed' ? 0 : siblings;
     owner.events.splice(position, 0, { kind: 'call', call });
     if (owner.hosts.size === 0) owner.hosts.add(from);
-    owner.identity ??= this.#identify(owner, this.jobOf(held.call), sender === 'timer');
+    owner.identity ??= this.#identify(owner, this.jobOf(held.call, sender === 'timer'), sender === 'timer');
   }
 
   #forkOf(cause: ActiveActor, { call }: HeldCall): ActiveActor {

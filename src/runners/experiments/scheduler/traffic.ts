@@ -14,7 +14,7 @@ export interface WakeUp extends HeldMessage {
   readonly text?: string;
 }
 
-/** Holds every data call and every wake-up. Calls that touch no data, and a known queue's own calls, pass at once. */
+/** Holds every data call and every wake-up. Calls that touch no data, and the bookkeeping of job queues, pass at once. */
 export class Traffic {
   /** These have arrived, and belong to no actor yet. */
   readonly calls: HeldCall[] = [];
@@ -28,6 +28,7 @@ export class Traffic {
   /** While this is set, nothing is held. */
   isFree = true;
   readonly #service: ServiceUnderTest;
+  readonly #mayBeRequest: (held: HeldCall) => boolean;
   readonly #unanswered = new Set<Call>();
   /** The sessions whose open transactions have used data. */
   readonly #transactions = new Set<string>();
@@ -37,7 +38,8 @@ export class Traffic {
   readonly #lostWrites = new Set<string | undefined>();
   #replyMillis = -Infinity;
 
-  constructor(service: ServiceUnderTest) {
+  constructor(service: ServiceUnderTest, mayBeRequest: (held: HeldCall) => boolean) {
+    this.#mayBeRequest = mayBeRequest;
     this.#service = service;
     service.environment.calls.onEarlierReply = (...end) => this.#wakeIfWork(...end);
     service.environment.calls.intercept(
@@ -79,7 +81,7 @@ export class Traffic {
       onEnd?.(reply, unsent);
       this.#service.waiter.notify();
     };
-    if (this.#isDataCall(call)) {
+    if (this.#isDataCall(held)) {
       this.#unanswered.add(call);
       if (transaction !== undefined) this.#transactions.add(sessionOf(call));
       this.hasWritten ||= kind === 'write' || this.#service.footprintOf(call).runsCode;
@@ -94,11 +96,12 @@ export class Traffic {
     const { call } = held;
     const { from: host, name } = call;
     if (this.#lostWrites.delete(call.retryId)) return held.lose();
-    if (!this.isFree && this.#isDataCall(call)) {
+    if (!this.isFree && this.#isDataCall(held)) {
       this.calls.push(held);
       return this.#service.waiter.notify();
     }
-    if (!this.isFree && call.transaction !== undefined) this.boundaries.push({ ...call, turn: held.turn });
+    if (!this.isFree && call.transaction !== undefined && !usesData(call))
+      this.boundaries.push({ ...call, turn: held.turn });
     const earlier = this.#working.findIndex((one) => one.from === host && one.name === name);
     if (earlier >= 0) this.returns.push(this.#working.splice(earlier, 1)[0]!.from);
     this.#service.waiter.notify();
@@ -106,8 +109,9 @@ export class Traffic {
   }
 
   #wakeIfWork(call: Call, reply?: CallReply, unsent?: UnsentReply): void {
-    const { kind, queue, from: host, connection } = call;
-    if ((kind === 'wait' || queue === 'dequeue') && unsent && reply && reply.text !== 'nil' && !reply.isError)
+    const { kind, from: host, connection } = call;
+    const takesWork = kind === 'wait' || this.#service.queues.classify(call)?.role === 'dequeue';
+    if (takesWork && unsent && reply && reply.text !== 'nil' && reply.rows !== 0 && !reply.isError)
       this.#wake({ host, connection, answers: call, text: reply.text, deliver: unsent.stall() });
   }
 
@@ -118,9 +122,11 @@ export class Traffic {
     this.#service.waiter.notify();
   }
 
-  #isDataCall(call: Call): boolean {
+  #isDataCall(held: HeldCall): boolean {
+    const { call } = held;
     if (call.kind === 'commit') return call.spansConnections ?? this.#transactions.has(sessionOf(call));
     if (call.kind === 'other') return this.#service.footprintOf(call).runsCode;
-    return usesData(call) && call.queue === undefined;
+    const role = this.#service.queues.classify(call)?.role ?? 'use';
+    return usesData(call) && (role === 'use' || (role === 'lookup' && this.#mayBeRequest(held)));
   }
 }

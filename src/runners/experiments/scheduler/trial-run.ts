@@ -5,7 +5,7 @@ import { groupBy } from '../../../support/group-by.ts';
 import { shareData } from '../conflicts.ts';
 import type { DataCall } from '../data-call.ts';
 import type { ActiveActor, ActiveCall } from './active-actor.ts';
-import { runLeftovers } from './background.ts';
+import { findPollers, runLeftovers } from './background.ts';
 import { dataCallsOf, finishedActorOf, hasWritten, trialCallsOf } from './record.ts';
 import { Schedule } from './schedule.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -66,6 +66,10 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
     calls: trialCallsOf(actors, scheduler),
     exchanges: actors.map((active) => active?.exchanges ?? []),
   };
+  if (service.queues.hasNewPolls) {
+    await runLeftovers(scheduler);
+    await findPollers(scheduler);
+  }
   return { trial, runs };
 }
 

@@ -158,6 +158,19 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
       },
     };
   },
+  'finished jobs were judged by their work'() {
+    const finished: RowChange = { table: 'finished-jobs:mail', key: [], before: null, after: { queue: 'mail' } };
+    const run = (fields: Partial<TrialCall>, work: TrialCall, ...extra: RowChange[]) =>
+      scripted([A, JOB], [write(0, 't', fields), work], [row('t'), finished, ...extra]);
+    return {
+      runs: [run({}, read(1, 'u'))],
+      inside: run(SLOW, write(1, 'u'), finished),
+      outside: {
+        'jobs that leave no trace': run(SLOW, read(1, 'u'), finished),
+        'a waiting job': run(SLOW, write(1, 'u'), { ...finished, table: 'jobs:mail' }),
+      },
+    };
+  },
   'a poller changed its own table while time passed'() {
     const run = (own: string, polled: string) =>
       withActor(scripted([A, POLL], [write(1, polled), write(0, own, SLOW)], [row('t'), row(polled)]), 1, {
@@ -181,6 +194,16 @@ function check(runs: readonly Trial[], trial: Trial) {
   const trials = [...runs, ...others, trial].flatMap((one) => [{ ...one }, { ...one }, { ...one }]);
   return checkTrials(trials, { scope: { isCase: true, tickingTables: ['ticks'] } });
 }
+
+test.for([
+  ['failed', 'holds'],
+  ['waiting', 'violated'],
+] as const)('if a slow job queues another one, an extra %s job gives the verdict %s', ([state, verdict]) => {
+  const job = (own: string): RowChange => ({ table: 'jobs:mail', key: [], before: null, after: { '(state)': own } });
+  const run = (fields: Partial<TrialCall>, ...extra: RowChange[]) =>
+    scripted([A, JOB], [write(0, 't'), write(1, 'u', fields)], [row('t'), job('waiting'), ...extra]);
+  expect(check([run({})], run(SLOW, job(state)))).toMatchObject({ verdict });
+});
 
 describe.for(EXCEPTIONS.map(({ name }) => name))('%s', (name) => {
   const { runs, inside, outside } = BOUNDARIES[name]!();

@@ -1,0 +1,150 @@
+// All that capcheck knows about particular job queues. An entry applies only once its signature has been seen.
+import type { JobQueue } from './job-queue.ts';
+
+const PRESENT = /^/;
+
+const words = (text: string): readonly string[] => text.trim().split(/\s+/);
+
+/** BullMQ has kept the layout of Bull. A script that names the key `stalled` is a worker's. */
+const BULL_LAYOUT = {
+  jobs: [
+    {
+      table: '*',
+      where: { data: PRESENT, opts: PRESENT, timestamp: PRESENT },
+      columns: ['name', 'data', 'failedReason'],
+      suffixes: words(':lock :logs :dependencies :processed :failed :unsuccessful'),
+      states: {
+        finished: { returnvalue: PRESENT },
+        failed: { failedReason: PRESENT, finishedOn: PRESENT },
+        retrying: { failedReason: PRESENT },
+      },
+    },
+  ],
+  records: words(`
+    id wait waiting-children paused active delayed priority prioritized pc completed failed stalled stalled-check marker events
+    limiter limiter:* metrics:* repeat repeat:* de:*`),
+  bookkeeping: [/^EVAL .*:stalled /, /^EVAL \w+ \S+:delayed \S+:active /],
+  dequeues: [/^EVAL (?!.*:stalled-check)(?=.*:active ).*:stalled /],
+};
+
+export const KNOWN_QUEUES: readonly JobQueue[] = [
+  {
+    name: 'bullmq',
+    signature: /^EVAL (?=.*:events\b).* (\S+:)meta /,
+    ...BULL_LAYOUT,
+    workerKeys: ['meta'],
+  },
+  { name: 'bull', signature: /^EVAL .* (\S+:)meta-paused( |$)/, ...BULL_LAYOUT },
+  {
+    name: 'bee-queue',
+    signature: /^EVAL .* (\S+:)(?:id \1jobs \1(?:waiting|delayed)|stallBlock )/,
+    jobs: [
+      {
+        table: 'jobs',
+        where: { 'value.status': PRESENT },
+        columns: ['value.data', 'value.options.delay'],
+        states: {
+          finished: { 'value.status': /succeeded/ },
+          failed: { 'value.status': /failed/ },
+          retrying: { 'value.status': /retrying/ },
+        },
+      },
+    ],
+    records: words('id waiting active delayed earlierDelayed succeeded failed stalling stallBlock'),
+    bookkeeping: [/^(HGET|HSET|HDEL|LREM|LPUSH|SADD|SREM|ZADD) /, /^EVAL \w+ \S+:(stallBlock|delayed) /],
+  },
+  {
+    name: 'pg-boss',
+    signature: / (\w+\.)(?:job_common|job_now|(?<=pgboss\.)job)\b/,
+    jobs: [
+      {
+        table: 'job',
+        columns: ['name', 'data', 'start_after', 'output.message'],
+        where: { name: /^(?!__pgboss__)/ },
+        states: {
+          finished: { state: /completed/ },
+          failed: { state: /failed|cancelled/ },
+          retrying: { state: /retry/ },
+        },
+      },
+      { table: 'schedule', columns: ['name', 'key', 'cron', 'timezone', 'data'] },
+    ],
+    records: words('job job_common job_dependency job_now archive queue queue_stats* version instance warning bam'),
+    bookkeeping: [
+      /\.(version|instance|warning|bam|queue_stats)\b|__pgboss__/,
+      /^SELECT (?!.*\.job(_common)?\b)|^UPDATE \S+\.queue /,
+      /^BEGIN; SET LOCAL .*advisory_xact_lock|^WITH (due|locked_parents) AS/,
+      /SET heartbeat_on =/,
+      /SET completed_on = \S+ state = \?, output =|deleted_jobs AS/,
+    ],
+    polledName: /^WITH next AS .*?name = '([^'…]+)'/i,
+  },
+  {
+    name: 'graphile-worker',
+    signature: / (\w+\.)(?:_private_jobs|(?<=graphile_worker\.)add_jobs?)\b/,
+    jobs: [
+      {
+        table: '_private_jobs',
+        columns: ['task_id', 'payload', 'run_at', 'last_error'],
+        states: { retrying: { last_error: PRESENT } },
+      },
+    ],
+    records: words(`
+      _private_job_queues _private_tasks _private_known_crontabs
+      add_job add_jobs remove_job complete_jobs reschedule_jobs permanently_fail_jobs`),
+    bookkeeping: [/^(with j as \()?(delete from|update) \S+_private_jobs as jobs/],
+  },
+  {
+    name: 'celery',
+    signature: / (\S*?)(?:_kombu\.|unacked_(?:index|mutex)|celery-task-meta-)/,
+    jobs: [
+      {
+        table: 'celery-task-meta-*',
+        // Other serializers than JSON have these words too.
+        where: { value: /status\W+(SUCCESS|FAILURE|RETRY)/ },
+        columns: ['value.result.exc_type'],
+        states: {
+          finished: { value: /^(?:(?!status).)*status\W+SUCCESS/s },
+          failed: { value: /status\W+FAILURE/ },
+          retrying: { value: /status\W+RETRY/ },
+        },
+      },
+      {
+        // A worker takes a delayed task at once, and acknowledges it when it is due.
+        table: 'unacked',
+        where: { 'value.0.headers.eta': PRESENT },
+        columns: ['task', 'argsrepr', 'kwargsrepr', 'eta'].map((header) => `value.0.headers.${header}`),
+        states: { retrying: { 'value.0.headers.retries': /^[1-9]/ } },
+      },
+    ],
+    records: words('celery-task-meta-* celery-taskset-meta-* unacked unacked_index'),
+    workerKeys: words('_kombu.* unacked_mutex *.celery.pidbox*'),
+    bookkeeping: [PRESENT],
+  },
+  {
+    name: 'rq',
+    signature: / (rq:(?=queues\b|worker:|scheduler:)|\S+:(?=queue:\S+:intermediate\b))/,
+    jobs: [
+      {
+        table: 'job:*',
+        where: { origin: PRESENT },
+        columns: ['origin', 'description'],
+        states: {
+          finished: { status: /finished/ },
+          failed: { status: /failed|stopped|canceled/ },
+          retrying: { ended_at: /\d/ },
+        },
+      },
+      // A job that is added twice with one id has one hash, but runs twice.
+      { table: 'queue:*', where: { '(key)': /^(?!.*:intermediate)/ }, columns: ['(key)'], states: {} },
+    ],
+    records: words(`
+      job:* queue:* queues wip:* finished:* failed:* deferred:* ready:* scheduled:* canceled:* results:* execution:* executions:*
+      group:* groups rl:* rl-keys suspended`),
+    workerKeys: words('worker:* workers workers:* scheduler:* scheduler-lock:* cron_scheduler* clean_*'),
+    // All but the calls that add a job to a queue, or take it out again.
+    bookkeeping: [
+      /^(?![LR]PUSH |LREM (?!\S+:intermediate )|ZADD \S+:(scheduled|deferred|canceled):|DEL \S+:job:|EVAL \w+ \S+:(job|queue):)/,
+    ],
+  },
+];

@@ -1,0 +1,46 @@
+import { expect, test, type TestContext } from 'vitest';
+import { KNOWN_QUEUES } from '../../src/workloads/job-queues/known-queues.ts';
+import { expectQueueTwins, runOnQueue } from '../helpers/queue-twins.ts';
+import { IS_FULL } from '../helpers/scale.ts';
+
+const ALL = KNOWN_QUEUES.map(({ name }) => name);
+
+async function expectRepeatedMail(context: TestContext, env: NodeJS.ProcessEnv): Promise<string> {
+  const output = await runOnQueue(context, 'mails', env);
+  expect(output).toMatch(/remind \+ remind: extra row in jobs:.*exit 1$/s);
+  return output;
+}
+
+test.for(IS_FULL ? ALL : ['bull', 'graphile-worker'])(
+  'a race in a job of %s is found, and its twin holds',
+  (QUEUE, context) => expectQueueTwins(context, { QUEUE }),
+);
+
+test.for(IS_FULL ? ALL : ['bee-queue'])('a repeated or lost job of %s is found', async (QUEUE, context) => {
+  const output = await expectRepeatedMail(context, { QUEUE });
+  expect(output).toContain('welcome + welcome');
+  // ioredis sends a lost command again.
+  if (!QUEUE.startsWith('bull')) expect(output).toContain('remind interrupted: partial write in jobs:');
+});
+
+test.runIf(IS_FULL).for(['bullmq', 'pg-boss', 'rq'])(
+  '%s is recognized under another prefix',
+  async (QUEUE, context) => {
+    expect(await runOnQueue(context, 'correct', { QUEUE, QUEUE_PREFIX: 'shop' })).toMatch(/exit 0$/);
+  },
+);
+
+test.runIf(IS_FULL).for(['dramatiq', 'huey'])('the printed declaration of %s can be pasted', async (QUEUE, context) => {
+  const output = await runOnQueue(context, 'correct', { QUEUE });
+  expect(output).toMatch(/looks like a job queue.*exit [12]$/s);
+  const env = { QUEUE, DECLARED: /queues: \[.*/.exec(output)![0] };
+  await expectQueueTwins(context, env);
+  // Huey pickles the due time into the payload, so the payload never repeats.
+  const accept = "accept: [{ table: 'jobs:huey', column: 'member', reason: 'binary' }]";
+  await expectRepeatedMail(context, { QUEUE, DECLARED: `${env.DECLARED}, ${accept}` });
+});
+
+test('a declaration that matches nothing makes the verdict unknown', async (context) => {
+  const env = { QUEUE: 'bull', DECLARED: "queues: [{ name: 'bull', prefix: 'bull:tusks:' }]" };
+  expect(await runOnQueue(context, 'correct', env)).toMatch(/bull of "queues" matched no call.*exit 2$/s);
+});

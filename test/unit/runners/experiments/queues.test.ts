@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import type { Row, RowChange } from '../../../../src/checkers/atomicity/trial.ts';
+import type { Call } from '../../../../src/history/call.ts';
+import { Queues } from '../../../../src/runners/experiments/queues/queues.ts';
+import { redisRequest } from '../../../../src/stores/redis/command.ts';
+import { sqlRequest } from '../../../../src/stores/sql/statement.ts';
+import { atomic } from '../../../../src/workloads/catalogue/atomic.ts';
+import type { JobQueue } from '../../../../src/workloads/job-queues/job-queue.ts';
+
+const ENDS = { from: 'api', to: 'db', connection: 1 };
+const sql = (text: string): Call => ({ ...ENDS, ...sqlRequest(text, 'postgres') });
+const redis = (text: string): Call => ({ ...ENDS, ...redisRequest(text.split(' ').map((word) => Buffer.from(word))) });
+const inserted = (table: string, after: Row = { value: '1' }): RowChange => ({ table, key: [], before: null, after });
+const declare = (...queues: JobQueue[]): Queues => new Queues(atomic({ pay() {} }, { queues }).atomic!.queues);
+
+test('keys with the names of a queue belong to the service until that queue has been seen', () => {
+  const queues = declare();
+  const changes = ['unacked', 'bull:7:active', 'bq:mails:id', 'rq:job:1'].map((key) => inserted(key));
+  expect(queues.classify(redis('HSET unacked a 1'))).toBeUndefined();
+  expect(queues.withoutRecords(changes)).toEqual(changes);
+  queues.classify(redis('ZADD unacked_index 1 a'));
+  expect(queues.withoutRecords(changes)).toEqual(changes.slice(1));
+});
+
+test('the keys of a service are compared and raced even under the prefix of its queue', () => {
+  const queues = declare({ name: 'bullmq', prefix: 'shop:orders:' });
+  const own = [inserted('shop:orders:total'), inserted('shop:orders:9', { data: 'x' }), inserted('shop:orders:9:lock')];
+  const job = inserted('shop:orders:1', { name: 'ship', data: '{}', opts: '{}', timestamp: '1' });
+  expect(queues.withoutRecords([...own, job, inserted('shop:orders:1:lock'), inserted('shop:orders:id')])).toEqual([
+    ...own,
+    inserted('jobs:orders', { name: 'ship', data: '{}', failedReason: null, '(state)': 'waiting' }),
+  ]);
+  expect(queues.classify(redis('EVAL unlock 1 shop:orders:9:lock'))?.role).toBe('use');
+});
+
+test.for([
+  ['UPDATE work.version SET cron_on = now()', 'bookkeeping'],
+  ["INSERT INTO work.job (name) VALUES ('mail')", 'use'],
+  ['UPDATE version SET number = 2', undefined],
+  ['UPDATE work.journal SET number = 2', undefined],
+  ['UPDATE work.version SET cron_on = next_billing_day()', undefined],
+  ['WITH own AS (DELETE FROM version) UPDATE work.version SET cron_on = now()', undefined],
+] as const)('with pg-boss in the schema work, the role of "%s" is %s', ([text, role]) => {
+  expect(declare({ name: 'pg-boss', prefix: 'work.' }).classify(sql(text))?.role).toBe(role);
+});
+
+test('a named queue is polled freely until its first job', () => {
+  const queues = declare();
+  const roleOfPoll = (name: string): unknown =>
+    queues.classify(
+      sql(`WITH next AS (SELECT id FROM pgboss.job WHERE name = '${name}') UPDATE pgboss.job SET state = 1`),
+    )?.role;
+  expect(['mail', 'resize'].map(roleOfPoll)).toEqual(['dequeue', 'dequeue']);
+  queues.withoutRecords([inserted('pgboss.job', { name: 'mail', state: 'completed' })]);
+  expect(['mail', 'resize'].map(roleOfPoll)).toEqual(['use', 'dequeue']);
+});
+
+test.for([
+  [{ name: 'pgboss', prefix: 'work.' }, /needs "jobs".*pg-boss/],
+  [{ name: 'own', jobs: [{ table: '*' }] }, /needs a "prefix"/],
+  [{ name: 'rq', schema: 'work' }, /schema/],
+  [{ name: 'rq', bookkeeping: [/HSET/g] }, /without the flags/],
+  [{ name: 'rq', signature: /rq:/ }, /with a group/],
+  [{ name: 'rq', jobs: [{ table: '*', states: { done: {} } }] }, /done/],
+  [{ name: 'rq', jobs: [{ table: '*', where: { status: 'queued' } }] }, /"where" in jobs\[0\] of queues\[0\]/],
+  ['rq', /must be an object/],
+] as const)('the declaration %o is refused', ([queue, message]) => {
+  expect(() => declare(queue as JobQueue)).toThrow(message);
+});
