@@ -1,15 +1,15 @@
 // pretix 2026.10.1, with a Celery worker that sends mails and notifications. APP is a folder whose `.venv` has pretix and
 // gunicorn. DUMP may name an SQL dump of a migrated database, to leave the migrations out of a measurement.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { command, defineTest, http, postgres, redis, workloads } from 'capcheck';
 
 const { APP, DUMP } = process.env;
 const TOKEN = 'a'.repeat(64);
-const SETTINGS = `import pathlib
+const SETTINGS = `import os, pathlib
 from celery.signals import worker_ready
 from pretix.settings import *
 EMAIL_BACKEND = 'django.core.mail.backends.dummy.EmailBackend'
-worker_ready.connect(lambda **_: pathlib.Path('started').touch(), weak=False)`;
+worker_ready.connect(lambda **_: pathlib.Path('started').write_text(str(os.getpid())), weak=False)`;
 const SEED = `import django; django.setup()
 from pretix.base.models import Organizer
 team = Organizer.objects.create(name='Club', slug='club').teams.create(all_events=True, all_event_permissions=True, all_organizer_permissions=True)
@@ -55,7 +55,7 @@ export default defineTest({
     // Only version 1.0.0, with which this test is compared, needs `ready`.
     worker: command([program('celery'), '-A', 'pretix.celery_app', 'worker', '--concurrency', '2'], {
       ...options,
-      ready: ({ host }) => existsSync(`${host.data}/started`),
+      ready: ({ host }) => existsSync(`/proc/${readFileSync(`${host.data}/started`, 'utf8')}`),
     }),
   },
   async setup() {

@@ -71,6 +71,8 @@ export interface Baseline {
 export interface Accepted {
   readonly accept: readonly AcceptedDifference[];
   readonly baseline?: Baseline;
+  /** See `AtomicOptions.untestedTimers`. */
+  readonly untestedTimers?: readonly string[];
 }
 
 /** Whether an entry concerns an experiment. One that names operations does not excuse serial runs that differ. */

@@ -2,6 +2,7 @@
 import { sameValue } from '../../history/canonical.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import type { Analysis } from './analysis.ts';
+import { includes } from './call-log.ts';
 import { claimOf } from './claims.ts';
 import { coveredBy } from './combinations.ts';
 import {
@@ -141,15 +142,17 @@ function describePair([one, other]: readonly string[]): string {
 }
 
 /** The upkeep of a queue's own table conflicts with no operation. */
-function describeRareJobs({ limits, trials, specification }: Analysis): readonly string[] {
+function describeRareJobs({ limits, trials, specification, untestedTimers = [] }: Analysis): readonly string[] {
   const claims = [...trials.keys()].flatMap((trial) => trial.actors.flatMap((_, i) => claimOf(trial, i)));
   const queues = claims.flatMap(({ skipsLocked, reads }) => (skipsLocked ? reads : [])).map((one) => one.toLowerCase());
   const changed = [...specification.changedTables].map((table) => table.toLowerCase());
   return limits!.rareJobs.flatMap(({ job, writes }) => {
-    const table = writes.find((one) => one === '*' || (changed.includes(one) && !queues.includes(one)));
+    const table = writes
+      .filter((one) => !includes(untestedTimers, one))
+      .find((one) => one === '*' || (changed.includes(one) && !queues.includes(one)));
     if (table === undefined) return [];
     return [
-      `background work that writes ${table === '*' ? 'unknown tables' : table} ran too rarely to be raced (${clipped(job, MAX_TEXT_LENGTH)}); set "repairMillis" above its period or, if a request starts it, shorten its delay`,
+      `background work that writes ${table === '*' ? 'unknown tables' : table} ran too rarely to be raced (${clipped(job, MAX_TEXT_LENGTH)}); set "repairMillis" above its period or, if a request starts it, shorten its delay. To leave it untested, add '${table}' to "untestedTimers"`,
     ];
   });
 }

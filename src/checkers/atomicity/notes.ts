@@ -54,7 +54,7 @@ function describeUnrepeated({ findings, different, limits }: Analysis): readonly
   });
 }
 
-function describeUntested({ copies }: TestAnalysis): readonly string[] {
+function describeUntested({ copies, untestedTimers = [] }: TestAnalysis): readonly string[] {
   const { shard: _, ...scope } = copies[0]!.scope;
   const { operations, omitted, touching = operations, hasInterruptions, hasSlowCalls } = scope;
   const untouched = operations.filter((name) => !touching.includes(name));
@@ -71,6 +71,7 @@ function describeUntested({ copies }: TestAnalysis): readonly string[] {
     ...(hasInterruptions && !hasSlowCalls ? ['slow calls (use `capcheck run`, or add --exhaustive)'] : []),
     ...limits.flatMap(({ untested }) => untested),
     ...(skipped > 0 ? [`${countOf(skipped, 'schedule')} beyond the budget (add --exhaustive)`] : []),
+    ...(untestedTimers.length > 0 ? [`rare timers that write ${untestedTimers.join(', ')}`] : []),
     ...(rare > 0 ? [`${countOf(rare, 'kind')} of rare background work`] : []),
     'threads in memory, files, SQLite, and bugs that serial requests share',
   ];

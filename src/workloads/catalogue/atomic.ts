@@ -18,6 +18,8 @@ export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
   readonly queues?: readonly JobQueue[];
   /** Operations that only read, although they send no `http.get`. Any other operation that never changes data counts as not tested. */
   readonly readers?: readonly Name[];
+  /** Tables that timers may write too rarely to be raced. The result then lists those timers as not tested, instead of being unknown. */
+  readonly untestedTimers?: readonly string[];
   /** The time that background work gets to finish or undo an interrupted request, or to retry a job. Default: 10,000. */
   readonly repairMillis?: number;
   /** Called each time the data has been restored, to clear a cache or other state that the service keeps in memory. */
@@ -58,8 +60,10 @@ export function atomic<Name extends string, Setup = Untyped>(
     throw invalid(`it needs operations by name, as in { pay: () => api.post('/pay') }`);
   for (const name of names) if (typeof operations[name] !== 'function') throw invalid(`"${name}" must be a function`);
   const { compare, ...current } = options as typeof options & { readonly compare?: unknown };
-  checkOptionNames('atomic()', current, ['accept', 'queues', 'readers', 'reset', 'repairMillis']);
-  const { accept = [], queues = [], readers = [], reset, repairMillis } = options;
+  checkOptionNames('atomic()', current, ['accept', 'queues', 'readers', 'reset', 'repairMillis', 'untestedTimers']);
+  const { accept = [], queues = [], readers = [], untestedTimers = [], reset, repairMillis } = options;
+  if (!Array.isArray(options.untestedTimers ?? []) || !untestedTimers.every((table) => typeof table === 'string'))
+    throw invalid('"untestedTimers" must be a list of tables');
   if (!Array.isArray(options.accept ?? [])) throw invalid('"accept" must be a list');
   if (!Array.isArray(options.queues ?? [])) throw invalid('"queues" must be a list');
   if (!Array.isArray(options.readers ?? [])) throw invalid('"readers" must be a list of operations');
@@ -79,6 +83,7 @@ export function atomic<Name extends string, Setup = Untyped>(
       operations,
       accept,
       readers,
+      untestedTimers,
       queues: queues.map((queue, i) => completeQueue(`queues[${i}] of workloads.atomic()`, queue)),
       ...(reset && { reset }),
       ...(repairMillis && { repairMillis }),
