@@ -57,7 +57,11 @@ export async function replayAndReport(
   if (options.history !== undefined) await writeHistory(options.history, shown.run.history);
   if (options.trace !== undefined) writeTrace(options.trace, shown.run);
   if (replayed.code === EXIT_INTERNAL) return replayed.code;
-  if (expected !== undefined && findAnomaly(shown.result.claimResult, expected) === undefined)
+  if (
+    expected !== undefined &&
+    shown.result.claimResult.verdict !== 'unknown' &&
+    findAnomaly(shown.result.claimResult, expected) === undefined
+  )
     terminal.err(`The case no longer reproduces its anomaly (${expected.kind} of ${expected.guarantee}).\n`);
   const score = scoreRuns(replayed.runs);
   const givenCase = options.case ?? opened?.path;

@@ -97,6 +97,7 @@ export async function mergeShards(
     (index) => !shards.some(({ run }) => run.plan.shard!.index === index),
   );
   for (const index of missing) terminal.err(`capcheck: the results of shard ${index}/${of} are missing.\n`);
+  for (const { path, run } of shards) if (run.ending) terminal.err(`capcheck: the shard in ${path} did not finish.\n`);
   const joined = joinRuns(
     shards.map(({ run }) => run),
     'shard',

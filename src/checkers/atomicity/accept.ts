@@ -48,6 +48,8 @@ export interface KnownDifference extends AcceptedDifference {
   readonly finding?: string;
   /** Set if it has occurred only with a lost or a slow call. */
   readonly needsFault?: 'lost' | 'slow';
+  /** Set if it has occurred only when some client was told of a failure. */
+  readonly needsFailure?: true;
 }
 
 /**

@@ -11,13 +11,13 @@ import {
 } from './accept.ts';
 import type { Analysis, TestAnalysis } from './analysis.ts';
 import { coveredBy } from './combinations.ts';
-import { nameFinding } from './describe.ts';
+import { nameFinding, numberRepeats } from './describe.ts';
 import type { Difference } from './differences.ts';
 import { operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { hiddenPlaces, varyingPlaces } from './gaps.ts';
-import { faultKindOf, knownAmong, recordedName } from './known-damage.ts';
-import { replyTableOf } from './outcome.ts';
+import { circumstancesOf, knownAmong, partsOf, recordedName } from './known-damage.ts';
+import { type MaskedRow, replyTableOf } from './outcome.ts';
 import type { Comparison } from './specification.ts';
 import type { Trial } from './trial.ts';
 
@@ -27,7 +27,7 @@ type Label = Pick<KnownDifference, 'finding' | 'reason'>;
 export function entriesToAccept(findings: readonly Finding[]): readonly AcceptedDifference[] {
   const label = { reason: `known: ${nameFinding(findings[0]!)}` };
   const entries = findings.flatMap(({ trial, differences }) => differences.map((one) => entryOf(trial, one, label)));
-  return distinct(entries.map(({ needsFault: _, ...entry }) => entry));
+  return distinct(entries.map(({ needsFault: _, needsFailure: __, ...entry }) => entry));
 }
 
 /**
@@ -40,14 +40,17 @@ export function nextBaseline(analysis: TestAnalysis, old: Baseline): Baseline {
   const kept = old.entries.filter((entry) => !unused.includes(entry));
   // The columns that known damage has reached since the last update are recorded now, so they need entries of their own.
   const spread = compared.flatMap(({ trial, accepted }) =>
-    [...knownAmong(accepted, trial.experiment, old)].flatMap(([one, entry]) =>
+    [...knownAmong(accepted.flatMap(partsOf), trial, old)].flatMap(([one, entry]) =>
       covers(entry, one) ? [] : [entryOf(trial, one, entry)],
     ),
   );
+  const names = numberRepeats(causes.map(([first]) => nameFinding(first!)));
   const pairOf = ({ trial }: Comparison): string => operationsOf(trial.experiment).join();
-  const entriesOf = (comparisons: readonly Comparison[], [first]: readonly Finding[]): readonly KnownDifference[] =>
+  const entriesOf = (comparisons: readonly Comparison[], cause: readonly Finding[]): readonly KnownDifference[] =>
     comparisons.flatMap(({ trial, differences }) =>
-      differences.map((one) => entryOf(trial, one, { finding: nameFinding(first!), reason: 'known' })),
+      differences
+        .flatMap(partsOf)
+        .map((one) => entryOf(trial, one, { finding: names[causes.indexOf(cause)]!, reason: 'known' })),
     );
   const confirmed = causes.flatMap((cause) => entriesOf(cause, cause));
   const rare = causes.flatMap((cause) =>
@@ -102,7 +105,8 @@ function unmatchedIn(entries: readonly KnownDifference[], copy: Analysis): reado
   const isUsed = (entry: AcceptedDifference): boolean =>
     (entry.operations === undefined && places.some((place) => covers(entry, place))) ||
     [...compared, ...serial].some(
-      ({ trial, accepted }) => accepted.some((one) => covers(entry, one)) && appliesTo(entry, trial.experiment),
+      ({ trial, accepted }) =>
+        appliesTo(entry, trial.experiment) && accepted.flatMap(partsOf).some((one) => covers(entry, one)),
     );
   return entries.filter((entry) => !isUsed(entry));
 }
@@ -126,24 +130,21 @@ function columnsFor(
     outcomes.flatMap((outcome) => [...outcome.rows, ...outcome.replies.values()]),
     ({ change }) => change.table,
   );
+  const fieldsOf = (row: MaskedRow): readonly string[] =>
+    row.columns.flatMap((column) => [column, ...row.fieldsIn(column).keys()]);
   const listOf = (table: string): readonly string[] => {
-    const seen = frozen.includes(table) ? [] : (rows.get(table) ?? []).flatMap(({ columns }) => columns);
+    const seen = frozen.includes(table) ? [] : (rows.get(table) ?? []).flatMap(fieldsOf);
     return [...new Set([...(old[table] ?? []), ...seen.map((column) => recordedName(table, column))])].sort();
   };
   const lists = [...new Set(entries.flatMap(tablesOf))].sort().map((table) => [table, listOf(table)] as const);
   return Object.fromEntries(lists.filter(([, list]) => list.length > 0));
 }
 
-function entryOf(
-  { experiment }: Trial,
-  { table, column, damage }: Difference,
-  { finding, reason }: Label,
-): KnownDifference {
-  const needsFault = faultKindOf(experiment);
+function entryOf(trial: Trial, { table, column, damage }: Difference, { finding, reason }: Label): KnownDifference {
   return {
     ...(finding && { finding }),
-    operations: operationsOf(experiment) as NonNullable<AcceptedDifference['operations']>,
-    ...(needsFault && { needsFault }),
+    operations: operationsOf(trial.experiment) as NonNullable<AcceptedDifference['operations']>,
+    ...circumstancesOf(trial),
     table,
     ...(column && { column }),
     damage,
@@ -152,5 +153,7 @@ function entryOf(
 }
 
 function distinct(entries: readonly KnownDifference[]): readonly KnownDifference[] {
-  return [...groupBy(entries, (entry) => `${nameEntry(entry)} ${entry.needsFault}`).values()].map(([first]) => first!);
+  return [...groupBy(entries, (entry) => `${nameEntry(entry)} ${entry.needsFault} ${entry.needsFailure}`).values()].map(
+    ([first]) => first!,
+  );
 }

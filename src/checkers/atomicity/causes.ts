@@ -2,7 +2,7 @@
 import { compareCanonically } from '../../history/canonical.ts';
 import { isEffect } from '../../history/effects.ts';
 import { combinationsIn } from './combinations.ts';
-import { type Difference, inData, isInTimestamp, tablesOf } from './differences.ts';
+import { type Difference, inData, isInTimestamp, rowOf, tablesOf } from './differences.ts';
 import { nameExperiment, operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { HARMS } from './harm.ts';
@@ -90,6 +90,16 @@ function dataTables(finding: Finding): readonly string[] {
   return tablesOf(inData(mainDifferences(finding)));
 }
 
+/** Whether two lost updates follow different reads, and damage different rows. Locking one read then leaves the other defect. */
+function areSeparateUpdates(one: Finding, other: Finding): boolean {
+  const [rows, otherRows] = [one, other].map(({ differences }) =>
+    inData(differences).map((each) => rowOf(each).identity),
+  );
+  return (
+    one.diagnosis.calls[0]!.name !== other.diagnosis.calls[0]!.name && !rows!.some((row) => otherRows!.includes(row))
+  );
+}
+
 function haveSameActors(one: Finding, other: Finding): boolean {
   return nameExperiment(one.trial.experiment) === nameExperiment(other.trial.experiment);
 }
@@ -101,6 +111,7 @@ function overlap(one: Finding, other: Finding, suspectOf: (finding: Finding) => 
   // One table may hold several kinds of rows, such as posts and their revisions.
   const kinds = new Set([one.diagnosis.kind, other.diagnosis.kind]);
   if (kinds.has('lost-update') && kinds.has('duplicate-insert')) return false;
+  if (kinds.size === 1 && kinds.has('lost-update') && areSeparateUpdates(one, other)) return false;
   // Wherever a request without a transaction is cut off, the fix is the same.
   if (one.diagnosis.kind === 'partial-write' && ['partial-write', 'not-atomic'].includes(other.diagnosis.kind))
     return true;

@@ -103,13 +103,15 @@ function lostInRewrite(
   const inTable = (some: readonly MaskedRow[]): readonly MaskedRow[] =>
     some.filter(({ change }) => change.table === table);
   const insert = log.writesOf(own.actor, table).findLast(({ inserts }) => inserts);
-  const deletion = log.writesOf(own.actor, table).find(({ inserts, assigns }) => !inserts && !assigns);
+  const deletion = log
+    .writesOf(own.actor, table)
+    .find(({ inserts, assigns, isCompound }) => isCompound ?? (!inserts && !assigns));
   const missed = log.writesOf(other.actor, table).at(-1);
   if (!deletion || !missed || log.commitOf(deletion) < log.commitOf(missed)) return undefined;
   const read = log.staleReads(deletion, missed).at(-1);
   const isLost = inTable(other.alone).length > 0 && compareRows(inTable(rows), inTable(own.alone)).length === 0;
   return read && isLost
-    ? { kind: 'lost-update', table, calls: [read, missed, deletion, ...(insert ? [insert] : [])] }
+    ? { kind: 'lost-update', table, calls: [...new Set([read, missed, deletion, insert ?? deletion])] }
     : undefined;
 }
 

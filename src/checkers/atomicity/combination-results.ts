@@ -6,7 +6,7 @@ import { type Combination, combinationsOf, coveredBy, nameCombination } from './
 import { anomaliesOf } from './describe.ts';
 import { operationsOf } from './experiment.ts';
 import { describeGaps } from './gaps.ts';
-import { knownAmong } from './known-damage.ts';
+import { knownAmong, partsOf } from './known-damage.ts';
 import type { Comparison } from './specification.ts';
 
 /** The result of one pair of operations, or of one operation alone. Plain data. */
@@ -34,8 +34,9 @@ export function resultsByCombination(analysis: TestAnalysis): readonly Combinati
   const nameOf = ({ trial }: Comparison): string => nameCombination(operationsOf(trial.experiment));
   const byName = groupBy(compared, nameOf);
   const acceptedIn = ({ trial, accepted }: Comparison): readonly string[] => {
-    const known = knownAmong(accepted, trial.experiment, baseline);
-    return [...byFinding([...known.values()]).keys(), ...accepted.filter((one) => !known.has(one)).map(nameEntry)];
+    const parts = accepted.flatMap(partsOf);
+    const known = knownAmong(parts, trial, baseline);
+    return [...byFinding([...known.values()]).keys(), ...parts.filter((one) => !known.has(one)).map(nameEntry)];
   };
   const listed: readonly Combination[] = [
     ...combinationsOf({ operations: selection.operations }).filter((names) => isOwn(names) || !isSelected(names)),

@@ -19,10 +19,9 @@ const MAX_ERROR_LENGTH = 160;
 /** An anomaly for each cause, with a unique name. Its evidence is the trial of its first finding. */
 export function anomaliesOf({ causes, copies }: TestAnalysis): readonly Anomaly[] {
   const trials = new Map(copies.flatMap((copy) => [...copy.trials]));
-  const names = causes.map(([finding]) => nameCause(finding!));
+  const names = numberRepeats(causes.map(([finding]) => nameCause(finding!)));
   return causes.map((findings, i) => {
     const finding = findings[0]!;
-    const earlier = names.slice(0, i).filter((name) => name === names[i]).length;
     const others = otherExperiments(findings);
     const also = others.length === 0 ? sentence`` : sentence` Also in ${cite.list(others, Infinity)}.`;
     const advice = adviceOn(finding).map((text) => ` ${text}`);
@@ -31,7 +30,7 @@ export function anomaliesOf({ causes, copies }: TestAnalysis): readonly Anomaly[
       headline: sentence`${summarize(finding)}.`,
       ...sentence`${describeDifferences(finding)}${also}${advice.join('')}`,
       operations: [trials.get(finding.trial)!],
-      cause: earlier === 0 ? names[i]! : `${names[i]} (${earlier + 1})`,
+      cause: names[i]!,
     };
   });
 }
@@ -42,6 +41,14 @@ export function otherExperiments(findings: readonly Finding[]): readonly string[
   return others.map(([name, [one]]) =>
     nameDamage(one!) === nameDamage(findings[0]!) ? name : `${name} (${nameDamage(one!)})`,
   );
+}
+
+/** Makes names unique by adding `(2)`, `(3)` and so on. */
+export function numberRepeats(names: readonly string[]): readonly string[] {
+  return names.map((name, i) => {
+    const earlier = names.slice(0, i).filter((other) => other === name).length;
+    return earlier === 0 ? name : `${name} (${earlier + 1})`;
+  });
 }
 
 function nameCause({ trial, differences }: Comparison): string {

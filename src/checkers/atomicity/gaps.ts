@@ -6,9 +6,10 @@ import { describeIdleOperations, describeUnraced } from './coverage.ts';
 import { placesOf } from './differences.ts';
 import { nameExperiment, operationsOf, type Experiment } from './experiment.ts';
 import { isRandom } from './findings.ts';
+import { knownAmong, partsOf } from './known-damage.ts';
 import { type Cell, isTime } from './masks.ts';
 import type { MaskedRow } from './outcome.ts';
-import type { Specification } from './specification.ts';
+import type { Comparison, Specification } from './specification.ts';
 import { repliesOf, type Trial } from './trial.ts';
 
 const HIDDEN_STATE = 'If the service keeps state in memory, turn that off or clear it in "reset"';
@@ -42,6 +43,8 @@ function gapsIn(analysis: Analysis): readonly string[] {
   return [
     ...limits.gaps,
     ...describeFailures(analysis),
+    ...describeUnordered(analysis),
+    ...describeKnownCase(analysis),
     ...describeUnstable(specification),
     ...varying.map(({ order, table, column }) => `${nameExperiment(order)} ${describeVariation(`${table}.${column}`)}`),
     ...hidden.map(
@@ -79,6 +82,29 @@ function describeFailures({ scope, trials }: Analysis): readonly string[] {
     .filter((trial) => repliesOf(trial).some(({ outcome }) => outcome === 'timeout'))
     .map(({ experiment }) => `${nameExperiment(experiment)}: a request had no reply within "timeoutMillis"`);
   return [...failing, ...unanswered];
+}
+
+/** An operation without any serial run of its own has no specification, and is not raced at all. */
+function describeUnordered({ trials, specification }: Analysis): readonly string[] {
+  const disturbed = [...trials.keys()].flatMap(({ experiment, isDisturbed }) =>
+    isDisturbed && experiment.kind === 'serial' ? [experiment] : [],
+  );
+  return disturbed
+    .filter((order) => order.actors.length === 1 && !order.repairMillis && !specification.repeats(order))
+    .map(
+      (order) =>
+        `${nameExperiment(order)} was not tested: its jobs share a connection, so they cannot run one at a time. Give each its own connection or, if they only keep a queue's records, declare those in "queues"`,
+    );
+}
+
+/** A replay asks whether a bug is fixed, and a bug in the baseline is not. */
+function describeKnownCase({ scope, compared, baseline }: Analysis): readonly string[] {
+  const isKnown = ({ trial, accepted }: Comparison): boolean =>
+    knownAmong(accepted.flatMap(partsOf), trial, baseline).size > 0;
+  const names = (scope.isCase ? compared.filter(isKnown) : []).map(({ trial }) => nameExperiment(trial.experiment));
+  return names.map(
+    (name) => `${name} is still not atomic, but the baseline accepts that; remove its entry to see the finding`,
+  );
 }
 
 function describeUnstable(specification: Specification): readonly string[] {

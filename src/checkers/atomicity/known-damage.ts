@@ -1,23 +1,57 @@
 // Decides which differences a baseline accepts.
+import { compareCanonically } from '../../history/canonical.ts';
 import { appliesTo, type Baseline, covers, type KnownDifference } from './accept.ts';
 import { type Difference, rowOf } from './differences.ts';
-import { type Experiment, faultOf } from './experiment.ts';
+import { faultOf } from './experiment.ts';
+import { areAlike, type Cell } from './masks.ts';
 import { isReplyTable } from './outcome.ts';
+import { repliesOf, type Trial } from './trial.ts';
+
+/** Splits a difference in a list by field, so that one known field does not hide the others. Lists of different lengths stay whole. */
+export function partsOf(difference: Difference): readonly Difference[] {
+  const { column, actual, expected } = difference;
+  if (column === undefined) return [difference];
+  const [ones, others] = [actual!.fieldsIn(column), expected!.fieldsIn(column)];
+  if (ones.size !== others.size || [...ones].some(([field, cells]) => cells.length !== others.get(field)?.length))
+    return [difference];
+  // The order of a list may vary from run to run.
+  const sorted = (cells: readonly Cell[]): readonly Cell[] =>
+    cells.toSorted((a, b) => compareCanonically(a.shape, b.shape));
+  const fields = [...ones].filter(([field, cells]) => {
+    const twins = sorted(others.get(field)!);
+    return sorted(cells).some((cell, i) => !areAlike(cell, twins[i]!));
+  });
+  return fields.length === 0 ? [difference] : fields.map(([field]) => ({ ...difference, column: field }));
+}
+
+/** The circumstances that make a trial's damage more tolerable. The same damage without them is new. */
+export function circumstancesOf(trial: Trial): Pick<KnownDifference, 'needsFault' | 'needsFailure'> {
+  const fault = faultOf(trial.experiment);
+  return {
+    ...(fault && { needsFault: fault.delayMillis === undefined ? 'lost' : 'slow' }),
+    ...(repliesOf(trial).some(({ outcome }) => outcome !== 'ok') && { needsFailure: true }),
+  };
+}
 
 /**
  * The known differences of a trial, each with the entry that explains it. A column or reply field that was added after the
  * baseline is explained too, but only beside known damage: in the same row or, for a reply, in the same trial. A column that
  * was intact when the baseline was written must stay intact.
+ *
+ * @param differences split by `partsOf`
  */
 export function knownAmong(
   differences: readonly Difference[],
-  experiment: Experiment,
+  trial: Trial,
   baseline: Baseline | undefined,
 ): ReadonlyMap<Difference, KnownDifference> {
   if (baseline === undefined || differences.length === 0) return new Map();
-  // Damage that has needed one kind of fault is new if it appears without that kind.
+  const { needsFault, needsFailure } = circumstancesOf(trial);
   const entries = baseline.entries.filter(
-    (entry) => appliesTo(entry, experiment) && (!entry.needsFault || entry.needsFault === faultKindOf(experiment)),
+    (entry) =>
+      appliesTo(entry, trial.experiment) &&
+      (entry.needsFault ?? needsFault) === needsFault &&
+      (!entry.needsFailure || needsFailure),
   );
   const listed = differences.flatMap((one) => {
     const entry = entries.find((candidate) => covers(candidate, one));
@@ -28,11 +62,6 @@ export function knownAmong(
     return entry === undefined ? [] : [[one, entry] as const];
   });
   return new Map([...added, ...listed]);
-}
-
-export function faultKindOf(experiment: Experiment): KnownDifference['needsFault'] {
-  const fault = faultOf(experiment);
-  return fault && (fault.delayMillis === undefined ? 'lost' : 'slow');
 }
 
 /** The name under which a baseline records a column. The keys of a JSON column are data, so a new key is not a new column. */

@@ -8,7 +8,7 @@ import { combinationsOf } from './combinations.ts';
 import { placesOf, tablesOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
 import { describeGaps } from './gaps.ts';
-import { knownAmong } from './known-damage.ts';
+import { knownAmong, partsOf } from './known-damage.ts';
 
 export function notesOf(analysis: TestAnalysis): readonly string[] {
   const { accept, compared, copies } = analysis;
@@ -34,8 +34,10 @@ function describeBaseline(analysis: TestAnalysis): readonly string[] {
   const unused = unusedAmong(baseline?.entries ?? [], analysis);
   const known = byFinding(baseline?.entries ?? []);
   const fixed = [...known].flatMap(([name, entries]) => (entries.every((one) => unused.includes(one)) ? [name] : []));
-  const spread = compared.flatMap(({ trial, accepted }) =>
-    [...knownAmong(accepted, trial.experiment, baseline)].flatMap(([one, entry]) => (covers(entry, one) ? [] : [one])),
+  const spread = (analysis.causes.length > 0 ? [] : compared).flatMap(({ trial, accepted }) =>
+    [...knownAmong(accepted.flatMap(partsOf), trial, baseline)].flatMap(([one, entry]) =>
+      covers(entry, one) ? [] : [one],
+    ),
   );
   return [
     ...(known.size > fixed.length

@@ -3,7 +3,7 @@ import { canonicalText, sameValue } from '../../history/canonical.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { type Cell, type Generated, mask, type MaskOptions, showCell } from './masks.ts';
 import { repliesOf, type Reply, type Row, type RowChange, type Trial } from './trial.ts';
-import { columnsOf } from './values.ts';
+import { columnsOf, leavesIn } from './values.ts';
 import { MIN_VARIANTS, type Variation } from './variation.ts';
 
 const REPLY = 'reply:';
@@ -19,6 +19,8 @@ export interface MaskedRow {
   readonly columns: readonly string[];
   /** The value of a column before the trial. */
   old(column: string): Cell;
+  /** The values within a column after the trial, by field. The items of a list share their fields, as in `items.price`. */
+  fieldsIn(column: string): ReadonlyMap<string, readonly Cell[]>;
   /** A value of this trial for reports. */
   show(cell: Cell): string;
 }
@@ -70,6 +72,13 @@ export function outcomeOf(options: MaskOptions): Outcome {
       cells,
       columns,
       old: (column) => cellOf(column, true),
+      fieldsIn(column) {
+        const isOld = this.cells?.has(column) !== true;
+        const leaves = leavesIn((isOld ? before : after).get(column), column, trial);
+        const cellsOf = (own: typeof leaves): readonly Cell[] =>
+          own.map(({ path, value }) => mask(value, `${change.table}.${path}`, { ...options, isOld }));
+        return new Map([...groupBy(leaves, ({ path }) => path)].map(([path, own]) => [path, cellsOf(own)]));
+      },
       show: (cell) => showCell(cell, numberOf),
     };
   };

@@ -4,7 +4,7 @@ import { type Accepted, appliesTo, covers } from './accept.ts';
 import { compareRows, type Difference, isInTimestamp, rowOf } from './differences.ts';
 import { cachesIn, exceptionFor, type ServiceFacts } from './exceptions.ts';
 import { type Experiment, inOrder, kindOf } from './experiment.ts';
-import { knownAmong } from './known-damage.ts';
+import { knownAmong, partsOf } from './known-damage.ts';
 import { type Candidate, candidatesOf, idleJobsOf, keyOf } from './orders.ts';
 import { isReplyTable, learnShapes, learnValues, type Outcome, outcomeOf } from './outcome.ts';
 import { pairReplies } from './replies.ts';
@@ -141,8 +141,11 @@ export class Specification implements ServiceFacts {
     const isCorrect = (difference: Difference): boolean => exceptionFor(difference, context) !== undefined;
     const replies = pairReplies(trial, own, other);
     const unacceptedAmong = (some: readonly Difference[]): readonly Difference[] => {
-      const known = knownAmong([...some, ...replies.differences], trial.experiment, baseline);
-      return some.filter((one) => !known.has(one) && !entries.some((entry) => covers(entry, one)));
+      const parts = some.map((one) => (baseline?.entries.length ? partsOf(one) : [one]));
+      const known = knownAmong([...parts.flat(), ...replies.differences], trial, baseline);
+      return some.filter(
+        (one, i) => !parts[i]!.every((part) => known.has(part)) && !entries.some((entry) => covers(entry, one)),
+      );
     };
     const rows = compareRows([...own.rows, ...replies.actual], [...other.rows, ...replies.expected], (found) =>
       unacceptedAmong(found).every(isCorrect),

@@ -23,7 +23,8 @@ export class Suspects {
     const last = calls.at(-1);
     const held = experiment.steps.find(({ until }) => until !== undefined);
     if (main.every(isInTimestamp)) return `stale ${placesOf(main).join()}`;
-    if (kind === 'lost-update') return `${this.#handlerOf(trial, last!.actor)} overwrites ${last!.writes.join()}`;
+    if (kind === 'lost-update')
+      return `${this.#handlerOf(trial, last!.actor)} overwrites ${last!.writes.join()} after ${first!.name}`;
     // A unique index prevents duplicates, but not different records that should exclude each other.
     if (hasRivalRecords(finding, main)) {
       const handlers = experiment.subjects.map((subject) => this.#handlerOf(trial, subject));

@@ -42,6 +42,20 @@ export function mapValue<Result>(given: unknown, path: string, mapping: Mapping<
   return mapping.list(mapped, path, Array.isArray(value));
 }
 
+/** The leaves of a value, with their paths below the given one. */
+export function leavesIn(
+  content: unknown,
+  start: string,
+  trial: Trial,
+): readonly { readonly path: string; readonly value: Leaf }[] {
+  return mapValue<ReturnType<typeof leavesIn>>(content, start, {
+    trial,
+    leaf: (value, path) => [{ path, value }],
+    list: (items) => items.flat(),
+    record: (fields) => fields.flatMap(([, leaves]) => leaves),
+  });
+}
+
 /** The columns of a row, with one for each field of an object, as in `settings.theme`. An empty object is a value. */
 export function columnsOf(row: Row, trial: Trial): ReadonlyMap<string, unknown> {
   const columns = new Map<string, unknown>();

@@ -2,7 +2,7 @@ import { groupBy } from '../../support/group-by.ts';
 import { distanceBetween, splitAtTimes, type Time } from './times.ts';
 import { isNumber, isUuid, type Token, tokenize } from './tokens.ts';
 import type { Row, RowChange, Trial } from './trial.ts';
-import { columnsOf, mapValue } from './values.ts';
+import { columnsOf, leavesIn } from './values.ts';
 
 /**
  * `id`: a value of a sequence. `number`: an id from elsewhere. `text`: any other token, such as a random code. `quantity`: a
@@ -128,12 +128,9 @@ function samplesOf(run: Trial, rows: readonly RowChange[]): Samples {
 }
 
 function leavesOf(row: Row, table: string, trial: Trial): readonly { readonly path: string; readonly text: string }[] {
-  return [...columnsOf(row, trial)].flatMap(([column, content]) =>
-    mapValue<ReturnType<typeof leavesOf>>(content, `${table}.${column}`, {
-      trial,
-      leaf: (value, path) => (value === null || typeof value === 'boolean' ? [] : [{ path, text: String(value) }]),
-      list: (items) => items.flat(),
-      record: (fields) => fields.flatMap(([, leaves]) => leaves),
-    }),
-  );
+  return [...columnsOf(row, trial)]
+    .flatMap(([column, content]) => leavesIn(content, `${table}.${column}`, trial))
+    .flatMap(({ path, value }) =>
+      value === null || typeof value === 'boolean' ? [] : [{ path, text: String(value) }],
+    );
 }

@@ -63,14 +63,14 @@ function parseFinding(field: string, stored: StoredFinding): readonly KnownDiffe
     throw new Error(`${field} needs a "finding", a "reason" and a list of "differences".`);
   return differences.flatMap((difference, i) => {
     const place = `${field}.differences[${i}]`;
-    checkOptionNames(place, difference, ['operations', 'needsFault', 'table', 'damage', 'columns']);
-    const { columns = [undefined], needsFault, ...rest } = difference;
+    checkOptionNames(place, difference, ['operations', 'needsFault', 'needsFailure', 'table', 'damage', 'columns']);
+    const { columns = [undefined], needsFault, needsFailure, ...rest } = difference;
     if (!Array.isArray(difference.columns ?? [])) throw new Error(`${place} must have a list in "columns".`);
     if (needsFault !== undefined) parseName('fault', needsFault, ['lost', 'slow']);
     return columns.map((column) => {
       const entry = { ...rest, ...(column !== undefined && { column }), reason };
       checkEntry(place, entry);
-      return { ...entry, finding, ...(needsFault && { needsFault }) };
+      return { ...entry, finding, ...(needsFault && { needsFault }), ...(needsFailure && { needsFailure }) };
     });
   });
 }
@@ -90,14 +90,15 @@ export function writeBaseline({ file, entries, columns = {} }: Baseline): void {
 }
 
 function storedDifferences(entries: readonly KnownDifference[]): readonly StoredDifference[] {
-  const groups = groupBy(entries, ({ operations, needsFault, table, damage, column }) =>
-    [operations, needsFault, table, damage, column === undefined].join(),
+  const groups = groupBy(entries, ({ operations, needsFault, needsFailure, table, damage, column }) =>
+    [operations, needsFault, needsFailure, table, damage, column === undefined].join(),
   );
   return [...groups.values()].map((own) => {
-    const { operations, needsFault, table, damage, column } = own[0]!;
+    const { operations, needsFault, needsFailure, table, damage, column } = own[0]!;
     return {
       operations,
       needsFault,
+      needsFailure,
       table,
       damage,
       columns: column && own.map((one) => one.column),

@@ -150,7 +150,8 @@ export class CombinationSearch {
       // See `racesOnNewPath` for why a job meets no third request.
       if (!isNewPair && requests.length > 2 && ![first, second].every(isRequest)) continue;
       // The race of two actors would show again, under another name, when the job of one of them joins in.
-      if (!isNewPair && between.some((one) => this.#experimenter.hasDiffered({ ...contest, second: one }))) continue;
+      const intruders = between.length > 0 && isRequest(second) ? [...between, second] : between;
+      if (!isNewPair && intruders.some((one) => this.#experimenter.hasDiffered({ ...contest, second: one }))) continue;
       if (!isNewPair && (!isRequired || (isRequest(first) && between.some(isRequest))))
         this.#plan([contest], isRequired ? 0 : 1);
       // If an actor has not appeared, a rare timer may have looked like a job. Another run then corrects the record.

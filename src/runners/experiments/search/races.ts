@@ -4,6 +4,7 @@ import {
   type Experiment,
   inOrder,
   isJob,
+  isPoll,
   isRequest,
   kindOf,
   type Step,
@@ -11,7 +12,7 @@ import {
 import { hasSteps } from '../../../definition/nodes/capabilities.ts';
 import { sameValue } from '../../../history/canonical.ts';
 import { shareData, type Side } from '../conflicts.ts';
-import { type DataCall, mayWrite, pointOf, usesData } from '../data-call.ts';
+import { type DataCall, isDurable, mayWrite, pointOf, usesData } from '../data-call.ts';
 import type { Experimenter } from '../experimenter.ts';
 import { MAX_STALL_POINTS } from '../scheduler/statements.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
@@ -44,6 +45,8 @@ export class Races {
   readonly #actors: readonly Actor[];
   /** The positions in `#actors` of each side. */
   readonly #sides: readonly (readonly number[])[];
+  /** The preemptions at which a request has not yet queued a job that is to intrude. */
+  readonly #premature = new Set<Cut>();
   #reduction!: Reduction;
   #cuts: readonly Cut[] = [];
 
@@ -65,7 +68,8 @@ export class Races {
       for (let i = 0; i < SIMULTANEOUS_STARTS; i++) await this.#experimenter.perform(this.#raceOf([]));
     // A race may show new calls, and so make a preemption necessary that was skipped before.
     const rest = new Set(this.#cuts.filter((cut) => isExhaustive || this.#callAt(cut).occurrence < MAX_OCCURRENCES));
-    const isNeeded = (cut: Cut): boolean => isExhaustive || this.#reduction.isNew(cut) || this.#isAlwaysRaced(cut);
+    const isNeeded = (cut: Cut): boolean =>
+      isExhaustive || (!this.#premature.has(cut) && (this.#reduction.isNew(cut) || this.#isAlwaysRaced(cut)));
     for (let cut = [...rest].find(isNeeded); cut !== undefined; cut = [...rest].find(isNeeded)) {
       rest.delete(cut);
       await this.#race(cut);
@@ -189,18 +193,39 @@ export class Races {
         side,
         this.#callsOf(result, side).filter(({ occurrence }) => occurrence < MAX_OCCURRENCES),
       );
+    if (await this.#wasPremature(cut, result)) return;
     if (waits.includes('memory') || !hasIntruded(result)) return;
     const calls = this.#callsOf(result, other);
     const blocked = calls.findIndex(({ fate }) => fate === 'blocked');
     const hasErrors = result.trial.calls!.some(({ reply }) => reply?.isError);
     const isLock = blocked >= 0 && calls[blocked]!.name === this.#reduction.calls[other]![blocked]?.name && !hasErrors;
     this.#reduction.add(cut, isLock ? blocked : undefined);
-    // The calls that a job needs in order to start are not among its own.
-    const isUnhinderedRequest = this.#sides[other]!.every(
-      (i) => isRequest(this.#actors[i]!) && !result.runs[i]!.waitedFor,
-    );
-    if (isUnhinderedRequest && blocked < 0 && !hasErrors)
+    const haveAllRun = this.#sides[other]!.every((i) => hasRunMeanwhile(result, i) && !result.runs[i]!.waitedFor);
+    if (haveAllRun && blocked < 0 && !hasErrors)
       this.#reduction.addEquivalents(cut, this.#callsOf(result, first), calls);
+  }
+
+  /**
+   * Whether a job of the preempted request did not exist yet. A queue hands out one job at a time, so serial runs do not show
+   * when the later ones were queued. The job cannot appear before the request's next durable write, or its known start.
+   */
+  async #wasPremature(cut: Cut, result: TrialResult): Promise<boolean> {
+    const { first } = this.#contest;
+    const isMissing = (i: number): boolean =>
+      isJob(this.#actors[i]!) &&
+      !isPoll(this.#actors[i]) &&
+      this.#actors[i].caller === first.caller &&
+      !hasRunMeanwhile(result, i);
+    const missing = cut.first === 0 && isRequest(first) ? this.#sides[1]!.find(isMissing) : undefined;
+    if (missing === undefined || result.runs.some(({ waitedFor }) => waitedFor === 'memory')) return false;
+    const { trial, runs } = await this.#experimenter.observe(inOrder(...this.#actors));
+    const { calls } = runs[this.#sides[0]![0]!]!;
+    const cause = calls.findIndex(
+      (call, i) => i >= cut.at && (isDurable(call, calls) || call.turn === trial.actors[missing]!.readyTurn),
+    );
+    for (const later of this.#cuts)
+      if (later.first === 0 && later.at > cut.at && (cause < 0 || later.at <= cause)) this.#premature.add(later);
+    return true;
   }
 
   /** Preempts a statement with several steps at each stall point. Some deadlocks need two such statements halfway at once. */
@@ -276,9 +301,14 @@ export class Races {
 }
 
 /** Whether the other subject of a race has sent a call while the first one was preempted. */
-export function hasIntruded({ trial: { experiment }, runs }: TrialResult): boolean {
-  const { actor, until } = experiment.steps.find((step) => step.until)!;
+export function hasIntruded(race: TrialResult): boolean {
+  const { steps, subjects } = race.trial.experiment;
+  const other = subjects.find((subject) => subject !== steps.find(({ until }) => until)!.actor)!;
+  return race.runs[other]!.waitedFor === 'connection' || hasRunMeanwhile(race, other);
+}
+
+function hasRunMeanwhile({ trial, runs }: TrialResult, position: number): boolean {
+  const { actor, until } = trial.experiment.steps.find((step) => step.until)!;
   const resumed = runs[actor]!.calls.find((call) => sameValue(pointOf(call), until))?.turn ?? Infinity;
-  const { calls, waitedFor } = runs[experiment.subjects.find((subject) => subject !== actor)!]!;
-  return waitedFor === 'connection' || calls.some(({ turn }) => turn < resumed);
+  return runs[position]!.calls.some(({ turn }) => turn < resumed);
 }

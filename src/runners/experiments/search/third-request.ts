@@ -50,7 +50,7 @@ export function contestsAfter(result: TrialResult, operations: readonly Operatio
   const isNew = writes(later.calls).some(({ name }) => !writes(operation.calls).some((one) => one.name === name));
   const checks = later.calls.some((call) => call.kind === 'read' && !call.locks && shareData([call], later.calls));
   const others = isNew
-    ? operations.filter(({ calls }) => shareData(later.calls, calls))
+    ? operations.filter((other) => other === operation || shareData(later.calls, other.calls))
     : checks && earlier!.operation === later.operation
       ? [operation]
       : [];

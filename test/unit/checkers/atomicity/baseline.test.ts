@@ -80,6 +80,28 @@ test('damage that needed a slow call is new without one, and is not fixed by a r
   expect(update(ORDERS, slow, { hasSlowCalls: false }).entries).toEqual(slow.entries);
 });
 
+test('damage of which a client was warned is new if all clients are told ok', () => {
+  const warned = update([...ORDERS, ...races({ views: 7, money: 2 }, undefined, 'a0 b1:500')]);
+  expect(warned.entries).toContainEqual(expect.objectContaining({ column: 'views' }));
+  expect(checkTrials(LOSES_VIEWS, { baseline: warned }).verdict).toBe('violated');
+});
+
+test('the fields of a list count one by one', () => {
+  const trialsOf = (right: Row, wrong: Row) => [
+    ...orders(['views'], { items: [right] }),
+    ...races({ views: 2 }, { items: [wrong] }),
+  ];
+  const known = { baseline: update(trialsOf({ seen: 2, paid: 2 }, { seen: 1, paid: 2 })) };
+  expect(checkTrials(trialsOf({ seen: 2, paid: 2 }, { seen: 1, paid: 1 }), known).verdict).toBe('violated');
+  expect(checkTrials(trialsOf({ seen: 2, paid: 2, rank: 2 }, { seen: 1, paid: 2, rank: 1 }), known).verdict).toBe(
+    'holds',
+  );
+});
+
+test('the replay of a known bug does not pass', () => {
+  expect(checkTrials(LOSES_VIEWS, { baseline, scope: { isCase: true } }).verdict).toBe('unknown');
+});
+
 describe('a finding that does not occur', () => {
   const trials = [...ORDERS, ...races({ views: 2, money: 2 })];
 

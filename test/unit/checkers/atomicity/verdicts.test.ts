@@ -243,6 +243,14 @@ test.for([
   for (const { message } of anomalies) expect(message).toContain("{ table: 'page:*', damage: 'missing-row'");
 });
 
+test('an operation that never ran undisturbed prevents a pass', () => {
+  const disturbed = { ...serial('c0', total(1)), isDisturbed: true };
+  expect(checkTrials([...CORRECT, disturbed])).toMatchObject({
+    verdict: 'unknown',
+    notes: expect.stringContaining('c was not tested'),
+  });
+});
+
 test('one serial run that fails does not erase a finding', () => {
   expect(checkTrials([...losing('a0 b1'), serial('a0:500', []), serial('a0', total(1))]).verdict).toBe('violated');
 });
