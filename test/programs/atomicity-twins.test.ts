@@ -12,12 +12,14 @@ const SAMPLE = [
   'job-crash',
   'job-dies',
   'late-lost-update',
+  'opened-poll',
   'poller-request',
   'procedure-writes-first',
   'shared-variable',
   'stale-cache',
   'stale-owner',
   'sweeper',
+  'two-counters',
   'upsert-unlocked',
 ];
 

@@ -46,8 +46,8 @@ export interface AcceptedDifference<Name extends string = string> {
 export interface KnownDifference extends AcceptedDifference {
   /** The name of the finding, such as `move + rename: lost update in feeds`. Format 1 has none. */
   readonly finding?: string;
-  /** Set if it has occurred only with a lost or a slow call. */
-  readonly needsFault?: 'lost' | 'slow';
+  /** Set if it has occurred only with a lost call, with a slow call, or after a restart. */
+  readonly needsFault?: 'lost' | 'slow' | 'restart';
   /** Set if it has occurred only when some client was told of a failure. */
   readonly needsFailure?: true;
 }

@@ -89,7 +89,8 @@ function testedAmong(entries: readonly KnownDifference[], { copies }: TestAnalys
   return entries.filter(({ operations, needsFault }) => {
     // No run can need the entries of an operation that was removed from the test.
     if (operations?.some((name) => !all.includes(name))) return true;
-    if (needsFault === 'slow' && !scope.hasSlowCalls) return false;
+    // A run that has no time for slow calls may have left out restarts too.
+    if ((needsFault === 'slow' || needsFault === 'restart') && !scope.hasSlowCalls) return false;
     if (!scope.hasInterruptions && (operations?.length ?? 0) < 2) return false;
     return operations === undefined ? isWhole : isCovered(operations);
   });

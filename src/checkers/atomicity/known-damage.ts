@@ -29,6 +29,7 @@ export function circumstancesOf(trial: Trial): Pick<KnownDifference, 'needsFault
   const fault = faultOf(trial.experiment);
   return {
     ...(fault && { needsFault: fault.delayMillis === undefined ? 'lost' : 'slow' }),
+    ...(trial.experiment.isCold && { needsFault: 'restart' }),
     ...(repliesOf(trial).some(({ outcome }) => outcome !== 'ok') && { needsFailure: true }),
   };
 }

@@ -66,7 +66,7 @@ function parseFinding(field: string, stored: StoredFinding): readonly KnownDiffe
     checkOptionNames(place, difference, ['operations', 'needsFault', 'needsFailure', 'table', 'damage', 'columns']);
     const { columns = [undefined], needsFault, needsFailure, ...rest } = difference;
     if (!Array.isArray(difference.columns ?? [])) throw new Error(`${place} must have a list in "columns".`);
-    if (needsFault !== undefined) parseName('fault', needsFault, ['lost', 'slow']);
+    if (needsFault !== undefined) parseName('fault', needsFault, ['lost', 'slow', 'restart']);
     return columns.map((column) => {
       const entry = { ...rest, ...(column !== undefined && { column }), reason };
       checkEntry(place, entry);

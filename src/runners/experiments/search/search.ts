@@ -1,5 +1,6 @@
 import { type Combination, nameCombination } from '../../../checkers/atomicity/combinations.ts';
 import { type Experiment, faultOf, nameExperiment } from '../../../checkers/atomicity/experiment.ts';
+import { isDependency, isSupervised } from '../../../definition/tests/test.ts';
 import { readsThenWrites, shareData } from '../conflicts.ts';
 import { mayWrite } from '../data-call.ts';
 import type { Experimenter } from '../experimenter.ts';
@@ -77,6 +78,11 @@ export class Search {
     const experimenter = this.#experimenter;
     const { operations, isExhaustive } = this.#options;
     const warming = operations.filter(({ warmsUp }) => warmsUp);
+    const { test, environment } = experimenter.service;
+    // A large application takes half a minute for each of these trials.
+    const hasCommands = Object.values(test.nodes).some((node) => isSupervised(node) && !isDependency(node));
+    if (warming.length > 0 && hasCommands && !environment.isSimulated && !isExhaustive)
+      return void experimenter.untested.add('cold starts (use `capcheck run`, or add --exhaustive)');
     const limit = isExhaustive ? Infinity : Math.ceil(MAX_COLD_RACES / warming.length);
     const race = async (operation: Operation): Promise<void> => {
       const races = await coldRacesOf(experimenter, operation, operations);
