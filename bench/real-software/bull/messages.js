@@ -10,8 +10,8 @@ async function send(job) {
   await sleep(Math.random() * 100);
   running.delete(job.data.id);
 }
-queue.process('mail', send);
-queue.process('sms', send);
+void queue.process('mail', send);
+void queue.process('sms', send);
 
 async function shutDown() {
   await queue.close();

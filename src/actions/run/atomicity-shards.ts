@@ -70,7 +70,7 @@ export function readShards(paths: readonly string[]): readonly SavedShard[] {
     throw new UsageError(`${empty} has no file such as ${basename(files[0]!)}.`);
   const shards = files.map((path): SavedShard => {
     const content = Object(readJson(path, 'the results of a shard')) as ShardFile;
-    if (content.format !== FORMAT) throw new UsageError(`${path} is not in the format ${FORMAT}.`);
+    if (content.format !== FORMAT) throw new UsageError(`${path} does not have the results of a shard.`);
     return { ...content, path, run: parseRun(content.run) };
   });
   return shards.sort((a, b) => a.run.plan.shard!.index - b.run.plan.shard!.index);
