@@ -1,6 +1,5 @@
 // Vendure 3.7.3, with a BullMQ worker that updates the search index. APP is a folder in which @vendure/core,
 // @vendure/job-queue-plugin, bullmq 5, pg and ioredis are installed.
-import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { command, defineTest, http, postgres, redis, workloads } from 'capcheck';
 
@@ -15,7 +14,7 @@ const config = {
   plugins: [DefaultSearchPlugin.init({}), BullMQJobQueuePlugin.init({ connection: { host: 'queue', maxRetriesPerRequest: null } })],
 };
 if (task === 'serve') bootstrap(config);
-if (task === 'work') bootstrapWorker(config).then((worker) => worker.startJobQueue()).then(() => require('fs').writeFileSync('started', ''));
+if (task === 'work') bootstrapWorker(config).then((worker) => worker.startJobQueue());
 if (task === 'migrate') bootstrap(config).then((app) => app.get(Populator).populateInitialData({
   defaultLanguage: 'en', defaultZone: 'Europe', collections: [], shippingMethods: [], paymentMethods: [],
   countries: [{ name: 'Austria', code: 'AT', zone: 'Europe' }],
@@ -43,11 +42,7 @@ export default defineTest({
     db: postgres(),
     queue: redis(),
     web: command(['node', 'main.cjs', 'serve'], { ...options, migrate: [['node', 'main.cjs', 'migrate']] }),
-    // Only version 1.0.0, with which this test is compared, needs `ready`.
-    worker: command(['node', 'main.cjs', 'work'], {
-      ...options,
-      ready: ({ host }) => existsSync(`${host.data}/started`),
-    }),
+    worker: command(['node', 'main.cjs', 'work'], options),
   },
   async setup() {
     const text = 'languageCode: en, name: "lamp"';
@@ -58,9 +53,31 @@ export default defineTest({
     );
     while ((await search()).search.items.length === 0) await sleep(100);
   },
-  workload: workloads.atomic({
-    rename: ({ caller }) =>
-      mutate(`updateProduct(input: { id: 1, translations: [{ languageCode: en, name: "lamp ${caller}" }] })`),
-    removeVariant: () => mutate('deleteProductVariant(id: 1)'),
-  }),
+  workload: workloads.atomic(
+    {
+      rename: ({ caller }) =>
+        mutate(`updateProduct(input: { id: 1, translations: [{ languageCode: en, name: "lamp ${caller}" }] })`),
+      removeVariant: () => mutate('deleteProductVariant(id: 1)'),
+    },
+    {
+      // Vendure keeps its own index of BullMQ's jobs, and updates it in listeners that share one connection.
+      queues: [
+        {
+          name: 'vendure',
+          prefix: '',
+          jobs: [
+            {
+              table: 'bull:vendure-job-queue:*',
+              where: { data: /^/, opts: /^/ },
+              columns: ['name'],
+              states: { finished: { returnvalue: /^/ }, failed: { failedReason: /^/ } },
+            },
+          ],
+          records: ['bull:vendure-job-queue:*', 'vendure:cancelled-jobs'],
+          dequeues: [/^EVAL (?!.*:stalled-check)(?=.*:active ).*:stalled /],
+          bookkeeping: [/^(?!EVAL .*:id )/],
+        },
+      ],
+    },
+  ),
 });
