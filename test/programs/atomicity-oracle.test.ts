@@ -39,6 +39,9 @@ test.for([...seeds(scaled(30))])('generated service %i gets the verdict of the i
 test('a reader sees a job that has overtaken its own request', (context) =>
   expectSameVerdict(context, generateService(103)));
 
+test('a poller sees a request that has overtaken another operation', (context) =>
+  expectSameVerdict(context, generateService(911)));
+
 const REWRITINGS = (['UPDATE', 'DELETE and INSERT'] as const).flatMap((writes) =>
   (['request', ...QUEUES] as const).map((start) => [writes, start] as const),
 );

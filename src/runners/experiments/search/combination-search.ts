@@ -140,9 +140,11 @@ export class CombinationSearch {
   /** @param isRequired whether a new path is raced whatever the budget is. A new pair of kinds always is. */
   async #raceAllIn(result: TrialResult, isRequired: boolean): Promise<void> {
     for (const contest of contestsIn(result, this.#options.isExhaustive)) {
-      const { before, first, between, second, kinds, paths, isRelated } = contest;
+      const { before, first, between, second, kinds, paths, isRelated, hasIdlePoll } = contest;
       const isOwn = (key: string): boolean => !this.#isRacedElsewhere(key, isRelated, result);
-      const isNewPair = isOwn(kinds) && this.#isNew(`${isRelated} ${kinds}`);
+      // Each operation meets each idle poller alone. Doing so again beside every other operation must fit the budget.
+      const isRepeat = hasIdlePoll && this.members.length > 1 && this.#innerConflicts.has(paths);
+      const isNewPair = !isRepeat && isOwn(kinds) && this.#isNew(`${isRelated} ${kinds}`);
       const isNewPath = isOwn(paths) && this.#isNew(`${isRelated} ${between.length > 0} ${paths}`);
       const isNewContext = isRequired && first.caller !== second.caller && !isPoll(first) && !isPoll(second);
       if (!(isNewPair || isNewPath || isNewContext) || !this.#isNew(nameContest(contest))) continue;
@@ -152,18 +154,18 @@ export class CombinationSearch {
       // The race of two actors would show again, under another name, when the job of one of them joins in.
       const intruders = between.length > 0 && isRequest(second) ? [...between, second] : between;
       if (!isNewPair && intruders.some((one) => this.#experimenter.hasDiffered({ ...contest, second: one }))) continue;
-      if (!isNewPair && (!isRequired || (isRequest(first) && between.some(isRequest))))
-        this.#plan([contest], isRequired ? 0 : 1);
+      const isOvertaking = isRequest(first) && between.some(isRequest);
+      if (!isNewPair && (!isRequired || isRepeat || isOvertaking))
+        this.#plan([contest], isRequired && isOvertaking ? 0 : 1);
       // If an actor has not appeared, a rare timer may have looked like a job. Another run then corrects the record.
       else if (!(await this.#run(contest))) await this.#experimenter.runOrder(result.trial.experiment);
     }
   }
 
-  /** Whether a smaller combination has the same contest. A pair of equal operations repeats it with the work of two requests. */
+  /** Whether a smaller combination has the same contest. */
   #isRacedElsewhere(key: string, isRelated: boolean, { trial }: TrialResult): boolean {
-    const [one, other] = this.members;
     if (operationsOf(trial.experiment).length > 2) return this.#usualConflicts.has(key);
-    return other !== undefined && (isRelated || one !== other) && this.#innerConflicts.has(key);
+    return this.members.length > 1 && isRelated && this.#innerConflicts.has(key);
   }
 
   /** A worker that processes a batch concurrently is one actor, but the items of the batch can race. */

@@ -18,6 +18,7 @@ export interface Contest {
 export interface FoundContest extends Contest {
   /** Whether the two work for the same request. */
   readonly isRelated: boolean;
+  readonly hasIdlePoll: boolean;
   /** Names the two kinds of actor. */
   readonly kinds: string;
   /** Also names the calls that each has made. */
@@ -49,6 +50,7 @@ export function contestsIn(result: TrialResult, isExhaustive: boolean): readonly
         first: plainActor(one.actor),
         second: plainActor(other.actor),
         isRelated,
+        hasIdlePoll: [one, other].some(({ actor }) => isPoll(actor) && !actor.hasWritten),
         ...keysOf(one, other),
       };
       const sideBySide = { ...pair, before: [...before, ...causes], between: [] };
