@@ -54,7 +54,7 @@ async function explore(service: GeneratedService, isExhaustive: boolean) {
   const found = { hasRace: false, races: 0 };
   const experimenter = {
     // Each call of the model is atomic, so none can be held halfway.
-    service: { snapshotOf: () => undefined },
+    service: { capabilitiesOf: () => ({}) },
     specification: { compareData: () => differences },
     observe: (order: Experiment) => resultOf(order, serial[order.actors[0]!.caller]!),
     perform(race: Experiment) {
