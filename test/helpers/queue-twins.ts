@@ -4,13 +4,16 @@ import { runVariant, serverOf } from './run-variant.ts';
 
 type Command = 'run' | 'live';
 
+/** These are installed together with the program `celery`. */
+const IN_PYTHON = new Set(['celery', 'rq', 'dramatiq', 'huey']);
+
 export function runOnQueue(
   context: TestContext,
   variant: string,
   env: NodeJS.ProcessEnv,
   command: Command = 'run',
 ): Promise<string> {
-  const needs = [serverOf('postgres'), serverOf('redis'), 'celery'];
+  const needs = [serverOf('postgres'), serverOf('redis'), ...(IN_PYTHON.has(env['QUEUE']!) ? ['celery'] : [])];
   return runVariant(context, 'test/fixtures/services/queues/twins.ts', variant, { command, needs, env });
 }
 
