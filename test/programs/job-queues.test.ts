@@ -31,7 +31,8 @@ test.runIf(IS_FULL).for(['bullmq', 'pg-boss', 'rq'])(
 );
 
 test.runIf(IS_FULL).for(['dramatiq', 'huey'])('the printed declaration of %s can be pasted', async (QUEUE, context) => {
-  const output = await runOnQueue(context, 'correct', { QUEUE });
+  // Dramatiq's acknowledgements disturb the correct twin only with some seeds.
+  const output = await runOnQueue(context, QUEUE === 'dramatiq' ? 'buggy' : 'correct', { QUEUE });
   expect(output).toMatch(/looks like a job queue.*exit [12]$/s);
   const env = { QUEUE, DECLARED: /queues: \[.*/.exec(output)![0] };
   await expectQueueTwins(context, env);

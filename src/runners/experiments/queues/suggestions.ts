@@ -49,7 +49,9 @@ export function suspectedQueuesOf(
     if (isServiceData || family.rows.length === rows.length || namesIn(family).length < MIN_NAMES) return [];
     return {
       names: [stem, ...new Set(family.rows.map(({ change }) => change.table))],
-      hasFinding: findings.some((finding) => hasWrongValueIn(family, finding) || hasDisturbed(family, finding)),
+      hasFinding: findings.some(
+        (finding) => hasWrongValueIn(family, finding) || hasDisturbed(family, finding) || staysWithin(family, finding),
+      ),
       declaration: declare(
         family,
         experimenter,
@@ -111,6 +113,14 @@ function noisyPlacesOf({ specification, findings }: Experimenter): readonly { ta
 
 function hasWrongValueIn({ stem }: Family, { differences }: Finding): boolean {
   return differences.some((one) => one.column !== undefined && stemOf(nameOf(rowOf(one).change)) === stem);
+}
+
+/** Whether workers have raced, and nothing outside of the family differs. */
+function staysWithin({ stem }: Family, { differences, trial: { experiment } }: Finding): boolean {
+  return (
+    experiment.subjects.every((i) => isJob(experiment.actors[i]!)) &&
+    differences.every((one) => stemOf(nameOf(rowOf(one).change)) === stem)
+  );
 }
 
 /** Whether a fault has hit a worker's call to the queue, or a job whose failure the queue has then recorded. */
