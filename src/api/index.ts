@@ -111,6 +111,8 @@ export type {
   SessionsOptions,
   StalenessWorkloadOptions,
 } from '../workloads/catalogue/registers.ts';
+export type { Reentry } from '../checkers/leases/lease-spec.ts';
+export type { LeasedLockOptions } from '../workloads/catalogue/leased-lock.ts';
 export type { Hold, SemaphoreOptions } from '../workloads/catalogue/semaphore.ts';
 export type { ReadStep, TransactionCalls, TransactionOptions, WriteStep } from '../workloads/catalogue/transactions.ts';
 export { defineWorkload, type InputContext, type OperationDefinition } from '../workloads/define-workload.ts';

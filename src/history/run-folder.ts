@@ -10,6 +10,10 @@ export const JEPSEN_FILES: readonly string[] = ['history.edn', 'history.txt', 't
 /** Jepsen names the folder of a run after its start time. */
 const RUN_NAME = /^\d{8}T\d/;
 
+/** The history file of a run that capcheck has saved, and the name of its folder: `seed-3`, or `seed-3.2` for a repeat. */
+export const SAVED_HISTORY = 'history.jsonl';
+const SAVED_RUN_NAME = /^seed-\d+(\.\d+)?$/;
+
 const ETCD_CLIENT = /^client-\d+$/;
 const ETCD_FILE = 'operations.json';
 
@@ -18,18 +22,24 @@ function isFolder(path: string): boolean {
 }
 
 /**
- * The path to read for a path that a user gave. For a Jepsen run it is the history file, and for a folder of runs that
- * of the latest. For one client of an etcd robustness report it is the report, since the client has read what the others
+ * The path to read for a path that a user gave. For the folder of a Jepsen or capcheck run it is the history file, and a
+ * folder of runs stands for its latest run.
+ * For one client of an etcd robustness report it is the report, since the client has read what the others
  * wrote. Any other path is returned unchanged.
  */
 export function resolveHistoryPath(path: string): string {
   const client = basename(path) === ETCD_FILE ? dirname(path) : path;
   if (ETCD_CLIENT.test(basename(client)) && existsSync(path) && isEtcdReport(dirname(client))) return dirname(client);
   if (!isFolder(path)) return path;
-  const file = JEPSEN_FILES.map((name) => join(path, name)).find((one) => existsSync(one) && statSync(one).size > 0);
+  const file = [...JEPSEN_FILES, SAVED_HISTORY, `${SAVED_HISTORY}.gz`]
+    .map((name) => join(path, name))
+    .find((one) => existsSync(one) && statSync(one).size > 0);
   if (file !== undefined) return file;
-  const runs = readdirSync(path).filter((name) => name === 'latest' || RUN_NAME.test(name));
-  const latest = runs.sort().at(-1);
+  const names = readdirSync(path);
+  const runs = names.filter((name) => name === 'latest' || RUN_NAME.test(name));
+  const changedAt = (name: string): number => statSync(join(path, name)).mtimeMs;
+  const savedRuns = names.filter((name) => SAVED_RUN_NAME.test(name)).sort((a, b) => changedAt(a) - changedAt(b));
+  const latest = runs.sort().at(-1) ?? savedRuns.at(-1);
   return latest === undefined ? path : resolveHistoryPath(join(path, latest));
 }
 

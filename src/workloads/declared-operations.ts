@@ -1,7 +1,9 @@
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import type { HistoryFile } from '../checkers/core/history-file.ts';
 import type { IncrementalCheck } from '../checkers/core/online/incremental-check.ts';
+import { adviceOnName } from '../checkers/core/operations/synonyms.ts';
 import { type Verdict, withAssumptions } from '../checkers/core/verdict.ts';
+import { specsWith } from '../checkers/linearizability/specs/catalog.ts';
 import { History } from '../history/history.ts';
 import { HistoryError, show } from '../history/history-error.ts';
 import type { Operation } from '../history/operation.generated.ts';
@@ -37,8 +39,11 @@ export function withDeclaredOperations(workload: Workload, selection: Selection)
     if (typeof process === 'string') return true;
     if (fs?.includes(f) === false) return false;
     if (type !== 'invoke' || known.includes(f) || accepts?.(entry) === true) return true;
+    const specs = specsWith([f]).map((name) => `--spec ${name}`);
+    const elsewhere = specs.length === 0 ? [] : `It is an operation of ${specs.join(', ')}.`;
+    const advice = [adviceOnName(f, known) ?? elsewhere, alternative].flat();
     throw new HistoryError(
-      `unknown operation ${show(f)} in workload ${workload.name}, which has ${known.join(', ')}. Map it to one of these with --rename ${f}=…, ${alternative}`,
+      `unknown operation ${show(f)} in workload ${workload.name}, which has ${known.join(', ')}. ${advice.join(' ')}`,
       { operation: index, field: 'f' },
     );
   };

@@ -7,9 +7,10 @@ import { isInteger } from '../core/operations/integer.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
 import { anomaliesOf, type BoundedRead, sumIn, Sums } from './sums.ts';
+import { COUNTER_UPDATES } from './updates.ts';
 
 /**
- * The bounds of a counter with the operations `add` of an integer and `read` (Jepsen's `counter`). A read must lie
+ * The bounds of a counter with `read` and the {@link COUNTER_UPDATES} (Jepsen's `counter`). A read must lie
  * between the sums that are possible while it runs. With `eventual`, replicas may lag, and only the final reads (see `finalReads`)
  * are checked, but each must be an exact sum (Maelstrom's `g-counter` and `pn-counter`). Final reads must also agree,
  * unless an addition runs between them. O(n × concurrent reads).
@@ -74,7 +75,7 @@ class CounterCheck implements IncrementalCheck {
   }
 
   invoke(call: Invocation): (() => void) | undefined {
-    if (call.invoke.f !== 'add' && call.invoke.f !== 'read') return undefined;
+    if (!COUNTER_UPDATES.includes(call.invoke.f) && call.invoke.f !== 'read') return undefined;
     const tracked = { call, isOpen: true };
     this.#events.push({ tracked, isCompletion: false });
     return () => {
@@ -114,7 +115,7 @@ class CounterCheck implements IncrementalCheck {
     for (const { tracked, isCompletion } of this.#events.splice(0, count)) {
       const { call } = tracked;
       const read = this.#sums.take(call, isCompletion);
-      if (call.invoke.f === 'add') {
+      if (call.invoke.f !== 'read') {
         this.#lastUpdate = (isCompletion ? resultOf(call) : call.invoke).index;
         if (call.outcome !== 'fail') this.#noteAddition(call, isCompletion);
         continue;
@@ -132,7 +133,7 @@ class CounterCheck implements IncrementalCheck {
     for (const { tracked, isCompletion } of this.#events) {
       const { call } = tracked;
       // Such an addition can only fail; any other outcome is an error in the history.
-      if (tracked.isOpen && !isInteger(call.invoke.value)) continue;
+      if (tracked.isOpen && !isInteger(call.invoke.value ?? 1)) continue;
       const read = sums.take(call, isCompletion);
       if (read !== undefined && this.#isDue(call)) this.#anomalies.push(...anomaliesOf(read));
     }

@@ -5,6 +5,7 @@ import { add, type Integer, isInteger } from '../core/operations/integer.ts';
 import { invalidValue, resultOf } from '../core/operations/values.ts';
 import type { Anomaly } from '../core/verdict.ts';
 import { possibleSums } from './possible-sums.ts';
+import { amountOf } from './updates.ts';
 
 /** The smallest and the largest value that a read can return. */
 interface Bounds {
@@ -64,9 +65,9 @@ export class Sums {
    * @throws HistoryError if an amount is not an integer
    */
   take(call: Invocation, isCompletion: boolean): BoundedRead | undefined {
-    const isAddition = call.invoke.f === 'add';
+    const isAddition = call.invoke.f !== 'read';
     if (call.outcome === 'fail' || (call.outcome === 'info' && (isCompletion || !isAddition))) return undefined;
-    if (isAddition) this.#add(call, integerOf(call.invoke), isCompletion);
+    if (isAddition) this.#add(call, amountIn(call.invoke), isCompletion);
     else if (!isCompletion) this.#reading.set(call, { ...this.#now, call, terms: this.#terms() });
     else {
       const read = this.#reading.get(call);
@@ -79,7 +80,7 @@ export class Sums {
   #terms(): Terms | undefined {
     if (!this.#isExact) return undefined;
     let optional = this.#unknown;
-    for (const { invoke } of this.#adding) optional = { amount: integerOf(invoke), rest: optional };
+    for (const { invoke } of this.#adding) optional = { amount: amountIn(invoke), rest: optional };
     return { certain: this.#acknowledged, optional };
   }
 
@@ -133,6 +134,10 @@ function compareExactly(read: Invocation, { certain, optional }: Terms): readonl
 /** The result of a read. A counter that does not exist yet reads as null. */
 export function sumIn(result: Operation): Integer {
   return result.value === null ? 0 : integerOf(result);
+}
+
+function amountIn(invoke: Operation): Integer {
+  return amountOf(invoke.f, invoke.value === null ? null : integerOf(invoke));
 }
 
 function integerOf(operation: Operation): Integer {

@@ -3,7 +3,7 @@ import { sameValue } from '../../history/canonical.ts';
 import type { Columns } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { INVOKE, OK } from '../../history/operation.ts';
-import { nearestName } from '../../support/unknown-name-error.ts';
+import { adviceOnName } from '../core/operations/synonyms.ts';
 import { isInteger } from '../core/operations/integer.ts';
 import type { Spec } from './spec.ts';
 import { specOf, specsWith } from './specs/catalog.ts';
@@ -21,14 +21,11 @@ export function unknownOperation(columns: Columns, position: number, spec: Spec)
   const name = columns.fNames[columns.f[position]!]!;
   const isVersioned = versionedWrite(columns) !== undefined;
   const others = specsWith(namesIn(columns)).filter((other) => !isVersioned || other === 'versioned-register');
-  const near = nearestName(name, spec.operations);
   // Renaming the operations of another object would make a correct history a violation, and so would leaving out updates.
   const advice =
     others.length > 0
       ? `Specs that support all operations in this history: ${others.join(', ')}.`
-      : near === undefined
-        ? `If it is an alias for one of these, use --rename ${name}=… (\`names\`).`
-        : `Did you mean ${show(near)}?`;
+      : (adviceOnName(name, spec.operations) ?? 'A custom spec can define it; see docs/how-to/writing-a-spec.md.');
   return new HistoryError(
     `unknown operation ${show(name)} for the spec ${spec.name}; expected ${spec.operations.join(', ')}. ${advice} To skip operations that change nothing, list the others with --only (\`fs\`).`,
     { operation: position, field: 'f' },

@@ -2,6 +2,7 @@ import { type Columns, columnsOf } from '../../history/columns.ts';
 import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { FAIL, INVOKE, OK } from '../../history/operation.ts';
+import { sentence } from '../../history/text/sentence.ts';
 import { describeUncheckedResult } from '../core/operations/signatures.ts';
 import type { Exercised, Verdict } from '../core/verdict.ts';
 import { namesIn } from './advice.ts';
@@ -22,8 +23,10 @@ import {
 } from './rejections.ts';
 import type { Evidence, LinearizabilityResult } from './result.ts';
 import type { Call, Spec } from './spec.ts';
+import { checkUntrusted } from './spec-hints/check-untrusted.ts';
+import { listHints, trustsHints } from './spec-hints/without-hints.ts';
 import { type SpecName, specOf } from './specs/catalog.ts';
-import { isDefaultInitial, isReadOnly, isSameState, keyed, statesAfter } from './states.ts';
+import { isDefaultInitial, isReadOnly, isSameState, keyed } from './states.ts';
 
 /**
  * Checks whether a history is linearizable: whether each operation could have taken effect at one instant between its
@@ -34,7 +37,8 @@ import { isDefaultInitial, isReadOnly, isSameState, keyed, statesAfter } from '.
  *     check-objects.ts   decides each object, by one of:
  *       fast/              polynomial checkers, where the values are unique
  *       engine/            just-in-time linearization, a search, and its approximations
- *     verify-order.ts    replays each order that a search has found
+ *     verify-order.ts    replays each order that one of them has found
+ *     spec-hints/        confirms the verdict on a custom spec without its hints
  *     online/            the same check for a history that is still being recorded
  *     rejections.ts      failed calls whose errors are observations
  *     explain/           a minimal counterexample for each object that is not linearizable
@@ -76,6 +80,11 @@ export interface LinearizabilityOptions extends RejectionOptions, BudgetOptions 
   readonly fs?: readonly string[];
   /** Returns `vacuous` for a history without completed reads, or without concurrent calls on one object. */
   readonly requireConcurrency?: boolean;
+  /**
+   * Lets the verdict rest on the hints of a custom spec, and on comparing its states by content. By default, `step` alone
+   * must confirm each verdict, which can exceed the budget. With this option, a false hint can cause a wrong verdict.
+   */
+  readonly trustHints?: boolean;
   /** Skips the polynomial checkers. */
   readonly generic?: boolean;
   /** False: stops at the first object that is not linearizable, without a counterexample. Default: true. */
@@ -113,7 +122,13 @@ function checkWithRejections(
   const { otherErrors } = observed;
   if (observed.count === 0) return { ...plain, otherErrors };
   const steps = plain.exercised['searchSteps']!;
-  const { orders, violations, undecided, exercised } = checkCalls(
+  const {
+    orders,
+    violations,
+    undecided,
+    exercised,
+    warning = plain.warning,
+  } = checkCalls(
     observed.columns,
     withRejectedCalls(spec, rejections),
     {
@@ -136,6 +151,7 @@ function checkWithRejections(
       ...(core && { core: { ...core, rejections } }),
     })),
     undecided,
+    warning,
   };
 }
 
@@ -147,13 +163,18 @@ function checkCalls(
 ): LinearizabilityResult {
   const { partitions, ok, fail, info, unchecked } = partitionCalls(columns, spec, options.fs);
   const initial = initialOf(spec, options.initial);
-  const checked = checkObjects(columns, partitions, spec, {
+  const settings = {
     initial,
     generic: options.generic ?? false,
     explain: options.explain ?? true,
     ...budgetsOf(columns, options),
+    trustsHints: trustsHints(options),
     share,
-  });
+  };
+  const checked =
+    settings.trustsHints || typeof options.spec === 'string'
+      ? checkObjects(columns, partitions, spec, settings)
+      : checkUntrusted(columns, partitions, spec, settings, listHints(options.spec));
   const orders = checked.objects.map(({ partition, order }): ObjectOrder => {
     const { call } = partition.calls;
     const operations = new Array<number>(order.length);
@@ -183,21 +204,23 @@ function checkCalls(
     hints: checked.violations.length === 0 ? [] : hintsOn(columns, checked.violations, spec, initial),
     undecided: checked.undecided,
     fallbacks: checked.fallbacks,
+    warning: checked.warning,
   };
 }
 
 /** The verdict on the whole history. */
 export function verdictOn(findings: LinearizabilityResult, options: LinearizabilityOptions): Verdict {
-  const { exercised, orders, violations, undecided, fallbacks, leftOut, rejected, hints } = findings;
+  const { exercised, orders, violations, undecided, fallbacks, leftOut, rejected, hints, warning } = findings;
   const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
   const rejections = rejectionsOf(spec, initialOf(spec, options.initial), options);
+  const warnings = warning === undefined ? [] : [sentence`${warning}`];
   const assumed = [
     ...leftOut.map((name) => `the excluded operation ${name} changed nothing`),
     ...findings.unchecked.toSorted().map(describeUncheckedResult),
     ...rejected.map((error) => describeRejection(spec, rejections, error)),
     ...[...fallbacks].map(([reason, count]) => `${reason} (${count} of ${exercised['keys']} objects searched)`),
   ];
-  const searched = assumed.length === 0 ? {} : { assumed };
+  const remarks = { ...(assumed.length > 0 && { assumed }), ...(warnings.length > 0 && { warnings }) };
   const [first, ...others] = violations.map(({ anomaly }) => anomaly);
   if (first !== undefined) {
     const [core, ...cores] = violations.flatMap((violation): Core[] =>
@@ -205,18 +228,24 @@ export function verdictOn(findings: LinearizabilityResult, options: Linearizabil
     );
     const certificate = core === undefined ? {} : { certificate: { kind: 'core', cores: [core, ...cores] } as const };
     const hinted = hints.length === 0 ? {} : { hints };
-    return { verdict: 'violated', exercised, anomalies: [first, ...others], ...certificate, ...searched, ...hinted };
+    return { verdict: 'violated', exercised, anomalies: [first, ...others], ...certificate, ...remarks, ...hinted };
   }
   const [reason, ...more] = undecided;
   if (reason !== undefined) {
     const rest = more.length === 0 ? '' : `${more.length + 1} keys are undecided; `;
-    return { verdict: 'unknown', exercised, reason: `${rest}${reason}` };
+    return { verdict: 'unknown', exercised, reason: `${rest}${reason}${warning === undefined ? '' : `. ${warning}`}` };
   }
   const vacuous = whyVacuous(spec, exercised, options, findings);
   const warned = warnOfUnmatched(options, rejected, findings.otherErrors);
   const unmatched = (warned.warnings ?? []).map(({ message }) => message);
   if (vacuous !== undefined) return { verdict: 'vacuous', exercised, reason: [vacuous, ...unmatched].join('; ') };
-  return { verdict: 'holds', exercised, certificate: { kind: 'linearization', orders }, ...searched, ...warned };
+  return {
+    verdict: 'holds',
+    exercised,
+    certificate: { kind: 'linearization', orders },
+    ...remarks,
+    ...(warned.warnings && { warnings: [...warnings, ...warned.warnings] }),
+  };
 }
 
 /**
@@ -278,8 +307,8 @@ export function evidenceIn(columns: Columns, partitions: readonly Partition[], s
 export function showsEffect(spec: Spec, initial: unknown, call: Call): boolean {
   if (!isReadOnly(spec, call) && spec.omittable?.includes(call.f) !== true) return true;
   const before = keyed(spec, initial);
-  const after = statesAfter(spec, before, call);
-  return after.length === 0 || after.some((state) => !isSameState(state, before));
+  const after = spec.step(initial, call);
+  return after.length === 0 || after.some((state) => !isSameState(keyed(spec, state), before));
 }
 
 /** Whether any completed call could have been wrong, given the calls on its object. */

@@ -15,23 +15,31 @@ import type { Spec } from './spec.ts';
 import { specNames, specOf } from './specs/catalog.ts';
 import { IncomparableError } from './state-equality.ts';
 import { SpecError } from './states.ts';
-import { verifyOrder } from './verify-order.ts';
+import { chosenStates, verifyOrder, type Linearization } from './verify-order.ts';
 
 /** How to check the objects of a history. */
-interface ObjectCheckOptions extends Required<BudgetOptions> {
+export interface ObjectCheckOptions extends Required<BudgetOptions> {
   readonly initial: unknown;
   /** Skips the polynomial checkers. */
   readonly generic: boolean;
   /** Whether to prove violations, and to continue after the first object that is not linearizable. */
   readonly explain: boolean;
+  /** Whether a pass may rest on the spec's `footprint` and `replay`. If not, `step` replays each whole object. */
+  readonly trustsHints: boolean;
   readonly share: Share;
 }
 
+/** A violation, with the calls that it refutes: all calls on the object `key` up to the history position `end`. */
+export interface ObjectViolation extends FoundViolation {
+  readonly key: number;
+  readonly end: number;
+}
+
 /** The verdicts on all objects of a history. */
-interface ObjectVerdicts {
+export interface ObjectVerdicts {
   /** The linearizable objects, each with a linearization: rows of its calls. */
   readonly objects: readonly { readonly partition: Partition; readonly order: ArrayLike<number> }[];
-  readonly violations: readonly FoundViolation[];
+  readonly violations: readonly ObjectViolation[];
   /** The reason for each object whose search ended without a verdict. */
   readonly undecided: readonly string[];
   /** Unmet preconditions of the polynomial checker, with the number of objects concerned. */
@@ -39,6 +47,8 @@ interface ObjectVerdicts {
   readonly polynomial: number;
   readonly searched: number;
   readonly steps: number;
+  /** Set if the spec's hints had to be ignored. */
+  readonly warning?: string;
 }
 
 /**
@@ -115,11 +125,13 @@ function withoutUnseen(model: MemoizedModel, { ret }: CallTable, classes: Int32A
 }
 
 class ObjectChecker {
-  readonly violations: FoundViolation[] = [];
+  readonly violations: ObjectViolation[] = [];
   readonly fallbacks: Map<string, number> = new Map();
   /** Steps of all searches so far. */
   steps = 0;
   readonly #orders = new Map<Partition, ArrayLike<number>>();
+  /** Where `step` returned several states: the index of the chosen one, by the position of the call's invocation. */
+  readonly #choices = new Map<number, number>();
   /** The steps that searches may still take; negative once counterexamples have used their additional ones. */
   #stepsLeft: number;
   readonly #bytes: number;
@@ -139,12 +151,13 @@ class ObjectChecker {
 
   /** Applies the spec's polynomial checker, if it has one. Returns the objects that remain to be searched. */
   decidePolynomially(partitions: readonly Partition[]): readonly Partition[] {
-    const { generic, initial } = this.#options;
+    const { generic, initial, trustsHints } = this.#options;
+    const replay = trustsHints ? this.#spec.replay : undefined;
     const toSearch: Partition[] = [];
     for (const partition of partitions) {
       if (this.#isOver()) break;
       const outcome = generic ? undefined : this.#spec.fast?.(partition.calls, this.#values, initial);
-      if (outcome?.kind === 'linearizable') this.#orders.set(partition, outcome.order);
+      if (outcome?.kind === 'linearizable') this.#accept(partition, { rows: outcome.order, replay });
       else if (outcome?.kind === 'violation') this.#report(partition, this.#newModel(), outcome, this.#bytes);
       else toSearch.push(partition);
       if (outcome?.kind === 'inapplicable')
@@ -191,13 +204,27 @@ class ObjectChecker {
   }
 
   /** The linearization of an object, merged from those of its components; `undefined` unless all of them have one. */
-  orderOf({ calls }: Partition, components: readonly Component[]): ArrayLike<number> | undefined {
+  orderOf(object: Partition, components: readonly Component[]): ArrayLike<number> | undefined {
     const orders = components.flatMap((component) => {
       const order = this.#orders.get(component.partition);
       return order === undefined ? [] : [{ component, order }];
     });
     if (orders.length < components.length) return undefined;
-    return orders.length === 1 ? orders[0]!.order : mergeOrders(calls, orders);
+    if (orders.length === 1) return orders[0]!.order;
+    const rows = mergeOrders(object.calls, orders);
+    // The states of the whole object differ from a component's, so choices can only be repeated by their index.
+    const choose: Linearization['choose'] = (row, states) => {
+      const index = this.#choices.get(object.calls.call[row]!) ?? 0;
+      return states.slice(index, index + 1);
+    };
+    if (!this.#options.trustsHints) this.#accept(object, { rows, choose });
+    return rows;
+  }
+
+  /** Verifies a linearization and records it. No object passes in any other way. */
+  #accept(partition: Partition, found: Linearization): void {
+    verifyOrder(this.#spec, this.#options.initial, partition.calls, this.#columns.values, found);
+    this.#orders.set(partition, found.rows);
   }
 
   #begin({ calls }: Partition, spec = this.#spec): NonNullable<ObjectSearch['running']> {
@@ -241,9 +268,13 @@ class ObjectChecker {
     this.#stepsLeft -= decision.steps - before;
     object.bytes = decision.bytes;
     if (state === 'linearizable') {
-      const found = { rows: decision.order(), choices: decision.choices() };
-      verifyOrder(this.#spec, this.#options.initial, object.partition.calls, this.#columns.values, found);
-      this.#orders.set(object.partition, found.rows);
+      const choices = decision.choices();
+      const choose: Linearization['choose'] = (row, states) => {
+        const chosen = chosenStates(this.#spec, choices, row, states);
+        this.#choices.set(object.partition.calls.call[row]!, states.indexOf(chosen[0]));
+        return chosen;
+      };
+      this.#accept(object.partition, { rows: decision.order(), choose });
     }
     if (state !== 'searching') object.running = undefined;
     return decision.refutation;
@@ -256,11 +287,11 @@ class ObjectChecker {
   #report(partition: Partition, model: MemoizedModel, found: FastViolation | Refutation, bytes: number): void {
     const additional = EXPLANATION_STEPS * this.#options.share.steps;
     const budget = { stepsLeft: this.#stepsLeft + additional };
-    this.violations.push(
-      this.#options.explain
-        ? proveViolation(this.#columns, partition, model, found, budget, bytes)
-        : briefViolation(this.#columns, partition, found),
-    );
+    const violation = this.#options.explain
+      ? proveViolation(this.#columns, partition, model, found, budget, bytes)
+      : briefViolation(this.#columns, partition, found);
+    const lastReturn = violation.core?.operations.reduce((last, { ret = 0 }) => Math.max(last, ret), 0);
+    this.violations.push({ ...violation, key: partition.key, end: lastReturn ?? ('end' in found ? found.end : NEVER) });
     this.#stepsLeft = budget.stepsLeft - additional;
   }
 

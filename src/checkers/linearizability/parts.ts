@@ -110,6 +110,7 @@ export function joinFindings(parts: readonly Part[], found: readonly Linearizabi
       ),
     ),
     hints: [...new Set(found.flatMap(({ hints }) => hints))],
+    warning: found.find(({ warning }) => warning !== undefined)?.warning,
     undecided: found.flatMap(({ undecided }) => undecided),
   };
 }

@@ -25,6 +25,8 @@ export interface LinearizabilityResult extends Evidence {
   readonly unchecked: readonly string[];
   /** For a violation, options that the user may have forgotten. */
   readonly hints: readonly string[];
+  /** Set if the spec's hints had to be ignored. */
+  readonly warning?: string | undefined;
   /** The reason for each undecided object. */
   readonly undecided: readonly string[];
   /** Unmet preconditions of the polynomial checker, with the number of objects concerned. */

@@ -27,10 +27,11 @@ import {
   withRejectedCalls,
 } from './rejections.ts';
 import type { Call, Spec } from './spec.ts';
+import { trustsHints, withoutHints } from './spec-hints/without-hints.ts';
 import { specOf } from './specs/catalog.ts';
 import { Fingerprint } from './state-equality.ts';
 import { isSameState, keyed, type KeyedState, StateNumbers, statesAfter } from './states.ts';
-import { verifyOrder } from './verify-order.ts';
+import { chosenStates, verifyOrder } from './verify-order.ts';
 
 // The steps for a state that the spec returns, such that the default budget bounds both time and memory.
 const STEPS_A_STATE = 5;
@@ -44,7 +45,7 @@ interface Budget extends StepBudget {
 }
 
 /** Options that also apply to Porcupine. */
-export type PorcupineOptions = Pick<LinearizabilityOptions, 'spec' | 'initial' | 'fs' | 'stepBudget'> &
+export type PorcupineOptions = Pick<LinearizabilityOptions, 'spec' | 'initial' | 'fs' | 'stepBudget' | 'trustHints'> &
   RejectionOptions & {
     /** Operations have the value `[key, value]`, and each key is a separate object. */
     readonly independent?: boolean;
@@ -73,7 +74,7 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
   const { partitions, ok, fail, info } = partitionCalls(columns, spec, options.fs);
   const rejections = rejectionsOf(spec, initial, options);
   const observed = observeRejections(columns, spec, rejections, options.fs);
-  const extended = withRejectedCalls(spec, rejections);
+  const extended = withRejectedCalls(trustsHints(options) ? spec : withoutHints(spec, initial), rejections);
   const searched =
     observed.count === 0 ? partitions : partitionCalls(observed.columns, extended, observed.only).partitions;
   const { stepBudget } = budgetsOf(columns, options);
@@ -181,7 +182,10 @@ function orderOf(
   );
   const choices = new Map(effective.map(({ position, state }) => [found[position]!, state]));
   const rows = [...choices.keys()];
-  verifyOrder(spec, initial, calls, values, { rows, choices });
+  verifyOrder(spec, initial, calls, values, {
+    rows,
+    choose: (row, states) => chosenStates(spec, choices, row, states),
+  });
   const indices = rows.map((row) => operations[row]!.metadata!);
   return key === undefined ? { operations: indices } : { key, operations: indices };
 }

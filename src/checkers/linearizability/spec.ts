@@ -20,8 +20,9 @@ export interface Call {
  * States consist of primitives, arrays, plain objects, `Map`, `Set` and `Date`, and the order of their entries counts. `step`
  * never changes a state or a call in place. A check throws an error for a spec that breaks these rules.
  *
- * Only `name`, `operations`, `initial` and `step` are needed. The other fields declare properties of `step` that make
- * the check faster or its counterexamples smaller.
+ * Only `name`, `operations`, `initial` and `step` are needed. Most other fields are hints: they state properties of `step`
+ * that make the check faster or its counterexamples smaller. A false hint costs time, but cannot change the verdict,
+ * unless the check has the option `trustHints`.
  */
 export interface Spec<State = unknown> extends Signatures {
   readonly name: string;
@@ -80,6 +81,11 @@ export interface Spec<State = unknown> extends Signatures {
   footprint?(call: Call): readonly unknown[];
   /** Polynomial checker that decides this spec where its preconditions hold. */
   readonly fast?: FastChecker;
+  /**
+   * Verifies an order from `fast` in place of `step`, for states that are too large to copy at each call. The returned
+   * function applies one call after another to a mutable state, and returns whether the call was possible.
+   */
+  readonly replay?: (order: Iterable<Call>) => (call: Call) => boolean;
 
   /** Operations that can be removed from any legal sequence, which stays legal. `readOnly` ones always can. */
   readonly omittable?: readonly string[];

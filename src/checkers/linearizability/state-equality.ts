@@ -12,7 +12,8 @@ type Entries = readonly [keys: readonly unknown[], values: readonly unknown[]];
 const KINDS = ['Object', 'Array', 'Map', 'Set', 'Date', 'bytes'] as const;
 type Kind = (typeof KINDS)[number];
 
-function kindOf(value: object): Kind {
+/** Undefined for a function, or an instance of another class. */
+function findKind(value: object): Kind | undefined {
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === Array.prototype) return 'Array';
   if (prototype === Object.prototype || prototype === null) return 'Object';
@@ -20,10 +21,39 @@ function kindOf(value: object): Kind {
   if (prototype === Set.prototype) return 'Set';
   if (ArrayBuffer.isView(value)) return 'bytes';
   // Values of another realm, as under Jest, have other prototypes with the same names.
-  const name = Object.hasOwn(prototype, 'constructor') ? prototype.constructor.name : '';
-  const kind = KINDS.find((known) => known === name);
-  if (kind !== undefined && Object.prototype.toString.call(value) === `[object ${kind}]`) return kind;
-  throw new IncomparableError(`an instance of ${name || 'a class'}`);
+  const kind = KINDS.find((known) => known === constructorOf(prototype)?.name);
+  return Object.prototype.toString.call(value) === `[object ${kind}]` ? kind : undefined;
+}
+
+function kindOf(value: object): Kind {
+  const kind = findKind(value);
+  if (kind !== undefined) return kind;
+  throw new IncomparableError(
+    `an instance of ${constructorOf(Object.getPrototypeOf(value) as object)?.name || 'a class'}`,
+  );
+}
+
+function constructorOf(prototype: object): { readonly name: string; toString(): string } | undefined {
+  return Object.hasOwn(prototype, 'constructor') ? prototype.constructor : undefined;
+}
+
+/** The values that can be read from any object, as a flat list, and whether the object holds no others. */
+export function visibleContentOf(value: object): { readonly parts: readonly unknown[]; readonly isComplete: boolean } {
+  if (typeof value === 'function') return { parts: [], isComplete: false };
+  const known = findKind(value);
+  const kind = known ?? 'Object';
+  const own = partsOf(value, kind) as readonly unknown[];
+  const others = otherPartsOf(value, kind);
+  const lists = kind === 'Object' || kind === 'Map' ? own : [own];
+  const parts = others.concat(...lists, others.length);
+  return { parts, isComplete: known !== undefined || !mayHideFields(value) };
+}
+
+/** Private fields and the slots of native classes cannot be listed; only the source of a class betrays them. */
+function mayHideFields(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value) as object;
+  if (Object.getPrototypeOf(prototype) === null) return false;
+  return /#|\[native code\]/.test(constructorOf(prototype)?.toString() ?? '') || mayHideFields(prototype);
 }
 
 /** The values that make up an object, in order. */

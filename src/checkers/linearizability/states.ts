@@ -11,6 +11,30 @@ export class SpecError extends InvalidTestError {
   }
 }
 
+/** `step` contradicts a result that was derived from the spec's hints, or from comparing states by their content. */
+export class HintError extends SpecError {
+  readonly problem: string;
+  /** Whether `problem` names the hint that is false. */
+  readonly isSpecific: boolean;
+
+  constructor(spec: Spec, problem: string, isSpecific = true) {
+    super(spec, problem);
+    this.problem = problem;
+    this.isSpecific = isSpecific;
+  }
+
+  static notReadOnly(spec: Spec, { f }: Call): HintError {
+    const hint = spec.readOnly?.includes(f) === true ? 'readOnly' : 'changesNothing';
+    return new HintError(spec, `step returned another state for ${f}, although \`${hint}\` rules that out.`);
+  }
+
+  static contradiction(spec: Spec, finding: string): HintError {
+    const advice =
+      'Check that step depends only on its arguments, and that hints such as `key` and `overwriting` are true.';
+    return new HintError(spec, `${finding}. ${advice}`, false);
+  }
+}
+
 /** A state with what is needed to compare it. */
 export interface KeyedState {
   readonly state: unknown;
@@ -86,10 +110,7 @@ export function statesAfter(spec: Spec, from: KeyedState, call: Call): readonly 
     if (Object.is(state, from.state)) return from;
     const next = keyed(spec, state);
     if (!isReadOnly(spec, call) || isSameState(next, from)) return next;
-    throw new SpecError(
-      spec,
-      `step returned another state for ${call.f}, although \`readOnly\` or \`changesNothing\` rules that out.`,
-    );
+    throw HintError.notReadOnly(spec, call);
   });
 }
 

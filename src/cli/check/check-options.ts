@@ -24,6 +24,7 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   only: 'fs',
   memory: 'memoryBytes',
   steps: 'stepBudget',
+  trustHints: 'trustHints',
   isolation: 'isolation',
   allLevels: 'allLevels',
   assume: 'assume',
@@ -34,6 +35,8 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   unordered: 'unordered',
   settle: 'settleMicros',
   max: 'max',
+  ttl: 'ttlMillis',
+  reentry: 'reentry',
   permits: 'permits',
   tolerance: 'toleranceMillis',
 };

@@ -79,10 +79,12 @@ export async function chooseCheck(
   };
 }
 
-/** Expands the short form of `bounded-staleness`, and Knossos's name for a bag. */
+/** Expands the short forms of `bounded-staleness` and `leased-lock`, and Knossos's name for a bag. */
 function expandAliases(flags: CheckOptions): CheckOptions {
   if (flags.maxStaleness !== undefined && (flags.workload ?? flags.spec ?? flags.claim) === undefined)
     return { ...flags, workload: 'bounded-staleness' };
+  if (flags.ttl !== undefined && (flags.workload === 'lock' || flags.workload === 'lease'))
+    return { ...flags, workload: 'leased-lock' };
   if (flags.spec === 'unordered-queue')
     return { ...flags, spec: 'bag', rename: ['enqueue=add,dequeue=take', ...(flags.rename ?? [])] };
   return flags;
@@ -97,7 +99,11 @@ async function chooseSubject(flags: CheckOptions, load: LoadCatalog, loadSpec: C
     const chosen = loadSpec && isCustomSpec(spec) ? await loadSpec(spec) : parseName('spec', spec, specNames);
     return {
       name: '--spec',
-      options: [...LINEARIZABLE_OPTIONS, 'independent'],
+      options: [
+        ...LINEARIZABLE_OPTIONS,
+        'independent',
+        ...(typeof chosen === 'string' ? [] : (['trustHints'] as const)),
+      ],
       create: (options) => ({ guarantees: [linearizable({ ...options, spec: chosen })], operations: {} }),
     };
   }
@@ -127,6 +133,8 @@ async function chooseWorkload(name: string, flags: CheckOptions): Promise<Subjec
   const { options, hasKeys } = catalogueEntry(name);
   if (options.includes('maxStaleness') && flags.maxStaleness === undefined)
     throw new UsageError(`${name} requires --max-staleness: a duration such as 500ms, or a number of versions.`);
+  if (options.includes('ttlMillis') && flags.ttl === undefined)
+    throw new UsageError(`${name} requires --ttl: the duration of a lease, such as 10s.`);
   if (hasKeys === undefined) return { name: `workload ${name}`, options, create: (own) => workloadNamed(name, own) };
   // The reader turns pairs into the field `key`.
   return {

@@ -3,15 +3,19 @@ import { basename, dirname, join } from 'node:path';
 import { utf8Of } from '../../history/bytes.ts';
 import type { Invocation } from '../../history/history.ts';
 import { readHistory } from '../../history/read.ts';
-import { isEtcdReport, JEPSEN_FILES } from '../../history/run-folder.ts';
+import { isEtcdReport, JEPSEN_FILES, SAVED_HISTORY } from '../../history/run-folder.ts';
 import { openSource } from '../../history/source.ts';
+import type { Catalog } from '../../runners/catalog.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
+import type { CommandInput } from '../command.ts';
 import type { CheckOptions } from './check-options.ts';
 
 /** Inferred options, with the source of each. */
 export interface InferredCheck {
-  readonly options: Pick<CheckOptions, 'workload' | 'isolation'>;
+  readonly options: Pick<CheckOptions, 'workload' | 'isolation' | 'claim'>;
+  /** The systems among which `claim` is found. */
+  readonly catalog?: Catalog;
   /** The options as flags, and what they were inferred from. */
   readonly assumption: string;
 }
@@ -22,15 +26,23 @@ const TRANSACTIONAL: readonly unknown[] = ['txn-list-append', 'txn-rw-register']
 const STRICT = 'strict-serializable';
 
 /**
- * Infers what to check for a Maelstrom run or an etcd robustness report, unless the options specify it.
+ * Infers what to check for a capcheck run, a Maelstrom run or an etcd robustness report, unless the options specify it.
  *
  * @param path from `resolveHistoryPath`
  * @returns undefined if the options specify everything, or nothing can be inferred
  * @throws UsageError for a run that names several isolation levels
  */
-export async function inferCheck(path: string, given: CheckOptions): Promise<InferredCheck | undefined> {
+export async function inferCheck(
+  path: string,
+  given: CheckOptions,
+  input: Pick<CommandInput, 'load' | 'terminal'>,
+): Promise<InferredCheck | undefined> {
   const { spec, isolation, claim, maxStaleness, workload } = given;
   if ((spec ?? isolation ?? claim ?? maxStaleness) !== undefined) return undefined;
+  const caseFile = join(dirname(path), 'case.json');
+  const namesCheck = (workload ?? given.progress ?? given.requireSuccess ?? given.maxRecovery) !== undefined;
+  if (!namesCheck && basename(path).startsWith(SAVED_HISTORY) && existsSync(caseFile))
+    return (await import('./saved-claim.ts')).inferSavedClaim(caseFile, input);
   if (workload === undefined && isEtcdReport(path))
     return { options: { isolation: STRICT }, assumption: `--isolation ${STRICT}, which etcd guarantees` };
   if (!JEPSEN_FILES.includes(basename(path)) || !existsSync(path)) return undefined;

@@ -28,10 +28,13 @@ export async function prepareJob(
   terminal: Terminal,
   input?: LiveInput,
 ): Promise<Job> {
-  const inferred = await inferCheck(file, options);
+  const inferred = await inferCheck(file, options, { load, terminal });
+  const flags = { ...options, ...inferred?.options };
   const assumed = new Set(inferred === undefined ? [] : [inferred.assumption]);
+  if (options.trustHints === true) assumed.add("the spec's hints are true");
   const dependsOnUnit =
-    /\D/.test(options.maxStaleness ?? '') || (options.maxRecovery ?? options.settle ?? options.tolerance) !== undefined;
+    /\D/.test(options.maxStaleness ?? '') ||
+    (options.maxRecovery ?? options.settle ?? options.tolerance ?? options.ttl) !== undefined;
   if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
   const onAssumedTimeUnit = ({ unit, isConventional }: AssumedTimeUnit): void => {
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
@@ -39,7 +42,7 @@ export async function prepareJob(
   const fields = new Set<string>();
   let outcomes = new OutcomeLog();
   const files = new Map<string, string>();
-  const chosen = await chooseCheck({ ...options, ...inferred?.options }, load, {
+  const chosen = await chooseCheck(flags, async () => inferred?.catalog ?? load(), {
     onAssumedTimeUnit,
     onOtherField: (name) => fields.add(name),
     onIncomplete: (assumption) => assumed.add(assumption),
@@ -61,7 +64,7 @@ export async function prepareJob(
     file,
     files,
     // The guarantees of a system may read any field that it records.
-    assumed: () => [...assumed, ...(options.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [])],
+    assumed: () => [...assumed, ...(flags.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [])],
     progress: () => progressOf(outcomes, counted),
     outcomes: () => outcomes,
     progressGuarantees: await progressGuarantees(options, counted, claim.guarantees.length === 0),

@@ -18,7 +18,7 @@ export const CHECK: CommandDefinition = {
     "guarantees, a sequential specification, an isolation level, or a system's claim. With --out, writes a page for each.",
   argument: [
     '<file...>',
-    'history files, or directories of Jepsen runs, Maelstrom runs or etcd robustness reports; .gz files are ' +
+    'history files, or directories of capcheck, Jepsen or Maelstrom runs or of etcd robustness reports; .gz files are ' +
       'decompressed, and - is standard input, which is checked as it arrives',
   ],
   options: ['workload', ...optionNames(CHECK_OPTIONS), 'workers', 'out', 'json', 'module'],

@@ -19,6 +19,7 @@ export interface CheckFlags {
   readonly only: readonly string[];
   readonly memory: number;
   readonly steps: number;
+  readonly trustHints: boolean;
   readonly checker: string;
   readonly visualize: string;
   readonly isolation: string;
@@ -33,6 +34,8 @@ export interface CheckFlags {
   readonly max: number;
   readonly permits: number;
   readonly tolerance: number;
+  readonly ttl: number;
+  readonly reentry: string;
   readonly progress: boolean;
   readonly requireSuccess: string;
   readonly maxRecovery: string;
@@ -87,6 +90,10 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
       'of edges and reads to visit (default: 500 million, about 20 s)',
     (flag, given) => parseCount(flag, given, MAX_STEPS),
   ),
+  trustHints: toggle(
+    '--trust-hints',
+    'with a custom --spec: rely on its hints (footprint, key …) instead of confirming the verdict without them',
+  ),
   checker: text('--checker <name>', 'with --spec: porcupine, to cross-check with an independent implementation'),
   visualize: text('--visualize <file>', "with --checker porcupine: write Porcupine's visualization of the result"),
   isolation: text(
@@ -122,6 +129,15 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
     '--tolerance <time>',
     'with --workload semaphore: the running time for which a holder may outlast its permit (default: 300ms)',
     parseDuration,
+  ),
+  ttl: value(
+    '--ttl <time>',
+    'with --workload leased-lock: the least duration of a lease (10s); 0 checks only fencing tokens',
+    (flag, given) => (given === '0' ? 0 : parseDuration(flag, given)),
+  ),
+  reentry: text(
+    '--reentry <mode>',
+    'with --workload leased-lock: what an acquire by the holder does: renew (the default), keep, count or refuse',
   ),
   settle: value(
     '--settle <time>',
@@ -160,7 +176,7 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
     ),
   ),
   rename: repeated(
-    text('--rename <words>', 'rename types and operations, as FROM=TO: call=invoke,return=ok,put=write'),
+    text('--rename <words>', 'rename types and operations to synonyms, as FROM=TO: call=invoke,return=ok,put=write'),
   ),
   renumber: toggle(
     '--no-renumber',

@@ -1,6 +1,7 @@
 // Concurrent insertions leave the entries of a Map in many orders, and a search that keeps those states apart takes
 // exponential time. Most models never look at that order, so their states are merged until a model shows that it does.
 import type { Verdict } from '../../checkers/core/verdict.ts';
+import type { LinearizabilityOptions } from '../../checkers/linearizability/check-linearizability.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { areEqual } from '../../checkers/linearizability/state-equality.ts';
@@ -14,16 +15,19 @@ const CONFIRMATION_STEPS = 200_000;
 
 /** Checks a history against the spec of a model, whose states keep their order of insertion. */
 export function checkModel(history: History, spec: Spec, explain = true): Verdict {
+  // A model gives no hints of its own, and cannot compare by identity, since each step gets a clone of the state.
+  const check = (options: LinearizabilityOptions): Verdict =>
+    linearizable({ ...options, trustHints: true }).check(history);
   let verdict: Verdict;
   try {
-    verdict = linearizable({ spec: ignoringOrder(spec), explain }).check(history);
+    verdict = check({ spec: ignoringOrder(spec), explain });
   } catch (error) {
     if (!(error instanceof SpecError)) throw error;
-    return linearizable({ spec, explain }).check(history);
+    return check({ spec, explain });
   }
   // The linearization of a pass has been replayed with the true order of entries.
   if (verdict.verdict !== 'violated') return verdict;
-  const exact = linearizable({ spec, explain: false, stepBudget: CONFIRMATION_STEPS }).check(history);
+  const exact = check({ spec, explain: false, stepBudget: CONFIRMATION_STEPS });
   return exact.verdict === 'holds' || exact.verdict === 'vacuous' ? exact : verdict;
 }
 

@@ -1,3 +1,4 @@
+import type { LinearizabilityOptions } from '../../checkers/linearizability/check-linearizability.ts';
 import { LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
 import { SESSION_GUARANTEES } from '../../checkers/sessions/check-session-guarantees.ts';
 import { EXTERNAL_CONSISTENCY } from '../../checkers/timestamps/external-consistency.ts';
@@ -9,8 +10,10 @@ import type { Workload } from '../workload.ts';
 import { bank, type BankWorkloadOptions, causalReverse, g2, longFork } from './anomalies.ts';
 import { convergent, type ConvergentOptions } from './convergent.ts';
 import { healthCheck } from './health-check.ts';
+import { LEASED_LOCK_OPTIONS, leasedLock, type LeasedLockOptions } from './leased-lock.ts';
 import { limit, type LimitOptions } from './limit.ts';
 import { kafka, KAFKA_OPTIONS, type KafkaOptions, queue, type QueueOptions, stream } from './messaging.ts';
+import { monotonic } from './monotonic.ts';
 import { counter, echo, lock, set, type SetOptions, uniqueIds } from './objects.ts';
 import { payments, type PaymentsOptions } from './payments.ts';
 import {
@@ -31,7 +34,9 @@ import { keyValue, listAppend, rwRegister, TRANSACTION_OPTIONS, type Transaction
 export type WorkloadOptions = BankWorkloadOptions &
   ConvergentOptions &
   KafkaOptions &
+  Partial<LeasedLockOptions> &
   LimitOptions &
+  Pick<LinearizabilityOptions, 'trustHints'> &
   PaymentsOptions &
   SemaphoreOptions &
   QueueOptions &
@@ -71,6 +76,15 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   { name: 'cas-register', options: REGISTER_OPTIONS, create: casRegister, hasSpec: true },
   { name: 'lin-kv', options: LIN_KV_OPTIONS, create: linKv, hasSpec: true },
   { name: 'lock', options: LINEARIZABLE_OPTIONS, create: lock, hasSpec: true, hasKeys: true },
+  {
+    name: 'leased-lock',
+    options: ['fs', ...LEASED_LOCK_OPTIONS],
+    hasKeys: true,
+    create({ ttlMillis, ...options }) {
+      if (ttlMillis === undefined) throw new TypeError('workload leased-lock requires ttlMillis');
+      return leasedLock({ ...options, ttlMillis });
+    },
+  },
   { name: 'set', aliases: ['set-full', 'g-set'], ...SET, create: set },
   { name: 'broadcast', ...SET, create: (options) => set({ ...options, broadcast: true }) },
   { name: 'counter', ...KEYED, create: () => counter() },
@@ -85,6 +99,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   },
   { name: 'echo', options: ['fs'], create: () => echo() },
   { name: 'unique-ids', ...KEYED, create: () => uniqueIds() },
+  { name: 'monotonic', ...KEYED, create: () => monotonic() },
   { name: 'queue', aliases: ['total-queue'], ...DELIVERY, create: queue },
   { name: 'stream', aliases: ['watch'], ...DELIVERY, create: stream },
   { name: 'kafka', options: ['fs', ...KAFKA_OPTIONS], create: kafka },
@@ -148,7 +163,7 @@ export function catalogueEntry(name: string): CatalogueEntry {
  * `HistoryError` for an operation that it does not declare. See docs/reference/workloads.md.
  *
  * @throws UnknownNameError for an unknown name, or an option that the workload does not read; IsolationError for an
- *   unknown isolation level; TypeError for `bounded-staleness` without `maxStaleness`
+ *   unknown isolation level; TypeError for `bounded-staleness` without `maxStaleness`, or `leased-lock` without `ttlMillis`
  *
  * @example
  * ```ts
@@ -169,8 +184,8 @@ export function workloadNamed(name: string, options: WorkloadOptions = {}): Work
       fs,
       accepts: accepts && ((invoke) => accepts(invoke, options)),
       alternative: entry.options.includes('fs')
-        ? 'or, if it changes nothing, list the others with --only (`fs`). --workload convergence accepts any update, and --spec has further objects'
-        : 'or omit --workload to check only the transactions',
+        ? 'To skip operations that change nothing, list the others with --only (`fs`). --workload convergence accepts any update.'
+        : 'Omit --workload to check only the transactions.',
       assumesOrder: options.isolation === undefined,
     },
   );

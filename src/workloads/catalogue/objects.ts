@@ -3,6 +3,7 @@ import { isInteger } from '../../checkers/core/operations/integer.ts';
 import type { Shape } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { counterBounds } from '../../checkers/counter/check-counter.ts';
+import { COUNTER_UPDATES, updateShapes } from '../../checkers/counter/updates.ts';
 import { ECHO } from '../../checkers/echo/check-echo.ts';
 import {
   LINEARIZABLE_OPTIONS,
@@ -75,7 +76,7 @@ export interface CounterOptions {
 }
 
 /**
- * A counter, initially 0: `add` of an integer, and `read`.
+ * A counter, initially 0: `add` of an integer, and `read`. A recorded history may also have `increment` and `decrement`.
  *
  * @example
  * ```ts
@@ -99,12 +100,17 @@ export function counter(options: CounterOptions = {}): Workload<{
   const { eventual = false, decrements = false } = options;
   return {
     name: 'counter',
-    operations: { add: { access: 'write' }, read: { access: 'read' } },
+    operations: {
+      add: { access: 'write' },
+      increment: { access: 'write' },
+      decrement: { access: 'write' },
+      read: { access: 'read' },
+    },
     guarantees: [
       validated(forEachKey(counterBounds({ eventual })), {
-        shapes: { add: { argument: INTEGER }, read: { result: SUM } },
+        shapes: { ...updateShapes(INTEGER), read: { result: SUM } },
         takesNothing: ['read'],
-        returnsNothing: ['add'],
+        returnsNothing: COUNTER_UPDATES,
       }),
     ],
     generator: (random) => ({

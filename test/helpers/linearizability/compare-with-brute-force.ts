@@ -44,7 +44,7 @@ export function compareWithBruteForce(
     tally[expected]++;
     const columns = columnsOf(history);
     for (const generic of [false, true]) {
-      const findings = checkColumns(columns, { spec, generic });
+      const findings = checkColumns(columns, { spec, generic, trustHints: true });
       // The order is compared also where no answer could have been wrong, and where that is so there must be one.
       const verdict = verdictOn({ ...findings, canBreak: true }, { spec });
       if (!generic && verdict.exercised['searchedKeys'] === 0) tally.polynomial++;

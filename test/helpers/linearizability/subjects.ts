@@ -279,6 +279,23 @@ const counterSubject = (step: number): Subject<number> => ({
   wrong: (random, { f }, result) => (f === 'read' ? Math.max(0, Number(result) - 1 + random.below(3)) : result),
 });
 
+/** Java's AtomicLong. */
+const atomicCounterSubject: Subject<number> = {
+  initial: 0,
+  request(random) {
+    const f = random.pick(['read', 'increment', 'decrement', 'add-and-get', 'decrement-and-get', 'get-and-add']);
+    return { f, argument: f === 'read' ? null : random.pick(f.includes('add') ? [-1, 0, 2] : [null, 0, 2]) };
+  },
+  answer(sum, { f, argument }, random) {
+    if (f === 'read') return { state: sum, result: sum };
+    const state = f.includes('decrement') ? sum - Number(argument ?? 1) : sum + Number(argument ?? 1);
+    if (!f.includes('get')) return { state, result: argument };
+    const returned = f === 'get-and-add' ? sum : state;
+    return { state, result: random.chance(30) ? [argument, returned] : returned };
+  },
+  wrong: (random, { f }, result) => (f.endsWith('crement') ? result : random.below(4) - 1),
+};
+
 const uniqueIdsSubject: Subject<number> = {
   initial: 0,
   request: () => ({ f: 'generate', argument: null }),
@@ -341,6 +358,7 @@ export const subjects: readonly { readonly spec: SpecName; readonly name: string
   { spec: 'set', name: 'set', subject: setSubject(false) },
   { spec: 'set', name: 'set, silent additions', subject: setSubject(true) },
   { spec: 'counter', name: 'counter', subject: counterSubject(1) },
+  { spec: 'counter', name: 'counter, updates with results', subject: atomicCounterSubject },
   { spec: 'counter', name: 'counter, any steps', subject: counterSubject(3) },
   { spec: 'unique-ids', name: 'unique-ids', subject: uniqueIdsSubject },
   { spec: 'append-only-log', name: 'append-only-log', subject: logSubject() },

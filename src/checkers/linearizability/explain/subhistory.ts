@@ -2,6 +2,7 @@ import type { StepBudget } from '../../core/graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import type { MemoizedModel } from '../engine/memoized-model.ts';
 import type { Problem, Root } from '../engine/timeline.ts';
+import { HintError } from '../states.ts';
 
 /** A call of a subhistory. */
 export interface SubhistoryCall {
@@ -94,6 +95,8 @@ interface Possible {
 /**
  * Enumerates the configurations of a small subhistory directly from the definition: each pending call takes effect
  * before its return, in any order. Undefined if there are more than `limit`, or the budget runs out.
+ *
+ * @throws HintError if the subhistory turns out to be linearizable
  */
 export function possibleAfterReturns(subhistory: Subhistory, limit: number, budget: StepBudget): Possible | undefined {
   const { model, calls } = subhistory;
@@ -129,6 +132,7 @@ export function possibleAfterReturns(subhistory: Subhistory, limit: number, budg
       }
     }
   }
+  if (current.length > 0) throw HintError.contradiction(model.spec, 'the counterexample has a valid order');
   return { returns, configurations };
 }
 

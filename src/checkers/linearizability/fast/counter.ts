@@ -1,6 +1,7 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import { IntHeap } from '../../core/int-heap.ts';
-import { add, type Integer, isInteger } from '../../core/operations/integer.ts';
+import { add, isInteger } from '../../core/operations/integer.ts';
+import { amountOf, COUNTER_OPERATIONS, sumAfter } from '../../counter/updates.ts';
 import { type CallTable, NEVER, sweepEvents, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 
@@ -9,19 +10,26 @@ const READ = 0;
 /**
  * Decides a counter with increments of one, in O(n log n). A sweep over time lets each `add` take effect as late as
  * possible: when it returns, or when a `read` of a higher value returns. Among pending ones, the `add` that returns
- * first takes effect first.
+ * first takes effect first, unless an increment has returned the next sum as its result.
  */
 export function checkCounter(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const { f, argument, result, ret, length } = calls;
   if (!isInteger(initial)) return inapplicable("a counter's initial value is not an integer");
   // The sum of additions so far. Floating-point numbers are exact in the range that matters.
   const numbers = new Float64Array(length);
+  /** The increments that returned a sum, by that sum. */
+  const pinned = new Map<number, number>();
   for (let row = 0; row < length; row++) {
-    if (f[row] === READ && ret[row] === NEVER) continue;
-    const value = values.valueOf(f[row] === READ ? result[row]! : argument[row]!) ?? 0;
-    if (f[row] === READ ? !isInteger(value) : value !== 1)
-      return inapplicable(`a counter is ${f[row] === READ ? 'read as' : 'incremented by'} ${canonicalText(value)}`);
-    if (f[row] === READ) numbers[row] = Number(add(value as Integer, -initial));
+    const name = COUNTER_OPERATIONS[f[row]!]!;
+    const amount = f[row] === READ ? 1 : amountOf(name, values.valueOf(argument[row]!));
+    if (amount !== 1) return inapplicable(`a counter is incremented by ${canonicalText(amount)}`);
+    const sum = ret[row] === NEVER ? undefined : sumAfter(name, amount, values.valueOf(result[row]!));
+    if (sum === undefined) continue;
+    if (!isInteger(sum)) return inapplicable(`a counter is read as ${canonicalText(sum)}`);
+    numbers[row] = Number(add(sum, -initial));
+    if (f[row] === READ) continue;
+    if (numbers[row]! < 1 || pinned.has(numbers[row]!)) return violation('lost-update', [], []);
+    pinned.set(numbers[row]!, row);
   }
   let count = 0;
   const order: number[] = [];
@@ -32,9 +40,9 @@ export function checkCounter(calls: CallTable, values: ValueNumbers, initial: un
     isDone[row] = 1;
     order.push(row);
   };
-  const raise = (): boolean => {
-    const row = adds.pop();
-    if (row === undefined) return false;
+  const raise = (now: number): boolean => {
+    const row = pinned.get(count + 1) ?? adds.pop();
+    if (row === undefined || calls.call[row]! > now) return false;
     done(row);
     count++;
     waiting.get(count)?.forEach(done);
@@ -46,6 +54,7 @@ export function checkCounter(calls: CallTable, values: ValueNumbers, initial: un
   const found = sweepEvents<FastOutcome>(
     calls,
     (row) => {
+      if (pinned.get(numbers[row]!) === row) return undefined;
       if (f[row] !== READ) adds.push(row, ret[row]!);
       else if (ret[row] === NEVER) return undefined;
       else if (numbers[row]! < count) return violation('stale-read', [], [...raising, row]);
@@ -59,7 +68,8 @@ export function checkCounter(calls: CallTable, values: ValueNumbers, initial: un
     },
     (row) => {
       if (f[row] === READ && isDone[row] === 0) raising.push(row);
-      while (isDone[row] === 0) if (!raise()) return violation('future-read', [], [row]);
+      while (isDone[row] === 0)
+        if (!raise(ret[row]!)) return violation(f[row] === READ ? 'future-read' : 'non-linearizable', [], [row]);
       return undefined;
     },
   );

@@ -53,7 +53,7 @@ function checkEntries(entries: readonly Operation[], options: OnlineOptions): Ve
 }
 
 /** Starts the object in the state of the cut. The conditions of rejections still refer to the real initial state. */
-function optionsFrom({ state }: Cut, { options, spec, initial, rejections }: ObjectRules): OnlineOptions {
+function optionsFrom({ state }: Cut, { options, spec, initial, rejections, trustsHints }: ObjectRules): OnlineOptions {
   const conditions = Object.entries(spec.conditions ?? {}).map(([name, condition]): [string, RejectionCondition] => [
     name,
     { ...condition, holds: (at, argument, _, f) => condition.holds(at, argument, initial, f) },
@@ -64,7 +64,14 @@ function optionsFrom({ state }: Cut, { options, spec, initial, rejections }: Obj
     conditions: Object.fromEntries(conditions),
   };
   const errors = options.rejections === false ? false : rejections.conditions;
-  return { ...options, spec: resumed, initial: state, rejections: errors, maelstromErrors: false };
+  return {
+    ...options,
+    spec: resumed,
+    initial: state,
+    rejections: errors,
+    maelstromErrors: false,
+    trustHints: trustsHints,
+  };
 }
 
 /** Replaces positions among the entries by indices. */

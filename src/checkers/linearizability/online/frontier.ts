@@ -56,7 +56,7 @@ export class Frontier {
   get isDetermined(): boolean {
     if (this.#configurations.length !== 1) return false;
     const { due, spent } = this.#configurations[0]!;
-    return this.pending.every((call) => call.isRead || due.includes(call) || spent.includes(call));
+    return this.pending.every((call) => !call.mayUpdate || due.includes(call) || spent.includes(call));
   }
 
   isDue(call: TrackedCall): boolean {
@@ -121,6 +121,7 @@ export class Frontier {
       this.budget--;
       for (const state of statesAfter(this.#spec, from.state, call)) {
         if (call.isOverwriting && call !== returning && !this.#isObserved(state, from.due, updates)) continue;
+        this.#verifyReads(state, from.due);
         const due = from.due.filter((other) =>
           other.isRead ? !this.#allows(state, other) : other !== call && !(call.isOverwriting && other.isOverwriting),
         );
@@ -140,7 +141,16 @@ export class Frontier {
 
   #allows(state: KeyedState, call: TrackedCall): boolean {
     this.budget--;
-    return statesAfter(this.#spec, state, call).length > 0;
+    const next = statesAfter(this.#spec, state, call);
+    // The rule for reads is void if a read changes the state, so the offline checker must take over.
+    if (call.isRead && next.some((one) => one !== state && !isSameState(one, state))) this.budget = -Infinity;
+    return next.length > 0;
+  }
+
+  /** A read that is no longer due could also take effect in a later state, so it must not change that state either. */
+  #verifyReads(state: KeyedState, due: Calls): void {
+    for (const call of this.pending)
+      if (call.isRead && call.mayUpdate && !due.includes(call)) this.#allows(state, call);
   }
 
   #keep(kept: Configuration[], added: Configuration): void {

@@ -3,7 +3,8 @@ import { initialOf, type LinearizabilityOptions } from '../check-linearizability
 import type { Rejections } from '../certificate.ts';
 import { rejectionsOf, withRejectedCalls } from '../rejections.ts';
 import type { SeparateValues, Spec } from '../spec.ts';
-import { specNames, specOf } from '../specs/catalog.ts';
+import { trustsHints, withoutHints } from '../spec-hints/without-hints.ts';
+import { isBuiltIn, specOf } from '../specs/catalog.ts';
 import type { TrackedCall } from './tracked-call.ts';
 
 export type OnlineOptions = LinearizabilityOptions & { readonly independent?: boolean };
@@ -12,7 +13,9 @@ export type OnlineOptions = LinearizabilityOptions & { readonly independent?: bo
 export interface ObjectRules {
   readonly options: OnlineOptions;
   readonly spec: Spec;
-  /** The spec with the rejections as reads. */
+  /** If not, no call counts as overwriting, and the frontier verifies that reads change nothing. */
+  readonly trustsHints: boolean;
+  /** The spec with the rejections as reads, and without the hints that are not trusted. */
   readonly observingSpec: Spec;
   readonly initial: unknown;
   readonly rejections: Rejections;
@@ -32,18 +35,21 @@ export function objectRules(options: OnlineOptions): ObjectRules {
   // This spec assumes that nobody uses the token of an acquire that timed out. A custom spec may do likewise.
   const isLease = spec === specOf('fenced-lease');
   // In an object store, a condition matches only a version that a result has shown.
-  const coversAllResults =
-    !isLease && spec !== specOf('object-store') && specNames.some((name) => specOf(name) === spec);
+  const coversAllResults = !isLease && spec !== specOf('object-store') && isBuiltIn(spec);
   // The polynomial checkers of collections begin with an empty one.
   const needsInitial = isLease || (spec.fast !== undefined && Array.isArray(spec.initial));
+  const isTrusted = trustsHints(options);
+  const usable = isTrusted ? spec : withoutHints(spec, initial);
   return {
     options,
+    trustsHints: isTrusted,
     spec,
-    observingSpec: Object.keys(rejections.conditions).length === 0 ? spec : withRejectedCalls(spec, rejections),
+    observingSpec: Object.keys(rejections.conditions).length === 0 ? usable : withRejectedCalls(usable, rejections),
     initial,
     rejections,
     registerValues: spec === specOf('register') || spec === specOf('cas-register') ? spec.values : undefined,
     canStartIn: (state) => !needsInitial || sameValue(state, initial),
-    isPredictable: ({ f, isRead }) => coversAllResults || isRead || spec.returnsNothing?.includes(f) === true,
+    isPredictable: ({ f, isRead }) =>
+      isTrusted && (coversAllResults || isRead || spec.returnsNothing?.includes(f) === true),
   };
 }

@@ -63,12 +63,13 @@ class LinearizabilityCheck implements IncrementalCheck {
 
   invoke(invocation: Invocation): (() => void) | undefined {
     const { invoke } = invocation;
-    const { spec, options } = this.#rules;
+    const { spec, options, trustsHints } = this.#rules;
     const { f } = invoke;
     if (options.fs?.includes(spec.repeating?.[f] ?? f) === false) return void this.#leftOut.add(f);
     const pair = this.#pairOf(invoke);
     const value = pair === undefined ? invoke.value : pair[1];
     const id = this.#keys.idOf(pair === undefined ? invoke['key'] : pair[0]);
+    const isRead = spec.readOnly?.includes(f) === true;
     const call: TrackedCall = {
       invocation,
       object: id,
@@ -77,8 +78,9 @@ class LinearizabilityCheck implements IncrementalCheck {
       argument: spec.byProcess === true ? (value ?? `process ${invoke.process}`) : value,
       result: undefined,
       known: false,
-      isRead: spec.readOnly?.includes(f) === true,
-      isOverwriting: spec.overwriting?.includes(f) === true,
+      isRead,
+      mayUpdate: !isRead || !trustsHints,
+      isOverwriting: trustsHints && spec.overwriting?.includes(f) === true,
       until: Infinity,
       since: undefined,
     };
@@ -240,7 +242,14 @@ class LinearizabilityCheck implements IncrementalCheck {
     const checked = this.#findRejection(call.f, call.argument, labels);
     if (checked === undefined) return noteOtherError(this.#otherErrors, call.f, labels);
     this.#rejected.set(checked, (this.#rejected.get(checked) ?? 0) + 1);
-    const rejection = { f: rejectedName(call.f), result: checked, known: true, isRead: true, isOverwriting: false };
+    const rejection = {
+      f: rejectedName(call.f),
+      result: checked,
+      known: true,
+      isRead: true,
+      mayUpdate: false,
+      isOverwriting: false,
+    };
     Object.assign(call, { status: 'known', ...rejection });
   }
 

@@ -19,6 +19,8 @@ export interface TrackedCall {
   result: unknown;
   known: boolean;
   isRead: boolean;
+  /** False only for a read that is trusted to leave the state unchanged. */
+  mayUpdate: boolean;
   isOverwriting: boolean;
   /** The index from which the call can have no further effect in any linearization; Infinity until that is proven. */
   until: number;
@@ -32,6 +34,6 @@ export function returnOf({ known, invocation }: TrackedCall): number {
 }
 
 /** Whether a call without a result cannot have changed the state. */
-export function isInert({ status, isRead, known }: TrackedCall): boolean {
-  return status === 'failed' || (isRead && !known);
+export function isInert({ status, mayUpdate, known }: TrackedCall): boolean {
+  return status === 'failed' || (!mayUpdate && !known);
 }

@@ -1,6 +1,7 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { checkAppendOnlyLog } from '../fast/append-only-log.ts';
 import { type Call, exceptFor, listAtFirst, listOf, type Spec } from '../spec.ts';
+import { replayLog } from './replays.ts';
 
 type Entries = readonly unknown[];
 
@@ -16,6 +17,7 @@ export const appendOnlyLog: Spec<Entries> = {
   shapes: { read: { result: listOf('a list of entries') } },
   initialStates: listAtFirst('a list of entries'),
   fast: checkAppendOnlyLog,
+  replay: replayLog,
   values: {
     fromAnyState: false,
     initialValues: (initial) => initial as Entries,

@@ -67,6 +67,10 @@ export function specsWith(operations: readonly string[]): readonly SpecName[] {
   return specNames.filter((name) => operations.every((f) => catalog[name].operations.includes(f)));
 }
 
+export function isBuiltIn(spec: Spec): boolean {
+  return Object.values(catalog).includes(spec);
+}
+
 /** Looks up a spec by name. */
 export function specOf(name: SpecName): Spec {
   return catalog[name];

@@ -14,6 +14,7 @@ import {
   something,
   type Spec,
 } from '../spec.ts';
+import { replayBag, replayPriorityQueue, replayQueue, replayStack } from './replays.ts';
 
 type Items = readonly unknown[];
 
@@ -66,6 +67,7 @@ export const fifoQueue: Spec<Items> = {
   initialStates: listAtFirst('a list of items, oldest first'),
   values: items,
   fast: fromEmpty(checkFifoQueue),
+  replay: replayQueue,
   step: (queue: Items, call: Call) => (call.f === 'enqueue' ? [[...queue, call.argument]] : take(queue, call, 0)),
 };
 
@@ -83,6 +85,7 @@ export const stack: Spec<Items> = {
   initialStates: listAtFirst('a list of items, newest last'),
   values: items,
   fast: fromEmpty(checkStack),
+  replay: replayStack,
   step: (state: Items, call: Call) =>
     call.f === 'push' ? [[...state, call.argument]] : take(state, call, state.length - 1),
 };
@@ -104,6 +107,7 @@ export const priorityQueue: Spec<Items> = {
   initialStates: { expected: 'a list of items', from: sorted },
   values: items,
   fast: fromEmpty(checkPriorityQueue),
+  replay: replayPriorityQueue,
   step(state: Items, call: Call): readonly Items[] {
     if (call.f === 'insert') return [insertSorted(state, call.argument)];
     if (state.length === 0) return take(state, call, 0);
@@ -126,6 +130,7 @@ export const bag: Spec<Items> = {
   initialStates: { expected: 'a list of items', from: sorted },
   values: items,
   fast: fromEmpty(checkBag),
+  replay: replayBag,
   step(state: Items, call: Call): readonly Items[] {
     if (call.f === 'add') return [insertSorted(state, call.argument)];
     if (state.length === 0) return take(state, call, 0);

@@ -1,15 +1,33 @@
 import { add, type Integer } from '../../core/operations/integer.ts';
+import type { CallShape } from '../../core/operations/signatures.ts';
+import { amountOf, COUNTER_OPERATIONS, COUNTER_UPDATES, returnedSum, updateShapes } from '../../counter/updates.ts';
 import { checkCounter } from '../fast/counter.ts';
 import { type Call, exactNumber, exceptFor, type Spec } from '../spec.ts';
 
-/** A sum: `add n` adds, `read` returns it. A counter that does not exist yet may read as null, which counts as 0. */
+const UPDATES = updateShapes(exactNumber);
+
+const RETURNS_SUM: CallShape = {
+  result: { expected: 'a sum, or [amount, sum]', fits: (result) => exactNumber.fits(returnedSum(result)) },
+  repeats: (argument, result) => !Array.isArray(result) || result[0] === argument,
+};
+
+const RETURNING_UPDATES: Readonly<Record<string, CallShape>> = {
+  ...Object.fromEntries(COUNTER_UPDATES.map((f) => [`${f}-and-get`, { ...UPDATES[f], ...RETURNS_SUM }])),
+  'get-and-add': { argument: exactNumber, ...RETURNS_SUM },
+};
+
+/**
+ * A sum: `add n`, `increment n` and `decrement n` change it, and `read` returns it. `add-and-get`, `increment-and-get` and
+ * `decrement-and-get` also return the new sum, and `get-and-add` returns the old one. A counter that does not exist yet
+ * may read as null, which counts as 0.
+ */
 export const counter: Spec<Integer> = {
   name: 'counter',
-  operations: ['read', 'add'],
+  operations: COUNTER_OPERATIONS,
   readOnly: ['read'],
   takesNothing: ['read'],
-  returnsNothing: ['add'],
-  minCallsToFail: exceptFor('add'),
+  returnsNothing: COUNTER_UPDATES,
+  minCallsToFail: exceptFor(...COUNTER_UPDATES),
   initial: 0,
   initialStates: {
     expected: exactNumber.expected,
@@ -17,11 +35,14 @@ export const counter: Spec<Integer> = {
   },
   shapes: {
     read: { result: { ...exactNumber, fits: (value) => value === null || exactNumber.fits(value) } },
-    add: { argument: exactNumber },
+    ...UPDATES,
+    ...RETURNING_UPDATES,
   },
   fast: checkCounter,
-  step(sum: Integer, { f, argument, result }: Call): readonly Integer[] {
-    if (f === 'add') return [add(sum, argument as Integer)];
-    return (result ?? 0) === sum ? [sum] : [];
+  step(sum: Integer, { f, argument, result, known }: Call): readonly Integer[] {
+    if (f === 'read') return (result ?? 0) === sum ? [sum] : [];
+    const next = add(sum, amountOf(f, argument));
+    if (!known || COUNTER_UPDATES.includes(f)) return [next];
+    return returnedSum(result) === (f === 'get-and-add' ? sum : next) ? [next] : [];
   },
 };

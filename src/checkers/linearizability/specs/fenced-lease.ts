@@ -1,6 +1,7 @@
 import type { Integer } from '../../core/operations/integer.ts';
 import { checkFencedLease } from '../fast/fenced-lease.ts';
 import { type Call, needsSecondCall, type Spec, token as tokenShape } from '../spec.ts';
+import { replayFencedLease } from './replays.ts';
 
 interface Tokens {
   /** All issued tokens, in order. */
@@ -32,6 +33,7 @@ export const fencedLease: Spec<Tokens> = {
   describeState: ({ granted, seen }) =>
     `{last token issued: ${granted.at(-1) ?? 'none'}, highest used: ${seen === 0 ? 'none' : seen}}`,
   fast: checkFencedLease,
+  replay: replayFencedLease,
   step(state: Tokens, { f, argument, result, known }: Call): readonly Tokens[] {
     const { granted, seen } = state;
     if (f === 'acquire') {

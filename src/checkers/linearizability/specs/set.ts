@@ -3,6 +3,7 @@ import type { CallShape } from '../../core/operations/signatures.ts';
 import { fromEmpty } from '../fast/fast-checker.ts';
 import { checkSet } from '../fast/set.ts';
 import { type Call, listOf, type Spec } from '../spec.ts';
+import { replaySet } from './replays.ts';
 
 type Items = readonly unknown[];
 
@@ -47,6 +48,7 @@ export const set: Spec<Items> = {
         : undefined,
   },
   fast: fromEmpty(checkSet),
+  replay: replaySet,
   step(state: Items, { f, argument, result, known }: Call): readonly Items[] {
     if (f === 'read') return !known || sameItems(state, result as Items) ? [state] : [];
     const isIn = state.some((item) => sameValue(item, argument));

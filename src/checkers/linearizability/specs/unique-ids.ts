@@ -2,6 +2,7 @@ import { canonicalText } from '../../../history/canonical.ts';
 import { fromEmpty } from '../fast/fast-checker.ts';
 import { checkUniqueIds } from '../fast/unique-ids.ts';
 import { type Call, needsSecondCall, something, type Spec } from '../spec.ts';
+import { replayIds } from './replays.ts';
 
 /**
  * A source of identifiers: `generate` returns one that it never returned before. The state is the sorted list of their
@@ -20,6 +21,7 @@ export const uniqueIds: Spec<readonly string[]> = {
     from: (given) => (Array.isArray(given) ? given.map((id) => canonicalText(id)).sort() : undefined),
   },
   fast: fromEmpty(checkUniqueIds),
+  replay: replayIds,
   values: {
     fromAnyState: true,
     of: ({ result, known }: Call) => (known ? [result] : []),

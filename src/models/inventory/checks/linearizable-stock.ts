@@ -62,6 +62,7 @@ export function checkLinearizableStock(history: History): Verdict {
   const placed = [...clients, ...ends].toSorted((a, b) => a.at - b.at).map(({ operation }) => operation);
   const verdict = checkLinearizability(new History(placed, { approximateTime: true }), {
     spec: stockedItem,
+    trustHints: true,
     independent: true,
     requireConcurrency: true,
   });

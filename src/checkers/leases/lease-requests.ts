@@ -1,0 +1,101 @@
+import { isPlainObject, sameValue } from '../../history/canonical.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { type Integer, isInteger } from '../core/operations/integer.ts';
+import type { CallShape, Signatures } from '../core/operations/signatures.ts';
+import { invalidValue } from '../core/operations/values.ts';
+
+type Owner = string | Integer;
+
+/** An `acquire`, `renew` or `release` that may have taken effect. */
+export interface LeaseRequest {
+  readonly call: Invocation;
+  /** Null if the history does not show whose request it was, so that it may have been anyone's. */
+  readonly owner: Owner | null;
+  /** The time in nanoseconds by which it had taken effect; Infinity if its outcome is unknown. */
+  readonly deadline: number;
+  readonly token: Integer | undefined;
+  readonly ttlMillis: number | undefined;
+}
+
+interface Fields {
+  readonly owner?: Owner | null;
+  readonly token?: Integer | null;
+  readonly ttlMillis?: number | null;
+}
+
+const isOwner = (value: unknown): value is Owner => typeof value === 'string' || isInteger(value);
+const FIELDS: Readonly<Record<string, (value: unknown) => boolean>> = {
+  owner: isOwner,
+  token: isInteger,
+  ttlMillis: (value) => typeof value === 'number' && value >= 0,
+};
+
+const REQUEST: CallShape = {
+  argument: {
+    expected: 'its owner, { owner, ttlMillis } or null',
+    fits: (value) =>
+      isPlainObject(value)
+        ? Object.entries(value).every(([name, field]) => field === null || FIELDS[name]?.(field) === true)
+        : value === null || isOwner(value),
+  },
+  result: {
+    expected: 'an integer token, { owner, token } or null; record a refusal as fail',
+    fits: (value) =>
+      isPlainObject(value)
+        ? Object.entries(value).every(([name, field]) => field === null || FIELDS[name]?.(field) !== false)
+        : value === null || value === true || isOwner(value),
+  },
+  repeats: (argument, result) => typeof result !== 'string' || result === argument || /^ok$/i.test(result),
+};
+
+export const LEASE_SIGNATURES: Signatures = { shapes: { acquire: REQUEST, renew: REQUEST, release: REQUEST } };
+
+/**
+ * Reads the requests of a history that fits {@link LEASE_SIGNATURES}. A request without an owner belongs to the owner
+ * that its process named last. If no request names an owner, each process is one.
+ *
+ * @throws HistoryError if the history names owners, but not in a way that links releases to grants
+ */
+export function readLeaseRequests(history: History): { requests: readonly LeaseRequest[]; assumed: readonly string[] } {
+  const calls = history.of('acquire', 'renew', 'release');
+  const resultOf = ({ outcome, completion }: Invocation): unknown => (outcome === 'ok' ? completion!.value : null);
+  const isGrant = ({ invoke, outcome }: Invocation): boolean => invoke.f !== 'release' && outcome === 'ok';
+  // Jepsen's completions repeat the argument unless the client replaces it, and a numeric owner would pass for a token.
+  const returnsTokens = calls.some(
+    (call) => isGrant(call) && !sameValue(call.invoke.value, resultOf(call) ?? call.invoke.value),
+  );
+  const given = calls.map((call): Fields => {
+    const [argument, result] = [call.invoke.value, resultOf(call)];
+    const asked: Fields = isPlainObject(argument) ? argument : { owner: argument as Owner | null };
+    const answered: Fields = isPlainObject(result)
+      ? result
+      : { token: returnsTokens && isInteger(result) ? result : null };
+    return { ...asked, ...answered, owner: asked.owner ?? answered.owner ?? null };
+  });
+  const namesOwners = given.some(({ owner }) => owner !== null);
+  const claimants = new Set(given.flatMap(({ owner }, i) => (calls[i]!.invoke.f === 'release' ? [] : [owner])));
+  const tokens = new Set<unknown>(given.flatMap(({ token }) => token ?? []));
+  // Jepsen's times may go back a little from one entry to the next, which must not make an order impossible.
+  let latest = -Infinity;
+  const times = new Map(history.operations.map((entry) => [entry, (latest = Math.max(latest, entry.time))]));
+  const lastOwners = new Map<unknown, Owner | null>();
+  const requests = calls.flatMap((call, i): LeaseRequest[] => {
+    const { process } = call.invoke;
+    const { owner: named, token, ttlMillis } = given[i]!;
+    const owner = namesOwners ? (named ?? lastOwners.get(process) ?? null) : `process ${process}`;
+    lastOwners.set(process, owner);
+    if (call.outcome === 'fail') return [];
+    if (owner === null && isGrant(call)) throw invalidValue(call.invoke, 'an owner, since other operations name one');
+    if (tokens.has(owner) && !claimants.has(owner)) throw invalidValue(call.invoke, 'the owner, not its token');
+    const deadline = call.outcome === 'ok' ? times.get(call.completion!)! : Infinity;
+    return [
+      { call, owner, deadline, token: (isGrant(call) ? token : null) ?? undefined, ttlMillis: ttlMillis ?? undefined },
+    ];
+  });
+  const unread = [...new Set(given.flatMap((fields) => Object.keys(fields)))].filter((name) => !(name in FIELDS));
+  const assumed = [
+    ...(namesOwners ? [] : ['each process is a separate owner']),
+    ...unread.map((name) => `the field "${name}" of a result is an annotation`),
+  ];
+  return { requests, assumed };
+}

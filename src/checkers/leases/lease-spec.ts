@@ -1,0 +1,98 @@
+import { NANOS_PER_MILLI } from '../../support/units.ts';
+import type { Spec } from '../linearizability/spec.ts';
+import type { LeaseRequest } from './lease-requests.ts';
+
+/**
+ * The effect of an `acquire` by the current holder. It restarts the lease (`renew`), leaves the lease as it is (`keep`),
+ * restarts it and needs a `release` of its own (`count`), or must wait like any other owner's (`refuse`).
+ */
+export type Reentry = 'renew' | 'keep' | 'count' | 'refuse';
+export const REENTRY_MODES: readonly Reentry[] = ['renew', 'keep', 'count', 'refuse'];
+
+export interface LeaseRules {
+  /** The duration of a lease whose request states none. */
+  readonly ttlMillis: number;
+  readonly reentry: Reentry;
+}
+
+/** A lease that is held. Times are in nanoseconds, and requests are referred to by their number. */
+export interface Lease {
+  readonly owner: LeaseRequest['owner'];
+  /** The request that set `until`. */
+  readonly grant: number;
+  readonly until: number;
+  /** The number of releases that end it. */
+  readonly depth: number;
+}
+
+/** Every call takes effect as early as it can, because an earlier expiry rules out no later call. */
+interface State {
+  readonly now: number;
+  readonly lease: Lease | null;
+  /** The last request that returned a fencing token, or -1. */
+  readonly lastToken: number;
+}
+
+/** Receives each attempt to place a grant that failed: because of another lease, or because of another grant's token. */
+export type OnConflict = (request: number, obstacle: Lease | number) => void;
+
+/**
+ * A lock whose leases last for at least their duration, as a sequential spec. The argument of `request` is an index into
+ * `requests`. A request of unknown outcome has no time of its own here: a `tick` before it advances the clock instead, so
+ * that the search can treat an owner's timed-out releases as interchangeable.
+ */
+export function leaseSpec(requests: readonly LeaseRequest[], rules: LeaseRules, onConflict: OnConflict): Spec<State> {
+  const isHolder = (lease: Lease | null, { owner }: LeaseRequest): lease is Lease =>
+    lease !== null && (owner === null || lease.owner === null || lease.owner === owner);
+
+  function grant({ now, lease, lastToken }: State, number: number): readonly State[] {
+    const request = requests[number]!;
+    if (!mayFollow(requests[lastToken], request)) {
+      onConflict(number, lastToken);
+      return [];
+    }
+    const duration = (request.ttlMillis ?? rules.ttlMillis) * NANOS_PER_MILLI;
+    const startingAt = (start: number, depth: number, owner = request.owner): State => ({
+      now: start,
+      lease: { owner, grant: number, until: start + duration, depth },
+      lastToken: request.token === undefined ? lastToken : number,
+    });
+    const freeAt = Math.max(now, lease?.until ?? now);
+    const afterExpiry = freeAt <= request.deadline ? [startingAt(freeAt, 1)] : [];
+    const mode = request.call.invoke.f === 'renew' ? 'renew' : rules.reentry;
+    if (isHolder(lease, request) && mode !== 'refuse') {
+      const owner = request.owner ?? lease.owner;
+      const reentered = startingAt(now, lease.depth + (mode === 'count' ? 1 : 0), owner);
+      const kept = mode === 'keep' ? { ...reentered, lease: { ...lease, owner } } : reentered;
+      // A lease that starts later can only help if it resets the count, or may have another owner.
+      return rules.reentry === 'count' || request.owner === null ? [kept, ...afterExpiry] : [kept];
+    }
+    if (afterExpiry.length === 0) onConflict(number, lease!);
+    return afterExpiry;
+  }
+
+  return {
+    name: 'leased-lock',
+    operations: ['request', 'tick'],
+    readOnly: [],
+    overwriting: [],
+    initial: { now: -Infinity, lease: null, lastToken: -1 },
+    step(before, { f, argument, known }) {
+      const request = requests[argument as number]!;
+      const { invoke } = request.call;
+      const state = known ? { ...before, now: Math.max(before.now, invoke.time) } : before;
+      if (f === 'tick') return [state];
+      if (state.now > request.deadline) return [];
+      if (invoke.f !== 'release') return grant(state, argument as number);
+      const { lease } = state;
+      if (!isHolder(lease, request)) return [state];
+      return [{ ...state, lease: lease.depth === 1 ? null : { ...lease, depth: lease.depth - 1 } }];
+    },
+  };
+}
+
+/** Fencing tokens increase, except that an owner may get its own token again. */
+function mayFollow(last: LeaseRequest | undefined, { token, owner }: LeaseRequest): boolean {
+  if (token === undefined || last === undefined) return true;
+  return token > last.token! || (token === last.token && owner === last.owner);
+}

@@ -1,0 +1,122 @@
+import { canonicalText } from '../../history/canonical.ts';
+import { History } from '../../history/history.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { acknowledgedAt } from '../core/operations/precedence.ts';
+import { type Anomaly, type Unknown, type Verdict, verdictOf, withAssumptions, withHints } from '../core/verdict.ts';
+import type { BudgetOptions } from '../linearizability/budgets.ts';
+import { checkLinearizability } from '../linearizability/check-linearizability.ts';
+import { requireRealTime } from '../linearizability/linearizable.ts';
+import { type LeaseRequest, readLeaseRequests } from './lease-requests.ts';
+import { type Lease, type LeaseRules, leaseSpec } from './lease-spec.ts';
+
+type Options = LeaseRules & BudgetOptions;
+
+/**
+ * A lock with leases is linearizable: it is granted to another owner only after a release or an expiry, and its fencing
+ * tokens increase. Durations are measured on the clock of the history.
+ */
+export function exclusiveLeases(options: Options): Guarantee {
+  return {
+    name: 'exclusive-leases',
+    promise: 'A lock has one owner until its lease is released or expires, and each new owner gets a higher token.',
+    evidence: 'black-box',
+    parameters: { ttlMicros: options.ttlMillis * MICROS_PER_MILLI },
+    fields: ['final?'],
+    isPrefixClosed: true,
+    anomalies: {
+      'double-grant': 'A lock was granted while another lease was still valid.',
+      'stale-token': 'A fencing token was not higher than the token of an earlier owner.',
+    },
+    check: (history) => checkLeases(requireRealTime(history), options),
+  };
+}
+
+function checkLeases(history: History, options: Options): Verdict {
+  const { requests, assumed } = readLeaseRequests(history);
+  const grants = requests.filter(({ call }) => call.outcome === 'ok' && call.invoke.f !== 'release');
+  const hasDuration = grants.some(({ ttlMillis = options.ttlMillis }) => ttlMillis > 0);
+  if (hasDuration && !history.hasTimes)
+    throw new HistoryError('the history has no times, so the duration of a lease cannot be checked; record "time"');
+  const owners = new Set(grants.map(({ owner }) => owner)).size;
+  const tokens = grants.filter(({ token }) => token !== undefined).length;
+  const exercised = { grants: grants.length, owners, tokens };
+
+  const found = search(requests, options);
+  if (found !== undefined && 'reason' in found) return { ...found, exercised };
+  const isContended = owners > 1 || (owners === 1 && history.of('acquire').some(({ outcome }) => outcome === 'fail'));
+  const isTested = tokens > 1 || (hasDuration && isContended);
+  const untested = isContended ? 'the leases had neither a duration nor tokens' : 'no two owners competed for the lock';
+  const verdict = verdictOf(found ? [found] : [], exercised, isTested ? undefined : untested);
+  const dependsOnReentry =
+    found?.kind === 'double-grant' && search(requests, { ...options, reentry: 'keep' }) === undefined;
+  const hint = 'no leases overlap if an acquire by the holder changes nothing; for such a lock, use --reentry keep';
+  return withHints(withAssumptions(verdict, assumed), dependsOnReentry ? [hint] : []);
+}
+
+/** Returns undefined if the requests are linearizable. */
+function search(requests: readonly LeaseRequest[], options: Options): Anomaly | Unknown | undefined {
+  const obstacles = new Map<number, Lease | number>();
+  // The closest miss explains a failure best: the lease that expires first, or if there is none, the earliest token.
+  const isCloser = (a: Lease | number, b: Lease | number): boolean =>
+    typeof a === 'number'
+      ? typeof b === 'number' && acknowledgedAt(requests[a]!.call) < acknowledgedAt(requests[b]!.call)
+      : typeof b === 'number' || a.until < b.until;
+  const spec = leaseSpec(requests, options, (request, obstacle) => {
+    const known = obstacles.get(request);
+    if (known === undefined || isCloser(obstacle, known)) obstacles.set(request, obstacle);
+  });
+  const verdict = checkLinearizability(callsOf(requests, options), {
+    ...options,
+    spec,
+    trustHints: true,
+    explain: false,
+  });
+  if (verdict.verdict !== 'violated') return verdict.verdict === 'unknown' ? verdict : undefined;
+  const failing = requests.findIndex(({ call }) => verdict.anomalies[0].operations.includes(call.invoke.index));
+  return describeConflict(requests, requests[failing]!, obstacles.get(failing)!);
+}
+
+/** The history for {@link leaseSpec}, with one process for each request. */
+function callsOf(requests: readonly LeaseRequest[], { reentry }: LeaseRules): History {
+  // A grant that only extends a lease excuses nothing, so one of unknown outcome need not be considered.
+  const grantsMayShorten = reentry === 'keep' || new Set(requests.map(({ ttlMillis }) => ttlMillis)).size > 1;
+  const firstAlike = new Map<string, number>();
+  const entries = requests.flatMap(
+    ({ call: { invoke, completion, outcome }, owner, ttlMillis }, number): Operation[] => {
+      const entry = {
+        index: invoke.index,
+        time: 0,
+        process: number,
+        type: 'invoke',
+        f: 'request',
+        value: number,
+      } as const;
+      if (outcome === 'ok') return [entry, { ...entry, index: completion!.index, type: 'ok' }];
+      if (invoke.f !== 'release' && !grantsMayShorten) return [];
+      const kind = canonicalText([invoke.f, owner, ttlMillis ?? null]);
+      if (!firstAlike.has(kind)) firstAlike.set(kind, number);
+      return [
+        { ...entry, f: 'tick' },
+        { ...entry, f: 'tick', type: 'ok' },
+        { ...entry, value: firstAlike.get(kind) },
+      ];
+    },
+  );
+  return new History(entries.sort((a, b) => a.index - b.index));
+}
+
+function describeConflict(requests: readonly LeaseRequest[], failing: LeaseRequest, obstacle: Lease | number): Anomaly {
+  const occurrences = [acknowledgedAt(failing.call)];
+  const other = requests[typeof obstacle === 'number' ? obstacle : obstacle.grant]!;
+  const [owner, otherOwner] = [cite.value(failing.owner), cite.value(other.owner)];
+  if (typeof obstacle === 'number') {
+    const text = sentence`${failing.call} gave the token ${failing.token!} to ${owner}, but ${other.call} had already given the token ${other.token!} to ${otherOwner}.`;
+    return { kind: 'stale-token', ...text, occurrences };
+  }
+  const text = sentence`${failing.call} had granted the lock to ${owner} by ${cite.time(failing.deadline)}, but ${other.call} gave ${otherOwner} a lease until at least ${cite.time(obstacle.until)}, and no release can have ended it in time.`;
+  return { kind: 'double-grant', ...text, occurrences };
+}

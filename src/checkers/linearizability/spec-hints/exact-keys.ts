@@ -1,0 +1,69 @@
+import { visibleContentOf } from '../state-equality.ts';
+
+/**
+ * State keys that also account for object identity.
+ *
+ * Equal content is not enough to merge two states, because `step` may test `state === LOCKED`. Such a test needs a
+ * constant: an object that `step` can reach without going through its state. So a key names each constant in the state,
+ * and describes the other objects by their content alone. An object counts as a constant if it is part of the initial
+ * state, or if two runs of the same step both put it into their result.
+ */
+export class ExactKeys {
+  readonly #names = new WeakMap<object, symbol>();
+  #count = 0;
+
+  constructor(initial: unknown) {
+    for (const object of objectsIn([initial])) this.#nameOf(object);
+  }
+
+  /** Returns the result of `step`, after noting the constants that it adds to `state`. */
+  watch(state: unknown, step: () => readonly unknown[]): readonly unknown[] {
+    const next = step();
+    if (!Array.isArray(next) || next.every((one) => one === state || !isObject(one))) return next;
+    const repeated = objectsIn(step());
+    const shared = [...objectsIn(next)].filter((object) => repeated.has(object) && !this.#names.has(object));
+    const inherited = objectsIn(shared.length === 0 ? [] : [state]);
+    for (const object of shared) if (!inherited.has(object)) this.#nameOf(object);
+    return next;
+  }
+
+  /** A primitive, or a flat list of primitives. */
+  of(state: unknown): unknown {
+    if (!isObject(state)) return state;
+    const key: unknown[] = [];
+    const numbers = new Map([[state, 0]]);
+    for (const object of numbers.keys()) {
+      const { parts, isComplete } = visibleContentOf(object);
+      // Without all of its content, an object can only be said to equal itself.
+      const name = isComplete ? this.#names.get(object) : this.#nameOf(object);
+      const prototype = Object.getPrototypeOf(object) as object | null;
+      key.push(name ?? (prototype && this.#nameOf(prototype)), parts.length);
+      for (const part of parts) {
+        if (!isObject(part)) key.push(part);
+        else {
+          if (!numbers.has(part)) numbers.set(part, numbers.size);
+          key.push(REFERENCE, numbers.get(part));
+        }
+      }
+    }
+    return key;
+  }
+
+  #nameOf(object: object): symbol {
+    if (!this.#names.has(object)) this.#names.set(object, Symbol(this.#count++));
+    return this.#names.get(object)!;
+  }
+}
+
+/** Precedes the number of another object of the same state. */
+const REFERENCE = Symbol();
+
+function isObject(value: unknown): value is object {
+  return (typeof value === 'object' && value !== null) || typeof value === 'function';
+}
+
+function objectsIn(states: readonly unknown[]): ReadonlySet<object> {
+  const found = new Set(states.filter(isObject));
+  for (const object of found) for (const part of visibleContentOf(object).parts) if (isObject(part)) found.add(part);
+  return found;
+}

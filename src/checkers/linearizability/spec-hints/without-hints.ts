@@ -1,0 +1,65 @@
+// A hint is an optional field of a spec that states a property of `step`, such as `readOnly` or `footprint`. The hints of
+// the built-in specs are tested against brute force. A custom spec's hints may be false, so no verdict may rest on them.
+import type { Call, Spec } from '../spec.ts';
+import { isBuiltIn, type SpecName } from '../specs/catalog.ts';
+import { isReadOnly } from '../states.ts';
+import { ExactKeys } from './exact-keys.ts';
+
+const HINTS = [
+  'readOnly',
+  'changesNothing',
+  'overwriting',
+  'stateAfter',
+  'monotone',
+  'footprint',
+  'key',
+  'omittable',
+  'values',
+  'valuesIn',
+  'fast',
+  'replay',
+] as const satisfies readonly (keyof Spec)[];
+
+/** Whether a verdict may rest on the hints of the spec. */
+export function trustsHints({
+  spec,
+  trustHints,
+}: {
+  readonly spec: SpecName | Spec;
+  readonly trustHints?: boolean;
+}): boolean {
+  return trustHints === true || typeof spec === 'string' || isBuiltIn(spec);
+}
+
+/** The hints that a custom spec gives, as a list for messages. Empty if it gives none. */
+export function listHints(spec: Spec): string {
+  const isGiven = (hint: unknown): boolean => (Array.isArray(hint) ? hint.length > 0 : hint !== undefined);
+  return HINTS.filter((name) => isGiven(spec[name]))
+    .map((name) => `\`${name}\``)
+    .join(', ');
+}
+
+/**
+ * The same spec, defined by `step` alone. Its states are equal only if no `step` could tell them apart.
+ *
+ * @param initial the state in which searches with the new spec begin
+ */
+export function withoutHints(spec: Spec, initial: unknown): Spec {
+  const keys = new ExactKeys(initial);
+  const step = (state: unknown, call: Call): readonly unknown[] => {
+    try {
+      return spec.step(state, call);
+    } catch (error) {
+      // A spec that declares its reads need not handle a read without a result.
+      if (!call.known && isReadOnly(spec, call)) return [];
+      throw error;
+    }
+  };
+  const plain = {
+    ...spec,
+    step: (state: unknown, call: Call) => keys.watch(state, () => step(state, call)),
+  };
+  for (const hint of HINTS) Reflect.deleteProperty(plain, hint);
+  // The spec's own key may see content that is stored outside the state, so it can still separate two states.
+  return { ...plain, key: (state) => (spec.key ? [keys.of(state), spec.key(state)] : keys.of(state)) };
+}

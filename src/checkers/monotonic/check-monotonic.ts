@@ -1,0 +1,78 @@
+import type { History } from '../../history/history.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { Findings } from '../core/findings.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { acknowledgedAt, isAcknowledgedBefore } from '../core/operations/precedence.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
+import { findCycle } from './cycle.ts';
+import { type Observation, observationsOf, type Order, orderOf } from './observations.ts';
+
+/**
+ * Values such as timestamps and sequence numbers increase in real time. `generate` and `inc` return a value that is
+ * greater than every earlier one, and `read` a value that is no smaller. If operations return several keys at once, one
+ * order of the operations must fit all keys, as in Jepsen's `monotonic` test. O(n log n).
+ */
+export const MONOTONIC: Guarantee = {
+  name: 'monotonic',
+  promise: 'Values never go backwards in real time, and no value is issued twice.',
+  evidence: 'black-box',
+  fields: ['final?'],
+  isPrefixClosed: true,
+  anomalies: {
+    'non-monotonic': 'An operation returned a value that was too low, given an earlier result.',
+    'duplicate-value': 'The same value was issued more than once.',
+    'monotonic-cycle': 'No order of the operations lets all keys increase.',
+  },
+  check: checkMonotonic,
+};
+
+function checkMonotonic(history: History): Verdict {
+  const calls = history.of('generate', 'inc', 'read').filter(({ outcome }) => outcome === 'ok');
+  const all = calls.flatMap(observationsOf);
+  const order = orderOf(all);
+  const byKey = [...groupBy(all, ({ key }) => key).values()];
+  const findings = new Findings();
+  let increases = 0;
+  for (const observations of byKey) {
+    for (const [highest, later] of withHighestBefore(observations, order)) {
+      if (order(highest, later) < 0) increases++;
+      if (order(highest, later) <= 0) continue;
+      findings.add('non-monotonic', () => ({
+        ...sentence`${describe(later)}, although ${describe(highest)} and completed before it began.`,
+        occurrences: [acknowledgedAt(later.call)],
+      }));
+    }
+    const issued = observations.filter(({ isNew }) => isNew).sort(order);
+    for (const [i, again] of issued.entries())
+      if (i > 0 && order(issued[i - 1]!, again) === 0)
+        findings.add('duplicate-value', () => sentence`${describe(again)}, and so did ${issued[i - 1]!.call}.`);
+  }
+  // Every cycle on a single key contains one of the pairs above, which are easier to read.
+  const cycle = byKey.length > 1 && !findings.has('non-monotonic') ? findCycle(calls, byKey, order) : undefined;
+  if (cycle !== undefined) findings.add('monotonic-cycle', () => cycle);
+  const untested = increases === 0 ? 'no value increased from one operation to a later one' : undefined;
+  return verdictOf(findings.all(), { values: all.length, increases }, untested);
+}
+
+/**
+ * Pairs each observation with the highest one that was acknowledged before it began.
+ *
+ * @param observations of one key, in the order of their invocations
+ */
+function* withHighestBefore(observations: readonly Observation[], order: Order): Generator<[Observation, Observation]> {
+  const waiting = observations.toSorted((a, b) => acknowledgedAt(b.call) - acknowledgedAt(a.call));
+  let highest: Observation | undefined;
+  for (const later of observations) {
+    while (isAcknowledgedBefore(waiting.at(-1)!.call, later.call)) {
+      const earlier = waiting.pop()!;
+      if (highest === undefined || order(earlier, highest) > 0) highest = earlier;
+    }
+    if (highest !== undefined) yield [highest, later];
+  }
+}
+
+function describe({ call, key, value }: Observation): Sentence {
+  const where = key === undefined ? sentence`` : sentence` for key ${cite.key(key)}`;
+  return sentence`${call} returned ${cite.literal(value)}${where}`;
+}

@@ -1,0 +1,28 @@
+import { existsSync, readFileSync } from 'node:fs';
+import type { Run } from '../../definition/run.ts';
+import { fileBeside } from '../../search/cases/saved-run.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import type { CommandInput } from '../command.ts';
+import { openCase } from '../options/open-case.ts';
+import type { InferredCheck } from './infer-check.ts';
+
+/**
+ * Selects the claim of the system that recorded a saved run. As for `replay`, a test file is loaded only if `--module`
+ * names it.
+ *
+ * @throws UsageError if the run ended early; CaseError if its system is not loaded
+ */
+export async function inferSavedClaim(
+  caseFile: string,
+  input: Pick<CommandInput, 'load' | 'terminal'>,
+): Promise<InferredCheck> {
+  const { catalog, system, recorded } = await openCase(input, caseFile);
+  const runFile = fileBeside(caseFile, 'run.json');
+  const run = existsSync(runFile) ? (JSON.parse(readFileSync(runFile, 'utf8')) as Partial<Run>) : {};
+  if (recorded.digest === undefined || run.ending !== undefined)
+    throw new UsageError(
+      `${caseFile}: the run ended early, so a guarantee that needs its final operations could fail falsely. ` +
+        'Name a check that does not need them, with --workload, --spec or --isolation.',
+    );
+  return { options: { claim: system.name }, assumption: `--claim ${system.name}, from case.json`, catalog };
+}

@@ -1,0 +1,67 @@
+import { forEachKey } from '../../checkers/core/each-key.ts';
+import { validated } from '../../checkers/core/operations/validated.ts';
+import { LEASE_SIGNATURES } from '../../checkers/leases/lease-requests.ts';
+import { type Reentry, REENTRY_MODES } from '../../checkers/leases/lease-spec.ts';
+import { exclusiveLeases } from '../../checkers/leases/leased-lock.ts';
+import type { BudgetOptions } from '../../checkers/linearizability/budgets.ts';
+import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
+import type { Workload } from '../workload.ts';
+
+export interface LeasedLockOptions extends BudgetOptions {
+  /** The least duration of a lease. Subtract any allowance for clock drift. With 0, only fencing tokens are checked. */
+  readonly ttlMillis: number;
+  /** The effect of an `acquire` by the current holder. Default: `renew`. */
+  readonly reentry?: Reentry;
+}
+
+export const LEASED_LOCK_OPTIONS = ['ttlMillis', 'reentry', 'stepBudget', 'memoryBytes'] as const;
+
+/**
+ * A lock that expires: `acquire` and `release`, each with the name of the owner. An acquire may return a fencing token,
+ * and fails with `held` while another owner has a lease. A release by anyone but the holder changes nothing, and may fail
+ * with `not held`. See docs/reference/workloads.md.
+ *
+ * @throws RangeError unless `ttlMillis` is a non-negative number; UnknownNameError for an unknown `reentry`
+ *
+ * @example
+ * ```ts
+ * import { defineTest, http, node, workloads } from 'capcheck';
+ *
+ * export default defineTest({
+ *   nodes: { api: node('./server.js', { env: { PORT: '80' } }) },
+ *   workload: workloads.leasedLock({ ttlMillis: 500 }),
+ *   client: () => ({
+ *     acquire: (owner) => http.put<number>(`http://api/lock/${owner}`, {}, { refusals: { 409: 'held' } }),
+ *     release: (owner) => http.delete(`http://api/lock/${owner}`, { refusals: { 409: 'not held' } }),
+ *   }),
+ * });
+ * ```
+ */
+export function leasedLock(
+  options: LeasedLockOptions,
+): Workload<{ acquire(owner: string): number | null | void; release(owner: string): unknown }> {
+  checkOptionNames('leasedLock()', options, LEASED_LOCK_OPTIONS);
+  if (!Number.isFinite(options.ttlMillis) || options.ttlMillis < 0)
+    throw new RangeError(`leasedLock(): ttlMillis must be a non-negative number, not ${options.ttlMillis}`);
+  const reentry = parseName('re-entry mode', options.reentry ?? 'renew', REENTRY_MODES);
+  const grant = { access: 'write', hasResult: true, rejections: ['held'] } as const;
+  return {
+    name: 'leased-lock',
+    operations: { acquire: grant, renew: grant, release: { access: 'write', rejections: ['not held'] } },
+    guarantees: [validated(forEachKey(exclusiveLeases({ ...options, reentry })), LEASE_SIGNATURES)],
+    // A random mix also has re-entries, leases that expire, and releases by owners that have lost the lock.
+    generator(random) {
+      // A release that timed out may end any later lease of its owner, so no owner acquires again after a release.
+      const releases: number[] = [];
+      const request = (f: string, client: number): [string, string] => {
+        const count = releases[client] ?? 0;
+        if (f === 'release') releases[client] = count + 1;
+        return [f, `owner-${client}-${count}`];
+      };
+      return {
+        next: (_id, client) => request(random.percent(60) ? 'acquire' : 'release', client),
+        final: (client) => [request('acquire', client), request('release', client)],
+      };
+    },
+  };
+}

@@ -1,0 +1,59 @@
+import { forEachKey } from '../../checkers/core/each-key.ts';
+import type { CallShape } from '../../checkers/core/operations/signatures.ts';
+import { validated } from '../../checkers/core/operations/validated.ts';
+import { MONOTONIC } from '../../checkers/monotonic/check-monotonic.ts';
+import { isOrdered } from '../../checkers/monotonic/observations.ts';
+import { isPlainObject } from '../../history/canonical.ts';
+import { checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
+import type { Workload } from '../workload.ts';
+
+const VALUE = 'a number, a string, or a tuple such as [term, index]';
+const valuesIn = (result: unknown): readonly unknown[] => (isPlainObject(result) ? Object.values(result) : [result]);
+
+const SHAPES: Readonly<Record<string, CallShape>> = {
+  generate: { result: { expected: VALUE, fits: isOrdered } },
+  inc: {
+    result: {
+      expected: 'its new value, or {key: value} if it names a key',
+      fits: (result) => valuesIn(result).every(isOrdered),
+    },
+    repeats: (argument, result) => argument === null || isPlainObject(result),
+  },
+  read: {
+    result: {
+      expected: `${VALUE}, or a map from keys to such values`,
+      fits: (result) => valuesIn(result).every((value) => value === null || isOrdered(value)),
+    },
+  },
+};
+
+/**
+ * A source of increasing values, such as timestamps or sequence numbers: `generate` returns a value that is greater than
+ * every value returned before it began. A recorded history may also have `read` and `inc`; see docs/reference/workloads.md.
+ *
+ * @example
+ * ```ts
+ * import { defineTest, http, node, workloads } from 'capcheck';
+ *
+ * export default defineTest({
+ *   nodes: { api: node('./server.js', { env: { PORT: '80' } }) },
+ *   workload: workloads.monotonic(),
+ *   client: () => ({ generate: () => http.post<number>('http://api/invoice-numbers') }),
+ * });
+ * ```
+ */
+export function monotonic(
+  options: NoOptions = {},
+): Workload<{ generate(): number | string | readonly (number | string)[] }> {
+  checkOptions('monotonic', options, {});
+  return {
+    name: 'monotonic',
+    operations: {
+      generate: { access: 'write', hasResult: true },
+      inc: { access: 'write', hasResult: true },
+      read: { access: 'read' },
+    },
+    guarantees: [validated(forEachKey(MONOTONIC), { shapes: SHAPES, takesNothing: ['generate', 'read'] })],
+    generator: () => ({ next: () => ['generate', null], final: () => [['generate', null]] }),
+  };
+}
