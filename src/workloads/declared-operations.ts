@@ -1,6 +1,6 @@
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import type { HistoryFile } from '../checkers/core/history-file.ts';
-import type { IncrementalCheck } from '../checkers/core/online/incremental-check.ts';
+import { type IncrementalCheck, overriding } from '../checkers/core/online/incremental-check.ts';
 import { adviceOnName } from '../checkers/core/operations/synonyms.ts';
 import { type Verdict, withAssumptions } from '../checkers/core/verdict.ts';
 import { specsWith } from '../checkers/linearizability/specs/catalog.ts';
@@ -81,18 +81,7 @@ function describeExcluded(names: ReadonlySet<string>): readonly string[] {
 
 function filterCalls(check: IncrementalCheck, admits: (invoke: Operation) => boolean): IncrementalCheck {
   const excluded = new Set<string>();
-  const annotate = <V extends Verdict>(verdict: V): V => withAssumptions(verdict, describeExcluded(excluded));
-  return {
-    invoke: (call) => (admits(call.invoke) ? check.invoke(call) : void excluded.add(call.invoke.f)),
-    observe: (entry) => check.observe?.(entry),
-    violation(isThorough) {
-      const verdict = check.violation(isThorough);
-      return verdict && annotate(verdict);
-    },
-    end: (hasFinalMarks) => annotate(check.end(hasFinalMarks)),
-    forget: (before) => check.forget?.(before),
-    get warning() {
-      return check.warning;
-    },
-  };
+  const invoke: IncrementalCheck['invoke'] = (call) =>
+    admits(call.invoke) ? check.invoke(call) : void excluded.add(call.invoke.f);
+  return overriding(check, { invoke }, (verdict) => withAssumptions(verdict, describeExcluded(excluded)));
 }

@@ -1,9 +1,21 @@
-import type { History, Outcome } from '../../history/history.ts';
+import type { History, Invocation, Outcome } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { type Integer, isInteger } from '../core/operations/integer.ts';
+import { isFields, isPair } from '../../history/text/values.ts';
+import { add, type Integer, isInteger } from '../core/operations/integer.ts';
+import type { ResultPart, Shape } from '../core/operations/signatures.ts';
+import { invalidValue } from '../core/operations/values.ts';
 
+/** An account without an entry is empty. */
 export type Balances = ReadonlyMap<string, Integer>;
+
+type Row = readonly [account: string | null, balance: Integer | null];
+
+const READS = ['read', 'balances'];
+const BALANCES: Shape = {
+  expected: '{account: integer, …}',
+  fits: (value) => rowsOf(value ?? []) !== undefined,
+};
 
 /**
  * A transfer between two accounts. `invokedAt` and `completedAt` are positions in the history; `Infinity` if it has no
@@ -24,6 +36,7 @@ export interface BalanceRead {
   readonly invokedAt: number;
   readonly completedAt: number;
   readonly balances: Balances;
+  readonly total: Integer;
 }
 
 export interface BankHistory {
@@ -31,6 +44,8 @@ export interface BankHistory {
   readonly transfers: readonly Transfer[];
   /** In the order of completions. */
   readonly reads: readonly BalanceRead[];
+  /** The first row with a null in each read that has one. Such a read has no total, and is not among `reads`. */
+  readonly nullRows: ReadonlyMap<Operation, Row>;
 }
 
 /**
@@ -42,6 +57,7 @@ export interface BankHistory {
 export function readBank({ operations, pairs }: History): BankHistory {
   const transfers: Transfer[] = [];
   const reads: BalanceRead[] = [];
+  const nullRows = new Map<Operation, Row>();
   operations.forEach((invoke, invokedAt) => {
     if (invoke.type !== 'invoke' || typeof invoke.process !== 'number') return;
     const at = pairs[invokedAt]!;
@@ -49,36 +65,61 @@ export function readBank({ operations, pairs }: History): BankHistory {
     const outcome = completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
     if (invoke.f === 'transfer' && outcome !== 'fail')
       transfers.push({ ...transferOf(invoke), outcome, invokedAt, completedAt: outcome === 'ok' ? at : Infinity });
-    else if ((invoke.f === 'balances' || invoke.f === 'read') && outcome === 'ok')
-      reads.push({ completion: completion!, invokedAt, completedAt: at, balances: balancesOf(completion!) });
+    if (!READS.includes(invoke.f) || completion?.type !== 'ok') return;
+    const rows = rowsOf(completion.value ?? []);
+    if (rows === undefined) throw invalidValue(completion, `${BALANCES.expected}, such as cents`);
+    const balances = new Map(rows.filter(isComplete));
+    const nullRow = rows.find((row) => !isComplete(row));
+    if (nullRow !== undefined) nullRows.set(completion, nullRow);
+    else reads.push({ completion, invokedAt, completedAt: at, balances, total: totalOf(balances) });
   });
-  return { transfers, reads: reads.sort((a, b) => a.completedAt - b.completedAt) };
+  return { transfers, reads: reads.sort((a, b) => a.completedAt - b.completedAt), nullRows };
 }
 
-/**
- * Converts an object to balances, or a list, whose accounts are numbered from 0. Undefined if a balance is not an
- * integer.
- */
+/** The result of a read. */
+export function balancesReadBy({ invoke, completion }: Invocation): readonly ResultPart[] {
+  return !READS.includes(invoke.f) ? [] : [{ kind: 'read', value: completion!.value, shape: BALANCES, isRead: true }];
+}
+
+/** Undefined unless the value is an object or a list of integers. */
 export function toBalances(value: unknown): Balances | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
-  const entries = Object.entries(value);
-  return entries.every(([, balance]) => isInteger(balance)) ? new Map(entries) : undefined;
+  const rows = rowsOf(value);
+  return rows?.every(isComplete) ? new Map(rows) : undefined;
 }
 
-function balancesOf({ value, index }: Operation): Balances {
-  const balances = toBalances(value ?? []);
-  if (balances !== undefined) return balances;
-  throw new HistoryError(`invalid balances ${show(value)}; expected {account: integer, …}${inCents(value)}`, {
-    operation: index,
-    field: 'value',
-  });
+export function totalOf(balances: Balances): Integer {
+  return [...balances.values()].reduce(add, 0);
+}
+
+/** The rows of an object, of a list, whose accounts are numbered from 0, or of an EDN map with a key such as nil. */
+function rowsOf(value: unknown): readonly Row[] | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  const entries: unknown[] = isFields(value) && Array.isArray(value['#map']) ? value['#map'] : Object.entries(value);
+  const rows: Row[] = [];
+  for (const entry of entries) {
+    if (!isPair(entry)) return undefined;
+    const [account, given] = entry;
+    // JDBC returns a NUMERIC column as a decimal, which EDN writes as `5M`.
+    const balance = isFields(given) ? Number(given['#decimal']) : given;
+    if ((account !== null && !isName(account)) || (balance !== null && !isInteger(balance))) return undefined;
+    rows.push([account === null ? null : String(account), balance]);
+  }
+  return rows;
+}
+
+function isComplete(row: Row): row is readonly [string, Integer] {
+  return !row.includes(null);
+}
+
+function isName(name: unknown): name is string | Integer {
+  return typeof name === 'string' || typeof name === 'number' || typeof name === 'bigint';
 }
 
 function transferOf({ value, index }: Operation): Pick<Transfer, 'from' | 'to' | 'amount'> {
   const { from, to, amount } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  const isName = (name: unknown): name is string | number => typeof name === 'string' || typeof name === 'number';
   if (isName(from) && isName(to) && isInteger(amount)) return { from: String(from), to: String(to), amount };
-  const advice = inCents([amount]);
+  // Sums of floating-point numbers are not exact.
+  const advice = typeof amount === 'number' && !Number.isInteger(amount) ? '; use cents instead of fractions' : '';
   throw new HistoryError(
     `invalid transfer ${show(value)}; expected {from, to, amount} with an integer amount${advice}`,
     {
@@ -86,11 +127,4 @@ function transferOf({ value, index }: Operation): Pick<Transfer, 'from' | 'to' |
       field: 'value',
     },
   );
-}
-
-/** A hint for balances that are fractions: sums of floating-point numbers are not exact. */
-function inCents(value: unknown): string {
-  const amounts = typeof value === 'object' && value !== null ? Object.values(value) : [];
-  const isFraction = (amount: unknown): boolean => typeof amount === 'number' && !Number.isInteger(amount);
-  return amounts.some(isFraction) ? '; use cents instead of fractions' : '';
 }

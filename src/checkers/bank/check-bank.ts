@@ -1,8 +1,9 @@
+import { narrow } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { Findings } from '../core/findings.ts';
 import { add, type Integer } from '../core/operations/integer.ts';
-import type { Verdict } from '../core/verdict.ts';
+import { type Verdict, withAssumptions } from '../core/verdict.ts';
 import {
   parseWorkloadLevel,
   type IsolationLevel,
@@ -10,7 +11,8 @@ import {
   type WorkloadLevels,
   workloadVerdict,
 } from '../isolation/level.ts';
-import { type BalanceRead, type Balances, type BankHistory, readBank } from './bank-history.ts';
+import { type BalanceRead, type Balances, type BankHistory, readBank, totalOf } from './bank-history.ts';
+import { credibleReads, isOpening } from './baseline.ts';
 import { replayTransfers, type Unexplained } from './replay.ts';
 
 export interface BankOptions {
@@ -21,6 +23,8 @@ export interface BankOptions {
   readonly level?: string;
   /** Balances before the first transfer. Default: those of a read that completed before any transfer began. */
   readonly opening?: Balances;
+  /** The sum of all balances. Default: the sum of `opening`, or else it is assumed from the reads. */
+  readonly total?: Integer | undefined;
   /** Whether an account may be overdrawn. Default: false, as in Jepsen. */
   readonly negativeBalances?: boolean;
 }
@@ -38,8 +42,11 @@ const REFUTES: readonly (readonly [kind: string, levels: readonly IsolationLevel
   ['wrong-total', LEVELS.forbiddenBy],
   ['other-accounts', LEVELS.forbiddenBy],
   ['unexplained-balance', ['strong-snapshot-isolation']],
-  ['negative-balance', []],
 ];
+
+const ADVICE = '(state them with --initial, option `initial`)';
+const OPENING_READ = `a read before the first transfer shows the opening balances ${ADVICE}`;
+const NO_OPENING = `no transfer was lost or repeated, which is checked only with opening balances ${ADVICE}`;
 
 /**
  * Checks Jepsen's `bank` workload. A transfer moves money between two accounts in one transaction; a read returns all
@@ -52,82 +59,126 @@ const REFUTES: readonly (readonly [kind: string, levels: readonly IsolationLevel
 export function checkBank(history: History, options: BankOptions = {}): Verdict {
   const requested = parseWorkloadLevel(LEVELS, options.level ?? 'strict-serializable');
   const bank = readBank(history);
-  const opening = options.opening ?? openingOf(bank);
+  const stated =
+    options.total === undefined ? options.opening && totalOf(options.opening) : narrow(BigInt(options.total));
+  const witnesses = stated === undefined ? credibleReads(bank) : [];
+  const total = stated ?? witnesses[0]?.total;
+  const balanced = bank.reads.filter((read) => read.total === total);
+  const isReplayed = orderOf(requested) === 'realtime';
+  const openingRead = isReplayed && !options.opening ? balanced.find((read) => isOpening(read, bank)) : undefined;
+  const opening = options.opening ?? openingRead?.balances;
+  const replay = isReplayed && opening ? replayTransfers(bank, opening) : undefined;
+
   const findings = new Findings();
-  const expected = opening ?? bank.reads[0]?.balances;
-  if (expected !== undefined)
-    for (const read of bank.reads) compareTotals(read, expected, options.negativeBalances === true, findings);
-  const replay =
-    opening === undefined || orderOf(requested) !== 'realtime' ? undefined : replayTransfers(bank, opening);
-  for (const one of replay?.unexplained ?? []) findings.add('unexplained-balance', () => describeUnexplained(one));
+  const occurrences = bank.reads.filter((read) => read.total !== total).map(({ completion }) => completion.index);
+  for (const read of bank.reads) {
+    if (total !== undefined && read.total !== total)
+      findings.add('wrong-total', () => ({ ...describeTotal(read, total, witnesses), occurrences }));
+    const overdrawn = options.negativeBalances ? [] : [...read.balances].filter(([, balance]) => balance < 0);
+    if (overdrawn.length > 0)
+      findings.add(
+        'negative-balance',
+        () => sentence`${citeRead(read)} found an overdraft: ${citeBalances(overdrawn)}`,
+      );
+  }
+  for (const [completion, [account, balance]] of bank.nullRows)
+    findings.add(
+      account === null ? 'other-accounts' : 'nil-balance',
+      () =>
+        sentence`${citeRead({ completion })} found ${cite.literal(balance)} in account ${account ?? cite.literal(null)}`,
+    );
+  compareAccounts(bank, balanced, options.opening, findings);
+  const disputed = new Set<string>();
+  for (const one of replay?.unexplained ?? []) {
+    if (!disputed.has(one.account)) findings.add('unexplained-balance', () => describeUnexplained(one, openingRead));
+    // The opening read may be the wrong one, so it counts against only one other read of an account.
+    if (openingRead !== undefined) disputed.add(one.account);
+  }
+
+  const snapshots = [...(options.opening ? [options.opening] : []), ...bank.reads.map(({ balances }) => balances)];
   const exercised = {
-    reads: bank.reads.length,
+    reads: bank.reads.length + bank.nullRows.size,
     transfers: bank.transfers.length,
-    accounts: expected?.size ?? 0,
+    accounts: snapshots.reduce((most, { size }) => Math.max(most, size), 0),
     replayedBalances: replay?.replayed ?? 0,
     undecidedBalances: replay?.undecided ?? 0,
   };
   const anomalies = findings.all();
-  // Explicit opening balances count as a read.
-  const known = bank.reads.length + (options.opening === undefined ? 0 : 1);
-  const hasMoved =
-    bank.transfers.some(({ outcome }) => outcome === 'ok') ||
-    (bank.transfers.length > 0 &&
-      bank.reads.some(({ balances }) =>
-        [...balances].some(([account, balance]) => balance !== expected?.get(account)),
-      ));
-  if (anomalies.length === 0 && (bank.reads.length === 0 || known < 2 || !hasMoved))
+  const isCompared = balanced.length >= (stated === undefined ? 2 : 1);
+  if (anomalies.length === 0 && !(isCompared && hasMoved(bank, snapshots)))
     return { verdict: 'vacuous', exercised, reason: 'balances were not read twice, or nothing was transferred' };
   const [, refuted] = REFUTES.find(([kind]) => findings.has(kind)) ?? ['', []];
-  return workloadVerdict(requested, refuted, anomalies, exercised);
+  const share = `${balanced.length} of ${exercised.reads} reads`;
+  return withAssumptions(workloadVerdict(requested, refuted, anomalies, exercised), [
+    ...(witnesses.length > 0
+      ? [`the total is ${total}, as in ${share} (state it with --total, option \`total\`)`]
+      : []),
+    ...(isReplayed && !options.opening ? [openingRead ? OPENING_READ : NO_OPENING] : []),
+  ]);
 }
 
-/** Balances of the first read, if it completed before any transfer began. */
-function openingOf({ reads, transfers }: BankHistory): Balances | undefined {
-  const first = transfers[0]?.invokedAt ?? Infinity;
-  return reads.find(({ completedAt }) => completedAt < first)?.balances;
+function hasMoved({ transfers }: BankHistory, [first, ...later]: readonly Balances[]): boolean {
+  const differs = (balances: Balances): boolean =>
+    [...balances].some(([account, balance]) => balance !== (first!.get(account) ?? 0));
+  return transfers.some(({ outcome }) => outcome === 'ok') || (transfers.length > 0 && later.some(differs));
 }
 
-function compareTotals(read: BalanceRead, expected: Balances, mayBeNegative: boolean, findings: Findings): void {
-  const { balances, completion } = read;
-  const reader = (): Sentence => cite.operation(completion, 'read');
-  const unknown = [...balances.keys()].filter((account) => !expected.has(account));
-  const missing = [...expected.keys()].filter((account) => !balances.has(account));
-  const found = totalOf(balances);
-  const total = totalOf(expected);
-  if (unknown.length > 0 || missing.length > 0)
-    findings.add('other-accounts', () => {
-      const differences = [
-        ...unknown.map((name) => sentence`includes the unknown account ${name}`),
-        ...missing.map((name) => sentence`lacks account ${name}`),
-      ];
-      return sentence`${reader()} ${cite.list(differences)}`;
-    });
-  else if (found !== total)
-    findings.add(
-      'wrong-total',
-      () =>
-        sentence`${reader()} found a total of ${found} instead of ${total} (${signed(add(found, -total))}): ${citeBalances([...balances])}`,
-    );
-  const overdrawn = mayBeNegative ? [] : [...balances].filter(([, balance]) => balance < 0);
-  if (overdrawn.length > 0)
-    findings.add('negative-balance', () => sentence`${reader()} found an overdraft: ${citeBalances(overdrawn)}`);
+/** An account may gain or lose its row, but not with more money than all its transfers move. */
+function compareAccounts(
+  { transfers }: BankHistory,
+  reads: readonly BalanceRead[],
+  opening: Balances | undefined,
+  findings: Findings,
+): void {
+  const turnover = new Map<string, Integer>();
+  for (const { from, to, amount } of transfers)
+    for (const account of [from, to])
+      turnover.set(account, add(turnover.get(account) ?? 0, amount < 0 ? -amount : amount));
+  reads.forEach((read, i) => {
+    const before = reads[i - 1]?.balances ?? opening ?? read.balances;
+    const compare = (balance: Integer, account: string): void => {
+      if (before.has(account) === read.balances.has(account)) return;
+      const moved = turnover.get(account) ?? 0;
+      if (-moved <= balance && balance <= moved) return;
+      const source = i === 0 ? sentence`the opening` : citeRead(reads[i - 1]!);
+      const change = before.has(account) ? sentence`vanished` : sentence`appeared`;
+      findings.add(
+        'other-accounts',
+        () =>
+          sentence`account ${account} ${change} with ${balance} between ${source} and ${citeRead(read)}, but its transfers move at most ${moved}`,
+      );
+    };
+    before.forEach(compare);
+    read.balances.forEach(compare);
+  });
+}
+
+/** @param witnesses the reads from which the total was assumed; the nearest one is cited */
+function describeTotal(read: BalanceRead, total: Integer, witnesses: readonly BalanceRead[]): Sentence {
+  const witness = witnesses.findLast(({ completedAt }) => completedAt < read.completedAt) ?? witnesses[0];
+  const source = witness ? sentence`; ${citeRead(witness)} found ${total}` : sentence``;
+  const rows = read.balances.size === 0 ? sentence`there were no accounts` : citeBalances([...read.balances]);
+  return sentence`${citeRead(read)} found a total of ${read.total} instead of ${total} (${signed(add(read.total, -total))}): ${rows}${source}`;
+}
+
+function citeRead({ completion }: Pick<BalanceRead, 'completion'>): Sentence {
+  return cite.operation(completion, 'read');
 }
 
 function citeBalances(balances: readonly (readonly [string, Integer])[]): Sentence {
   return cite.list(balances.map(([account, balance]) => sentence`account ${account} has ${balance}`));
 }
 
-function describeUnexplained({ read, account, found, certain, open }: Unexplained): Sentence {
+function describeUnexplained(
+  { read, account, found, certain, open }: Unexplained,
+  opening: BalanceRead | undefined,
+): Sentence {
+  const start = opening ? sentence`${citeRead(opening)} found ${opening.balances.get(account) ?? 0}, so ` : sentence``;
   const others =
     open.length === 0
       ? sentence`no other transfer can have changed the account`
       : sentence`no subset of the concurrent or indeterminate transfers (${cite.list(open.map(signed))}) explains the difference`;
-  return sentence`${cite.operation(read.completion, 'read')} found ${found} in account ${account}, but the transfers acknowledged before it leave ${certain} (${signed(add(found, -certain))}), and ${others}`;
-}
-
-function totalOf(balances: Balances): Integer {
-  return [...balances.values()].reduce(add, 0);
+  return sentence`${citeRead(read)} found ${found} in account ${account}, but ${start}the acknowledged transfers leave ${certain} (${signed(add(found, -certain))}), and ${others}`;
 }
 
 function signed(amount: Integer): Sentence {

@@ -158,7 +158,7 @@ function total(results: readonly KeyResult[], kind: string): Pick<Anomaly, 'coun
   const occurrences = byKey.flat().flatMap((one) => one.occurrences ?? [Math.max(...one.operations)]);
   return {
     count: byKey.reduce((sum, alike) => sum + (alike[0]?.count ?? alike.length), 0),
-    occurrences: occurrences.sort((a, b) => a - b),
+    occurrences: [...new Set(occurrences)].sort((a, b) => a - b),
   };
 }
 

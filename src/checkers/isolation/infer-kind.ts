@@ -2,6 +2,7 @@ import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import type { HistoryFile } from '../core/history-file.ts';
+import { MALFORMED_RESULTS } from '../core/operations/malformed-results.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { isOwnStep } from './key-value/steps.ts';
 import { IsolationError } from './level.ts';
@@ -35,8 +36,10 @@ export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
       }
     }
   };
+  const registers = guaranteeFor('rw-register');
   return {
-    ...guaranteeFor('rw-register'),
+    ...registers,
+    anomalies: { ...registers.anomalies, ...MALFORMED_RESULTS },
     check,
     async checkFile(file) {
       if (!file.isRegular) return check(await file.history());

@@ -1,6 +1,11 @@
 import type { Guarantee } from '../core/guarantee.ts';
+import { reportingMalformedResults } from '../core/operations/malformed-results.ts';
+import { listOf, type ResultPart } from '../core/operations/signatures.ts';
 import { checkIsolation, checkTransactions, type IsolationOptions } from './check-isolation.ts';
-import { TransactionsBuilder } from './read-transactions.ts';
+import { readKeyValues } from './key-value/read-key-values.ts';
+import { rowsReadBy } from './key-value/steps.ts';
+import { type MicroOperation, requestedSteps } from './micro-operations.ts';
+import { readTransactions, TransactionsBuilder } from './read-transactions.ts';
 import { SERIALIZABILITY_ANOMALIES } from './strict-serializability.ts';
 
 /** The anomalies of all levels and kinds of transactions. */
@@ -17,7 +22,7 @@ export const ISOLATION_ANOMALIES: Guarantee['anomalies'] = {
 
 /** {@link checkIsolation} as a guarantee that is named after the level. */
 export function isolation(options: IsolationOptions): Guarantee {
-  return {
+  const guarantee: Guarantee = {
     name: options.level,
     ...(options.level === 'strict-serializable' && { property: { name: 'external-consistency', of: 'transactions' } }),
     promise: `Transactions show no anomaly that the isolation level ${options.level} forbids.`,
@@ -34,4 +39,16 @@ export function isolation(options: IsolationOptions): Guarantee {
       return checkTransactions(builder.finish(hasRealTime), options);
     },
   };
+  // A register can hold any value, so none of its results is malformed.
+  if (options.workload === 'rw-register') return guarantee;
+  const isList = options.workload === 'list-append';
+  return reportingMalformedResults(
+    guarantee,
+    ({ completion }) => (requestedSteps(completion!) ?? []).flatMap(isList ? listReadBy : rowsReadBy),
+    (history) => (isList ? readTransactions(history, 'list-append') : readKeyValues(history, options.initial)),
+  );
+}
+
+function listReadBy([kind, , value = null]: MicroOperation): readonly ResultPart[] {
+  return kind === 'r' ? [{ kind, value, shape: listOf('a list') }] : [];
 }

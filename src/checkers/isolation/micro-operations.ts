@@ -37,9 +37,12 @@ export function microOperations(
   const { value } = ok ?? invoke;
   const isSingle = SINGLES[workload].includes(f) && !hasSteps(invoke.value);
   if (isSingle && key !== undefined) return singleOperation(f, key, invoke.value, ok?.value, workload, position);
-  if ((Array.isArray(value) && value.every(isMicroOperation)) || (f === 'txn' && value === null)) {
+  // The empty result of a single operation is not a transaction without steps.
+  const isSteps =
+    isSingle && isPair(invoke.value) ? hasSteps(value) : Array.isArray(value) && value.every(isMicroOperation);
+  if (isSteps || (f === 'txn' && value === null)) {
     if (key !== undefined) throw unexpectedKey(key, position, 'each step of a transaction names its own key');
-    return value ?? [];
+    return (value ?? []) as readonly MicroOperation[];
   }
   if (f === 'txn' || hasSteps(invoke.value))
     throw invalid(`a transaction must be a list of micro-operations [f, key, value], not ${show(value)}`, position);

@@ -1,7 +1,10 @@
 import { type History, NO_REAL_TIME } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
+import { isPair } from '../../history/text/values.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Guarantee } from '../core/guarantee.ts';
+import { reportingMalformedResults } from '../core/operations/malformed-results.ts';
+import { listOf, resultParts } from '../core/operations/signatures.ts';
 import {
   checkLinearizability,
   checkLinearizabilityOfColumns,
@@ -56,7 +59,7 @@ export function linearizable(options: LinearizabilityOptions & { readonly indepe
   if (unknown !== undefined) throw new UnknownNameError(`${spec.name} operation`, unknown, spec.operations);
   // Reports an unknown condition before a history is read.
   rejectionsOf(spec, spec.initial, options);
-  return {
+  const guarantee: Guarantee = {
     name: `linearizable-${spec.name}`,
     property: { name: 'linearizability', of: `the ${spec.name}` },
     promise: 'Each operation behaves as if it took effect at one instant between its call and its return.',
@@ -75,6 +78,15 @@ export function linearizable(options: LinearizabilityOptions & { readonly indepe
     },
     online: onlineLinearizability(options),
   };
+  const drains = Object.keys(spec.repeating ?? {}).map((f) => [f, { result: listOf('a list of items') }] as const);
+  const signatures = { ...spec, shapes: { ...Object.fromEntries(drains), ...spec.shapes } };
+  if (!Object.values(signatures.shapes).some(({ result }) => result)) return guarantee;
+  return reportingMalformedResults(guarantee, ({ invoke: { f, key, value }, completion }) => {
+    const result = completion!.value;
+    if (fs.length > 0 && !fs.includes(f)) return [];
+    if (!independent || key !== undefined) return resultParts(signatures, f, value, result);
+    return isPair(value) && isPair(result) ? resultParts(signatures, f, value[1], result[1]) : [];
+  });
 }
 
 /** @throws HistoryError if the history does not record which operations overlapped */

@@ -176,11 +176,6 @@ export function pairOf(expected: string): Shape {
   return { expected, fits: (value) => Array.isArray(value) && value.length === 2 };
 }
 
-/** A list of any length. */
-export function listOf(expected: string): Shape {
-  return { expected, fits: (value) => value === null || Array.isArray(value), isList: true };
-}
-
 /** Any value except `null`. */
 export function something(expected: string): Shape {
   return { expected, fits: (value) => value !== null };

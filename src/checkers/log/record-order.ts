@@ -1,6 +1,6 @@
 import { canonicalText } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../history/text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { withEvidence } from '../core/evidence.ts';
 import { Findings } from '../core/findings.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
@@ -181,11 +181,16 @@ class Walk {
     this.findings.add(kind, () => {
       const verb = kind.endsWith('send') || kind === 'int-send-skip' ? sentence`wrote` : sentence`returned`;
       const record = sentence`${operation} ${verb} ${cite.value(value)} at offset ${offset} of ${cite.key(partition)}`;
+      // The operation that reported the skipped record may be the wrong one.
+      const skipped = (): Sentence => {
+        const next = this.#places.get(partition)!.offsets[before.place + 1]!;
+        return sentence`${this.#log.partitions.get(partition)!.at.get(next)![0]!.operation} shows one at offset ${next}`;
+      };
       if (before.operation === undefined)
-        return sentence`${record} and skipped earlier records, although the consumer had started at the beginning.`;
+        return sentence`${record} and skipped earlier records, although the consumer had started at the beginning: ${skipped()}.`;
       const source = before.operation === operation ? sentence`` : sentence` in ${before.operation}`;
       const problem = kind.endsWith('skip')
-        ? sentence`other records lie in between`
+        ? sentence`other records lie in between: ${skipped()}`
         : sentence`the offset must increase`;
       return withEvidence(
         sentence`${record} directly after offset ${before.offset}${source}, but ${problem}.`,

@@ -3,10 +3,20 @@ import type { Invocation } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { isFields, isPair } from '../../history/text/values.ts';
+import type { ResultPart, Shape } from '../core/operations/signatures.ts';
 import { invalidValue } from '../core/operations/values.ts';
 
 const REQUESTS = 'steps ["send", partition, value] or ["poll"], where no value is a list';
 const RESULTS = 'steps ["send", partition, value | [offset, value]] or ["poll", { partition: [[offset, value], …] }]';
+
+const SENT: Shape = {
+  expected: '[offset, value]',
+  fits: (sent) => isPlaced(sent) || (isPair(sent) && sent[0] === null),
+};
+const RECORDS: Shape = {
+  expected: 'a list of [offset, value] for each partition',
+  fits: (records) => records === null || (Array.isArray(records) && records.every(isPlaced)),
+};
 
 /** A record that was sent, or may have been. The offset is known only if the send was acknowledged. */
 export interface SentStep {
@@ -48,6 +58,17 @@ export function stepsOf({ invoke, completion, outcome }: Invocation): LogSteps {
       { operation: completion!.index, field: 'value' },
     );
   return { sends: steps.filter(isSend), polls: steps.flatMap((step) => (isSend(step) ? [] : step)) };
+}
+
+/** The offsets of an operation's sends, and the records of its polls. */
+export function brokerResults({ invoke, completion }: Invocation): readonly ResultPart[] {
+  const steps: unknown = completion!.value;
+  if (!['send', 'poll', 'txn'].includes(invoke.f) || !Array.isArray(steps)) return [];
+  return steps.filter(Array.isArray).flatMap(([kind, polled = null, sent]: unknown[]): readonly ResultPart[] => {
+    if (kind === 'send' && isPair(sent)) return [{ kind, value: sent, shape: SENT }];
+    if (kind !== 'poll') return [];
+    return (isFields(polled) ? Object.values(polled) : [polled]).map((value) => ({ kind, value, shape: RECORDS }));
+  });
 }
 
 /**

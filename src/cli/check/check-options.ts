@@ -30,6 +30,7 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   assume: 'assume',
   maxStaleness: 'maxStaleness',
   cache: 'cache',
+  total: 'total',
   negativeBalances: 'negativeBalances',
   atLeastOnce: 'atLeastOnce',
   unordered: 'unordered',

@@ -13,7 +13,7 @@ import type { CheckOptions } from './check-options.ts';
 
 /** Inferred options, with the source of each. */
 export interface InferredCheck {
-  readonly options: Pick<CheckOptions, 'workload' | 'isolation' | 'claim'>;
+  readonly options: Pick<CheckOptions, 'workload' | 'isolation' | 'claim' | 'total'>;
   /** The systems among which `claim` is found. */
   readonly catalog?: Catalog;
   /** The options as flags, and what they were inferred from. */
@@ -38,6 +38,7 @@ export async function inferCheck(
   input: Pick<CommandInput, 'load' | 'terminal'>,
 ): Promise<InferredCheck | undefined> {
   const { spec, isolation, claim, maxStaleness, workload } = given;
+  if (workload === 'bank' && (given.total ?? given.initial) === undefined) return inferTotal(path);
   if ((spec ?? isolation ?? claim ?? maxStaleness) !== undefined) return undefined;
   const caseFile = join(dirname(path), 'case.json');
   const namesCheck = (workload ?? given.progress ?? given.requireSuccess ?? given.maxRecovery) !== undefined;
@@ -62,6 +63,13 @@ export async function inferCheck(
   const [level = STRICT] = levels;
   reasons.push(`--isolation ${level}, ${levels.length === 0 ? "Maelstrom's default" : 'from jepsen.log'}`);
   return { options: { workload: found.workload, isolation: level }, assumption: reasons.join('; ') };
+}
+
+/** The `:total-amount` in the test map of a Jepsen run. */
+async function inferTotal(path: string): Promise<InferredCheck | undefined> {
+  if (!JEPSEN_FILES.includes(basename(path)) || !existsSync(path)) return undefined;
+  const total = /^[ {]:total-amount (-?\d+)N?[,}\s]/m.exec(await startOfLog(dirname(realpathSync(path))))?.[1];
+  return total === undefined ? undefined : { options: { total }, assumption: `--total ${total}, from jepsen.log` };
 }
 
 /** The beginning of a run's log, where Jepsen prints the options of the test; empty without a log. */

@@ -27,6 +27,7 @@ export interface CheckFlags {
   readonly assume: readonly string[];
   readonly maxStaleness: NonNullable<WorkloadOptions['maxStaleness']>;
   readonly cache: boolean;
+  readonly total: unknown;
   readonly negativeBalances: boolean;
   readonly atLeastOnce: boolean;
   readonly unordered: boolean;
@@ -120,6 +121,7 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
     '--cache',
     'with session guarantees or --max-staleness: entries may be evicted, so misses are not checked',
   ),
+  total: value('--total <n>', 'with --workload bank: the sum of all balances (default: assumed from reads)', parseJson),
   negativeBalances: toggle('--negative-balances', 'with --workload bank: accounts may be overdrawn'),
   atLeastOnce: toggle('--at-least-once', 'with --workload queue or stream: an item may be delivered more than once'),
   unordered: toggle('--unordered', 'with --workload convergence: lists are sets, so their order does not matter'),

@@ -1,9 +1,12 @@
 // Transactional workloads that each search for one anomaly.
-import { toBalances } from '../../checkers/bank/bank-history.ts';
+import { balancesReadBy, toBalances, totalOf } from '../../checkers/bank/bank-history.ts';
 import { checkBank } from '../../checkers/bank/check-bank.ts';
 import { checkCausalReverse } from '../../checkers/causal-reverse/check-causal-reverse.ts';
 import { forEachKey } from '../../checkers/core/each-key.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { isInteger } from '../../checkers/core/operations/integer.ts';
+import { reportingMalformedResults } from '../../checkers/core/operations/malformed-results.ts';
+import { listOf } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { IsolationError, type IsolationLevel, parseLevel } from '../../checkers/isolation/level.ts';
 import { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
@@ -24,6 +27,8 @@ export interface BankWorkloadOptions extends LevelOptions {
    * those of a read that precedes all transfers. Without either, only totals and overdrafts are checked.
    */
   readonly initial?: unknown;
+  /** The sum of all balances, an integer. Default: the sum of `initial`, or else it is assumed from the reads. */
+  readonly total?: number | bigint;
   /** Whether accounts may be overdrawn. Default: false. */
   readonly negativeBalances?: boolean;
 }
@@ -44,7 +49,7 @@ const BAD_READS: Guarantee['anomalies'] = {
  * Jepsen's bank: `transfer` of `{ from, to, amount }`, which may fail with `insufficient funds`, and `read` (or
  * `balances`), which returns `{ account: balance, … }`.
  *
- * @throws IsolationError for an unknown level or invalid balances
+ * @throws IsolationError for an unknown level or invalid balances, or a total that is not their sum
  *
  * @example
  * ```ts
@@ -64,12 +69,23 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
   transfer(transfer: Transfer): unknown;
   read(): Readonly<Record<string, number>>;
 }> {
-  checkOptions('bank', options, { isolation: undefined, initial: undefined, negativeBalances: undefined });
-  const { isolation, initial, negativeBalances = false } = options;
+  checkOptions('bank', options, {
+    isolation: undefined,
+    initial: undefined,
+    total: undefined,
+    negativeBalances: undefined,
+  });
+  const { isolation, initial, total, negativeBalances = false } = options;
   const level = parseLevel(isolation ?? 'strict-serializable');
   const opening = toBalances(initial);
   if (opening === undefined && initial !== undefined)
-    throw new IsolationError(`invalid initial balances ${stringifyJson(initial)}; expected {"account": integer, …}`);
+    throw new IsolationError(
+      `invalid initial balances ${stringifyJson(initial)}; expected {"account": integer, …}, or state only their sum with --total (\`total\`)`,
+    );
+  if (total !== undefined && (!isInteger(total) || (opening && BigInt(totalOf(opening)) !== BigInt(total))))
+    throw new IsolationError(
+      `invalid total ${stringifyJson(total)}; expected an integer, the sum of the initial balances`,
+    );
   const accounts: readonly unknown[] = opening === undefined ? [0, 1, 2, 3, 4] : [...opening.keys()];
   return {
     name: 'bank',
@@ -88,15 +104,16 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
           parameters: { negativeBalances },
           anomalies: {
             'wrong-total': 'The balances did not add up to the total.',
-            'other-accounts': 'A read of all balances returned a different set of accounts.',
+            'other-accounts': 'An account had no name, or appeared or vanished with money that no transfer moved.',
+            'nil-balance': 'An account had a balance of null.',
             'unexplained-balance': 'A read returned a balance that no order of the transfers explains.',
             'negative-balance': 'An account was overdrawn.',
           },
-          check: (history) => checkBank(history, { level, negativeBalances, ...(opening && { opening }) }),
+          check: (history) => checkBank(history, { level, negativeBalances, total, ...(opening && { opening }) }),
         }),
         { takesNothing: ['read', 'balances'], returnsNothing: ['transfer'] },
       ),
-    ],
+    ].map((guarantee) => reportingMalformedResults(guarantee, balancesReadBy)),
     generator: (random) => ({
       next() {
         if (random.percent(40)) return ['read', null];
@@ -194,7 +211,7 @@ export function causalReverse(
           },
           check: (history) => checkCausalReverse(history, level),
         },
-        { takesNothing: ['read'], returnsNothing: ['write'] },
+        { shapes: { read: { result: listOf('a list') } }, takesNothing: ['read'], returnsNothing: ['write'] },
       ),
     ],
     generator: (random) => ({

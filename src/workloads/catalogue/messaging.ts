@@ -1,11 +1,14 @@
 import { forEachKey } from '../../checkers/core/each-key.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { MALFORMED_RESULTS, reportingMalformedResults } from '../../checkers/core/operations/malformed-results.ts';
+import { listOf } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { withFirstRequired } from '../../checkers/core/untested.ts';
 import { verdictOf } from '../../checkers/core/verdict.ts';
 import { COMMITTED_OFFSETS } from '../../checkers/log/committed-offsets.ts';
 import { COMPLETE_POLLS } from '../../checkers/log/complete-polls.ts';
 import { logGuarantees } from '../../checkers/log/guarantees.ts';
+import { brokerResults } from '../../checkers/log/steps.ts';
 import { streamDelivery } from '../../checkers/stream/stream-delivery.ts';
 import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
 import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
@@ -57,6 +60,7 @@ export function queue(options: QueueOptions = {}): Workload<{
     },
     guarantees: [
       validated(forEachKey(totalQueue(options)), {
+        shapes: { drain: { result: listOf('a list') } },
         takesNothing: ['dequeue', 'drain'],
         returnsNothing: ['enqueue', 'ack', 'nack'],
       }),
@@ -93,7 +97,12 @@ export function stream(options: QueueOptions = {}): Workload<{
   return {
     name: 'stream',
     operations: { publish: { access: 'write' }, fetch: { access: 'read', rejections: ['unknown item'] } },
-    guarantees: [validated(forEachKey(streamDelivery(options)), { returnsNothing: ['publish'] })],
+    guarantees: [
+      validated(forEachKey(streamDelivery(options)), {
+        shapes: { fetch: { result: listOf('a list') } },
+        returnsNothing: ['publish'],
+      }),
+    ],
     generator(random) {
       const published: number[] = [];
       const publish = (id: number): DrawnOperation => {
@@ -166,7 +175,7 @@ export function kafka(options: KafkaOptions = {}): Workload<KafkaCalls> {
       'debug-topic-partitions': { access: 'local' },
     },
     guarantees: [...withFirstRequired(logGuarantees()), ...[COMPLETE_POLLS, COMMITTED_OFFSETS].map(ifCommitting)].map(
-      (guarantee) => validated(guarantee, { insteadOfKey: 'each step names its own partition' }),
+      validatedSteps,
     ),
     generator(random) {
       const keys = new RotatingKeys(partitions, maxWritesPerKey);
@@ -185,6 +194,21 @@ export function kafka(options: KafkaOptions = {}): Workload<KafkaCalls> {
         },
         final: () => [['assign', keys.all().map(String)], ...Array.from({ length: finalPolls }, () => poll)],
       };
+    },
+  };
+}
+
+/** A malformed record violates the guarantee against invented records, and leaves the others undecided. */
+function validatedSteps(guarantee: Guarantee): Guarantee {
+  const strict = validated(guarantee, { insteadOfKey: 'each step names its own partition' });
+  const reporting = reportingMalformedResults(strict, brokerResults);
+  if ('phantom-record' in guarantee.anomalies) return reporting;
+  return {
+    ...strict,
+    check(history) {
+      const verdict = reporting.check(history);
+      const isMalformed = verdict.verdict === 'violated' && verdict.anomalies[0].kind in MALFORMED_RESULTS;
+      return isMalformed ? { verdict: 'unknown', exercised: {}, reason: 'a result is malformed' } : verdict;
     },
   };
 }

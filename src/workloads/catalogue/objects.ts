@@ -1,6 +1,6 @@
 import { forEachKey } from '../../checkers/core/each-key.ts';
 import { isInteger } from '../../checkers/core/operations/integer.ts';
-import type { Shape } from '../../checkers/core/operations/signatures.ts';
+import { listOf, type Shape } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { counterBounds } from '../../checkers/counter/check-counter.ts';
 import { COUNTER_UPDATES, updateShapes } from '../../checkers/counter/updates.ts';
@@ -56,7 +56,13 @@ export function set<Broadcast extends boolean = false>(
   return {
     name: 'set',
     operations: { add: { access: 'write' }, broadcast: { access: 'write' }, read: { access: 'read' } },
-    guarantees: [validated(forEachKey(SET_FULL), { takesNothing: ['read'], returnsNothing: ['add', 'broadcast'] })],
+    guarantees: [
+      validated(forEachKey(SET_FULL), {
+        shapes: { read: { result: listOf('a list') } },
+        takesNothing: ['read'],
+        returnsNothing: ['add', 'broadcast'],
+      }),
+    ],
     generator: (random) => ({
       next: (id) => (onlyFinalReads || random.percent(100 - readPercent) ? [add, id] : ['read', null]),
       final: () => [['read', null]],

@@ -49,6 +49,7 @@ const isName = (value: unknown): boolean => typeof value === 'string' || isNumbe
 
 const RULES: CallRules = {
   insteadOfKey: 'a payment names its account in the value',
+  readOnly: ['list-charges'],
   shapes: {
     charge: {
       argument: {
@@ -72,6 +73,9 @@ const RULES: CallRules = {
     },
   },
 };
+
+/** For the guarantees that do not read the listed charges. */
+const CHARGE_RULES: CallRules = { ...RULES, shapes: { charge: RULES.shapes!['charge']! } };
 
 /**
  * Exactly-once charging with idempotency keys. `charge` takes a {@link Charge}, and returns the same reply for every
@@ -134,7 +138,7 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
             }),
           ]
         : []),
-    ].map((guarantee) => validated(guarantee, RULES)),
+    ].map((guarantee) => validated(guarantee, guarantee.isRequired ? RULES : CHARGE_RULES)),
     generator(random) {
       const charges: Charge[] = [];
       return {

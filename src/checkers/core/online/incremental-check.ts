@@ -62,6 +62,27 @@ export function checkedOnline(
   return { online: { keeps, start }, check: (history) => foldHistory(history, start()) };
 }
 
+/** The same check with some methods replaced. `annotate` changes the verdicts of the remaining ones. */
+export function overriding(
+  check: IncrementalCheck,
+  methods: Pick<IncrementalCheck, 'invoke'> & Partial<IncrementalCheck>,
+  annotate = <V extends Verdict>(verdict: V): V => verdict,
+): IncrementalCheck {
+  return {
+    observe: (entry) => check.observe?.(entry),
+    violation(isThorough) {
+      const verdict = check.violation(isThorough);
+      return verdict && annotate(verdict);
+    },
+    end: (hasFinalMarks) => annotate(check.end(hasFinalMarks)),
+    forget: (before) => check.forget?.(before),
+    get warning() {
+      return check.warning;
+    },
+    ...methods,
+  };
+}
+
 /** The verdict if it is a violation. */
 export function ifViolated(verdict: Verdict): Violated | undefined {
   return verdict.verdict === 'violated' ? verdict : undefined;

@@ -3,7 +3,10 @@ import { sameValue } from '../../../history/canonical.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import { isPair } from '../../../history/text/values.ts';
 
-/** The values that the operations of a spec or a workload accept. Any other is an error in the history, not a violation. */
+/**
+ * The values that the operations of a spec or a workload accept. Any other is an error in the history, except that a
+ * guarantee reports a malformed result as a violation if the operation has well-formed results too.
+ */
 export interface Signatures {
   /** By the name of the operation (`f`). */
   readonly shapes?: Readonly<Record<string, CallShape>>;
@@ -30,6 +33,36 @@ export interface Shape {
   fits(value: unknown): boolean;
   /** For a result: `null` stands for an empty list, since Go and Clojure write one that way. */
   readonly isList?: boolean;
+}
+
+/** A list of any length. */
+export function listOf(expected: string): Shape {
+  return { expected, fits: (value) => value === null || Array.isArray(value), isList: true };
+}
+
+/** A part of a result that the store supplies, unlike the keys and steps that a client copies from its request. */
+export interface ResultPart {
+  /** The name of the operation or step. */
+  readonly kind: string;
+  readonly value: unknown;
+  readonly shape: Shape;
+  /** Set if the operation changes nothing, not even a consumer's position. */
+  readonly isRead?: boolean;
+}
+
+/** The result of a valid call, unless it may be a client's notation for "absent" or "refused". */
+export function resultParts(
+  signatures: Signatures & { readonly readOnly?: readonly string[] },
+  f: string,
+  argument: unknown,
+  value: unknown,
+): readonly ResultPart[] {
+  const shape = signatures.shapes?.[f]?.result;
+  const isRead = signatures.readOnly?.includes(f) ?? f === 'read';
+  if (shape === undefined || value === (isRead ? null : false)) return [];
+  return findInvalidValue(signatures, f, argument, value)?.part === 'argument'
+    ? []
+    : [{ kind: f, value, shape, isRead }];
 }
 
 /** A value that an operation does not accept. */

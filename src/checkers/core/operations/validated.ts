@@ -1,13 +1,15 @@
 import type { Invocation } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Guarantee } from '../guarantee.ts';
-import type { IncrementalCheck } from '../online/incremental-check.ts';
+import { type IncrementalCheck, overriding } from '../online/incremental-check.ts';
 import { type Verdict, withAssumptions } from '../verdict.ts';
+import { reportingMalformedResults } from './malformed-results.ts';
 import {
   describeUncheckedResult,
   findInvalidValue,
   hasUncheckedResult,
   requireUniformKeys,
+  resultParts,
   type Signatures,
 } from './signatures.ts';
 
@@ -15,15 +17,17 @@ import {
 export interface CallRules extends Signatures {
   /** Set if the guarantee does not know the field `key`: where an operation names its objects instead. */
   readonly insteadOfKey?: string;
+  /** Operations that change nothing, not even a consumer's position. Default: `read`. */
+  readonly readOnly?: readonly string[];
 }
 
 /**
  * The same guarantee for histories whose operations follow the rules. Its checks throw a `HistoryError` for one that does
- * not, and if only some operations have a `key`.
+ * not, and if only some operations have a `key`. For results, see {@link reportingMalformedResults}.
  */
 export function validated(guarantee: Guarantee, rules: CallRules): Guarantee {
   const { online } = guarantee;
-  return {
+  const strict: Guarantee = {
     ...guarantee,
     check(history) {
       const validator = new Validator(rules);
@@ -32,32 +36,26 @@ export function validated(guarantee: Guarantee, rules: CallRules): Guarantee {
     },
     ...(online && { online: { ...online, start: () => validating(online.start(), new Validator(rules)) } }),
   };
+  if (!Object.values(rules.shapes ?? {}).some(({ result }) => result)) return strict;
+  return reportingMalformedResults(strict, ({ invoke, completion }) =>
+    resultParts(rules, invoke.f, invoke.value, completion!.value),
+  );
 }
 
 function validating(check: IncrementalCheck, validator: Validator): IncrementalCheck {
-  return {
-    invoke(call) {
-      const validate = validator.invoke(call);
-      const complete = check.invoke(call);
-      return () => {
-        validate();
-        complete?.();
-      };
-    },
-    observe: (entry) => check.observe?.(entry),
-    violation(isThorough) {
-      const verdict = check.violation(isThorough);
-      return verdict && validator.annotate(verdict);
-    },
-    end(hasFinalMarks) {
-      validator.end();
-      return validator.annotate(check.end(hasFinalMarks));
-    },
-    forget: (before) => check.forget?.(before),
-    get warning() {
-      return check.warning;
-    },
+  const invoke: IncrementalCheck['invoke'] = (call) => {
+    const validate = validator.invoke(call);
+    const complete = check.invoke(call);
+    return () => {
+      validate();
+      complete?.();
+    };
   };
+  const end: IncrementalCheck['end'] = (hasFinalMarks) => {
+    validator.end();
+    return validator.annotate(check.end(hasFinalMarks));
+  };
+  return overriding(check, { invoke, end }, (verdict) => validator.annotate(verdict));
 }
 
 class Validator {

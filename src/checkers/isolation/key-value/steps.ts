@@ -3,6 +3,7 @@ import { HistoryError, type HistoryPlace, show } from '../../../history/history-
 import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { type Integer, isInteger } from '../../core/operations/integer.ts';
+import type { ResultPart } from '../../core/operations/signatures.ts';
 import type { MicroOperation } from '../micro-operations.ts';
 import { fitsBounds, isWithin, parseRange, type Range, RANGE_FORM, reachedBy } from './range.ts';
 import {
@@ -191,6 +192,16 @@ export function validateStep(step: KeyValueStep, place: HistoryPlace): void {
     throw new HistoryError(`unknown step ${show(step)}; key-value supports ${Object.keys(KINDS).join(', ')}`, place);
   if (!KINDS[name]!.fits(step))
     throw new HistoryError(`invalid step ${show(step)}; expected ${KINDS[name]!.form}`, place);
+}
+
+/** The result of a range or a predicate. */
+export function rowsReadBy(step: KeyValueStep): readonly ResultPart[] {
+  const [kind] = step;
+  if (kind !== 'range' && kind !== 'predicate') return [];
+  const { requestLength, fits } = kindOf(step);
+  if (!fits(step.toSpliced(requestLength, 1, null))) return [];
+  const shape = { expected: 'rows [key, value] with keys of the queried type', fits: () => fits(step) };
+  return [{ kind, value: step[requestLength], shape }];
 }
 
 /** Whether two steps have the same request, regardless of their results. */

@@ -1,6 +1,7 @@
 import { sameValue } from '../../../history/canonical.ts';
+import { listOf } from '../../core/operations/signatures.ts';
 import { checkAppendOnlyLog } from '../fast/append-only-log.ts';
-import { type Call, exceptFor, listAtFirst, listOf, type Spec } from '../spec.ts';
+import { type Call, exceptFor, listAtFirst, type Spec } from '../spec.ts';
 import { replayLog } from './replays.ts';
 
 type Entries = readonly unknown[];

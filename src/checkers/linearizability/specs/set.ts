@@ -1,8 +1,8 @@
 import { canonicalText, sameValue } from '../../../history/canonical.ts';
-import type { CallShape } from '../../core/operations/signatures.ts';
+import { type CallShape, listOf } from '../../core/operations/signatures.ts';
 import { fromEmpty } from '../fast/fast-checker.ts';
 import { checkSet } from '../fast/set.ts';
-import { type Call, listOf, type Spec } from '../spec.ts';
+import { type Call, type Spec } from '../spec.ts';
 import { replaySet } from './replays.ts';
 
 type Items = readonly unknown[];

@@ -35,7 +35,11 @@ export const CONSTANT_TOTAL: Guarantee = {
   check(history) {
     // `checkBank` would take the reads of registers for reads of balances.
     const bank = new History(history.operations.filter(({ f }) => f === 'transfer' || f === 'balances'));
-    return checkBank(bank, { level: 'serializable', negativeBalances: true });
+    const verdict = checkBank(bank, { level: 'serializable', negativeBalances: true });
+    if ('reason' in verdict) return verdict;
+    // The promise is only that reads agree, whatever their total.
+    const { assumed: _, ...rest } = verdict;
+    return rest;
   },
 };
 

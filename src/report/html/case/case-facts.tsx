@@ -108,6 +108,9 @@ function Remark({ guarantee, view }: { readonly guarantee: GuaranteeResult; read
   if (verdict.verdict === 'holds')
     return (
       <>
+        {verdict.assumed?.map((assumption) => (
+          <p key={assumption}>Assumed: {assumption}.</p>
+        ))}
         {verdict.warnings?.map(({ message, parts }) => (
           <p key={message}>
             Warning: <CitedSentence view={view} parts={parts} />

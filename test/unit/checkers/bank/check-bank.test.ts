@@ -26,8 +26,10 @@ describe('a bank', () => {
   it.each([
     ['a transfer that is all there', [FIVE, read({ a: 45, b: 55 }, 4, 5)], 'holds'],
     ['half a transfer', [FIVE, read({ a: 45, b: 50 }, 4, 5)], 'violated wrong-total unexplained-balance'],
-    ['an account too many', [FIVE, read({ a: 45, b: 55, c: 0 }, 4, 5)], 'violated other-accounts'],
-    ['an account too few', [FIVE, read({ a: 45 }, 4, 5)], 'violated other-accounts'],
+    ['a new row for an empty account', [FIVE, read({ a: 45, b: 55, c: 0 }, 4, 5)], 'holds'],
+    ['an account that a transfer creates', [transfer('a', 'c', 5, 2, 3), read({ a: 45, b: 50, c: 5 }, 4, 5)], 'holds'],
+    ['an account that vanishes empty', [transfer('a', 'b', 50, 2, 3), read({ b: 100 }, 4, 5)], 'holds'],
+    ['an account that vanishes with money', [FIVE, read({ a: 45 }, 4, 5)], 'violated wrong-total unexplained-balance'],
     ['a lost transfer', [FIVE, read({ a: 50, b: 50 }, 4, 5)], 'violated unexplained-balance unexplained-balance'],
     [
       'a transfer that was made twice',
@@ -73,7 +75,7 @@ describe('a bank', () => {
   it('reports the acknowledged balance and the uncertain transfers', () => {
     const open = transfer('b', 'a', 7, 4, 9);
     expect(messageOf(check([FIVE, open, read({ a: 50, b: 50 }, 5, 6)]))).toBe(
-      "client 105's read (operation 6) found 50 in account a, but the transfers acknowledged before it leave 45 (+5), and no subset of the concurrent or indeterminate transfers (+7) explains the difference",
+      "client 105's read (operation 6) found 50 in account a, but client 100's read (operation 1) found 50, so the acknowledged transfers leave 45 (+5), and no subset of the concurrent or indeterminate transfers (+7) explains the difference",
     );
   });
 
@@ -93,7 +95,9 @@ describe('a bank', () => {
     expect(() => check([{ client: 1, from: 2, to: 3, f: 'transfer', value: { from: 'a' } }])).toThrow(
       'invalid transfer',
     );
-    expect(() => check([{ client: 1, from: 2, to: 3, f: 'read', value: ['a'] }])).toThrow('invalid balances');
+    expect(() => check([{ client: 1, from: 2, to: 3, f: 'read', value: ['a'] }])).toThrow(
+      'expected {account: integer, …}',
+    );
   });
 });
 

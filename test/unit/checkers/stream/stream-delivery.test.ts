@@ -61,5 +61,7 @@ test.each([
   '1 fetch null 3',
   '0 publish null',
 ])('%s is refused', (text) => {
-  expect(() => verdictsOn(stream(), text)).toThrow(/^operation \d, field "value": invalid value .*; expected /);
+  expect(() => verdictsOn(stream(), text)).toThrow(
+    /^operation \d, field "value": invalid value .*(; expected|: fetch returns) /,
+  );
 });

@@ -68,7 +68,7 @@ test.each([
   ['0 enqueue null', 'expected an item other than null'],
   ['1 dequeue 5 null', 'takes no argument'],
   ["1 drain {'max':1} []", 'takes no argument'],
-  ['1 drain null 1', 'expected a list'],
+  ['1 drain null 1', 'drain returns a list'],
   [`${TWO}; 0 enqueue [1,2]; 1 dequeue null [1,2]`, 'both an enqueued item and a batch'],
   [`${TWO}; 1 dequeue null 1; 1 ack 2`, 'expected an item that was dequeued before'],
   ['0 enqueue 1; 1 dequeue null 1; 1 nack null', 'expected an item other than null'],

@@ -33,7 +33,7 @@ test('an account that is missing is seen, even where the total is right', () => 
   const verdict = CONSTANT_TOTAL.check(
     bank().perform(0, 'transfer', TRANSFER).perform(1, 'balances', ASKED, { a: 200 }).history(),
   );
-  expect(messageOf(verdict)).toMatch(/lacks account b/);
+  expect(messageOf(verdict)).toMatch(/account b vanished with 100 .* at most 10$/);
 });
 
 test('vacuous without a transfer or a second read, unless money is missing anyway', () => {

@@ -1,0 +1,77 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { historyFrom } from '../../../../src/history/read.ts';
+import { bank, type BankWorkloadOptions } from '../../../../src/workloads/catalogue/anomalies.ts';
+import { summaryOf } from '../../../helpers/anomalies.ts';
+import { calls, concurrently, jsonLinesOf } from '../../../helpers/calls.ts';
+import { checkContent } from '../../../helpers/check-content.ts';
+import { runCliHere } from '../../../helpers/run-cli-here.ts';
+import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
+
+const MOVE = "transfer {'from':0,'to':1,'amount':5}";
+const [OPENING, RIGHT, SHORT] = ['read → [100]', 'read → [95,5]', 'read → [95,0]'];
+const TORN = concurrently(MOVE, `1: ${SHORT}`);
+const EARLY_LOSS = jsonLinesOf(calls(MOVE, SHORT, SHORT));
+
+const check = (records: ReturnType<typeof calls>, options: BankWorkloadOptions = { isolation: 'serializable' }) =>
+  bank(options).guarantees[0]!.check(historyFrom(records));
+
+test.each([
+  ['a torn first read', [...TORN, ...calls(RIGHT, RIGHT)], [3], 5],
+  ['a tie with a torn read', [...TORN, ...calls(RIGHT)], [3], 5],
+  ['a tie with the opening read', calls(OPENING, MOVE, SHORT), [5], 1],
+  ['mostly empty reads', calls('read → {}', 'read', MOVE, RIGHT), [1, 3], 7],
+  ['a loss that most reads show', calls(OPENING, OPENING, MOVE, SHORT, SHORT, SHORT), [7, 9, 11], 3],
+])('%s: only the wrong reads count, and a right one is cited', (_, records, occurrences, right) => {
+  expect(check(records)).toMatchObject({
+    anomalies: occurrences.map((wrong) => ({ kind: 'wrong-total', occurrences, operations: [wrong, right] })),
+    assumed: [expect.stringContaining('the total is 100')],
+  });
+});
+
+test('a wrong opening read is cited, and does not count against every later read', () => {
+  const disagreement = { kind: 'unexplained-balance', operations: [5, 1] };
+  expect(check(calls('read → [50,50]', MOVE, RIGHT, RIGHT), {})).toMatchObject({
+    anomalies: [disagreement, disagreement],
+  });
+});
+
+test.each([
+  [['read → [null,5]'], 'violated nil-balance'],
+  [["read → {'#map':[[null,5],[0,95]]}"], 'violated other-accounts'],
+  [[RIGHT, 'read → [90,5,5]'], 'violated other-accounts'],
+  [[RIGHT, "read → ['x',5]", SHORT], 'violated malformed-result wrong-total'],
+  [['read', 'read'], 'vacuous'],
+])('%j: %s', (reads, summary) => {
+  expect(summaryOf(check(calls(MOVE, ...reads)))).toBe(summary);
+});
+
+test('a stated total needs only one read, and must be the sum of the opening balances', () => {
+  expect(check(calls(MOVE, RIGHT), { total: 100n }).verdict).toBe('holds');
+  expect(check(calls(MOVE, RIGHT), { total: 100, initial: [100] })).not.toHaveProperty('assumed');
+  expect(() => bank({ total: 99, initial: [100] })).toThrow('invalid total 99');
+  expect(() => bank({ total: 1.5 })).toThrow('invalid total 1.5');
+  expect(() => bank({ initial: 100 })).toThrow('--total');
+});
+
+test('an assumed total appears on the console, in JSON and on the page', async () => {
+  const run = (...flags: string[]) => checkContent('h.jsonl', EARLY_LOSS, '--workload', 'bank', ...flags);
+  const { out, err } = await run('--out', temporaryFolder());
+  expect(out).toMatch(/assumed: the total is 95.*--total/);
+  expect(readFileSync(/page: (.*)/.exec(err)![1]!, 'utf8')).toContain('Assumed: the total is 95');
+  expect((await run('--json')).out).toMatch(/"assumed":\s*\[\s*"the total is 95/);
+  expect((await run('--total', '100')).code).toBe(1);
+});
+
+test("a Jepsen run's log states the total, unless a flag does", async () => {
+  const folder = temporaryFolder();
+  writeFileSync(
+    join(folder, 'history.edn'),
+    '{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value {0 90N, 1 5M}}\n',
+  );
+  writeFileSync(join(folder, 'jepsen.log'), 'Running test:\n{:concurrency 5\n :total-amount 100\n :max-transfer 5}\n');
+  const run = (...flags: string[]) => runCliHere('check', folder, '--workload', 'bank', ...flags);
+  expect((await run()).out).toMatch(/95 instead of 100.*assumed: --total 100, from jepsen.log/s);
+  expect((await run('--total', '96')).out).toContain('95 instead of 96');
+});
