@@ -4,6 +4,7 @@ import { type IncrementalCheck, overriding } from '../checkers/core/online/incre
 import { adviceOnName } from '../checkers/core/operations/synonyms.ts';
 import { type Verdict, withAssumptions } from '../checkers/core/verdict.ts';
 import { specsWith } from '../checkers/linearizability/specs/catalog.ts';
+import { withAssumptions } from '../checkers/core/verdict.ts';
 import { History } from '../history/history.ts';
 import { HistoryError, show } from '../history/history-error.ts';
 import type { Operation } from '../history/operation.generated.ts';

@@ -67,22 +67,22 @@ describe.each<readonly [string, Sample, CheckOptions]>([
       }
   });
 
-  if (claim.guarantees.every(({ online }) => online))
-    test('a monitor reports nonsense too', () => {
-      for (const [at, part] of cases) {
-        const verdicts = claim.guarantees.map((guarantee) => {
-          const monitor = createMonitor(guarantee);
-          for (const record of withCall(at, part, at + 1)) monitor.add(record);
-          return monitor.end().verdict;
-        });
-        expect(verdicts).toContain('violated');
-      }
-    });
+  test('a monitor reports nonsense too', () => {
+    for (const [at, part] of claim.guarantees.every(({ online }) => online) ? cases : []) {
+      const verdicts = claim.guarantees.map((guarantee) => {
+        const monitor = createMonitor(guarantee);
+        for (const record of withCall(at, part, at + 1)) monitor.add(record);
+        return monitor.end().verdict;
+      });
+      expect(verdicts).toContain('violated');
+    }
+  });
 
   test('a history in which every result is malformed is refused', () => {
     const isMalformed = results.some((at) => anomaliesIn(withCall(at, 'junk', at + 1))[0]?.kind === 'malformed-result');
     const records = history.map((entry, at) => (results.includes(at) ? resultWith(at, 'junk') : entry));
-    if (isMalformed) expect(() => anomaliesIn(records)).toThrow(HistoryError);
+    if (!isMalformed) return;
+    expect(() => anomaliesIn(records)).toThrow(HistoryError);
   });
 });
 

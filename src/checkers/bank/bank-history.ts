@@ -108,7 +108,7 @@ function rowsOf(value: unknown): readonly Row[] | undefined {
 }
 
 function isComplete(row: Row): row is readonly [string, Integer] {
-  return !row.includes(null);
+  return row[0] !== null && row[1] !== null;
 }
 
 function isName(name: unknown): name is string | Integer {

@@ -51,9 +51,9 @@ export function replayTransfers(
     for (const transfer of open) if (transfer.completedAt < read.invokedAt) settle(certain, transfer);
     open = open.filter(({ completedAt }) => completedAt > read.invokedAt);
     const during = open.filter(({ invokedAt }) => invokedAt < read.completedAt);
-    for (const account of new Set([...read.balances.keys(), ...certain.keys()])) {
+    for (const account of read.balances.keys()) if (!certain.has(account)) certain.set(account, 0);
+    for (const [account, balance] of certain) {
       const found = read.balances.get(account) ?? 0;
-      const balance = certain.get(account) ?? 0;
       replayed++;
       if (found === balance) continue;
       const amounts = during.map((transfer) => effectOn(account, transfer)).filter((amount) => amount !== 0);
