@@ -2,7 +2,6 @@ import type { Guarantee } from '../checkers/core/guarantee.ts';
 import type { HistoryFile } from '../checkers/core/history-file.ts';
 import { type IncrementalCheck, overriding } from '../checkers/core/online/incremental-check.ts';
 import { adviceOnName } from '../checkers/core/operations/synonyms.ts';
-import { type Verdict, withAssumptions } from '../checkers/core/verdict.ts';
 import { specsWith } from '../checkers/linearizability/specs/catalog.ts';
 import { withAssumptions } from '../checkers/core/verdict.ts';
 import { History } from '../history/history.ts';
