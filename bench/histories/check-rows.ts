@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { packageFile } from '../../src/support/package-files.ts';
 import { RandomIntegers } from '../isolation/histories.ts';
@@ -22,6 +22,31 @@ function cas(name: string, load: Omit<Load, 'seed'>): Row {
     flags: ['--spec', 'cas-register'],
     verdict: load.injected === undefined ? 'holds' : 'violated',
     model: 'registers',
+  };
+}
+
+/** The same check with a page, which the Go program does not write. */
+function withPage({ name, write, flags, verdict }: Row): Row {
+  return { name: `${name}, with a page`, write, flags: [...flags, '--out', 'pages'], verdict };
+}
+
+/** Five clients add different elements, and a final read returns all of them. */
+function set(name: string, operations: number): Row {
+  const additions: Workload = {
+    request: (_, unique) => ({ f: 'add', argument: unique }),
+    answer: ({ argument }) => argument,
+  };
+  const read = (type: string, value: unknown): string =>
+    `${JSON.stringify({ process: 0, type, f: 'read', value, 'final?': true })}\n`;
+  return {
+    name,
+    write(path) {
+      writeLines(path, generate({ operations, clients: 5, seed: 1 }, additions));
+      const elements = Array.from({ length: operations }, (_, i) => i + 1);
+      appendFileSync(path, read('invoke', null) + read('ok', elements));
+    },
+    flags: ['--workload', 'set'],
+    verdict: 'holds',
   };
 }
 
@@ -61,9 +86,14 @@ function writePlume(path: string): void {
   writeFileSync(path, sessions.flat().join(''));
 }
 
+const CAS_200K = cas('cas-200k', { operations: 200_000, clients: 5, keys: 1_000, rotatesKeys: true });
+
 export const ROWS: readonly Row[] = [
   cas('cas-100', { operations: 100, clients: 5 }),
-  cas('cas-200k', { operations: 200_000, clients: 5, keys: 1_000, rotatesKeys: true }),
+  CAS_200K,
+  withPage(CAS_200K),
+  set('set-300k', 300_000),
+  set('set-1m', 1_000_000),
   {
     name: 'map-5k',
     write: (path) => writeLines(path, generate({ operations: 5_000, clients: 3, seed: 1 }, map())),

@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { COMMAND } from '../linearizability/file.ts';
 import { buildPorcupine } from '../peers/porcupine/peer.ts';
 import { median } from '../support/measure.ts';
@@ -15,7 +15,7 @@ const MAX_PEER_SECONDS = 10;
 
 const [other, rounds = '5', part = ''] = process.argv.slice(2);
 if (other === undefined) throw new Error('missing directory of the other build: npm run bench -- check FOLDER');
-const builds = [COMMAND, join(other, 'dist/cli/main.js')];
+const builds = [COMMAND, resolve(other, 'dist/cli/main.js')];
 
 interface Usage {
   readonly seconds: number;
@@ -27,7 +27,7 @@ function measure(command: readonly string[], { name, verdict }: Row): Usage {
   const args = ['stat', '-x,', '-e', 'task-clock', 'time', '-f', 'peak %M', ...command];
   // Extra certificates take Node longer to load than a short check.
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
-  const { stdout, stderr, error } = spawnSync('perf', args, { encoding: 'utf8', env });
+  const { stdout, stderr, error } = spawnSync('perf', args, { encoding: 'utf8', env, cwd: folder });
   if (error !== undefined) throw error;
   const isStopped = stderr.includes('terminated by signal 9');
   if (!isStopped && /\b(holds|violated|unknown)\b/.exec(stdout)?.[1] !== verdict)

@@ -6,7 +6,7 @@ import { chooseCheck } from '../../src/cli/check/choose-check.ts';
 import type { System } from '../../src/definition/systems/system.ts';
 import { History } from '../../src/history/history.ts';
 import { HistoryError, locate } from '../../src/history/history-error.ts';
-import { openChunks, visitOperations } from '../../src/history/input.ts';
+import { inputOf, openChunks, visitOperations } from '../../src/history/input.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { countOf, flagOf } from '../../src/history/text/plain-text.ts';
 import { commandLine } from '../../src/report/command-line.ts';
@@ -36,7 +36,9 @@ export async function checkFile(
   const operations: Operation[] = [];
   const lines: number[] = [];
   try {
-    const { hasRealTime } = await visitOperations(await openChunks(chunksOf(file, report)), check.read, (one, line) => {
+    const input = await inputOf(await openChunks(chunksOf(file, report)), check.read);
+    // The line scanner needs Node's Buffer, so a browser parses every line.
+    const { hasRealTime } = await visitOperations({ ...input, lines: undefined }, check.read, (one, line) => {
       operations.push(one);
       lines.push(line);
     });

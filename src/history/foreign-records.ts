@@ -278,13 +278,13 @@ export function timesOf(record: unknown, names: Names = {}): readonly unknown[] 
   return times.map((name) => renamed[name]).filter(isTime);
 }
 
-/** Whether the first records of a file need a conversion other than of their time unit. */
-export function isForeign(records: readonly unknown[]): boolean {
+/** False if the first records of a file show that it needs no conversion, apart from its time unit. */
+export function mayBeForeign(records: readonly unknown[]): boolean {
   const [firstTime] = records.flatMap((record) => timesOf(record));
   if (firstTime !== undefined && !isNearStart(firstTime)) return true;
   // A native history can begin with `info` records of servers or the nemesis, but not with a client's completion.
   const first = records
     .filter(isPlainObject)
     .find(({ process, type }) => typeof process !== 'string' || type !== 'info');
-  return first !== undefined && first['type'] !== 'invoke';
+  return first?.['type'] !== 'invoke';
 }

@@ -1,4 +1,4 @@
-import { HistoryError } from './history-error.ts';
+import { HistoryError, locate } from './history-error.ts';
 
 /** The file format of a history; docs/reference/histories.md describes each. */
 export type Format = (typeof FORMATS)[number];
@@ -19,6 +19,17 @@ export const FORMATS = [
 
 /** Receives a record of a file, and the line on which it starts, counted from 1. */
 export type RecordSink = (record: unknown, line: number) => void;
+
+/** The same sink, whose errors name the record's line. */
+export function locating(sink: RecordSink): RecordSink {
+  return (record, line) => {
+    try {
+      sink(record, line);
+    } catch (error) {
+      throw locate(error, { line });
+    }
+  };
+}
 
 /**
  * Reads the records of a file in order.

@@ -2,14 +2,14 @@
 import { concat, copyOf, utf8Of } from './bytes.ts';
 import { isPlainObject } from './canonical.ts';
 import { type AssumedTimeUnit, inferTimeUnit, type TimeUnit } from './clock.ts';
-import { type Conversion, ForeignRecords, isForeign, timesOf } from './foreign-records.ts';
-import { detectFormat, type Format, type RecordReader, type RecordSink } from './format.ts';
-import { HistoryError, locate } from './history-error.ts';
+import { type Conversion, ForeignRecords, mayBeForeign, timesOf } from './foreign-records.ts';
+import { detectFormat, type Format, locating, type RecordReader } from './format.ts';
+import { HistoryError } from './history-error.ts';
 import { Processes } from './history.ts';
 import { Intake } from './intake.ts';
 import type { Operation } from './operation.generated.ts';
 import { OutcomeLog } from './outcome-log.ts';
-import type { LineFormat } from './rows.ts';
+import { type LineFormat, OperationReader, type UsualLines } from './rows.ts';
 
 export interface ReadOptions extends Conversion {
   /** Default: detected from the content. */
@@ -27,7 +27,7 @@ export interface ReadOptions extends Conversion {
   readonly onOtherField?: (name: string) => void;
   /** Called with what a verdict must assume if the file may be incomplete: it has a gap in its indices, or ends within a line. */
   readonly onIncomplete?: (assumption: string) => void;
-  /** Called with the outcomes of all operations, each time that the whole file has been read. */
+  /** Called for each pass over the file with the log of its outcomes, which is complete when the pass ends. */
   readonly onOutcomes?: (outcomes: OutcomeLog) => void;
   /** Makes those outcomes detailed enough to find each longer period without answers. */
   readonly outageNanos?: number;
@@ -138,7 +138,7 @@ export async function inputOf({ size, head, chunks, close }: OpenedSource, optio
     const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head) : [];
     const timeUnit = options.timeUnit ?? assumeTimeUnit(sample, options);
     const needsConversion =
-      options.names !== undefined || options.sorted === true || timeUnit !== 'ns' || isForeign(sample);
+      options.names !== undefined || options.sorted === true || timeUnit !== 'ns' || (renumber && mayBeForeign(sample));
     const lines = needsConversion ? undefined : await lineFormat(format, head);
     const watched = onIncomplete && FORMATS_WITH_OPEN_LINES.includes(format) ? watchEnd(chunks, onIncomplete) : chunks;
     return { size, head, format, chunks: watched, intake, conversion: { ...options, timeUnit }, lines };
@@ -187,26 +187,33 @@ async function lineFormat(format: Format, head: Uint8Array): Promise<LineFormat 
   return isOneMapPerLine(head) ? ednLines : undefined;
 }
 
-/** Converts and validates each record, and passes it to `take`. */
-export async function readRecords(
-  { format, chunks, intake, conversion }: Input,
-  take: (operation: Operation, line: number, hasRealTime: boolean) => void,
+/** Takes an operation, its line, and whether the source records real time (see `History.hasRealTime`). */
+export type OperationVisitor = (operation: Operation, line: number, hasRealTime: boolean) => void;
+
+/** Reads usual lines with `readerFor`, if the input allows it. Parses all other records, and passes them to `take`. */
+export async function readInput(
+  input: Input,
+  readerFor: (lines: LineFormat) => UsualLines,
+  take: OperationVisitor,
 ): Promise<{ readonly hasRealTime: boolean }> {
-  const accept: RecordSink = (record, line) => {
-    try {
-      take(intake.accept(record), line, records.hasRealTime);
-    } catch (error) {
-      throw locate(error, { line });
-    }
-  };
+  const { lines, chunks, intake } = input;
+  if (lines === undefined) return readRecords(input, take);
+  // The times of unusual lines may have any form that `readRecords` accepts.
+  const records = new ForeignRecords(() => undefined, {});
+  await lines.read(chunks, readerFor(lines), (record, line) =>
+    take(intake.accept(intake.renumber ? records.withTime(record, intake.sequence.isTimed) : record), line, true),
+  );
+  return { hasRealTime: true };
+}
+
+/** Converts and validates each record, and passes it to `take`. */
+async function readRecords(
+  { format, chunks, intake, conversion }: Input,
+  take: OperationVisitor,
+): Promise<{ readonly hasRealTime: boolean }> {
+  const accept = locating((record, line) => take(intake.accept(record), line, records.hasRealTime));
   const records: ForeignRecords = new ForeignRecords(accept, conversion);
-  const convert: RecordSink = (record, line) => {
-    try {
-      records.push(record, line);
-    } catch (error) {
-      throw locate(error, { line });
-    }
-  };
+  const convert = locating((record, line) => records.push(record, line));
   const read = await readers[format]();
   await read(chunks, intake.renumber ? convert : accept);
   records.finish();
@@ -219,19 +226,19 @@ export async function readRecords(
  * @returns whether the source records real time (see `History.hasRealTime`)
  * @throws HistoryError with line and field
  */
-export async function visitOperations(
-  source: OpenedSource,
+export function visitOperations(
+  input: Input,
   options: ReadOptions,
-  visit: (operation: Operation, line: number) => void,
+  visit: OperationVisitor,
 ): Promise<{ readonly hasRealTime: boolean }> {
   const processes = new Processes();
   let position = 0;
   const outcomes = options.onOutcomes && new OutcomeLog(options.outageNanos);
-  const read = await readRecords(await inputOf(source, options), (operation, line) => {
+  if (outcomes) options.onOutcomes?.(outcomes);
+  const take = (operation: Operation, line: number, hasRealTime = true): void => {
     processes.add(operation, position++);
     outcomes?.push(operation);
-    visit(operation, line);
-  });
-  if (outcomes) options.onOutcomes?.(outcomes);
-  return read;
+    visit(operation, line, hasRealTime);
+  };
+  return readInput(input, (lines) => new OperationReader(input.intake, lines, take), take);
 }

@@ -63,7 +63,7 @@ export async function forEachLine(
       const newline = isAscii ? block.indexOf('\n', start) : bytes.indexOf(NEWLINE, start);
       const end = newline < 0 ? bytes.length : newline;
       line++;
-      const text = isAscii ? block.slice(start, end).trim() : decodeLine(bytes, start, end, line);
+      const text = (isAscii ? block.slice(start, end) : decodeLine(bytes, start, end, line)).trim();
       if (text !== '') take(text, line, ended);
       start = end + 1;
     }
@@ -73,7 +73,7 @@ export async function forEachLine(
 /** @throws HistoryError if the bytes are not UTF-8 */
 export function decodeLine(bytes: Uint8Array, start: number, end: number, line: number): string {
   try {
-    return STRICT_UTF8.decode(bytes.subarray(start, end)).trim();
+    return STRICT_UTF8.decode(bytes.subarray(start, end));
   } catch {
     throw new HistoryError('is not UTF-8', { line });
   }

@@ -3,12 +3,20 @@ import { type Columns, ColumnsBuilder } from './columns.ts';
 import { ForeignRecords } from './foreign-records.ts';
 import { isNemesis } from './fault-names.ts';
 import { HistoryError, locate } from './history-error.ts';
-import { History, NO_REAL_TIME, Processes } from './history.ts';
-import { type Input, inputOf, readers, type ReadOptions, readRecords, visitOperations } from './input.ts';
+import { History, NO_REAL_TIME } from './history.ts';
+import {
+  type Input,
+  inputOf,
+  type OperationVisitor,
+  readers,
+  type ReadOptions,
+  readInput,
+  visitOperations,
+} from './input.ts';
 import { Intake } from './intake.ts';
 import type { Operation } from './operation.generated.ts';
 import { OutcomeLog } from './outcome-log.ts';
-import { LineSkipper, OperationReader, RowReader } from './rows.ts';
+import { LineSkipper, RowReader } from './rows.ts';
 import { locateInReport } from './run-folder.ts';
 import { nameOf, openSource, type Source } from './source.ts';
 
@@ -72,35 +80,9 @@ export function historyFrom(records: readonly OperationRecord[]): History {
 export async function readOperations(
   source: Source,
   options: ReadOptions,
-  visit: (operation: Operation, line: number) => void,
+  visit: OperationVisitor,
 ): Promise<{ readonly hasRealTime: boolean }> {
-  return within(source, async () => visitOperations(await openSource(source, options.live?.()), options, visit));
-}
-
-/**
- * `readOperations` for a reader that may stop early: `onOutcomes` is called at the start, with a log that then grows,
- * and `visit` learns at once whether the file records real time. Like `readColumns`, it reads usual lines without a parser.
- */
-export async function streamOperations(
-  source: Source,
-  options: ReadOptions,
-  visit: (operation: Operation, line: number, hasRealTime: boolean) => void,
-): Promise<void> {
-  await within(source, async () => {
-    const outcomes = new OutcomeLog(options.outageNanos);
-    options.onOutcomes?.(outcomes);
-    const input = await open(source, options);
-    const { lines, chunks, intake } = input;
-    const processes = new Processes();
-    let position = 0;
-    const take = (operation: Operation, line: number, hasRealTime = true): void => {
-      processes.add(operation, position++);
-      outcomes.push(operation);
-      visit(operation, line, hasRealTime);
-    };
-    if (lines === undefined) await readRecords(input, take);
-    else await lines.read(chunks, unusualLines(input), new OperationReader(intake, lines, take), take);
-  });
+  return within(source, async () => visitOperations(await open(source, options), options, visit));
 }
 
 /**
@@ -112,19 +94,18 @@ export async function streamOperations(
 export async function readColumns(source: Source, options: ReadOptions = {}): Promise<Columns> {
   return within(source, async () => {
     const input = await open(source, options);
-    const { lines, chunks, intake } = input;
-    const builder = new ColumnsBuilder(lines === undefined ? 0 : expectedLines(input));
+    const builder = new ColumnsBuilder(input.lines === undefined ? 0 : expectedLines(input));
     const outcomes = options.onOutcomes && new OutcomeLog(options.outageNanos);
     const take = (operation: Operation): void => {
       builder.push(operation);
       outcomes?.push(operation);
     };
-    if (lines !== undefined)
-      await lines.read(chunks, unusualLines(input), new RowReader(intake, builder, lines, outcomes), take);
-    else {
-      const { hasRealTime } = await readRecords(input, take);
-      if (!hasRealTime) throw new HistoryError(NO_REAL_TIME);
-    }
+    const { hasRealTime } = await readInput(
+      input,
+      (lines) => new RowReader(input.intake, builder, lines, outcomes),
+      take,
+    );
+    if (!hasRealTime) throw new HistoryError(NO_REAL_TIME);
     if (outcomes) options.onOutcomes?.(outcomes);
     return builder.finish();
   });
@@ -153,21 +134,14 @@ export async function findOperations(
   const missing = new Set(indices);
   const allFound = new Error('all operations were found');
   const input = await open(source, options);
-  const { lines, chunks, intake } = input;
+  const { intake } = input;
   const take = (operation: Operation, line: number): void => {
     if (isNemesis(operation.process)) events.push({ ...operation, process: 'nemesis' });
     if (missing.delete(operation.index)) operations.push({ operation, line });
     if (missing.size === 0) throw allFound;
   };
   try {
-    if (lines === undefined) await readRecords(input, take);
-    else
-      await lines.read(
-        chunks,
-        unusualLines(input),
-        new LineSkipper(intake, lines.scanner(intake.independent), missing),
-        take,
-      );
+    await readInput(input, (lines) => new LineSkipper(intake, lines.scanner(intake.independent), missing), take);
   } catch (error) {
     if (error !== allFound) throw error;
   }
@@ -189,13 +163,6 @@ const NEWLINE = 10;
 
 async function open(source: Source, options: ReadOptions): Promise<Input> {
   return inputOf(await openSource(source, options.live?.()), options);
-}
-
-/** Accepts the lines that the fast reader leaves to the parser. Their times may have any form that `readRecords` accepts. */
-function unusualLines({ intake }: Input): Pick<Intake, 'accept'> {
-  if (!intake.renumber) return intake;
-  const records = new ForeignRecords(() => undefined, {});
-  return { accept: (record) => intake.accept(records.withTime(record, intake.sequence.isTimed)) };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { ValueTable } from './canonical.ts';
 import type { ColumnsBuilder } from './columns.ts';
+import type { RecordSink } from './format.ts';
 import { locate } from './history-error.ts';
 import type { Intake } from './intake.ts';
 import { FIELD, type LineScanner, NO_MATCH, type ScannedValue } from './line-scanner.ts';
@@ -16,13 +17,8 @@ export interface LineFormat {
   scanner(pairs: boolean): LineScanner;
   /** Parses an array; may throw any error. */
   parse(text: string): unknown;
-  /** Offers each line to `usual`, and passes the operations of the lines that it rejects to `take`. */
-  read(
-    chunks: AsyncIterable<Uint8Array>,
-    intake: Pick<Intake, 'accept'>,
-    usual: UsualLines,
-    take: (operation: Operation, line: number) => void,
-  ): Promise<void>;
+  /** Offers each line to `usual`, and passes the records of the lines that it rejects to `sink`. */
+  read(chunks: AsyncIterable<Uint8Array>, usual: UsualLines, sink: RecordSink): Promise<void>;
 }
 
 /** Handles lines of the usual form, without an object for each. */
@@ -33,7 +29,7 @@ export interface UsualLines {
   readUsual(start: number, line: number): number;
 }
 
-/** Offers each line to `usual`, and passes the text of those that it rejects to `parse`. */
+/** Offers each line to `usual`, and passes those that it rejects, with their white space, to `parse`. */
 export async function readLines(
   chunks: AsyncIterable<Uint8Array>,
   usual: UsualLines,
@@ -170,7 +166,7 @@ export class OperationReader implements UsualLines {
   readUsual(start: number, line: number): number {
     const { independent, sequence } = this.#intake;
     let next = this.#scanner.scan(start);
-    if (next === NO_MATCH && !independent) next = (this.#scanner = this.#plain).scan(start);
+    if (next === NO_MATCH && !independent && this.#scanner.pairs) next = (this.#scanner = this.#plain).scan(start);
     if (next === NO_MATCH) return NO_MATCH;
     const scanner = this.#scanner;
     const hasKeyField = (scanner.fields & FIELD.key) !== 0;

@@ -12,6 +12,9 @@ import { errorOf, rejectionOf } from '../helpers/error-of.ts';
 import { streamText } from '../helpers/text-stream.ts';
 import { scaled } from '../helpers/scale.ts';
 
+/** A conversion, even an empty one, sends every line through the parser. */
+const PARSER = { names: {} };
+
 /** The reference implementation of the byte scanner: every line through JSON.parse and an operation object. */
 function readSlowly(text: string, independent: boolean): Columns {
   const builder = new ColumnsBuilder();
@@ -155,6 +158,17 @@ test('the byte scanner and JSON.parse give the same columns, or the same error',
   expect(whole).toBeGreaterThan(scaled(100));
 });
 
+test('the byte scanner and JSON.parse give the same operations, or the same error', async () => {
+  await fc.assert(
+    fc.asyncProperty(anyLines, async ({ lines, independent }) => {
+      const read = (options = {}) =>
+        readHistory(streamText(textOf(lines)), { ...options, independent, format: 'jsonl' }).catch(String);
+      expect(await read()).toEqual(await read(PARSER));
+    }),
+    { numRuns: scaled(200) },
+  );
+});
+
 function isWhole(history: History): boolean {
   return history.operations.length > 0;
 }
@@ -183,8 +197,9 @@ test('the EDN scanner and parser give the same columns, even for multi-line maps
           isBroken && at % 3 === 1 ? line.replaceAll(/, (?=:)/g, ',\n ') : line,
         );
         const text = lines.map((line) => `${line}\n`).join('');
-        const parsed = columnsOf(await readHistory(streamText(text, chunkBytes)));
-        expect(await readColumns(streamText(text, chunkBytes))).toEqual(parsed);
+        const parsed = await readHistory(streamText(text, chunkBytes), PARSER);
+        expect(await readHistory(streamText(text, chunkBytes))).toEqual(parsed);
+        expect(await readColumns(streamText(text, chunkBytes))).toEqual(columnsOf(parsed));
       },
     ),
   );
@@ -196,6 +211,7 @@ test.each([
   '{:process 0, :type :ok, :f :read, :value [:r 1 {:a 2}]}',
   '{:process 0, :type :ok, :f :read, :value "a,b}"}',
   '{:process 0, :type :ok, :f :read, :value "ä\\n"}',
+  '{:process 0, :type :ok, :f :read, :value "two \n\n lines"}',
   '{:process 0, :type :ok, :f :read, :value :ns/word}',
   '{:process 0, :type :ok, :f :read, :value ::word}',
   '{:process 0, :type :ok, :f :read, :value nil, :error [:x]}',
@@ -215,6 +231,6 @@ test.each([
     const error = await rejectionOf(read());
     return error ?? (await read());
   };
-  const parsed = await outcome(async () => columnsOf(await readHistory(streamText(text))));
+  const parsed = await outcome(async () => columnsOf(await readHistory(streamText(text), PARSER)));
   expect(await outcome(() => readColumns(streamText(text)))).toEqual(parsed);
 });

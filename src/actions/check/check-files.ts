@@ -1,12 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { checkGuarantees, resultOf } from '../../checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../checkers/core/claims/labels.ts';
+import type { HistoryFile } from '../../checkers/core/history-file.ts';
+import { OperationMonitor } from '../../checkers/core/online/monitor.ts';
 import { combinedVerdict, overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
 import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import { History } from '../../history/history.ts';
-import { locate } from '../../history/history-error.ts';
+import { HistoryError, locate } from '../../history/history-error.ts';
 import { stringifyDocument } from '../../history/json/exact-json.ts';
 import type { OutcomeLog } from '../../history/outcome-log.ts';
 import { locateInFile } from '../../history/read.ts';
@@ -85,6 +87,24 @@ function verdictOnFile(findings: readonly Finding[], job: Job): VerdictKind {
   return verdictOnAll([...groups.values()].map((group) => combinedVerdict(group)));
 }
 
+/** Checks a file without keeping its operations. Returns undefined if the check needs the whole history. */
+async function checkWhileReading(file: HistoryFile, claim: Check['claim']): Promise<readonly Finding[] | undefined> {
+  const [guarantee, ...others] = claim.guarantees;
+  if (guarantee === undefined) return file.operations(() => undefined).then(() => []);
+  if (others.length > 0) return undefined;
+  if (guarantee.checkFile !== undefined) return [resultOf(guarantee, await guarantee.checkFile(file))];
+  if (guarantee.online?.isExact !== true || !file.isRegular) return undefined;
+  const monitor = new OperationMonitor(guarantee.online.start());
+  try {
+    const { hasRealTime } = await file.operations((operation) => monitor.take(operation));
+    return hasRealTime ? [resultOf(guarantee, monitor.end())] : undefined;
+  } catch (error) {
+    // The invalid entry may precede the current line, and only the whole history can locate it.
+    if (error instanceof HistoryError || error instanceof TypeError) return undefined;
+    throw error;
+  }
+}
+
 /** Writes the first reported cycle as a graph, or reports that there is none. */
 function writeCycle(file: string, history: History, findings: readonly Finding[], terminal: Terminal): void {
   const anomalies = findings.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? verdict.anomalies : []));
@@ -157,15 +177,13 @@ export async function checkFiles(
   async function checkOne(job: Job): Promise<Checked> {
     const { file, read, claim } = job;
     const source = historyFile(file, read, options.threads);
-    const [guarantee, ...others] = claim.guarantees;
-    const isStreamed = guarantee === undefined || (guarantee.checkFile !== undefined && others.length === 0);
+    const needsHistory = job.needsHistory || (options.dot ?? options.out) !== undefined;
     try {
-      if (!isStreamed || job.needsHistory || (options.dot ?? options.out) !== undefined) {
+      const findings = needsHistory ? undefined : await checkWhileReading(source, claim);
+      if (findings === undefined) {
         const history = await source.history();
         return { findings: await finish(job, history, checkGuarantees(history, claim)) };
       }
-      if (guarantee === undefined) await source.operations(() => undefined);
-      const findings = guarantee === undefined ? [] : [resultOf(guarantee, await guarantee.checkFile!(source))];
       const reports = new History(job.outcomes().brokenInvariants, { approximateTime: true });
       const invariants = checkGuarantees(reports, { guarantees: [] });
       return { findings: [...findings, ...invariants, ...(await checkProgress(job, undefined))] };

@@ -6,7 +6,7 @@ import type { Verdict } from '../../checkers/core/verdict.ts';
 import type { History } from '../../history/history.ts';
 import { HistoryError, locate } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { streamOperations } from '../../history/read.ts';
+import { readOperations } from '../../history/read.ts';
 import { openSource, STANDARD_INPUT } from '../../history/source.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import type { Terminal } from '../../report/terminal.ts';
@@ -87,7 +87,7 @@ export async function checkOnline(
       ? run.note(`waiting for ${input.minHeadLines} lines, to infer the unit of their times; or set --time-unit`)
       : run.checkAll();
   try {
-    await streamOperations(file, check.read, (operation, line, hasRealTime) => {
+    await readOperations(file, check.read, (operation, line, hasRealTime) => {
       input.status.countEntry();
       run.take(operation, line, hasRealTime);
     });

@@ -1,7 +1,8 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { operationNoun } from '../../history/text/operation-sentence.ts';
+import { type Citable, cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { NANOS_PER_MILLI } from '../../support/units.ts';
 import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings } from '../core/findings.ts';
@@ -33,33 +34,39 @@ export const SET_FULL: Guarantee = {
     unexpected: 'A read returned an element that no client had added.',
     'aborted-read': 'A read returned an element although its addition failed.',
   },
-  ...checkedOnline('every element, with its additions, and the latest read', () => new SetCheck()),
+  ...checkedOnline('every element and the latest read', () => new SetCheck()),
 };
 
-/** The part of an entry that is needed to cite it. The entry of a read holds the whole set. */
-type Moment = Pick<Operation, 'index' | 'time' | 'process' | 'f'>;
-
+/** A set may have millions of elements, so an acknowledged one keeps a few numbers instead of its entries. */
 interface Element {
   readonly value: unknown;
+  /** The addition that explanations cite: the first to be acknowledged, or else the first to begin. */
+  f: string;
+  process: Operation['process'];
+  invokeIndex: number;
+  okIndex: number | undefined;
+  /** The first completion that proved that the element exists: an acknowledgement or a read. */
+  proofIndex: number | undefined;
+  proofNanos: number;
+  /** The number of the latest read that returned it. */
+  seenIn: number;
+  /** Of the reads that lacked it after its proof: the latest invocation, and the earliest read that is marked final. */
+  missed: { latest: Operation; final?: Invocation } | undefined;
+  /** Released once an addition is acknowledged and no read is in doubt. */
+  sources: Sources | undefined;
+}
+
+interface Sources {
   /** In the order of their invocations. */
   readonly adds: Invocation[];
-  /** The addition that was acknowledged first. */
-  acknowledged: Invocation | undefined;
-  /** The first completion that proved that the element exists: an acknowledgement or a read. */
-  proof: Moment | undefined;
-  /** The invocation of the latest read that lacked it after its proof, and the earliest such read that is marked final. */
-  missedBy: Moment | undefined;
-  lostIn: Invocation | undefined;
-  /** The first read that returned it while all of its additions could still fail. Later reads have no fewer sources. */
+  /** The first read that returned the element while all additions could still fail. Later reads have no fewer sources. */
   doubt: Invocation | undefined;
 }
 
 /** An element of a read that is wrong by itself. */
-interface WrongElement {
-  readonly kind: 'duplicate' | 'unexpected' | 'aborted-read';
-  readonly read: Invocation;
-  readonly value: unknown;
-}
+type WrongElement = { readonly read: Invocation; readonly value: unknown } & (
+  { readonly kind: 'duplicate' | 'unexpected' } | { readonly kind: 'aborted-read'; readonly add: Invocation }
+);
 
 class SetCheck implements IncrementalCheck {
   readonly #elements = new Map<unknown, Element>();
@@ -81,11 +88,14 @@ class SetCheck implements IncrementalCheck {
       return () => this.#completeRead(call);
     }
     if (f !== 'add' && f !== 'broadcast') return undefined;
-    const unproven = { acknowledged: undefined, proof: undefined, missedBy: undefined, lostIn: undefined };
-    const known = this.#elements.get(identityOf(value));
-    const element = known ?? { value, adds: [call], ...unproven, doubt: undefined };
-    if (known === undefined) this.#elements.set(identityOf(value), element);
-    else known.adds.push(call);
+    const identity = identityOf(value);
+    const known = this.#elements.get(identity);
+    const element = known ?? elementOf(call.invoke);
+    if (known === undefined) {
+      this.#elements.set(identity, element);
+      // As part of the element's literal, V8 would allocate these short-lived objects in its old generation.
+      element.sources = { adds: [call], doubt: undefined };
+    } else known.sources?.adds.push(call);
     return () => this.#completeAddition(call, element);
   }
 
@@ -102,19 +112,19 @@ class SetCheck implements IncrementalCheck {
     const counts = { checkedElements: 0, staleElements: 0, millisecondsUntilStable: 0 };
     const added = { elements: 0, acknowledged: 0 };
     for (const element of this.#elements.values()) {
-      const { adds, acknowledged, proof, missedBy, lostIn } = element;
-      if (adds.some(({ outcome }) => outcome !== 'fail')) added.elements++;
-      if (acknowledged !== undefined) added.acknowledged++;
-      if (proof === undefined || proof.index > lastFinal) continue;
+      const { sources, okIndex, proofIndex, proofNanos, missed } = element;
+      if (okIndex !== undefined || sources!.adds.some(({ outcome }) => outcome !== 'fail')) added.elements++;
+      if (okIndex !== undefined) added.acknowledged++;
+      if (proofIndex === undefined || proofIndex > lastFinal) continue;
       counts.checkedElements++;
-      if (missedBy === undefined) continue;
-      const final = missedBy.index === unmarkedFinal?.invoke.index ? unmarkedFinal : lostIn;
+      if (missed === undefined) continue;
+      const final = missed.latest === unmarkedFinal?.invoke ? unmarkedFinal : missed.final;
       if (final !== undefined) {
         if (!lost.has(final)) lost.set(final, []);
         lost.get(final)!.push(element);
       } else {
         counts.staleElements++;
-        const millis = Math.ceil((missedBy.time - proof.time) / NANOS_PER_MILLI);
+        const millis = Math.ceil((missed.latest.time - proofNanos) / NANOS_PER_MILLI);
         if (this.#hasTimes) counts.millisecondsUntilStable = Math.max(counts.millisecondsUntilStable, millis);
       }
     }
@@ -138,13 +148,19 @@ class SetCheck implements IncrementalCheck {
   }
 
   #completeAddition(add: Invocation, element: Element): void {
-    if (add.outcome === 'ok') {
-      element.acknowledged ??= add;
-      element.proof ??= resultOf(add);
+    const { sources } = element;
+    if (add.outcome === 'ok' && element.okIndex === undefined) {
+      element.f = add.invoke.f;
+      element.process = add.invoke.process;
+      element.invokeIndex = add.invoke.index;
+      element.okIndex = resultOf(add).index;
     }
-    const { doubt } = element;
-    element.doubt = undefined;
+    if (add.outcome === 'ok') prove(element, add);
+    if (sources === undefined) return;
+    const { doubt } = sources;
+    sources.doubt = undefined;
     if (doubt !== undefined) this.#checkSource(doubt, element);
+    if (element.okIndex !== undefined && sources.doubt === undefined) element.sources = undefined;
   }
 
   #completeRead(read: Invocation): void {
@@ -156,75 +172,100 @@ class SetCheck implements IncrementalCheck {
     if (invoke.index > (this.#lastRead?.invoke.index ?? -1)) this.#lastRead = read;
     if (isFinal) this.#markedReads++;
     if (isFinal) this.#lastMarked = Math.max(this.#lastMarked, invoke.index);
-    const found = this.#scan(read);
-    const start = momentOf(invoke);
-    for (const [identity, element] of this.#elements) {
-      if ((element.proof?.index ?? Infinity) > invoke.index || found.has(identity)) continue;
-      if (invoke.index > (element.missedBy?.index ?? -1)) element.missedBy = start;
-      if (isFinal && invoke.index < (element.lostIn?.invoke.index ?? Infinity)) element.lostIn = read;
+    this.#scan(read);
+    for (const element of this.#elements.values()) {
+      if (element.seenIn === this.#reads || (element.proofIndex ?? Infinity) > invoke.index) continue;
+      const missed = (element.missed ??= { latest: invoke });
+      if (invoke.index > missed.latest.index) missed.latest = invoke;
+      if (isFinal && invoke.index < (missed.final?.invoke.index ?? Infinity)) missed.final = read;
       this.#isLost ||= isFinal;
     }
   }
 
-  /** Checks what one read shows by itself, and returns the identities of its elements. */
-  #scan(read: Invocation): ReadonlySet<unknown> {
-    const found = new Set<unknown>();
-    const end = momentOf(resultOf(read));
+  /** Checks what one read shows by itself, and marks its elements as seen. */
+  #scan(read: Invocation): void {
+    const unexpected = new Set<unknown>();
     for (const value of listOf(resultOf(read))) {
       const identity = identityOf(value);
       const element = this.#elements.get(identity);
-      if (found.has(identity)) this.#wrong.push({ kind: 'duplicate', read, value });
-      else if (element === undefined) this.#wrong.push({ kind: 'unexpected', read, value });
-      else if (element.acknowledged === undefined) {
-        element.proof ??= end;
+      if (element === undefined) {
+        this.#wrong.push({ kind: unexpected.has(identity) ? 'duplicate' : 'unexpected', read, value });
+        unexpected.add(identity);
+        continue;
+      }
+      if (element.seenIn === this.#reads) this.#wrong.push({ kind: 'duplicate', read, value });
+      else if (element.okIndex === undefined) {
+        prove(element, read);
         this.#checkSource(read, element);
       }
-      found.add(identity);
+      element.seenIn = this.#reads;
     }
-    return found;
   }
 
   /** Checks that an addition which began before a read returned did not fail. */
   #checkSource(read: Invocation, element: Element): void {
     const end = resultOf(read).index;
-    const possible = element.adds.filter(({ invoke, outcome }) => invoke.index < end && outcome !== 'fail');
+    const begun = element.sources!.adds.filter(({ invoke }) => invoke.index < end);
+    const possible = begun.filter(({ outcome }) => outcome !== 'fail');
     if (possible.length === 0) {
-      this.#wrong.push({ kind: 'aborted-read', read, value: element.value });
-      if (element.proof?.index === end) element.proof = element.missedBy = element.lostIn = undefined;
-    } else if (possible.every(({ completion }) => completion === undefined)) element.doubt ??= read;
+      this.#wrong.push({ kind: 'aborted-read', read, value: element.value, add: begun.at(-1)! });
+      if (element.proofIndex === end) element.proofIndex = element.missed = undefined;
+    } else if (possible.every(({ completion }) => completion === undefined)) element.sources!.doubt ??= read;
   }
 }
 
-function momentOf({ index, time, process, f }: Operation): Moment {
-  return { index, time, process, f };
+function elementOf({ value, f, process, index }: Operation): Element {
+  return {
+    value,
+    f,
+    process,
+    invokeIndex: index,
+    okIndex: undefined,
+    proofIndex: undefined,
+    proofNanos: 0,
+    seenIn: 0,
+    missed: undefined,
+    sources: undefined,
+  };
 }
 
-function describeWrong({ kind, read, value }: WrongElement, elements: ReadonlyMap<unknown, Element>): Sentence {
+function prove(element: Element, call: Invocation): void {
+  if (element.proofIndex !== undefined) return;
+  element.proofIndex = resultOf(call).index;
+  element.proofNanos = resultOf(call).time;
+}
+
+function citeAddition({ value, f, process, invokeIndex: index, okIndex, sources }: Element): Citable {
+  if (okIndex === undefined) return sources!.adds[0]!;
+  const invoke: Operation = { index, time: index, process, type: 'invoke', f, value };
+  return { ...cite.operation(invoke, operationNoun({ invoke })), operations: [index, okIndex] };
+}
+
+function describeWrong(wrong: WrongElement, elements: ReadonlyMap<unknown, Element>): Sentence {
+  const { kind, read, value } = wrong;
   if (kind === 'duplicate') return sentence`${read} returned ${cite.value(value)} more than once.`;
-  const adds = elements.get(identityOf(value))?.adds;
-  if (adds === undefined) return describeUnexpected(read, value, elements);
-  if (kind === 'unexpected') return sentence`${read} returned ${cite.value(value)} before ${adds[0]!} began.`;
-  const add = adds.findLast(({ invoke }) => invoke.index < resultOf(read).index)!;
-  return sentence`${read} returned ${cite.value(value)}, although ${add} ${cite.outcome(add)}.`;
-}
-
-function describeUnexpected(read: Invocation, value: unknown, elements: ReadonlyMap<unknown, Element>): Sentence {
+  if (kind === 'aborted-read')
+    return sentence`${read} returned ${cite.value(value)}, although ${wrong.add} ${cite.outcome(wrong.add)}.`;
+  const element = elements.get(identityOf(value));
+  if (element !== undefined)
+    return sentence`${read} returned ${cite.value(value)} before ${citeAddition(element)} began.`;
   const alike = elements.get(identityOf(withOtherType(value)));
   return alike === undefined
     ? sentence`${read} returned ${cite.value(value)}, which no client added.`
-    : sentence`${read} returned ${cite.literal(value)}, which no client added; ${alike.acknowledged ?? alike.adds[0]!} differs only in its type.`;
+    : sentence`${read} returned ${cite.literal(value)}, which no client added; ${citeAddition(alike)} differs only in its type.`;
 }
 
 function describeLoss(read: Invocation, missing: readonly Element[]): Anomaly {
-  const { value, acknowledged, proof } = missing[0]!;
+  const { value, process, okIndex, proofIndex } = missing[0]!;
+  const proof = cite.entries({ index: proofIndex!, process });
   const values = cite.list(
     missing.map((element) => cite.value(element.value)),
     MAX_LISTED,
   );
   const reason =
-    proof!.f === 'read'
-      ? sentence`an earlier read had returned ${cite.value(value)}${cite.entries(proof!)}`
-      : sentence`${acknowledged!} had been acknowledged${cite.entries(proof!)}`;
+    proofIndex === okIndex
+      ? sentence`${citeAddition(missing[0]!)} had been acknowledged${proof}`
+      : sentence`an earlier read had returned ${cite.value(value)}${proof}`;
   return {
     kind: 'lost',
     ...sentence`${read} is a final read and is missing ${values}, although ${reason}.`,

@@ -1,7 +1,6 @@
 import { CLOSING, EdnParser, EdnText, END_OF_TEXT, NEED_MORE } from './edn-parser.ts';
 import { EdnLineScanner } from './line-scanner.ts';
-import type { RecordSink } from '../format.ts';
-import { locate } from '../history-error.ts';
+import { locating, type RecordSink } from '../format.ts';
 import { NO_MATCH } from '../line-scanner.ts';
 import { INVOKE } from '../operation.ts';
 import { type LineFormat, readLines } from '../rows.ts';
@@ -14,21 +13,8 @@ const BRACKET = 91;
 export async function readEdn(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const source = new EdnText();
   const forms = new EdnForms(source, sink);
-  let pending = '';
-  for await (const text of decodeText(chunks, () => source.lineAt(source.position))) {
-    pending += text;
-    const unread = source.text.length - source.position;
-    // An incomplete form is parsed again only once the text has doubled or is too long, so that a huge form takes
-    // linear time. An empty chunk is a pause of the input.
-    if (text !== '' && pending.length < unread && !isLongOperation(unread + pending.length)) continue;
-    source.append(pending);
-    pending = '';
-    forms.drain();
-    rejectLongOperation(source.text.length - source.position, { line: source.lineAt(source.position) });
-  }
-  source.append(pending);
-  source.ended = true;
-  forms.drain();
+  for await (const text of decodeText(chunks, () => source.lineAt(source.position))) forms.push(text);
+  forms.end();
 }
 
 const NEWLINE = 10;
@@ -49,27 +35,26 @@ export function isOneMapPerLine(head: Uint8Array): boolean {
 export const ednLines: LineFormat = {
   scanner: (pairs) => new EdnLineScanner(pairs),
   parse: parseForm,
-  read: async (chunks, intake, usual, take) => {
+  read: async (chunks, usual, sink) => {
     const source = new EdnText();
-    const forms = new EdnForms(source, (record, line) => {
-      try {
-        take(intake.accept(record), line);
-      } catch (error) {
-        throw locate(error, { line });
-      }
-    });
+    const forms = new EdnForms(source, locating(sink));
     const readUsual = (start: number, line: number): number => {
       const next = source.isOpen || forms.isClosed ? NO_MATCH : usual.readUsual(start, line);
       if (next !== NO_MATCH) forms.begin();
       return next;
     };
-    await readLines(chunks, { open: (bytes) => usual.open(bytes), readUsual }, (text, line) => {
+    // A pause has no lines, so `readLines` would not report it.
+    async function* watchPauses(): AsyncGenerator<Uint8Array> {
+      for await (const chunk of chunks) {
+        if (chunk.length === 0) forms.push('');
+        yield chunk;
+      }
+    }
+    await readLines(watchPauses(), { open: (bytes) => usual.open(bytes), readUsual }, (text, line) => {
       source.resume(line);
-      source.append(`${text}\n`);
-      forms.drain();
+      forms.push(text);
     });
-    source.ended = true;
-    forms.drain();
+    forms.end();
   },
 };
 
@@ -87,6 +72,8 @@ class EdnForms {
   readonly #parser: EdnParser;
   /** Position at which the parser restarts after it ran out of text. */
   #formStart = 0;
+  /** Text that continues an incomplete form, and that the parser has not seen yet. */
+  #pending = '';
   #started = false;
   /** The opening bracket of the collection whose elements are the records. */
   #opener: number | undefined;
@@ -112,8 +99,29 @@ class EdnForms {
     this.#started = true;
   }
 
+  /**
+   * Takes more text; an empty one is a pause of the input. Until a pause, an incomplete form is parsed again only once
+   * its text has doubled or is too long, so that a huge form takes linear time.
+   */
+  push(text: string): void {
+    const source = this.#source;
+    this.#pending += text;
+    const unread = source.text.length - source.position;
+    const mayWait = this.#pending.length < unread && !isLongOperation(unread + this.#pending.length);
+    if (text !== '' && mayWait && source.isOpen) return;
+    this.#drain();
+    rejectLongOperation(source.text.length - source.position, { line: source.lineAt(source.position) });
+  }
+
+  end(): void {
+    this.#source.ended = true;
+    this.#drain();
+  }
+
   /** Passes on each complete form. */
-  drain(): void {
+  #drain(): void {
+    this.#source.append(this.#pending);
+    this.#pending = '';
     try {
       while (this.#takeForm());
     } catch (error) {

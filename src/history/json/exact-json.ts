@@ -3,8 +3,11 @@ import { HistoryError, show } from '../history-error.ts';
 import type { Operation } from '../operation.generated.ts';
 import { orderFields } from '../operation.ts';
 
-/** Detects texts with numbers that `JSON.parse` may round: integers from 9e15, or a three-digit exponent. */
-const LARGE_NUMBER = /\d{17}|9\d{15}|[eE]\+?\d{3}/;
+/**
+ * Detects texts with numbers that `JSON.parse` may round: integers from 9e15, or a three-digit exponent. V8 searches for
+ * repeated `\d` four times faster than for `\d{17}`.
+ */
+const LARGE_NUMBER = new RegExp(`${'\\d'.repeat(17)}|9${'\\d'.repeat(15)}|[eE]\\+?\\d{3}`);
 const TOKEN = /"(?:[^"\\]|\\.)*"|[^\s[\]{},:"]+|[[\]{},:]/g;
 const INTEGER = /^-?\d+$/;
 
@@ -92,7 +95,8 @@ function formatJson(value: unknown, field: string, depth = 0): string {
  */
 export function stringifyJson(value: unknown): string {
   if (typeof value === 'bigint') return String(value);
-  if (Array.isArray(value)) return `[${value.map(stringifyJson).join(',')}]`;
+  if (Array.isArray(value) && value.some((item) => typeof item === 'object' || typeof item === 'bigint'))
+    return `[${value.map(stringifyJson).join(',')}]`;
   if (!isPlainObject(value)) return JSON.stringify(value) ?? 'null';
   const entries = Object.entries(value).filter(([, item]) => item !== undefined);
   return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${stringifyJson(item)}`).join(',')}}`;

@@ -25,8 +25,9 @@ export function parseLine(text: string, line: number, ended: boolean): unknown {
 export const jsonLines: LineFormat = {
   scanner: (pairs) => new JsonLineScanner(pairs),
   parse: parseJson,
-  read: (chunks, intake, usual, take) =>
+  read: (chunks, usual, sink) =>
     readLines(chunks, usual, (text, line, ended) => {
-      if (text !== '') take(intake.accept(parseLine(text, line, ended)), line);
+      const content = text.trim();
+      if (content !== '') sink(parseLine(content, line, ended), line);
     }),
 };

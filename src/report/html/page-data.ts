@@ -1,3 +1,4 @@
+import { identityOf } from '../../history/canonical.ts';
 import { History } from '../../history/history.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
@@ -80,30 +81,20 @@ function packHistory({ operations }: History): HistoryColumns {
   const values = new Interner<unknown>();
   const extras = new Interner<unknown>();
   extras.numberOf({});
-  let last = 0;
-  const lines = operations.map(({ index: _, time, process, type, f, value, ...extra }) => {
-    const elapsed = time - last;
-    last = time;
-    return {
-      process: processes.numberOf(process),
-      f: names.numberOf(f),
-      value: values.numberOf(value),
-      extra: extras.numberOf(extra),
-      type: TYPES.indexOf(type),
-      elapsed,
-    };
-  });
   return {
     processes: processes.items,
     names: names.items,
     values: values.items,
     extras: extras.items,
-    process: lines.map((line) => line.process),
-    f: lines.map((line) => line.f),
-    value: lines.map((line) => line.value),
-    extra: lines.map((line) => line.extra),
-    type: lines.map((line) => line.type),
-    elapsed: lines.map((line) => line.elapsed),
+    process: operations.map(({ process }) => processes.numberOf(process)),
+    f: operations.map(({ f }) => names.numberOf(f)),
+    value: operations.map(({ value }) => values.numberOf(value)),
+    extra: operations.map(
+      ({ index: _index, time: _time, process: _process, type: _type, f: _f, value: _value, ...extra }) =>
+        extras.numberOf(extra),
+    ),
+    type: operations.map(({ type }) => TYPES.indexOf(type)),
+    elapsed: operations.map(({ time }, position) => time - (operations[position - 1]?.time ?? 0)),
     ...(operations.some(({ index }, position) => index !== position)
       ? { index: operations.map(({ index }) => index) }
       : {}),
@@ -205,13 +196,13 @@ function unpackTrace(columns: TraceColumns): TracedRun {
 /** Numbers equal plain values equally, in the order of their first appearance. */
 class Interner<T> {
   readonly items: T[] = [];
-  readonly #numbers = new Map<string, number>();
+  readonly #numbers = new Map<unknown, number>();
 
   numberOf(item: T): number {
-    const text = stringifyJson(item);
-    const known = this.#numbers.get(text);
+    const identity = typeof item === 'object' && item !== null ? stringifyJson(item) : identityOf(item);
+    const known = this.#numbers.get(identity);
     if (known !== undefined) return known;
-    this.#numbers.set(text, this.items.length);
+    this.#numbers.set(identity, this.items.length);
     return this.items.push(item) - 1;
   }
 }

@@ -108,7 +108,8 @@ async function tryFile(sample: Sample): Promise<string | undefined> {
 async function expectAgreement(sample: Sample): Promise<void> {
   const { bytes, system, random, tally } = sample;
   // Both get the same first piece, from which the format is recognised.
-  const history = await readHistory(streamBytes(bytes, HEAD_BYTES)).catch(refusalOf);
+  // A conversion, even an empty one, sends every line through the parser.
+  const history = await readHistory(streamBytes(bytes, HEAD_BYTES), { names: {} }).catch(refusalOf);
   const columns = await readColumns(Readable.from(piecesOf(bytes, random))).catch(refusalOf);
   count(tally, typeof history === 'string' ? 'files refused' : 'files read');
   if (typeof history === 'string') {

@@ -16,3 +16,8 @@ test.each([readHistory, readColumns])(
     );
   },
 );
+
+test('recognizes a history without invocations after many entries of the nemesis', async () => {
+  const text = `${LINES[0]!.repeat(40)}{"process":0,"type":"ok","f":"read","value":1}\n`;
+  expect(await readHistory(Readable.from([Buffer.from(text)]))).toMatchObject({ hasRealTime: false });
+});

@@ -7,6 +7,8 @@ export interface OnlineCheck {
   /** The data that the check keeps in memory, as a noun phrase. */
   readonly keeps: string;
   readonly start: () => IncrementalCheck;
+  /** Set if it ends with the same result as the guarantee's `check`, so that a file need not be loaded into memory. */
+  readonly isExact?: boolean;
 }
 
 /** The state of a check of one history. */
@@ -59,7 +61,7 @@ export function checkedOnline(
   keeps: string,
   start: () => IncrementalCheck,
 ): { readonly online: OnlineCheck; readonly check: (history: History) => Verdict } {
-  return { online: { keeps, start }, check: (history) => foldHistory(history, start()) };
+  return { online: { keeps, start, isExact: true }, check: (history) => foldHistory(history, start()) };
 }
 
 /** The same check with some methods replaced. `annotate` changes the verdicts of the remaining ones. */

@@ -58,7 +58,7 @@ export class OperationMonitor implements Monitor {
   add(entry: Operation): Violated | undefined {
     if (this.#verdict !== undefined) throw new TypeError('cannot add an operation to a monitor after end()');
     if (this.#violation !== undefined) return this.#violation;
-    this.#take(entry);
+    this.take(entry);
     this.#violation = this.#check.violation(false);
     if (this.#violation === undefined && this.#length % this.#window === 0) {
       this.#check.forget?.(this.#windowStart);
@@ -76,7 +76,8 @@ export class OperationMonitor implements Monitor {
     return (this.#verdict ??= this.#violation ?? this.#check.end());
   }
 
-  #take(entry: Operation): void {
+  /** Passes an entry to the check, without looking for a violation or releasing old entries. */
+  take(entry: Operation): void {
     const { process, type } = entry;
     const client = this.#processes.idOf(process);
     this.#processes.add(entry, this.#length++);

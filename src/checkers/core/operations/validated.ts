@@ -61,7 +61,8 @@ function validating(check: IncrementalCheck, validator: Validator): IncrementalC
 class Validator {
   readonly #rules: CallRules;
   readonly #requireUniformKeys = requireUniformKeys();
-  readonly #open = new Set<Invocation>();
+  /** By process. Entries are overwritten, since deletions make V8 reallocate the table every few calls. */
+  readonly #open = new Map<unknown, Invocation | undefined>();
   readonly #unchecked = new Set<string>();
 
   constructor(rules: CallRules) {
@@ -74,12 +75,12 @@ class Validator {
     const { insteadOfKey } = this.#rules;
     if (insteadOfKey !== undefined && key !== undefined) throw unexpectedKey(key, index, insteadOfKey);
     this.#requireUniformKeys(key, index);
-    this.#open.add(call);
+    this.#open.set(call.invoke.process, call);
     return () => this.#complete(call);
   }
 
   end(): void {
-    for (const call of this.#open) this.#complete(call);
+    for (const call of this.#open.values()) if (call !== undefined) this.#complete(call);
   }
 
   annotate<V extends Verdict>(verdict: V): V {
@@ -87,7 +88,7 @@ class Validator {
   }
 
   #complete(call: Invocation): void {
-    this.#open.delete(call);
+    this.#open.set(call.invoke.process, undefined);
     const { invoke, completion, outcome } = call;
     // A store may refuse a malformed request.
     if (outcome === 'fail') return;

@@ -1,0 +1,48 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import * as reading from '../../../../src/history/read.ts';
+import { runCliHere } from '../../../helpers/run-cli-here.ts';
+import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
+
+function call(f: string, argument: unknown, result = argument): readonly reading.OperationRecord[] {
+  return [
+    { process: 'ann', type: 'invoke', f, value: argument },
+    { process: 'ann', type: 'ok', f, value: result },
+  ];
+}
+
+const LOSS = [...call('add', 1), ...call('add', 2), ...call('read', null, [2, 3])];
+
+test.each([
+  { workload: 'set', records: LOSS, text: 'is missing 1', loads: 0 },
+  {
+    workload: 'unique-ids',
+    records: [...call('generate', null, 1), ...call('generate', null, 1)],
+    text: 'violated',
+    loads: 0,
+  },
+  {
+    workload: 'set',
+    records: LOSS.filter(({ type }) => type === 'ok')
+      .slice(0, 2)
+      .concat(call('read', null)[1]!),
+    text: 'in the order of the file',
+    loads: 1,
+  },
+  { workload: 'counter', records: [...call('add', 1), ...call('add', 'x')], text: 'line 3', loads: 1 },
+])('a file has the same result as its whole history: $workload, $text', async ({ workload, records, text, loads }) => {
+  const folder = temporaryFolder();
+  const file = join(folder, 'history.jsonl');
+  writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+  const load = vi.spyOn(reading, 'readHistory');
+  const { code, out, err } = await runCliHere('check', file, '--workload', workload, '--json');
+  expect(load).toHaveBeenCalledTimes(loads);
+  load.mockRestore();
+  expect(out + err).toContain(text);
+  // A page needs the whole history.
+  expect(await runCliHere('check', file, '--workload', workload, '--json', '--out', folder)).toMatchObject({
+    code,
+    out,
+  });
+});
