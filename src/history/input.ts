@@ -36,7 +36,7 @@ export interface ReadOptions extends Conversion {
 }
 
 /** Readers are loaded on demand, since loading all of them takes longer than reading most files. */
-export const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
+const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
   jsonl: async () => (await import('./json/read-jsonl.ts')).readJsonl,
   json: async () => (await import('./json/read-json.ts')).readJson,
   edn: async () => (await import('./edn/read-edn.ts')).readEdn,

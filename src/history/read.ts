@@ -1,18 +1,9 @@
 import { statSync } from 'node:fs';
 import { type Columns, ColumnsBuilder } from './columns.ts';
-import { ForeignRecords } from './foreign-records.ts';
 import { isNemesis } from './fault-names.ts';
 import { HistoryError, locate } from './history-error.ts';
 import { History, NO_REAL_TIME } from './history.ts';
-import {
-  type Input,
-  inputOf,
-  type OperationVisitor,
-  readers,
-  type ReadOptions,
-  readInput,
-  visitOperations,
-} from './input.ts';
+import { type Input, inputOf, type OperationVisitor, type ReadOptions, readInput, visitOperations } from './input.ts';
 import { Intake } from './intake.ts';
 import type { Operation } from './operation.generated.ts';
 import { OutcomeLog } from './outcome-log.ts';
@@ -175,23 +166,16 @@ export async function locateInFile(error: unknown, path: string, options: ReadOp
   if (!(error instanceof HistoryError) || error.place.operation === undefined || error.place.line !== undefined)
     return error;
   if (!statSync(path).isFile()) return error.within({ file: path });
-  const { format, chunks, conversion } = await open(path, options);
   let left = error.place.operation;
-  let located = error;
-  const stop = (_: unknown, line: number): void => {
-    if (left-- > 0) return;
-    located = error.within({ file: path, line });
-    throw located;
-  };
   try {
-    const records = new ForeignRecords(stop, conversion);
-    const read = await readers[format]();
-    await read(chunks, (record, line) => records.push(record, line));
-    records.finish();
-  } catch (reason) {
-    if (reason !== located) throw reason;
+    // The reader adds the current line to an error of its visitor.
+    await readOperations(path, options, () => {
+      if (left-- === 0) throw error;
+    });
+  } catch (located) {
+    return located;
   }
-  return located;
+  return error;
 }
 
 async function within<Result>(source: Source, read: () => Promise<Result>): Promise<Result> {

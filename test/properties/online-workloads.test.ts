@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { forEachKey } from '../../src/checkers/core/each-key.ts';
 import type { Guarantee } from '../../src/checkers/core/guarantee.ts';
-import { OperationMonitor } from '../../src/checkers/core/online/monitor.ts';
+import { foldEntries } from '../../src/checkers/core/online/incremental-check.ts';
 import { counterBounds } from '../../src/checkers/counter/check-counter.ts';
 import { exactlyOnce } from '../../src/checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../src/checkers/exactly-once/idempotent-replies.ts';
@@ -157,9 +157,9 @@ test.each(CASES)('the online check agrees with the offline one: %s', (_, single,
     const { verdict, reportedAfter } = monitorAll(guarantee, operations, schedule);
     if (offline.verdict === 'violated') expect(verdict.verdict, `seed ${seed}`).toBe('violated');
     else expect(verdict, `seed ${seed}`).toEqual(offline);
-    const reader = new OperationMonitor(guarantee.online!.start());
-    for (const operation of operations) reader.take(operation);
-    expect(reader.end(), `seed ${seed}`).toEqual(offline);
+    const fold = foldEntries(guarantee.online!.start());
+    for (const operation of operations) fold.add(operation);
+    expect(fold.end(), `seed ${seed}`).toEqual(offline);
     seen.add(reportedAfter === undefined ? verdict.verdict : 'early');
   }
   expect([...seen]).toEqual(expect.arrayContaining(['holds', 'early']));

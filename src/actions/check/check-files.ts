@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { checkGuarantees, resultOf } from '../../checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../checkers/core/claims/labels.ts';
 import type { HistoryFile } from '../../checkers/core/history-file.ts';
-import { OperationMonitor } from '../../checkers/core/online/monitor.ts';
+import { foldEntries } from '../../checkers/core/online/incremental-check.ts';
 import { combinedVerdict, overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
 import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
@@ -94,10 +94,10 @@ async function checkWhileReading(file: HistoryFile, claim: Check['claim']): Prom
   if (others.length > 0) return undefined;
   if (guarantee.checkFile !== undefined) return [resultOf(guarantee, await guarantee.checkFile(file))];
   if (guarantee.online?.isExact !== true || !file.isRegular) return undefined;
-  const monitor = new OperationMonitor(guarantee.online.start());
+  const fold = foldEntries(guarantee.online.start());
   try {
-    const { hasRealTime } = await file.operations((operation) => monitor.take(operation));
-    return hasRealTime ? [resultOf(guarantee, monitor.end())] : undefined;
+    const { hasRealTime } = await file.operations((operation) => fold.add(operation));
+    return hasRealTime ? [resultOf(guarantee, fold.end())] : undefined;
   } catch (error) {
     // The invalid entry may precede the current line, and only the whole history can locate it.
     if (error instanceof HistoryError || error instanceof TypeError) return undefined;

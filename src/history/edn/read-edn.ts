@@ -123,7 +123,8 @@ class EdnForms {
     this.#source.append(this.#pending);
     this.#pending = '';
     try {
-      while (this.#takeForm());
+      // Stops before trailing white space, where the parser would throw NEED_MORE once for each line.
+      while ((this.#source.ended || this.#source.isOpen) && this.#takeForm());
     } catch (error) {
       if (error !== NEED_MORE) throw error;
       this.#source.position = this.#formStart;

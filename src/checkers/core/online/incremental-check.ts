@@ -7,7 +7,7 @@ export interface OnlineCheck {
   /** The data that the check keeps in memory, as a noun phrase. */
   readonly keeps: string;
   readonly start: () => IncrementalCheck;
-  /** Set if it ends with the same result as the guarantee's `check`, so that a file need not be loaded into memory. */
+  /** Set if `foldEntries` gives it the result of the guarantee's `check`, so that a file need not be loaded into memory. */
   readonly isExact?: boolean;
 }
 
@@ -39,21 +39,46 @@ export interface IncrementalCheck {
   readonly warning?: string | undefined;
 }
 
-/** Runs an incremental check on a complete history. */
-function foldHistory({ operations, pairs, invocations }: History, check: IncrementalCheck): Verdict {
-  const onCompletion = new Map<number, () => void>();
-  let next = 0;
-  operations.forEach((entry, position) => {
-    if (typeof entry.process === 'string') check.observe?.(entry);
-    else if (entry.type === 'invoke') {
-      const complete = check.invoke(invocations[next++]!);
-      if (complete !== undefined) onCompletion.set(pairs[position]!, complete);
-    } else {
-      onCompletion.get(position)?.();
-      onCompletion.delete(position);
+const BATCH_ENTRIES = 256;
+
+/** A call that gets its outcome later, and the function that `IncrementalCheck.invoke` returned for it. */
+export interface OpenCall {
+  readonly call: { -readonly [Field in keyof Invocation]: Invocation[Field] };
+  complete: (() => void) | undefined;
+}
+
+/**
+ * Runs an incremental check on all entries of a valid history. They wait until all earlier calls have completed, so the
+ * check knows each outcome at the invocation, and finds every anomaly instead of only the first.
+ */
+export function foldEntries(check: IncrementalCheck): { add(entry: Operation): void; end(): Verdict } {
+  const calls = new Map<unknown, OpenCall>();
+  const waiting: { readonly entry: Operation; readonly open: OpenCall | undefined }[] = [];
+  const passWaiting = (isEnd: boolean): void => {
+    let passed = 0;
+    for (const { entry, open } of waiting) {
+      if (open === undefined) check.observe?.(entry);
+      else if (entry.type !== 'invoke') open.complete?.();
+      else if (isEnd || open.call.completion !== undefined) open.complete = check.invoke(open.call);
+      else break;
+      passed++;
     }
-  });
-  return check.end();
+    if (passed > 0) waiting.splice(0, passed);
+  };
+  return {
+    add(entry) {
+      const { process, type } = entry;
+      if (typeof process === 'number' && type === 'invoke')
+        calls.set(process, { call: { invoke: entry, completion: undefined, outcome: 'info' }, complete: undefined });
+      const open = calls.get(process);
+      if (open !== undefined && type !== 'invoke') [open.call.completion, open.call.outcome] = [entry, type];
+      if (waiting.push({ entry, open }) % BATCH_ENTRIES === 0) passWaiting(false);
+    },
+    end() {
+      passWaiting(true);
+      return check.end();
+    },
+  };
 }
 
 /** The two forms of a guarantee's check, from the incremental one. */
@@ -61,7 +86,12 @@ export function checkedOnline(
   keeps: string,
   start: () => IncrementalCheck,
 ): { readonly online: OnlineCheck; readonly check: (history: History) => Verdict } {
-  return { online: { keeps, start, isExact: true }, check: (history) => foldHistory(history, start()) };
+  const check = ({ operations }: History): Verdict => {
+    const fold = foldEntries(start());
+    for (const entry of operations) fold.add(entry);
+    return fold.end();
+  };
+  return { online: { keeps, start, isExact: true }, check };
 }
 
 /** The same check with some methods replaced. `annotate` changes the verdicts of the remaining ones. */

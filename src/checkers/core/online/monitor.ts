@@ -1,7 +1,7 @@
-import { type Invocation, Processes } from '../../../history/history.ts';
+import { Processes } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import type { Verdict, Violated } from '../verdict.ts';
-import type { IncrementalCheck } from './incremental-check.ts';
+import type { IncrementalCheck, OpenCall } from './incremental-check.ts';
 
 /**
  * Checks a history while it is recorded. After the first violation, every method returns that violation.
@@ -26,11 +26,6 @@ export interface Monitor<Entry = Operation> {
 
 /** Explanations can cite at least this many of the latest entries. */
 const EXPLAINED_ENTRIES = 16_384;
-
-interface OpenCall {
-  readonly call: { -readonly [Field in keyof Invocation]: Invocation[Field] };
-  readonly complete: (() => void) | undefined;
-}
 
 /** Pairs the entries of a history for an incremental check, and lets it release old ones. */
 export class OperationMonitor implements Monitor {
@@ -58,7 +53,7 @@ export class OperationMonitor implements Monitor {
   add(entry: Operation): Violated | undefined {
     if (this.#verdict !== undefined) throw new TypeError('cannot add an operation to a monitor after end()');
     if (this.#violation !== undefined) return this.#violation;
-    this.take(entry);
+    this.#take(entry);
     this.#violation = this.#check.violation(false);
     if (this.#violation === undefined && this.#length % this.#window === 0) {
       this.#check.forget?.(this.#windowStart);
@@ -76,8 +71,7 @@ export class OperationMonitor implements Monitor {
     return (this.#verdict ??= this.#violation ?? this.#check.end());
   }
 
-  /** Passes an entry to the check, without looking for a violation or releasing old entries. */
-  take(entry: Operation): void {
+  #take(entry: Operation): void {
     const { process, type } = entry;
     const client = this.#processes.idOf(process);
     this.#processes.add(entry, this.#length++);

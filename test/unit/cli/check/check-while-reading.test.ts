@@ -14,7 +14,15 @@ function call(f: string, argument: unknown, result = argument): readonly reading
 
 const LOSS = [...call('add', 1), ...call('add', 2), ...call('read', null, [2, 3])];
 
+/** Enough reads to span several batches see an addition that fails only after them. */
+const ABORTED: readonly reading.OperationRecord[] = [
+  { process: 'bob', type: 'invoke', f: 'add', value: 1 },
+  ...Array.from({ length: 300 }, () => call('read', null, [1])).flat(),
+  { process: 'bob', type: 'fail', f: 'add', value: 1 },
+];
+
 test.each([
+  { workload: 'set', records: ABORTED, text: '"count": 300', loads: 0 },
   { workload: 'set', records: LOSS, text: 'is missing 1', loads: 0 },
   {
     workload: 'unique-ids',
