@@ -7,7 +7,7 @@ import { type Input, inputOf, type OperationVisitor, type ReadOptions, readInput
 import { Intake } from './intake.ts';
 import type { Operation } from './operation.generated.ts';
 import { OutcomeLog } from './outcome-log.ts';
-import { LineSkipper, RowReader } from './rows.ts';
+import { type LineFormat, LineSkipper, RowReader } from './rows.ts';
 import { locateInReport } from './run-folder.ts';
 import { nameOf, openSource, type Source } from './source.ts';
 
@@ -91,11 +91,8 @@ export async function readColumns(source: Source, options: ReadOptions = {}): Pr
       builder.push(operation);
       outcomes?.push(operation);
     };
-    const { hasRealTime } = await readInput(
-      input,
-      (lines) => new RowReader(input.intake, builder, lines, outcomes),
-      take,
-    );
+    const rowReader = (lines: LineFormat) => new RowReader(input.intake, builder, lines, outcomes);
+    const { hasRealTime } = await readInput(input, rowReader, take);
     if (!hasRealTime) throw new HistoryError(NO_REAL_TIME);
     if (outcomes) options.onOutcomes?.(outcomes);
     return builder.finish();

@@ -53,10 +53,8 @@ export async function explainFindings(
     recent?.find(cited) ??
     (cited.length > 0 && statSync(file).isFile() ? await findOperations(file, read, cited) : undefined);
   const entries = new Map(found?.operations.map(({ operation }) => [operation.index, operation]));
-  const wording = new Wording(
-    [...(found?.events ?? []), ...(recent?.namedEntries.values() ?? []), ...entries.values()],
-    claim,
-  );
+  const excerpt = [...(found?.events ?? []), ...(recent?.namedEntries.values() ?? []), ...entries.values()];
+  const wording = new Wording(excerpt, claim);
   const invokeOf = (index: number) => (entries.get(index)?.type === 'invoke' ? entries.get(index) : undefined);
   const findings =
     found === undefined ? unlabelled : labelFindings(unlabelled, { wording, hasTimes: found.isTimed, invokeOf });

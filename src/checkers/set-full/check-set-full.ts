@@ -40,10 +40,11 @@ export const SET_FULL: Guarantee = {
 /** A set may have millions of elements, so an acknowledged one keeps a few numbers instead of its entries. */
 interface Element {
   readonly value: unknown;
-  /** The addition that explanations cite: the first to be acknowledged, or else the first to begin. */
-  f: string;
-  process: Operation['process'];
-  invokeIndex: number;
+  /** The invocation of its first addition. */
+  readonly f: string;
+  readonly process: Operation['process'];
+  readonly invokeIndex: number;
+  /** The first acknowledgement. */
   okIndex: number | undefined;
   /** The first completion that proved that the element exists: an acknowledgement or a read. */
   proofIndex: number | undefined;
@@ -52,7 +53,7 @@ interface Element {
   seenIn: number;
   /** Of the reads that lacked it after its proof: the latest invocation, and the earliest read that is marked final. */
   missed: { latest: Operation; final?: Invocation } | undefined;
-  /** Released once an addition is acknowledged and no read is in doubt. */
+  /** Released when its only addition is acknowledged. */
   sources: Sources | undefined;
 }
 
@@ -148,19 +149,15 @@ class SetCheck implements IncrementalCheck {
   }
 
   #completeAddition(add: Invocation, element: Element): void {
-    const { sources } = element;
-    if (add.outcome === 'ok' && element.okIndex === undefined) {
-      element.f = add.invoke.f;
-      element.process = add.invoke.process;
-      element.invokeIndex = add.invoke.index;
-      element.okIndex = resultOf(add).index;
+    if (add.outcome === 'ok') {
+      element.okIndex ??= resultOf(add).index;
+      prove(element, add);
+      if (element.sources?.adds.length === 1) element.sources = undefined;
     }
-    if (add.outcome === 'ok') prove(element, add);
-    if (sources === undefined) return;
-    const { doubt } = sources;
-    sources.doubt = undefined;
-    if (doubt !== undefined) this.#checkSource(doubt, element);
-    if (element.okIndex !== undefined && sources.doubt === undefined) element.sources = undefined;
+    if (element.sources?.doubt === undefined) return;
+    const { doubt } = element.sources;
+    element.sources.doubt = undefined;
+    this.#checkSource(doubt, element);
   }
 
   #completeRead(read: Invocation): void {
@@ -235,10 +232,11 @@ function prove(element: Element, call: Invocation): void {
   element.proofNanos = resultOf(call).time;
 }
 
+/** The addition that was acknowledged first, or else the first to begin. */
 function citeAddition({ value, f, process, invokeIndex: index, okIndex, sources }: Element): Citable {
-  if (okIndex === undefined) return sources!.adds[0]!;
+  if (sources) return sources.adds.find((add) => resultOf(add).index === okIndex) ?? sources.adds[0]!;
   const invoke: Operation = { index, time: index, process, type: 'invoke', f, value };
-  return { ...cite.operation(invoke, operationNoun({ invoke })), operations: [index, okIndex] };
+  return { ...cite.operation(invoke, operationNoun({ invoke })), operations: [index, okIndex!] };
 }
 
 function describeWrong(wrong: WrongElement, elements: ReadonlyMap<unknown, Element>): Sentence {
@@ -247,8 +245,8 @@ function describeWrong(wrong: WrongElement, elements: ReadonlyMap<unknown, Eleme
   if (kind === 'aborted-read')
     return sentence`${read} returned ${cite.value(value)}, although ${wrong.add} ${cite.outcome(wrong.add)}.`;
   const element = elements.get(identityOf(value));
-  if (element !== undefined)
-    return sentence`${read} returned ${cite.value(value)} before ${citeAddition(element)} began.`;
+  const add = element && (element.sources?.adds[0] ?? citeAddition(element));
+  if (add !== undefined) return sentence`${read} returned ${cite.value(value)} before ${add} began.`;
   const alike = elements.get(identityOf(withOtherType(value)));
   return alike === undefined
     ? sentence`${read} returned ${cite.value(value)}, which no client added.`
@@ -258,17 +256,14 @@ function describeWrong(wrong: WrongElement, elements: ReadonlyMap<unknown, Eleme
 function describeLoss(read: Invocation, missing: readonly Element[]): Anomaly {
   const { value, process, okIndex, proofIndex } = missing[0]!;
   const proof = cite.entries({ index: proofIndex!, process });
-  const values = cite.list(
-    missing.map((element) => cite.value(element.value)),
-    MAX_LISTED,
-  );
+  const values = missing.map((element) => cite.value(element.value));
   const reason =
     proofIndex === okIndex
       ? sentence`${citeAddition(missing[0]!)} had been acknowledged${proof}`
       : sentence`an earlier read had returned ${cite.value(value)}${proof}`;
   return {
     kind: 'lost',
-    ...sentence`${read} is a final read and is missing ${values}, although ${reason}.`,
+    ...sentence`${read} is a final read and is missing ${cite.list(values, MAX_LISTED)}, although ${reason}.`,
     occurrences: [resultOf(read).index],
   };
 }

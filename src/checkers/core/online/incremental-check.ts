@@ -58,8 +58,10 @@ export function foldEntries(check: IncrementalCheck): { add(entry: Operation): v
     let passed = 0;
     for (const { entry, open } of waiting) {
       if (open === undefined) check.observe?.(entry);
-      else if (entry.type !== 'invoke') open.complete?.();
-      else if (isEnd || open.call.completion !== undefined) open.complete = check.invoke(open.call);
+      else if (entry.type !== 'invoke') {
+        open.complete?.();
+        open.complete = undefined;
+      } else if (isEnd || open.call.completion !== undefined) open.complete = check.invoke(open.call);
       else break;
       passed++;
     }
