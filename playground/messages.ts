@@ -12,7 +12,7 @@ export type Job =
 
 export type HistoryOptions = Pick<
   CheckOptions,
-  'spec' | 'isolation' | 'workload' | 'claim' | 'independent' | 'initial' | 'maxStaleness'
+  'spec' | 'isolation' | 'workload' | 'claim' | 'independent' | 'initial' | 'maxStaleness' | 'ttl'
 >;
 
 export type WorkerMessage =

@@ -36,8 +36,13 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
     const { [name]: _, ...others } = options;
     onChange({ ...choice, options: value === '' || value === false ? others : { ...others, [name]: value } });
   };
-  const textField = (name: 'initial' | 'maxStaleness', label: string, placeholder: string): VNode | false =>
-    accepted.includes(name) && (
+  const textField = (
+    name: 'initial' | 'maxStaleness' | 'ttl',
+    label: string,
+    placeholder: string,
+    option: string = name,
+  ): VNode | false =>
+    accepted.includes(option) && (
       <label class="field">
         {label}
         <input
@@ -87,6 +92,7 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
       )}
       {textField('initial', 'Initial value (JSON)', 'optional')}
       {textField('maxStaleness', 'Maximum staleness', '500ms, or a number of versions')}
+      {textField('ttl', 'Lease duration', '10s', 'ttlMillis')}
       {accepted.includes('independent') && (
         <label class="check">
           <input

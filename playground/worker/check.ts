@@ -30,7 +30,8 @@ export async function checkFile(
   const catalog = { systems, defaults: [], variants: new Map(), modules: [] };
   const check = await chooseCheck(options, () => Promise.resolve(catalog), {
     onAssumedTimeUnit({ unit, isConventional }) {
-      if (!isConventional || options.maxStaleness !== undefined) notes.push(`Assumed that times are in ${unit}.`);
+      if (!isConventional || (options.maxStaleness ?? options.ttl) !== undefined)
+        notes.push(`Assumed that times are in ${unit}.`);
     },
   });
   const operations: Operation[] = [];

@@ -28,6 +28,11 @@ export function concurrently(...lines: readonly string[]): OperationRecord[] {
   return calls(...lines).sort((a, b) => Number(b.type === 'invoke') - Number(a.type === 'invoke'));
 }
 
+/** The same entries, one millisecond apart. */
+export function timed(records: readonly OperationRecord[]): OperationRecord[] {
+  return records.map((record, i) => ({ ...record, time: i * 1e6 }));
+}
+
 export function jsonLinesOf(records: readonly object[]): string {
   return records.map((record) => `${JSON.stringify(record)}\n`).join('');
 }

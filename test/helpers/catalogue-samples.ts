@@ -2,7 +2,8 @@
 import type { SpecName } from '../../src/checkers/linearizability/specs/catalog.ts';
 import type { CheckOptions } from '../../src/cli/check/check-options.ts';
 import type { OperationRecord } from '../../src/history/read.ts';
-import { calls } from './calls.ts';
+import type { WorkloadOptions } from '../../src/workloads/catalogue/catalogue.ts';
+import { timed, calls } from './calls.ts';
 
 export interface Sample {
   readonly options?: CheckOptions;
@@ -111,6 +112,12 @@ export const WORKLOAD_SAMPLES: Readonly<Record<string, WorkloadSample>> = {
     ],
   },
   lock: { ...lock, violations: [calls("acquire 'a'", "1: acquire 'b'")] },
+  'leased-lock': {
+    history: timed(calls("acquire 'a' → 1", "release 'a'", "1: acquire 'b' → 2")),
+    options: { ttl: '1s' },
+    violations: [timed(calls("acquire 'a' → 1", "1: acquire 'b' → 2"))],
+  },
+  monotonic: { history: calls('generate → 1', 'generate → 2'), violations: [calls('generate → 2', 'generate → 1')] },
   set: {
     history: calls('add 1', 'read → [1]', 'broadcast 2', 'read final → [1,2]'),
     violations: [calls('add 1', 'add 2', 'read final → [1]'), calls('add @a 1', 'add @b 2', 'read final @a → [2]')],
@@ -274,4 +281,10 @@ export const WORKLOAD_SAMPLES: Readonly<Record<string, WorkloadSample>> = {
     history: [...calls("check fails 'down'"), FINAL_PHASE, ...calls('check')],
     violations: [[FINAL_PHASE, ...calls(...Array<string>(12).fill("check fails 'down'"))]],
   },
+};
+
+/** The options without which a workload is refused, and the same as flags. */
+export const REQUIRED_OPTIONS: Readonly<Record<string, readonly [WorkloadOptions, readonly string[]]>> = {
+  'bounded-staleness': [{ maxStaleness: { versions: 0 } }, ['--max-staleness', '0']],
+  'leased-lock': [{ ttlMillis: 1_000 }, ['--ttl', '1s']],
 };

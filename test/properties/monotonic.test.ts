@@ -34,7 +34,7 @@ const subject: Subject<Values> = {
 
 test('the monotonic check agrees with brute force', () => {
   const kinds = new Set<string>();
-  const { check, anomalies } = workloads.monotonic().guarantees[0]!;
+  const { check } = workloads.monotonic().guarantees[0]!;
   for (let seed = 0; seed < scaled(20_000); seed++) {
     const history = randomHistory(subject, shapeOf(seed), seed);
     const verdict = check(history);
@@ -46,5 +46,5 @@ test('the monotonic check agrees with brute force', () => {
       expect(hasOrder(DEFINITION, [{ state: {}, left: cited }]), `the witness of seed ${seed}`).toBe(false);
     }
   }
-  expect(kinds).toEqual(new Set(Object.keys(anomalies)));
+  expect(kinds).toEqual(new Set(['non-monotonic', 'duplicate-value', 'monotonic-cycle']));
 });

@@ -19,7 +19,7 @@ import {
 import { MAELSTROM_WORKLOADS } from '../../src/workloads/catalogue/maelstrom-names.ts';
 import type { Workload } from '../../src/workloads/workload.ts';
 import { calls, jsonLinesOf } from '../helpers/calls.ts';
-import { WORKLOAD_SAMPLES } from '../helpers/catalogue-samples.ts';
+import { REQUIRED_OPTIONS, WORKLOAD_SAMPLES } from '../helpers/catalogue-samples.ts';
 import { runCliHere, startCliHere } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -30,11 +30,6 @@ type Outcome = VerdictKind | 'refused';
 const HOLDS: Readonly<Record<string, Records>> = {
   convergence: calls('write 1', 'read final → 1', '1: read final → 1'),
   queue: calls('enqueue 1', 'enqueue 2', 'dequeue → 1', 'drain final → [2]'),
-};
-
-/** The options that a workload requires, and the same as flags. */
-const REQUIRED: Readonly<Record<string, readonly [WorkloadOptions, readonly string[]]>> = {
-  'bounded-staleness': [{ maxStaleness: { versions: 0 } }, ['--max-staleness', '0']],
 };
 
 /** As in docs/how-to/online.md. */
@@ -83,7 +78,7 @@ function fileWith(records: Records): string {
 
 describe.each(CATALOGUE.flatMap(({ name, aliases = [] }) => [name, ...aliases]))('%s', (name) => {
   const entry = catalogueEntry(name).name;
-  const [options, required] = REQUIRED[entry] ?? [{}, []];
+  const [options, required] = REQUIRED_OPTIONS[entry] ?? [{}, []];
   const flags = ['--workload', name, ...required];
   const holds = HOLDS[entry] ?? WORKLOAD_SAMPLES[entry]?.history ?? [];
   const violated = WORKLOAD_SAMPLES[entry]?.violations ?? [[]];

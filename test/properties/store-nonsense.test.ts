@@ -18,7 +18,7 @@ type Records = Sample['history'];
 const NONSENSE = ['junk', { junk: 'junk' }, [['junk']]];
 
 /** Operations that may return anything. */
-const ANY_RESULT = /unique-ids generate|spec set (add|remove)|convergence read/;
+const ANY_RESULT = /unique-ids generate|spec set (add|remove)|convergence read|leased-lock acquire/;
 
 /** Replaces the parts of a result that do not repeat its request. For a Kafka send, that is the offset. */
 function withStorePart(request: unknown, result: unknown, part: unknown): unknown {

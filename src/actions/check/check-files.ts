@@ -3,6 +3,7 @@ import { checkGuarantees, resultOf } from '../../checkers/core/claims/check-clai
 import { labelFindings, labelSource } from '../../checkers/core/claims/labels.ts';
 import type { HistoryFile } from '../../checkers/core/history-file.ts';
 import { foldEntries } from '../../checkers/core/online/incremental-check.ts';
+import { MALFORMED_RESULTS } from '../../checkers/core/operations/malformed-results.ts';
 import { combinedVerdict, overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
 import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
@@ -97,7 +98,10 @@ async function checkWhileReading(file: HistoryFile, claim: Check['claim']): Prom
   const fold = foldEntries(guarantee.online.start());
   try {
     const { hasRealTime } = await file.operations((operation) => fold.add(operation));
-    return hasRealTime ? [resultOf(guarantee, fold.end())] : undefined;
+    const verdict = fold.end();
+    // An online check stops at a malformed result, whereas the whole history may show other anomalies too.
+    const isPartial = verdict.verdict === 'violated' && verdict.anomalies[0].kind in MALFORMED_RESULTS;
+    return hasRealTime && !isPartial ? [resultOf(guarantee, verdict)] : undefined;
   } catch (error) {
     // The invalid entry may precede the current line, and only the whole history can locate it.
     if (error instanceof HistoryError || error instanceof TypeError) return undefined;

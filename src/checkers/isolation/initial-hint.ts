@@ -25,10 +25,13 @@ interface KeyFacts {
  * would cause a violation or hide one.
  */
 export function hintOnInitial(transactions: Transactions): string | undefined {
-  const { workload, initial, opValue, keys, hasRealTime } = transactions;
+  const { workload, initial, opKind, opValue, keys, hasRealTime } = transactions;
   if (workload === 'list-append' || initial.some((value) => value !== null)) return undefined;
   // Counters reach values that nobody wrote.
-  if (opValue.some((value) => value instanceof Increment)) return undefined;
+  if (opValue.some((value) => value instanceof Increment))
+    return opValue.some((value, op) => value === 0 && opKind[op] === READ)
+      ? 'if a counter that does not exist yet reads as 0, pass --initial 0 (option `initial`)'
+      : undefined;
   const facts = collectFacts(transactions);
   if (facts === undefined || facts.some(({ unwritten }) => unwritten.size > 1)) return undefined;
   const firsts = facts.flatMap(({ unwritten, isEarly }, key) =>

@@ -45,19 +45,34 @@ function checkLeases(history: History, options: Options): Verdict {
   const tokens = grants.filter(({ token }) => token !== undefined).length;
   const exercised = { grants: grants.length, owners, tokens };
 
-  const found = search(requests, options);
+  const found = decide(requests, options);
   if (found !== undefined && 'reason' in found) return { ...found, exercised };
   const isContended = owners > 1 || (owners === 1 && history.of('acquire').some(({ outcome }) => outcome === 'fail'));
   const isTested = tokens > 1 || (hasDuration && isContended);
   const untested = isContended ? 'the leases had neither a duration nor tokens' : 'no two owners competed for the lock';
   const verdict = verdictOf(found ? [found] : [], exercised, isTested ? undefined : untested);
   const dependsOnReentry =
-    found?.kind === 'double-grant' && search(requests, { ...options, reentry: 'keep' }) === undefined;
+    found?.kind === 'double-grant' &&
+    search(requests.filter(isCertainOrRelease), { ...options, reentry: 'keep' }) === undefined;
   const hint = 'no leases overlap if an acquire by the holder changes nothing; for such a lock, use --reentry keep';
   return withHints(withAssumptions(verdict, assumed), dependsOnReentry ? [hint] : []);
 }
 
-/** Returns undefined if the requests are linearizable. */
+const isCertainOrRelease = ({ call }: LeaseRequest): boolean => call.outcome === 'ok' || call.invoke.f === 'release';
+
+/**
+ * Returns undefined if the requests are linearizable. Grants of unknown outcome make the search much longer, and excuse
+ * nothing unless they can make a lease end sooner, so they are considered last.
+ */
+function decide(requests: readonly LeaseRequest[], options: Options): Anomaly | Unknown | undefined {
+  const found = search(requests.filter(isCertainOrRelease), options);
+  const mayShorten = options.reentry === 'keep' || new Set(requests.map(({ ttlMillis }) => ttlMillis)).size > 1;
+  if (found === undefined || !mayShorten) return found;
+  // Tokens that are out of order even without any duration need no further search.
+  const instant = requests.flatMap((request) => (request.token === undefined ? [] : [{ ...request, ttlMillis: 0 }]));
+  return search(instant, options) ?? search(requests, options);
+}
+
 function search(requests: readonly LeaseRequest[], options: Options): Anomaly | Unknown | undefined {
   const obstacles = new Map<number, Lease | number>();
   // The closest miss explains a failure best: the lease that expires first, or if there is none, the earliest token.
@@ -69,7 +84,7 @@ function search(requests: readonly LeaseRequest[], options: Options): Anomaly | 
     const known = obstacles.get(request);
     if (known === undefined || isCloser(obstacle, known)) obstacles.set(request, obstacle);
   });
-  const verdict = checkLinearizability(callsOf(requests, options), {
+  const verdict = checkLinearizability(callsOf(requests), {
     ...options,
     spec,
     trustHints: true,
@@ -81,9 +96,7 @@ function search(requests: readonly LeaseRequest[], options: Options): Anomaly | 
 }
 
 /** The history for {@link leaseSpec}, with one process for each request. */
-function callsOf(requests: readonly LeaseRequest[], { reentry }: LeaseRules): History {
-  // A grant that only extends a lease excuses nothing, so one of unknown outcome need not be considered.
-  const grantsMayShorten = reentry === 'keep' || new Set(requests.map(({ ttlMillis }) => ttlMillis)).size > 1;
+function callsOf(requests: readonly LeaseRequest[]): History {
   const firstAlike = new Map<string, number>();
   const entries = requests.flatMap(
     ({ call: { invoke, completion, outcome }, owner, ttlMillis }, number): Operation[] => {
@@ -96,7 +109,7 @@ function callsOf(requests: readonly LeaseRequest[], { reentry }: LeaseRules): Hi
         value: number,
       } as const;
       if (outcome === 'ok') return [entry, { ...entry, index: completion!.index, type: 'ok' }];
-      if (invoke.f !== 'release' && !grantsMayShorten) return [];
+
       const kind = canonicalText([invoke.f, owner, ttlMillis ?? null]);
       if (!firstAlike.has(kind)) firstAlike.set(kind, number);
       return [

@@ -200,7 +200,7 @@ function checkCalls(
     otherErrors: [],
     unchecked,
     orders,
-    violations: checked.violations,
+    violations: checked.violations.map(({ anomaly, core }) => ({ anomaly, ...(core && { core }) })),
     hints: checked.violations.length === 0 ? [] : hintsOn(columns, checked.violations, spec, initial),
     undecided: checked.undecided,
     fallbacks: checked.fallbacks,

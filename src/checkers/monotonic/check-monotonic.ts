@@ -3,10 +3,11 @@ import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
+import { MALFORMED_RESULTS } from '../core/operations/malformed-results.ts';
 import { acknowledgedAt, isAcknowledgedBefore } from '../core/operations/precedence.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { findCycle } from './cycle.ts';
-import { type Observation, observationsOf, type Order, orderOf } from './observations.ts';
+import { type Observation, observationsOf, type Order, orderOf, splitByType } from './observations.ts';
 
 /**
  * Values such as timestamps and sequence numbers increase in real time. `generate` and `inc` return a value that is
@@ -20,6 +21,7 @@ export const MONOTONIC: Guarantee = {
   fields: ['final?'],
   isPrefixClosed: true,
   anomalies: {
+    ...MALFORMED_RESULTS,
     'non-monotonic': 'An operation returned a value that was too low, given an earlier result.',
     'duplicate-value': 'The same value was issued more than once.',
     'monotonic-cycle': 'No order of the operations lets all keys increase.',
@@ -30,9 +32,17 @@ export const MONOTONIC: Guarantee = {
 function checkMonotonic(history: History): Verdict {
   const calls = history.of('generate', 'inc', 'read').filter(({ outcome }) => outcome === 'ok');
   const all = calls.flatMap(observationsOf);
-  const order = orderOf(all);
-  const byKey = [...groupBy(all, ({ key }) => key).values()];
   const findings = new Findings();
+  const byKey = [...groupBy(all, ({ key }) => key).values()].map((observations) => {
+    const { regular, stray } = splitByType(observations);
+    for (const one of stray)
+      findings.add(
+        'malformed-result',
+        () => sentence`${describe(one)}, which cannot be compared with the other results.`,
+      );
+    return regular;
+  });
+  const order = orderOf(byKey.flat());
   let increases = 0;
   for (const observations of byKey) {
     for (const [highest, later] of withHighestBefore(observations, order)) {
@@ -49,7 +59,7 @@ function checkMonotonic(history: History): Verdict {
         findings.add('duplicate-value', () => sentence`${describe(again)}, and so did ${issued[i - 1]!.call}.`);
   }
   // Every cycle on a single key contains one of the pairs above, which are easier to read.
-  const cycle = byKey.length > 1 && !findings.has('non-monotonic') ? findCycle(calls, byKey, order) : undefined;
+  const cycle = byKey.length > 1 && findings.counts.size === 0 ? findCycle(calls, byKey, order) : undefined;
   if (cycle !== undefined) findings.add('monotonic-cycle', () => cycle);
   const untested = increases === 0 ? 'no value increased from one operation to a later one' : undefined;
   return verdictOf(findings.all(), { values: all.length, increases }, untested);

@@ -31,26 +31,49 @@ export function isOrdered(value: unknown): boolean {
 const NUMERALS = /^\d+(?:[-:]\d+)*$/;
 const DECIMAL = /^(\d+)\.(\d+)$/;
 
+const isNumeric = (text: string): boolean => NUMERALS.test(text) || DECIMAL.test(text);
+
+/**
+ * Separates the observations of one key by the type that most of them have. A stray error text among numbers would
+ * otherwise get a place in the order, and the correct results around it would be blamed.
+ */
+export function splitByType(observations: readonly Observation[]): Record<'regular' | 'stray', readonly Observation[]> {
+  const count = (fits: (value: unknown) => boolean): number => observations.filter(({ value }) => fits(value)).length;
+  const types: readonly ((value: unknown) => boolean)[] = [
+    (value) => (typeof value === 'string' ? isNumeric(value) : typeof value !== 'object'),
+    (value) => typeof value === 'string',
+    Array.isArray,
+  ];
+  const counts = types.map(count);
+  const fits = types[counts.indexOf(Math.max(...counts))]!;
+  const isRegular = ({ value }: Observation): boolean => value === null || fits(value);
+  return { regular: observations.filter(isRegular), stray: observations.filter((one) => !isRegular(one)) };
+}
+
 /**
  * The order of these observations. JSON APIs send 64-bit integers as strings, and "10" must follow "9", so strings are
- * compared as numbers if all of them are numeric. Other strings, such as ULIDs, are compared by their characters.
+ * compared as numbers if all of a key's strings are numeric. Other strings, such as ULIDs, are compared by their characters.
  */
 export function orderOf(observations: readonly Observation[]): Order {
-  const strings = observations.flatMap(({ value }) => [value].flat(Infinity)).filter((one) => typeof one === 'string');
-  const areNumeric = strings.every((text) => NUMERALS.test(text) || DECIMAL.test(text));
-  const partsOf = (value: unknown): readonly Part[] => {
-    if (Array.isArray(value)) return value.flatMap(partsOf);
-    if (typeof value !== 'string' || !areNumeric) return value === null ? [] : [value as Part];
-    const [, whole = value, fraction = ''] = DECIMAL.exec(value) ?? [];
-    const digits = fraction.replace(/0+$/, '');
-    return [...whole.split(/[-:]/).map(BigInt), ...(digits === '' ? [] : [digits])];
+  const hasText = (value: unknown): boolean =>
+    Array.isArray(value) ? value.some(hasText) : typeof value === 'string' && !isNumeric(value);
+  const textKeys = new Set(observations.filter(({ value }) => hasText(value)).map(({ key }) => key));
+  const compareValues = ({ key, value: a }: Observation, { value: b }: Observation): number => {
+    if (typeof a === 'number' && typeof b === 'number') return a - b;
+    return compareParts(partsOf(a, !textKeys.has(key)), partsOf(b, !textKeys.has(key)));
   };
-  const compareValues = (a: unknown, b: unknown): number =>
-    typeof a === 'number' && typeof b === 'number' ? a - b : compareParts(partsOf(a), partsOf(b));
-  return (a, b) => compareValues(a.value, b.value) || Number(b.isNew) - Number(a.isNew);
+  return (a, b) => compareValues(a, b) || Number(b.isNew) - Number(a.isNew);
 }
 
 type Part = number | bigint | string;
+
+function partsOf(value: unknown, parsesNumbers: boolean): readonly Part[] {
+  if (Array.isArray(value)) return value.flatMap((item) => partsOf(item, parsesNumbers));
+  if (typeof value !== 'string' || !parsesNumbers) return value === null ? [] : [value as Part];
+  const [, whole = value, fraction = ''] = DECIMAL.exec(value) ?? [];
+  const digits = fraction.replace(/0+$/, '');
+  return [...whole.split(/[-:]/).map(BigInt), ...(digits === '' ? [] : [digits])];
+}
 
 function compareParts(a: readonly Part[], b: readonly Part[]): number {
   for (let i = 0; i < Math.min(a.length, b.length); i++) {

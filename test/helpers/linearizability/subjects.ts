@@ -296,6 +296,15 @@ const atomicCounterSubject: Subject<number> = {
   wrong: (random, { f }, result) => (f.endsWith('crement') ? result : random.below(4) - 1),
 };
 
+const ticketSubject: Subject<number> = {
+  ...atomicCounterSubject,
+  request(random) {
+    const f = random.pick(['read', 'increment', 'add-and-get', 'get-and-add']);
+    return { f, argument: f.includes('add') ? 1 : null };
+  },
+  wrong: (random, { f }, result) => (f === 'increment' ? result : random.below(5)),
+};
+
 const uniqueIdsSubject: Subject<number> = {
   initial: 0,
   request: () => ({ f: 'generate', argument: null }),
@@ -359,6 +368,7 @@ export const subjects: readonly { readonly spec: SpecName; readonly name: string
   { spec: 'set', name: 'set, silent additions', subject: setSubject(true) },
   { spec: 'counter', name: 'counter', subject: counterSubject(1) },
   { spec: 'counter', name: 'counter, updates with results', subject: atomicCounterSubject },
+  { spec: 'counter', name: 'counter, increments with results', subject: ticketSubject },
   { spec: 'counter', name: 'counter, any steps', subject: counterSubject(3) },
   { spec: 'unique-ids', name: 'unique-ids', subject: uniqueIdsSubject },
   { spec: 'append-only-log', name: 'append-only-log', subject: logSubject() },

@@ -33,7 +33,7 @@ export function suggestDeclarations(model: MemoizedModel): readonly string[] {
   if (hasReorderedStates(model))
     suggestions.push(
       'Some states differ only in the order of their entries. If step ignores that order, give the spec a `key` that sorts ' +
-        'them, such as `key: (map) => [...map].sort()`.',
+        'them, such as `key: (map) => [...map].sort()`, and pass --trust-hints (`trustHints`).',
     );
   return suggestions;
 }

@@ -81,6 +81,8 @@ export function describePlainly(violation: DescribedCore): Sentence | undefined 
     case 'empty-read':
       return latest && sentence`${name(wrong)} found nothing, although ${name(latest)} had completed before it began`;
     case 'lost-update': {
+      const twin = fOf(wrong).includes('-and-') ? others.find(({ klass }) => klass === wrong.klass) : undefined;
+      if (twin) return sentence`${name(twin)} and ${name(wrong)} returned the same sum, so one increment was lost`;
       const rival = others.find((call) => fOf(call) === 'cas');
       return rival && sentence`${name(rival)} and ${name(wrong)} both replaced the same value, so one update was lost`;
     }

@@ -156,7 +156,7 @@ describe('checkLinearizability', () => {
   test('rejects an unknown operation, unless it is excluded', () => {
     const history = historyOf('0 invoke write 1', '0 ok write 1', '0 invoke burn', '0 ok burn', ...readOne);
     expect(() => checkLinearizability(history, { spec: 'register' })).toThrow(
-      'operation 2, field "f": unknown operation "burn" for the spec register; expected read, write. If it is an alias for one of these, use --rename burn=… (`names`). To skip operations that change nothing, list the others with --only (`fs`).',
+      'operation 2, field "f": unknown operation "burn" for the spec register; expected read, write. A custom spec can define it; see docs/how-to/writing-a-spec.md. To skip operations that change nothing, list the others with --only (`fs`).',
     );
     expect(checkLinearizability(history, { spec: 'register', fs: ['read', 'write'] })).toMatchObject({
       verdict: 'holds',

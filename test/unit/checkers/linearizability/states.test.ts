@@ -92,7 +92,6 @@ describe.each(Object.entries(ENGINES))('%s', (_, check) => {
       'changed its state in place',
       { ...MAPPED, initial: new Map(), step: (map: Map<unknown, unknown>) => [map.set(map.size, 1)] },
     ],
-    ['another state for write', { ...MAPPED, readOnly: ['read', 'write'] }],
     ['expected a list', { ...MAPPED, step: () => true as never }],
   ])('refuses a spec: %s', (message, spec) => {
     expect(() => check(writeThenRead(1, 1), spec)).toThrow(message);
@@ -121,7 +120,11 @@ describe.each(Object.entries(ENGINES))('%s', (_, check) => {
 
 test('the replay stops a pass that is due to a wrong key', () => {
   const spec = { ...MAPPED, key: () => 'all the same' };
-  expect(() => checkLinearizability(writeThenRead(1, 0), { spec })).toThrow('step rejects a call of read');
+  expect(() => checkLinearizability(writeThenRead(1, 0), { spec, trustHints: true })).toThrow('read that step rejects');
+  expect(checkLinearizability(writeThenRead(1, 0), { spec })).toMatchObject({
+    verdict: 'violated',
+    warnings: [{ message: expect.stringContaining('a hint is false (check `key`)') as string }],
+  });
 });
 
 describe('a Set with many orders of insertion', () => {
@@ -202,7 +205,12 @@ describe('an unknown verdict suggests the declaration that decides the history',
     expect(reason).toContain('give the spec a `key` that sorts');
     expect(reason).not.toContain('overwriting');
     const key = (set: Set<number>): number[] => [...set].sort((a, b) => a - b);
-    expect(checkLinearizability(history, { spec: { ...spec, key }, stepBudget }).verdict).toBe('violated');
+    const options = { spec: { ...spec, key }, stepBudget };
+    expect(checkLinearizability(history, options)).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringMatching(/if the spec's hints \(`key`\) are true.*--trust-hints.*read → 31/) as string,
+    });
+    expect(checkLinearizability(history, { ...options, trustHints: true }).verdict).toBe('violated');
   });
 });
 

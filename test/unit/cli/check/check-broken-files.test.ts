@@ -99,7 +99,7 @@ describe('an invalid file exits with 254 and reports the location', () => {
       'near.jsonl',
       written + linesOf('1 invoke raed'),
       'register',
-      'line 3, field "f": unknown operation "raed" for the spec register; expected read, write. Did you mean "read"? To skip operations that change nothing, list the others with --only (`fs`).',
+      'line 3, field "f": unknown operation "raed" for the spec register; expected read, write. A custom spec can define it; see docs/how-to/writing-a-spec.md. To skip operations that change nothing, list the others with --only (`fs`).',
     ],
     [
       'queue.jsonl',

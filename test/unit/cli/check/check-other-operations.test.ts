@@ -13,7 +13,7 @@ test.each<readonly [workload: string, f: string, operations: readonly string[]]>
   const { code, err } = await checkContent('h.jsonl', linesOf(...operations), '--workload', workload);
   expect(code).toBe(254);
   expect(err).toContain(`unknown operation "${f}" in workload`);
-  expect(err).toContain(`--rename ${f}=`);
+  expect(err).not.toContain('--rename');
 });
 
 test('an unknown operation is an error even if it failed, unless --only excludes it', async () => {

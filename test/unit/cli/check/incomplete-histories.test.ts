@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { CATALOGUE, workloadNamed } from '../../../../src/workloads/catalogue/catalogue.ts';
 import { Random } from '../../../../src/workloads/random.ts';
+import { REQUIRED_OPTIONS } from '../../../helpers/catalogue-samples.ts';
 import { checkContent, linesOf, written } from '../../../helpers/check-content.ts';
 
 const REGISTER = ['--spec', 'register'];
@@ -56,8 +57,8 @@ const UPDATES: Record<string, (value: never, id: number) => unknown> = {
 };
 
 test.each(CATALOGUE)('$name does not pass if nothing is read back', async ({ name }) => {
-  const isBounded = name === 'bounded-staleness';
-  const generator = workloadNamed(name, isBounded ? { maxStaleness: { versions: 1 } } : {}).generator(new Random(name));
+  const [options, flags] = REQUIRED_OPTIONS[name] ?? [{}, []];
+  const generator = workloadNamed(name, options).generator(new Random(name));
   const entries = Array.from({ length: 30 }, (_, id) => generator.next(id, 0)).flatMap(([f, value], id) => [
     { process: 0, type: 'invoke', f, value },
     {
@@ -67,12 +68,6 @@ test.each(CATALOGUE)('$name does not pass if nothing is read back', async ({ nam
     },
   ]);
   const text = entries.map((entry) => `${JSON.stringify(entry)}\n`).join('');
-  const { code, out, err } = await checkContent(
-    'h.jsonl',
-    text,
-    '--workload',
-    name,
-    ...(isBounded ? ['--max-staleness', '1'] : []),
-  );
+  const { code, out, err } = await checkContent('h.jsonl', text, '--workload', name, ...flags);
   expect(code, out + err).toBe(2);
 });
