@@ -168,7 +168,7 @@ export class ColumnsBuilder {
   }
 }
 
-function doubled<Column extends Uint8Array | Integers>(column: Column): Column {
+export function doubled<Column extends Uint8Array | Integers>(column: Column): Column {
   const longer = new (column.constructor as new (length: number) => Column)(2 * column.length);
   longer.set(column);
   return longer;

@@ -4,61 +4,67 @@ import { DBCOP_PARAMETERS, type RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
 import { readJson } from './json/read-json.ts';
 import { forEachLine } from './lines.ts';
-
-type MicroOperation = [f: string, key: unknown, value: unknown];
-
-interface Transaction {
-  readonly session: number;
-  readonly line: number;
-  readonly steps: MicroOperation[];
-  readonly isCommitted: boolean;
-}
-
-/**
- * Passes on the transactions of checkers that record sessions but no real time. Each transaction becomes a completion
- * without an invocation. These formats use 0 for the initial value; it becomes null unless some transaction writes 0.
- */
-function emitTransactions(transactions: Iterable<Transaction>, sink: RecordSink): void {
-  const all = [...transactions].filter(({ steps }) => steps.length > 0);
-  const zeros = all.flatMap(({ steps }) => steps.filter((step) => step[2] === 0));
-  const written = new Set(zeros.filter(([f]) => f === 'w').map(([, key]) => key));
-  for (const step of zeros) if (!written.has(step[1])) step[2] = null;
-  for (const { session, line, steps, isCommitted } of all)
-    sink({ process: session, type: isCommitted ? 'ok' : 'fail', f: 'txn', value: steps }, line);
-}
+import { type LoggedTransaction, type RegisterStep, SessionLog } from './session-log.ts';
 
 function integerOf(digits: string | bigint): number | bigint {
   const number = Number(digits);
   return Number.isSafeInteger(number) ? number : BigInt(digits);
 }
 
-const PLUME = /^([rw])\((\d+),\s*(\d+),\s*(\d+,\s*(?:\d+|-1))\)$/;
+const ZERO = 48;
+
+/** Reads the unsigned integers of a line in turn. Unlike capture groups, it allocates no strings. */
+class IntegerScanner {
+  readonly #text: string;
+  #at = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  /** The line must contain another integer, and a character after it. */
+  next(): number | bigint {
+    const text = this.#text;
+    let at = this.#at;
+    let digit = text.charCodeAt(at) - ZERO;
+    while (digit < 0 || digit > 9) digit = text.charCodeAt(++at) - ZERO;
+    const start = at;
+    let number = 0;
+    for (; digit >= 0 && digit <= 9; digit = text.charCodeAt(++at) - ZERO) number = 10 * number + digit;
+    this.#at = at + 1;
+    return number <= Number.MAX_SAFE_INTEGER ? number : BigInt(text.slice(start, at));
+  }
+}
+
+const PLUME = /^[rw]\(\d+,\s*\d+,\s*\d+,\s*(?:\d+|-1)\)$/;
 
 /**
  * Reads the text format of Plume and PolySI: `r(key,value,session,transaction)` or `w(…)`, one operation on each line.
  * The transaction -1 stands for all aborted ones.
  */
 export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
-  const transactions = new Map<string, Transaction>();
-  const transactionOf = (name: string, line: number): Transaction => {
-    const [session, number] = name.split(',').map((digits) => digits.trim());
-    const isCommitted = number !== '-1';
-    const key = isCommitted ? `${session} ${number}` : `aborted ${line}`;
-    const known = transactions.get(key) ?? { session: Number(session), line, steps: [], isCommitted };
-    transactions.set(key, known);
-    return known;
+  const log = new SessionLog();
+  const sessions = new Map<number | bigint, Map<number | bigint, LoggedTransaction>>();
+  const transactionOf = (session: number | bigint, number: number | bigint, line: number): LoggedTransaction => {
+    let transactions = sessions.get(session);
+    if (transactions === undefined) sessions.set(session, (transactions = new Map()));
+    let transaction = transactions.get(number);
+    if (transaction === undefined) transactions.set(number, (transaction = log.add(Number(session), line, true)));
+    return transaction;
   };
-  // The lines of a transaction are usually adjacent.
-  let last: { readonly name: string; readonly transaction: Transaction } | undefined;
   await forEachLine(chunks, (text, line) => {
-    const match = PLUME.exec(text);
-    if (match === null)
+    if (!PLUME.test(text))
       throw new HistoryError('invalid line; expected r(key,value,session,transaction) or w(…)', { line });
-    const name = match[4]!;
-    if (last?.name !== name || !last.transaction.isCommitted) last = { name, transaction: transactionOf(name, line) };
-    last.transaction.steps.push([match[1]!, integerOf(match[2]!), integerOf(match[3]!)]);
+    const integers = new IntegerScanner(text);
+    const key = integers.next();
+    const value = integers.next();
+    const session = integers.next();
+    const number = integers.next();
+    const isAborted = number === 1 && text.endsWith('-1)');
+    const transaction = isAborted ? log.add(Number(session), line, false) : transactionOf(session, number, line);
+    log.addStep(transaction, text[0] === 'w', key, value);
   });
-  emitTransactions(transactions.values(), sink);
+  log.emit(sink);
 }
 
 const AWDIT = /^([rw]) (\d+) (\d+)$/;
@@ -68,17 +74,17 @@ const AWDIT = /^([rw]) (\d+) (\d+)$/;
  * sessions.
  */
 export async function readAwdit(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
-  let current: Transaction = { session: 0, line: 1, steps: [], isCommitted: true };
-  const transactions = [current];
+  const log = new SessionLog();
+  let current = log.add(0, 1, true);
   await forEachLine(chunks, (text, line) => {
     const [, f, key, value] = AWDIT.exec(text) ?? [];
-    if (f !== undefined) current.steps.push([f, integerOf(key!), integerOf(value!)]);
+    if (f !== undefined) log.addStep(current, f === 'w', integerOf(key!), integerOf(value!));
     else if (/^(?:-{3,}|={3,})$/.test(text)) {
       const session = current.session + (text.startsWith('=') ? 1 : 0);
-      transactions.push((current = { session, line: line + 1, steps: [], isCommitted: true }));
+      current = log.add(session, line + 1, true);
     } else throw new HistoryError('invalid line; expected "r key value", "w key value", "-----" or "====="', { line });
   });
-  emitTransactions(transactions, sink);
+  log.emit(sink);
 }
 
 /** An access in dbcop's JSON: the variable that an event reads or writes, and its version. */
@@ -92,7 +98,7 @@ interface DbcopAccess {
  * an object.
  */
 export async function readDbcop(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
-  const transactions: Transaction[] = [];
+  const log = new SessionLog();
   let session = 0;
   await readJson(chunks, (value, line) => {
     const sessions = isPlainObject(value) ? value['data'] : [value];
@@ -104,15 +110,15 @@ export async function readDbcop(chunks: AsyncIterable<Uint8Array>, sink: RecordS
         if (!Array.isArray(events))
           throw new HistoryError(`${show(transaction)} is not a transaction with a list of events`, { line });
         const steps = events.map((event) => stepOf(event, line));
-        transactions.push({ session, line, steps, isCommitted: committed === true });
+        log.add(session, line, committed === true, steps);
       }
       session++;
     }
   });
-  emitTransactions(transactions, sink);
+  log.emit(sink);
 }
 
-function stepOf(event: unknown, line: number): MicroOperation {
+function stepOf(event: unknown, line: number): RegisterStep {
   const { Read: read, Write: written, write, variable: key, value } = isPlainObject(event) ? event : {};
   // Older versions have `{"write": true, "variable": 0, "value": 1, "success": true}`.
   if (typeof write === 'boolean') return [write ? 'w' : 'r', key, value ?? 0];
@@ -131,7 +137,7 @@ const DBCOP_EVENT = /^([\p{L}\p{N}_]+)(?::=(\d+)|==(\d+|\?))$/u;
  * initial value, a line of dashes separates sessions, and `//` begins a comment.
  */
 export async function readDbcopText(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
-  const transactions: Transaction[] = [];
+  const log = new SessionLog();
   let session = 0;
   await forEachLine(chunks, (whole, line) => {
     const text = whole.split('//', 1)[0]!.trimEnd();
@@ -139,15 +145,15 @@ export async function readDbcopText(chunks: AsyncIterable<Uint8Array>, sink: Rec
     else if (DBCOP_TRANSACTIONS.test(text))
       for (const [, events, aborted] of text.matchAll(/\[([^\]]*)\](!?)/g)) {
         const steps = (events!.match(/\S+/g) ?? []).map((event) => parseDbcopEvent(event, line));
-        transactions.push({ session, line, steps, isCommitted: aborted === '' });
+        log.add(session, line, aborted === '', steps);
       }
     else if (text !== '')
       throw new HistoryError(`invalid line ${show(text)}; expected transactions such as [x==1 y:=2], or ---`, { line });
   });
-  emitTransactions(transactions, sink);
+  log.emit(sink);
 }
 
-function parseDbcopEvent(event: string, line: number): MicroOperation {
+function parseDbcopEvent(event: string, line: number): RegisterStep {
   const [, key, written, read] = DBCOP_EVENT.exec(event) ?? [];
   if (key === undefined) throw new HistoryError(`invalid event ${show(event)}; expected x:=1, x==1 or x==?`, { line });
   return written === undefined ? ['r', key, read === '?' ? null : integerOf(read!)] : ['w', key, integerOf(written)];
@@ -161,14 +167,16 @@ const INTEGER_BYTES = 8;
  */
 export async function readDbcopBinary(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const bytes = viewOf(await allBytes(chunks));
+  const log = new SessionLog();
   let position = 0;
   try {
     position += DBCOP_PARAMETERS * INTEGER_BYTES;
     for (let text = 0; text < 3; text++) skip(Number(readInteger()));
-    emitTransactions(readList(readSession).flat(), sink);
+    readList(readSession);
   } catch (error) {
     throw error instanceof RangeError ? new HistoryError('the file is truncated or corrupt') : error;
   }
+  log.emit(sink);
 
   function skip(length: number): void {
     position += length;
@@ -191,15 +199,15 @@ export async function readDbcopBinary(chunks: AsyncIterable<Uint8Array>, sink: R
     return Array.from({ length }, (_, i) => readItem(i));
   }
 
-  function readSession(session: number): Transaction[] {
-    return readList((number) => {
+  function readSession(session: number): void {
+    readList((number) => {
       const steps = readList(readEvent).filter((step) => step !== undefined);
-      return { session, line: number + 1, steps, isCommitted: readFlag() };
+      log.add(session, number + 1, readFlag(), steps);
     });
   }
 
   /** Undefined for an event that failed. */
-  function readEvent(): MicroOperation | undefined {
+  function readEvent(): RegisterStep | undefined {
     const f = readFlag() ? 'w' : 'r';
     const variable = integerOf(readInteger());
     const value = integerOf(readInteger());

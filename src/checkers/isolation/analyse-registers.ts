@@ -1,7 +1,9 @@
 import { Findings } from '../core/findings.ts';
+import { EdgeList } from '../core/graph/graph.ts';
 import { assumedVersions, type Assumption } from './assumptions.ts';
 import { type Cycle, CycleSearch, type CyclesOfKind, type RespectedOrder } from './cycle-search.ts';
 import { findCyclicPart } from './cyclic-part.ts';
+import type { Dependencies } from './dependencies.ts';
 import { explainCycle } from './explain-cycle.ts';
 import { type GraphLevel, KnownOrderLevels } from './known-order-levels.ts';
 import { type BaseLevel, baseOf, type IsolationLevel, orderOf, strongerLevels } from './level.ts';
@@ -65,8 +67,15 @@ export function analyseReads(
   { transactions, reads, assumed, findings }: MatchedReads,
   decideKeys: (budget: LevelBudget) => LevelDecision,
 ): RegisterAnalysis {
-  const dependencies = registerDependencies(transactions, reads, assumed, findings);
-  const explainDependency = explainRegisterDependency(dependencies);
+  let certain: Dependencies | undefined;
+  const dependencies = (): Dependencies => (certain ??= registerDependencies(transactions, reads, assumed, findings));
+  // Weak levels and explanations need only the reads and the ww edges. Those edges, and any findings about them, come
+  // from assumed version orders. Without such orders, the graph can wait until another level needs it.
+  const observed =
+    assumed.length > 0
+      ? dependencies()
+      : { transactions, ...reads, edges: new EdgeList(0), nodeCount: transactions.count };
+  const explainDependency = explainRegisterDependency(observed);
   const explain = (cycle: Cycle, alike?: CyclesOfKind) => explainCycle(transactions, cycle, explainDependency, alike);
   let cyclic: { readonly search: CycleSearch | undefined } | undefined;
   let accesses: Accesses | undefined;
@@ -87,7 +96,7 @@ export function analyseReads(
   /** Built on demand, because a history that satisfies a strong level never needs it. */
   function cycleSearch(): CycleSearch | undefined {
     if (cyclic === undefined) {
-      const { part } = findCyclicPart(dependencies);
+      const { part } = findCyclicPart(dependencies());
       cyclic = { search: part && new CycleSearch(part, transactions.count) };
     }
     return cyclic.search;
@@ -103,10 +112,10 @@ export function analyseReads(
     const base = baseOf(level);
     const order = orderOf(level);
     if (base === 'per-key-linearizable') return decideKeys(budget);
-    if (isWeak(base)) return decideByView(dependencies, base, order, budget, explainDependency);
+    if (isWeak(base)) return decideByView(observed, base, order, budget, explainDependency);
     if (!isSearched(base)) return refute(base, order, budget) ?? { verdict: 'holds' };
     const search = (): LevelDecision =>
-      decideBySearch({ accesses: (accesses ??= accessesOf(dependencies)), base, order }, budget, explainDependency);
+      decideBySearch({ accesses: (accesses ??= accessesOf(dependencies())), base, order }, budget, explainDependency);
     // Only this level's search does not start from the certain anti-dependencies.
     if (base === 'parallel-snapshot-isolation') return refute(base, order, budget) ?? search();
     const decision = base === 'serializable' && order === 'none' ? (plainSerializable ??= search()) : search();

@@ -200,30 +200,28 @@ function analyse(transactions: Transactions, options: IsolationOptions): Analysi
  * that one transaction reads and another writes.
  */
 function countExercised(transactions: Transactions): Exercised {
-  const { count, outcome, opStart, opKind, opKey, opValue, opTransaction, keys } = transactions;
+  const { count, outcome, opStart, opKind, opKey, opValue, keys } = transactions;
   const outcomes = { ok: 0, fail: 0, info: 0 };
-  for (let t = 0; t < count; t++) outcomes[outcome[t]!]++;
+  const firstReader = new Int32Array(keys.length).fill(-1);
+  const firstWriter = new Int32Array(keys.length).fill(-1);
   let reads = 0;
   let writes = 0;
   let multiOperationTransactions = 0;
+  let readWriteConflicts = 0;
   for (let t = 0; t < count; t++) {
+    outcomes[outcome[t]!]++;
     const before = reads + writes;
     for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
       if (opKind[op] !== READ) writes++;
       // The read of an increment has no recorded value.
       else if (opValue[op] !== ANY_INTEGER) reads++;
+      const key = opKey[op]!;
+      const own = opKind[op] === READ ? firstReader : firstWriter;
+      const other = opKind[op] === READ ? firstWriter : firstReader;
+      if (other[key] !== -1 && other[key] !== t) readWriteConflicts++;
+      if (own[key] === -1) own[key] = t;
     }
     if (reads + writes - before > 1) multiOperationTransactions++;
-  }
-  const firstReader = new Int32Array(keys.length).fill(-1);
-  const firstWriter = new Int32Array(keys.length).fill(-1);
-  let readWriteConflicts = 0;
-  for (let op = 0; op < opKind.length; op++) {
-    const key = opKey[op]!;
-    const t = opTransaction[op]!;
-    const [own, other] = opKind[op] === READ ? [firstReader, firstWriter] : [firstWriter, firstReader];
-    if (other[key] !== -1 && other[key] !== t) readWriteConflicts++;
-    if (own[key] === -1) own[key] = t;
   }
   return {
     transactions: count,

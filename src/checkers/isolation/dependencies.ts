@@ -178,7 +178,8 @@ export class VersionReaders {
     for (let op = 0; op < opKind.length; op++) {
       const write = readsFrom[op]!;
       if (opKind[op] !== READ || write < INITIAL) continue;
-      const [chains, at] = write === INITIAL ? [this.#lastOfInitial, opKey[op]!] : [this.#last, write];
+      const chains = write === INITIAL ? this.#lastOfInitial : this.#last;
+      const at = write === INITIAL ? opKey[op]! : write;
       this.#previous[op] = chains[at]!;
       chains[at] = op;
     }

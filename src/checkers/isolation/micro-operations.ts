@@ -110,7 +110,7 @@ function invalid(problem: string, operation: number): HistoryError {
 
 /** @throws HistoryError for a micro-operation unknown to the workload or with further elements, or a write without a value */
 export function validateMicroOperation(micro: MicroOperation, workload: TransactionKind, operation: number): void {
-  const [f, key, value] = micro;
+  const f = micro[0];
   // Key-value steps were validated before their conversion to reads and writes of single keys.
   if (workload === 'key-value') return;
   const writes = workload === 'list-append' ? 'append' : 'w';
@@ -119,10 +119,10 @@ export function validateMicroOperation(micro: MicroOperation, workload: Transact
   if (f !== 'r' && f !== writes)
     throw new HistoryError(`unknown micro-operation ${textOf(micro)}; ${workload} supports "r" and "${writes}"`, place);
   if (micro.length > 3) throw new HistoryError(`invalid step ${show(micro)}; expected ["${f}", key, value]`, place);
-  if (value !== undefined && value !== null) return;
+  if (micro[2] !== undefined && micro[2] !== null) return;
   if (workload === 'list-append')
-    throw new HistoryError(`null is appended to key ${show(key)}; list elements must not be null`, place);
-  throw new HistoryError(`null is written to key ${show(key)}; use "delete" to remove a key`, place);
+    throw new HistoryError(`null is appended to key ${show(micro[1])}; list elements must not be null`, place);
+  throw new HistoryError(`null is written to key ${show(micro[1])}; use "delete" to remove a key`, place);
 }
 
 export function notAList(value: unknown, operation: number): HistoryError {
@@ -164,11 +164,10 @@ function textOf([f, key, value]: MicroOperation): string {
   return stringifyJson(f === 'r' ? [f, key] : [f, key, value]);
 }
 
-function isSameWork(
-  [requestedF, requestedKey, requestedValue]: MicroOperation,
-  [f, key, value]: MicroOperation,
-): boolean {
-  return f === requestedF && isSame(key, requestedKey) && (f === 'r' || isSame(value, requestedValue));
+function isSameWork(requested: MicroOperation, done: MicroOperation): boolean {
+  return (
+    done[0] === requested[0] && isSame(done[1], requested[1]) && (done[0] === 'r' || isSame(done[2], requested[2]))
+  );
 }
 
 function isSame(a: unknown, b: unknown): boolean {

@@ -8,6 +8,7 @@ import {
   withinSteps,
 } from './level-placement.ts';
 import { type ListVersions, longestLength, UNREAD } from './list-versions.ts';
+import { type ByKey, sortByKey } from './sort-by-key.ts';
 import { READ, type Transactions } from './transactions.ts';
 
 /** Cost of analysing a key as a separate history, apart from searches. */
@@ -22,7 +23,7 @@ const STEPS_PER_OPERATION = 40;
  */
 export function decidePerKey(
   transactions: Transactions,
-  byKey: OperationsByKey,
+  byKey: ByKey,
   settled: Uint8Array | undefined,
   budget: LevelBudget,
   analyse: (ofKey: Transactions) => Analysis,
@@ -50,7 +51,7 @@ export function decidePerKey(
 /** For each key, the transactions that accessed it, restricted to that key. */
 function* splitByKey(
   transactions: Transactions,
-  { start, ops }: OperationsByKey,
+  { start, values: ops }: ByKey,
   settled: Uint8Array | undefined,
 ): Generator<Transactions> {
   for (let key = 0; key < transactions.keys.length; key++)
@@ -101,23 +102,10 @@ function ofKey(all: Transactions, key: number, ops: Int32Array): Transactions {
   };
 }
 
-/**
- * The micro-operations of each key: those of key k are `ops[start[k]] .. ops[start[k + 1] - 1]`, in the order of
- * invocations.
- */
-interface OperationsByKey {
-  readonly start: Int32Array;
-  readonly ops: Int32Array;
-}
-
-export function groupByKey({ opKey, keys }: Transactions): OperationsByKey {
-  const start = new Int32Array(keys.length + 1);
-  for (let op = 0; op < opKey.length; op++) start[opKey[op]! + 1]!++;
-  for (let key = 0; key < keys.length; key++) start[key + 1]! += start[key]!;
-  const next = start.slice();
-  const ops = new Int32Array(opKey.length);
-  for (let op = 0; op < opKey.length; op++) ops[next[opKey[op]!]!++] = op;
-  return { start, ops };
+/** The micro-operations of each key, in invocation order. */
+export function groupByKey({ count, opStart, opKey, keys }: Transactions): ByKey {
+  const order = new Int32Array(count).map((_, t) => t);
+  return sortByKey(order, opStart, opKey, keys.length, (_, op) => op);
 }
 
 /**
@@ -127,7 +115,7 @@ export function groupByKey({ opKey, keys }: Transactions): OperationsByKey {
 export function plainKeys(
   dependencies: Dependencies,
   versions: ListVersions,
-  { start, ops }: OperationsByKey,
+  { start, values: ops }: ByKey,
 ): Uint8Array {
   const { transactions } = dependencies;
   const plain = new Uint8Array(transactions.keys.length);

@@ -15,7 +15,7 @@ import {
   SINGLE_SIGNATURES,
   assertSameMicroOperations,
 } from './micro-operations.ts';
-import { READ, ReadListsBuilder, type Transactions, type TransactionKind, WRITE } from './transactions.ts';
+import { membersOf, READ, ReadListsBuilder, type Transactions, type TransactionKind, WRITE } from './transactions.ts';
 
 /**
  * Reads the transactions of a history. Skips other client operations, and names them in `assumed`.
@@ -70,9 +70,11 @@ export class TransactionsBuilder {
   #completeIndex = new Float64Array(64);
   #invokeTime = new Float64Array(64);
   #completeTime = new Float64Array(64);
+  /** The range of each transaction's micro-operations, which are stored when it completes. */
+  #firstOp = new Int32Array(64);
+  #endOp = new Int32Array(64);
   #opKind = new Uint8Array(256);
   #opKey = new Int32Array(256);
-  #opTransaction = new Int32Array(256);
   #listStart = new Int32Array(256);
   #listLength = new Int32Array(256);
 
@@ -113,36 +115,30 @@ export class TransactionsBuilder {
         'the writes of a transaction with unknown outcome are missing; record them in its invocation',
         { operation: this.#blankUnknown, field: 'value' },
       );
-    const members = this.#members();
-    const renumbered = new Int32Array(this.#count);
-    members.forEach((t, i) => (renumbered[t] = i));
-    const opStart = new Int32Array(members.length + 1);
-    for (let op = 0; op < this.#opCount; op++) opStart[renumbered[this.#opTransaction[op]!]! + 1]!++;
-    for (let t = 0; t < members.length; t++) opStart[t + 1]! += opStart[t]!;
+    const members = membersOf({ count: this.#count }, (t) => this.#isOther[t] === 0);
+    const pick = <Column extends Int32Array | Float64Array>(column: Column): Column => {
+      // Members ascend, so this overwrites no entry that is still needed.
+      if (members.length < this.#count) members.forEach((t, i) => (column[i] = column[t]!));
+      return column.subarray(0, members.length) as Column;
+    };
     return {
       workload: this.#workload,
       historyLength: this.#position,
       hasRealTime,
       count: members.length,
-      outcome: Array.from(members, (t) => this.#outcome[t]!),
-      process: members.map((t) => this.#process[t]!),
-      invokedAt: members.map((t) => this.#invokedAt[t]!),
-      completedAt: members.map((t) => this.#completedAt[t]!),
-      invokeIndex: Float64Array.from(members, (t) => this.#invokeIndex[t]!),
-      completeIndex: Float64Array.from(members, (t) => this.#completeIndex[t]!),
-      invokeTime: Float64Array.from(members, (t) => this.#invokeTime[t]!),
-      completeTime: Float64Array.from(members, (t) => this.#completeTime[t]!),
-      opStart,
-      ...this.#sortOperations(opStart, renumbered),
+      outcome: this.#outcome.filter((_, t) => this.#isOther[t] === 0),
+      process: pick(this.#process),
+      invokedAt: pick(this.#invokedAt),
+      completedAt: pick(this.#completedAt),
+      invokeIndex: pick(this.#invokeIndex),
+      completeIndex: pick(this.#completeIndex),
+      invokeTime: pick(this.#invokeTime),
+      completeTime: pick(this.#completeTime),
+      ...this.#sortOperations(members),
       keys: this.#keys.keys,
       initial: this.#keys.keys.map((key) => initialValueOf(this.#initial, key)),
       assumed: [...this.#assumed],
     };
-  }
-
-  /** The invocations that are transactions. */
-  #members(): Int32Array {
-    return Int32Array.from({ length: this.#count }, (_, t) => t).filter((t) => this.#isOther[t] === 0);
   }
 
   #begin({ index, time, process }: Operation, position: number): number {
@@ -185,19 +181,20 @@ export class TransactionsBuilder {
       this.#assumed.add(describeUncheckedResult(f));
     if (invoke.value === null && micros.length > 0) this.#hasBlankInvocations = true;
     else if (invoke.value === null && outcome === 'info') this.#blankUnknown ??= position;
+    this.#firstOp[transaction] = this.#opCount;
     for (const micro of micros) {
       validateMicroOperation(micro, this.#workload, position);
       const isRead = micro[0] === 'r' || micro[0] === 'needs';
-      if (micro[0] !== 'r' || outcome === 'ok') this.#pushMicro(transaction, isRead, micro, position);
+      if (micro[0] !== 'r' || outcome === 'ok') this.#pushMicro(isRead, micro, position);
     }
+    this.#endOp[transaction] = this.#opCount;
   }
 
-  #pushMicro(transaction: number, isRead: boolean, micro: MicroOperation, position: number): void {
+  #pushMicro(isRead: boolean, micro: MicroOperation, position: number): void {
     const op = this.#opCount++;
     if (op === this.#opKind.length) this.#growOperations();
     this.#opKind[op] = isRead ? READ : WRITE;
     this.#opKey[op] = this.#keys.intern(micro[1]);
-    this.#opTransaction[op] = transaction;
     const value = micro[2] ?? null;
     if (isRead && this.#workload === 'list-append') {
       this.#opValue.push(null);
@@ -215,29 +212,30 @@ export class TransactionsBuilder {
 
   /** Sorts micro-operations from the order of completions into the order of invocations. */
   #sortOperations(
-    opStart: Int32Array,
-    renumbered: Int32Array,
-  ): Pick<Transactions, 'opKind' | 'opKey' | 'opValue' | 'opTransaction' | 'lists'> {
+    members: Int32Array,
+  ): Pick<Transactions, 'opStart' | 'opKind' | 'opKey' | 'opValue' | 'opTransaction' | 'lists'> {
     const size = this.#opCount;
-    const next = opStart.slice();
+    const opStart = new Int32Array(members.length + 1);
     const opKind = new Uint8Array(size);
     const opKey = new Int32Array(size);
     const opTransaction = new Int32Array(size);
-    const opValue: unknown[] = Array.from({ length: size });
+    const opValue = new Array<unknown>(size);
     const start = new Int32Array(size);
     const length = new Int32Array(size);
-    for (let op = 0; op < size; op++) {
-      const t = renumbered[this.#opTransaction[op]!]!;
-      const at = next[t]!++;
-      opKind[at] = this.#opKind[op]!;
-      opKey[at] = this.#opKey[op]!;
-      opTransaction[at] = t;
-      opValue[at] = this.#opValue[op];
-      start[at] = this.#listStart[op]!;
-      length[at] = this.#listLength[op]!;
+    for (let t = 0, at = 0; t < members.length; t++) {
+      for (let op = this.#firstOp[members[t]!]!; op < this.#endOp[members[t]!]!; op++, at++) {
+        opKind[at] = this.#opKind[op]!;
+        opKey[at] = this.#opKey[op]!;
+        opTransaction[at] = t;
+        opValue[at] = this.#opValue[op];
+        if (this.#workload !== 'list-append') continue;
+        start[at] = this.#listStart[op]!;
+        length[at] = this.#listLength[op]!;
+      }
+      opStart[t + 1] = at;
     }
     const { codes, others } = this.#lists;
-    return { opKind, opKey, opValue, opTransaction, lists: { codes, others, start, length } };
+    return { opStart, opKind, opKey, opValue, opTransaction, lists: { codes, others, start, length } };
   }
 
   #growTransactions(): void {
@@ -249,12 +247,14 @@ export class TransactionsBuilder {
     this.#completeIndex = double(this.#completeIndex, Float64Array);
     this.#invokeTime = double(this.#invokeTime, Float64Array);
     this.#completeTime = double(this.#completeTime, Float64Array);
+    this.#firstOp = double(this.#firstOp, Int32Array);
+    this.#endOp = double(this.#endOp, Int32Array);
   }
 
   #growOperations(): void {
     this.#opKind = double(this.#opKind, Uint8Array);
     this.#opKey = double(this.#opKey, Int32Array);
-    this.#opTransaction = double(this.#opTransaction, Int32Array);
+    if (this.#workload !== 'list-append') return;
     this.#listStart = double(this.#listStart, Int32Array);
     this.#listLength = double(this.#listLength, Int32Array);
   }

@@ -1,6 +1,7 @@
 import { identityOf, sameValue } from '../../history/canonical.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
 import { buildGraph, EdgeList, findComponents } from '../core/graph/graph.ts';
 import {
@@ -51,7 +52,7 @@ export function matchRegisterReads(transactions: Transactions, findings: Finding
   const { opKind, opKey, opValue, opTransaction, outcome } = transactions;
   const writes = indexWrites(transactions);
   const readsFrom = new Int32Array(opKind.length).fill(UNUSABLE);
-  const present = Uint8Array.from(outcome, (one) => (one === 'ok' ? 1 : 0));
+  const present = new Uint8Array(outcome.length).map((_, t) => (outcome[t] === 'ok' ? 1 : 0));
   const later = laterWrites(transactions);
   const lastOnKey = new Int32Array(transactions.keys.length).fill(-1);
   const updates: number[] = [];
@@ -198,13 +199,7 @@ function addAssumed(
   edges: EdgeList,
   findings: Findings,
 ): void {
-  const byKey = new Map<number, VersionEdge[]>();
-  for (const edge of assumed) {
-    const known = byKey.get(edge.key);
-    if (known === undefined) byKey.set(edge.key, [edge]);
-    else known.push(edge);
-  }
-  for (const [key, versions] of byKey) {
+  for (const [key, versions] of groupBy(assumed, (edge) => edge.key)) {
     if (reportCyclicVersions(transactions, key, versions, findings)) continue;
     for (const { before, after } of versions) {
       const [writer, next] = [before, after].map((write) =>

@@ -46,6 +46,16 @@ export interface Transactions {
   readonly assumed: readonly string[];
 }
 
+export function membersOf(
+  { count }: Pick<Transactions, 'count'>,
+  isMember: (transaction: number) => boolean,
+): Int32Array {
+  const members = new Int32Array(count);
+  let size = 0;
+  for (let t = 0; t < count; t++) if (isMember(t)) members[size++] = t;
+  return members.subarray(0, size);
+}
+
 /** The next write of the same transaction to the same key, or -1. */
 export function laterWrite({ opStart, opKind, opKey, opTransaction }: Transactions, write: number): number {
   const end = opStart[opTransaction[write]! + 1]!;

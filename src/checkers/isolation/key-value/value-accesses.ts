@@ -3,8 +3,8 @@ import { sentence } from '../../../history/text/sentence.ts';
 import { EdgeList } from '../../core/graph/graph.ts';
 import { add, isInteger } from '../../core/operations/integer.ts';
 import { INITIAL, WR } from '../dependencies.ts';
-import { type Accesses, membersOf, OPEN, type Values } from '../search/accesses.ts';
-import { READ, type Transactions } from '../transactions.ts';
+import { type Accesses, OPEN, type Values } from '../search/accesses.ts';
+import { membersOf, READ, type Transactions } from '../transactions.ts';
 import { ABSENT, agrees, Condition, Increment } from './values.ts';
 
 export interface ValueAccesses extends Accesses {

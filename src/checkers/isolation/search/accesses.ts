@@ -1,5 +1,5 @@
 import { type Dependencies, INITIAL } from '../dependencies.ts';
-import { READ, type Transactions } from '../transactions.ts';
+import { membersOf, READ, type Transactions } from '../transactions.ts';
 
 /** The source of a read that several writes may explain. */
 export const OPEN = -2;
@@ -70,13 +70,6 @@ export function accessesOf(dependencies: Dependencies): Accesses {
     source: source.subarray(0, size),
     ...writes,
   };
-}
-
-export function membersOf({ count }: Transactions, isMember: (transaction: number) => boolean): Int32Array {
-  const members = new Int32Array(count);
-  let size = 0;
-  for (let t = 0; t < count; t++) if (isMember(t)) members[size++] = t;
-  return members.subarray(0, size);
 }
 
 /** Numbers the writes of the members. `writeOf` maps micro-operations to these numbers, or to -1. */

@@ -1,6 +1,7 @@
 import type { StepBudget } from '../../core/graph/path.ts';
 import { INITIAL } from '../dependencies.ts';
 import { agrees, Increment } from '../key-value/values.ts';
+import { sortByKey } from '../sort-by-key.ts';
 import type { Clocks } from './clocks.ts';
 import type { EventGraph } from './event-graph.ts';
 
@@ -29,20 +30,21 @@ export class KeyWriters {
     const keyCount = dependencies.transactions.keys.length;
     this.#graph = graph;
     this.#clocks = clocks;
-    const next = new Int32Array(keyCount + 1);
-    for (let write = 0; write < writeKey.length; write++) next[writeKey[write]! + 1]!++;
-    for (let key = 0; key < keyCount; key++) next[key + 1]! += next[key]!;
-    this.writes = new Int32Array(writeKey.length);
-    for (const t of membersByChain(graph, clocks))
-      for (let write = writeStart[t]!; write < writeStart[t + 1]!; write++)
-        this.writes[next[writeKey[write]!]!++] = write;
+    const { start, values } = sortByKey(
+      membersByChain(graph, clocks),
+      writeStart,
+      writeKey,
+      keyCount,
+      (_, write) => write,
+    );
+    this.writes = values;
     this.places = new Int32Array(writeKey.length);
     this.firstRun = new Int32Array(keyCount + 1);
     this.runChain = new Int32Array(writeKey.length);
     this.runStart = new Int32Array(writeKey.length + 1);
     let runs = 0;
     for (let key = 0, i = 0; key < keyCount; key++) {
-      for (const first = i; i < next[key]!; i++) {
+      for (const first = i; i < start[key + 1]!; i++) {
         const commit = graph.commit(writer[this.writes[i]!]!);
         this.places[i] = place[commit]!;
         if (i === first || chain[commit] !== this.runChain[runs - 1]) this.runChain[runs++] = chain[commit]!;

@@ -1,37 +1,56 @@
+import { groupBy } from '../../../support/group-by.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
-import type { Dependencies } from '../dependencies.ts';
+import { type Dependencies, INITIAL } from '../dependencies.ts';
+import { type ByKey, sortByKey } from '../sort-by-key.ts';
+import { membersOf } from '../transactions.ts';
 import { NO_KEY, visibilityOrder, writes, type EmitOrder, type Observations } from './views.ts';
+
+const CLOCK_ENTRIES_PER_STEP = 16;
 
 /**
  * Emits the orders that causal consistency with sessions forces (AWDIT, PLDI 2025). Computes vector clocks over
  * sessions, in an order that respects sessions and reads. Every read must see, for each session, the last visible
  * writer of its key or a later one. O(n k) for k sessions. Stops when the budget is spent, and emits nothing if
  * sessions and reads are cyclic.
+ *
+ * Works key by key, so that the writers that each read looks through stay in the CPU's caches.
  */
 export function emitCausalOrders(observations: Observations, budget: StepBudget, emit: EmitOrder): void {
   const order = visibilityOrder(observations);
   if (order === undefined) return;
-  const sessions = numberSessions(observations);
-  const clocks = new Clocks(observations, sessions);
-  const writers = new SessionWriters(observations, sessions, observations.dependencies.transactions.keys.length);
-  const { readStart, readKey, readWriter } = observations;
-  for (const t of order) {
-    if (budget.stepsLeft <= 0) return;
-    clocks.advance(t);
-    budget.stepsLeft -= ((readStart[t + 1]! - readStart[t]! + 1) * sessions.count) >> 4;
-    for (let r = readStart[t]!; r < readStart[t + 1]!; r++) {
-      const from = readWriter[r]!;
-      const key = readKey[r]!;
-      if (key === NO_KEY) continue;
-      budget.stepsLeft -= writers.listStart[key + 1]! - writers.listStart[key]!;
-      for (let list = writers.listStart[key]!; list < writers.listStart[key + 1]!; list++) {
-        const session = writers.listSession[list]!;
-        const seen = writers.lastUpTo(list, clocks.at(t, session));
-        if (seen === -1 || seen === from || writers.isRepeated(list, from)) continue;
-        if (from >= 0 && clocks.at(from, session) >= sessions.place[seen]!) continue;
-        if (!emit(seen, from, t, key)) return;
-      }
+  const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
+  const sessions = numberSessions(dependencies);
+  budget.stepsLeft -= Math.floor(((readKey.length + order.length) * sessions.count) / CLOCK_ENTRIES_PER_STEP);
+  if (budget.stepsLeft <= 0) return;
+  const clocks = computeClocks(observations, sessions, order);
+  const keyCount = dependencies.transactions.keys.length;
+  const { rank, byRank, count: width } = sessions;
+  const writers = sortByKey(byRank, writeStart, writeKey, keyCount, (t) => rank[t]!);
+  const readers = sortByKey(order, readStart, readKey, keyCount, (t) => t);
+  const sources = sortByKey(order, readStart, readKey, keyCount, (_, read) => readWriter[read]!);
+  for (let key = 0; key < keyCount; key++) {
+    const runs = splitBySession(writers, key, sessions);
+    for (let r = readers.start[key]!; r < readers.start[key + 1]!; r++) {
+      budget.stepsLeft -= runs.length;
+      if (budget.stepsLeft <= 0 || !emitForRead(readers.values[r]!, sources.values[r]!, key, runs)) return;
     }
+  }
+
+  function emitForRead(reader: number, source: number, key: number, runs: readonly WriterRun[]): boolean {
+    const readerClock = rank[reader]! * width;
+    const sourceClock = source === INITIAL ? -1 : rank[source]! * width;
+    for (let i = 0; i < runs.length; i++) {
+      const run = runs[i]!;
+      const last = lastBelow(run, writers.values, clocks[readerClock + run.session]!);
+      // A writer that the source has seen already precedes it.
+      if (last < (source === INITIAL ? 0 : clocks[sourceClock + run.session]!)) continue;
+      const seen = byRank[last]!;
+      if (seen === source || (seen === run.seen && source === run.before)) continue;
+      run.seen = seen;
+      run.before = source;
+      if (!emit(seen, source, reader, key)) return false;
+    }
+    return true;
   }
 }
 
@@ -41,193 +60,87 @@ export function clockBytes({ transactions, present }: Dependencies): number {
   return Int32Array.BYTES_PER_ELEMENT * processes.length * new Set(processes).size;
 }
 
-/** Neither a transaction nor the initial value. */
-const NOT_ORDERED = -2;
-/** Greater than every position in a session. */
-const LAST = 2 ** 31 - 1;
-
 interface Sessions {
   readonly count: number;
-  /** The session of each transaction (-1 if it did not take effect), and its position there from 0. */
-  readonly of: Int32Array;
-  readonly place: Int32Array;
+  /** The transactions that took effect, session by session. A transaction's rank is its position here. */
+  readonly byRank: Int32Array;
+  readonly rank: Int32Array;
+  /** The session of each rank. */
+  readonly sessionAt: Int32Array;
 }
 
-function numberSessions({ dependencies }: Observations): Sessions {
-  const { transactions, present } = dependencies;
-  const numbers = new Map<number, number>();
-  const sizes: number[] = [];
-  const of = new Int32Array(transactions.count).fill(-1);
-  const place = new Int32Array(transactions.count);
-  for (let t = 0; t < transactions.count; t++) {
-    if (present[t] === 0) continue;
-    const process = transactions.process[t]!;
-    let session = numbers.get(process);
-    if (session === undefined) {
-      session = sizes.push(0) - 1;
-      numbers.set(process, session);
+function numberSessions({ transactions, present }: Dependencies): Sessions {
+  const members = membersOf(transactions, (t) => present[t] === 1);
+  const sessions = [...groupBy(members, (t) => transactions.process[t]).values()];
+  const byRank = new Int32Array(members.length);
+  const rank = new Int32Array(transactions.count);
+  const sessionAt = new Int32Array(members.length);
+  let next = 0;
+  for (const [session, own] of sessions.entries())
+    for (const t of own) {
+      byRank[next] = t;
+      sessionAt[next] = session;
+      rank[t] = next++;
     }
-    of[t] = session;
-    place[t] = sizes[session]!++;
-  }
-  return { count: sizes.length, of, place };
-}
-
-/** Vector clocks: for each transaction and session, the position of the last visible transaction, or -1. */
-class Clocks {
-  readonly #observations: Observations;
-  readonly #sessions: Sessions;
-  readonly #rows: Int32Array;
-  /** The row of each transaction that took effect; -1 for the others. */
-  readonly #rowOf: Int32Array;
-  /** The last processed transaction of each session. */
-  readonly #latest: Int32Array;
-
-  constructor(observations: Observations, sessions: Sessions) {
-    this.#observations = observations;
-    this.#sessions = sessions;
-    const { present } = observations.dependencies;
-    let rows = 0;
-    this.#rowOf = Int32Array.from(present, (one) => (one === 1 ? rows++ : -1));
-    this.#rows = new Int32Array(rows * sessions.count).fill(-1);
-    this.#latest = new Int32Array(sessions.count).fill(-1);
-  }
-
-  at(t: number, session: number): number {
-    return this.#rows[this.#rowOf[t]! * this.#sessions.count + session]!;
-  }
-
-  /** Joins the clocks of the session's previous transaction and of all transactions that were read from. */
-  advance(t: number): void {
-    const { readStart, readWriter, dependencies } = this.#observations;
-    if (dependencies.present[t] === 0) return;
-    const session = this.#sessions.of[t]!;
-    if (this.#latest[session] !== -1) this.#join(t, this.#latest[session]!);
-    let last = -1;
-    for (let r = readStart[t]!; r < readStart[t + 1]!; r++) {
-      const writer = readWriter[r]!;
-      if (writer >= 0 && writer !== last) this.#join(t, writer);
-      last = writer;
-    }
-    this.#latest[session] = t;
-  }
-
-  #join(t: number, other: number): void {
-    const width = this.#sessions.count;
-    const rows = this.#rows;
-    const to = this.#rowOf[t]! * width;
-    const from = this.#rowOf[other]! * width;
-    const session = this.#sessions.of[other]!;
-    const place = this.#sessions.place[other]!;
-    if (rows[to + session]! >= place) return;
-    for (let s = 0; s < width; s++) if (rows[from + s]! > rows[to + s]!) rows[to + s] = rows[from + s]!;
-    rows[to + session] = place;
-  }
+  return { count: sessions.length, byRank, rank, sessionAt };
 }
 
 /**
- * The transactions that write each key, by session and in session order. Each list is searched for every read of its
- * key, mostly with the same result as before, so the result is cached with the range of positions for which it is
- * valid.
+ * Vector clocks, with a row for each rank and a column for each session. A transaction sees the members of a session
+ * whose ranks are below the entry.
  */
-class SessionWriters {
-  /** The lists of a key are `listStart[key] .. listStart[key + 1] - 1`. */
-  readonly listStart: Int32Array;
-  readonly listSession: Int32Array;
-  readonly #entryStart: Int32Array;
-  readonly #entries: Int32Array;
-  readonly #place: Int32Array;
-  /**
-   * Cache for each list: the number of entries that the last lookup passed, its result, and the range of positions
-   * (`from` inclusive, `below` exclusive) for which it is valid.
-   */
-  readonly #passed: Int32Array;
-  readonly #answer: Int32Array;
-  readonly #from: Int32Array;
-  readonly #below: Int32Array;
-  /** For each list, the transaction that the cached result was last ordered before. */
-  readonly #before: Int32Array;
-
-  constructor({ writeStart, writeKey, dependencies }: Observations, sessions: Sessions, keyCount: number) {
-    const { count } = dependencies.transactions;
-    const listOf = new Int32Array(writeKey.length);
-    const bySession = transactionsBySession(sessions, count);
-    const lastSession = new Int32Array(keyCount).fill(-1);
-    this.listStart = new Int32Array(keyCount + 1);
-    for (const t of bySession) {
-      for (let w = writeStart[t]!; w < writeStart[t + 1]!; w++) {
-        const key = writeKey[w]!;
-        if (lastSession[key] !== sessions.of[t]) this.listStart[key + 1]!++;
-        lastSession[key] = sessions.of[t]!;
-        listOf[w] = this.listStart[key + 1]! - 1;
-      }
+function computeClocks({ readStart, readWriter }: Observations, sessions: Sessions, order: Int32Array): Int32Array {
+  const { count: width, rank, sessionAt } = sessions;
+  const clocks = new Int32Array(order.length * width);
+  for (const t of order) {
+    const own = rank[t]!;
+    const row = own * width;
+    if (own > 0 && sessionAt[own - 1] === sessionAt[own]) {
+      clocks.copyWithin(row, row - width, row);
+      clocks[row + sessionAt[own]!] = own;
     }
-    for (let key = 0; key < keyCount; key++) this.listStart[key + 1]! += this.listStart[key]!;
-    const lists = this.listStart[keyCount]!;
-    this.listSession = new Int32Array(lists);
-    this.#entryStart = new Int32Array(lists + 1);
-    for (let w = 0; w < writeKey.length; w++) {
-      listOf[w]! += this.listStart[writeKey[w]!]!;
-      this.#entryStart[listOf[w]! + 1]!++;
+    for (let r = readStart[t]!; r < readStart[t + 1]!; r++) {
+      if (readWriter[r] === INITIAL) continue;
+      const writer = rank[readWriter[r]!]!;
+      if (writer < clocks[row + sessionAt[writer]!]!) continue;
+      for (let to = row, from = writer * width; to < row + width; to++, from++)
+        if (clocks[from]! > clocks[to]!) clocks[to] = clocks[from]!;
+      clocks[row + sessionAt[writer]!] = writer + 1;
     }
-    for (let list = 0; list < lists; list++) this.#entryStart[list + 1]! += this.#entryStart[list]!;
-    this.#entries = new Int32Array(writeKey.length);
-    const next = this.#entryStart.slice(0, lists);
-    for (const t of bySession) {
-      for (let w = writeStart[t]!; w < writeStart[t + 1]!; w++) {
-        this.listSession[listOf[w]!] = sessions.of[t]!;
-        this.#entries[next[listOf[w]!]!++] = t;
-      }
-    }
-    this.#place = sessions.place;
-    this.#passed = new Int32Array(lists);
-    this.#answer = new Int32Array(lists).fill(-1);
-    this.#from = new Int32Array(lists).fill(-1);
-    this.#below = Int32Array.from(
-      { length: lists },
-      (_, list) => this.#place[this.#entries[this.#entryStart[list]!]!]!,
-    );
-    this.#before = new Int32Array(lists).fill(NOT_ORDERED);
   }
-
-  /** The last transaction of a list whose position in the session is not after the given one, or -1. */
-  lastUpTo(list: number, place: number): number {
-    return place >= this.#from[list]! && place < this.#below[list]! ? this.#answer[list]! : this.#lookUp(list, place);
-  }
-
-  #lookUp(list: number, place: number): number {
-    const start = this.#entryStart[list]!;
-    const end = this.#entryStart[list + 1]!;
-    let at = start + this.#passed[list]!;
-    while (at < end && this.#placeOf(at) <= place) at++;
-    while (at > start && this.#placeOf(at - 1) > place) at--;
-    this.#passed[list] = at - start;
-    this.#from[list] = at === start ? -1 : this.#placeOf(at - 1);
-    this.#below[list] = at === end ? LAST : this.#placeOf(at);
-    this.#before[list] = NOT_ORDERED;
-    return (this.#answer[list] = at === start ? -1 : this.#entries[at - 1]!);
-  }
-
-  #placeOf(entry: number): number {
-    return this.#place[this.#entries[entry]!]!;
-  }
-
-  /** Whether the cached result of a list was just ordered before the same transaction. */
-  isRepeated(list: number, before: number): boolean {
-    if (this.#before[list] === before) return true;
-    this.#before[list] = before;
-    return false;
-  }
+  return clocks;
 }
 
-/** Transactions grouped by session (counting sort). */
-function transactionsBySession(sessions: Sessions, count: number): Int32Array {
-  const start = new Int32Array(sessions.count + 1);
-  for (let t = 0; t < count; t++) if (sessions.of[t] !== -1) start[sessions.of[t]! + 1]!++;
-  for (let s = 0; s < sessions.count; s++) start[s + 1]! += start[s]!;
-  const sorted = new Int32Array(start[sessions.count]!);
-  for (let t = 0; t < count; t++) if (sessions.of[t] !== -1) sorted[start[sessions.of[t]!]!++] = t;
-  return sorted;
+/** The writers of one key in one session: the entries `start .. end - 1` of the sorted writers. */
+interface WriterRun {
+  readonly session: number;
+  readonly start: number;
+  end: number;
+  /** The first entry that the previous reader did not see. Successive readers see nearly the same writers. */
+  next: number;
+  /** The order that was emitted last. Further readers of the same version would repeat it. */
+  seen: number;
+  before: number;
+}
+
+function splitBySession({ start, values: ranks }: ByKey, key: number, { sessionAt }: Sessions): WriterRun[] {
+  const runs: WriterRun[] = [];
+  let run: WriterRun | undefined;
+  for (let w = start[key]!; w < start[key + 1]!; w++) {
+    const session = sessionAt[ranks[w]!]!;
+    if (run?.session !== session) runs.push((run = { session, start: w, end: w, next: w, seen: -1, before: -1 }));
+    run.end++;
+  }
+  return runs;
+}
+
+/** The greatest rank in a run that is below `limit`, or -1. */
+function lastBelow(run: WriterRun, ranks: Int32Array, limit: number): number {
+  let { next } = run;
+  while (next < run.end && ranks[next]! < limit) next++;
+  while (next > run.start && ranks[next - 1]! >= limit) next--;
+  run.next = next;
+  return next === run.start ? -1 : ranks[next - 1]!;
 }
 
 /**

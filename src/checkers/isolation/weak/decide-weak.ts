@@ -83,7 +83,7 @@ function decideWeak(
   if (level === 'causal' && sessions && clockBytes(dependencies) > budget.memoryBytes / 2)
     return { verdict: 'unknown', exhausted: 'memory' };
   const observations = observe(dependencies);
-  const edges = new EdgeList(dependencies.edges.size * 2);
+  const edges = new EdgeList(2 * (observations.readKey.length + dependencies.transactions.count));
   const data = dependencies.edges;
   for (let e = 0; e < data.size; e++) if (data.label[e] === WW) edges.add(data.from[e]!, data.to[e]!, WW);
   addVisibilityEdges(observations, sessions, edges);

@@ -1,5 +1,7 @@
+import { partitionPoint } from '../../../support/binary-search.ts';
+import { double } from '../../core/capacity.ts';
 import { buildGraph, EdgeList, findComponents } from '../../core/graph/graph.ts';
-import { addSessionEdges, type Dependencies, INITIAL, PROCESS, UNUSABLE, WR } from '../dependencies.ts';
+import { addSessionEdges, compact, type Dependencies, INITIAL, PROCESS, UNUSABLE, WR } from '../dependencies.ts';
 import { READ, WRITE } from '../transactions.ts';
 
 /**
@@ -42,22 +44,25 @@ export function observe(dependencies: Dependencies): Observations {
   const { opStart, opKind, opKey, opTransaction, count } = transactions;
   const readStart = new Int32Array(count + 1);
   const writeStart = new Int32Array(count + 1);
-  const readKey: number[] = [];
-  const readWriter: number[] = [];
-  const writeKey: number[] = [];
+  // Only list reads, which get several entries, can exceed this capacity.
+  let readKey = new Int32Array(opKind.length);
+  let readWriter = new Int32Array(opKind.length);
+  const writeKey = new Int32Array(opKind.length);
+  let readCount = 0;
+  let writeCount = 0;
+  const lastWriter = new Int32Array(transactions.keys.length).fill(-1);
   const seenBy = new Int32Array(previousAppend === undefined ? 0 : count).fill(-1);
   for (let t = 0; t < count; t++) {
-    const firstWrite = writeKey.length;
     for (let op = opStart[t]!; op < opStart[t + 1]! && present[t] === 1; op++) {
       if (opKind[op] === WRITE) {
-        writeKey.push(opKey[op]!);
+        if (lastWriter[opKey[op]!] !== t) writeKey[writeCount++] = opKey[op]!;
+        lastWriter[opKey[op]!] = t;
         continue;
       }
       if (opKind[op] !== READ || readsFrom[op] === UNUSABLE) continue;
       const source = readsFrom[op]!;
       if (source !== INITIAL && present[opTransaction[source]!] === 0) continue;
-      readKey.push(opKey[op]!);
-      readWriter.push(source === INITIAL ? INITIAL : opTransaction[source]!);
+      addRead(opKey[op]!, source === INITIAL ? INITIAL : opTransaction[source]!);
       if (previousAppend === undefined || source === INITIAL) continue;
       for (let append = previousAppend(source); append !== INITIAL; append = previousAppend(append)) {
         const writer = opTransaction[append]!;
@@ -65,39 +70,36 @@ export function observe(dependencies: Dependencies): Observations {
         if (present[writer] === 0) break;
         if (writer === t || seenBy[writer] === t) continue;
         seenBy[writer] = t;
-        readKey.push(NO_KEY);
-        readWriter.push(writer);
+        addRead(NO_KEY, writer);
       }
     }
-    if (writeKey.length > firstWrite + 1) sortDistinct(writeKey, firstWrite);
-    readStart[t + 1] = readKey.length;
-    writeStart[t + 1] = writeKey.length;
+    if (writeCount > writeStart[t]! + 1) writeKey.subarray(writeStart[t], writeCount).sort();
+    readStart[t + 1] = readCount;
+    writeStart[t + 1] = writeCount;
   }
   return {
     dependencies,
     readStart,
-    readKey: Int32Array.from(readKey),
-    readWriter: Int32Array.from(readWriter),
+    readKey: readKey.subarray(0, readCount),
+    readWriter: readWriter.subarray(0, readCount),
     writeStart,
-    writeKey: Int32Array.from(writeKey),
+    writeKey: writeKey.subarray(0, writeCount),
   };
-}
 
-function sortDistinct(keys: number[], start: number): void {
-  const own = [...new Set(keys.splice(start))].sort((a, b) => a - b);
-  keys.push(...own);
+  function addRead(key: number, writer: number): void {
+    if (readCount === readKey.length) {
+      readKey = double(readKey, Int32Array);
+      readWriter = double(readWriter, Int32Array);
+    }
+    readKey[readCount] = key;
+    readWriter[readCount++] = writer;
+  }
 }
 
 /** Whether a transaction wrote a key. Binary search. */
 export function writes({ writeStart, writeKey }: Observations, t: number, key: number): boolean {
-  let low = writeStart[t]!;
-  let high = writeStart[t + 1]!;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (writeKey[middle]! < key) low = middle + 1;
-    else high = middle;
-  }
-  return low < writeStart[t + 1]! && writeKey[low] === key;
+  const at = partitionPoint(writeStart[t]!, writeStart[t + 1]!, (write) => writeKey[write]! < key);
+  return at < writeStart[t + 1]! && writeKey[at] === key;
 }
 
 /** Adds an edge to each transaction from those that it read from, and from its predecessor if `sessions` is set. */
@@ -108,16 +110,16 @@ export function addVisibilityEdges(observations: Observations, sessions: boolean
   if (sessions) addSessionEdges(dependencies, edges);
 }
 
-/** Orders transactions by their sessions and the reads between them; undefined if these are cyclic. */
+/** Orders the transactions that took effect by their sessions and reads; undefined if these are cyclic. */
 export function visibilityOrder(observations: Observations): Int32Array | undefined {
-  const { nodeCount, transactions } = observations.dependencies;
+  const { present, transactions } = observations.dependencies;
   const edges = new EdgeList(observations.readWriter.length + transactions.count);
   addVisibilityEdges(observations, true, edges);
-  const { of, count, cyclicCount } = findComponents(buildGraph(nodeCount, edges), WR | PROCESS);
+  const { of, count, cyclicCount } = findComponents(buildGraph(transactions.count, edges), WR | PROCESS);
   if (cyclicCount > 0) return undefined;
   const order = new Int32Array(count).fill(-1);
-  for (let t = 0; t < transactions.count; t++) order[count - 1 - of[t]!] = t;
-  return order.filter((t) => t !== -1);
+  for (let t = 0; t < transactions.count; t++) if (present[t] === 1) order[count - 1 - of[t]!] = t;
+  return compact(order, count);
 }
 
 /**
