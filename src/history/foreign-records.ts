@@ -212,7 +212,7 @@ export class ForeignRecords {
     if (this.hasRealTime || !isClient || !COMPLETIONS.includes(record['type'])) return this.#sink(record, line);
     // Without a process, each transaction is a separate session.
     const named = { ...record, process: record['process'] ?? this.#clients++ };
-    delete (named as { index?: unknown }).index;
+    if ('index' in named) delete named.index;
     this.#sink({ ...named, type: 'invoke' }, line);
     this.#sink(named, line);
   }

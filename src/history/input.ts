@@ -43,7 +43,7 @@ const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
   'jepsen-text': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenText,
   'jepsen-log': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenLog,
   'jepsen-store': async () => (await import('./jepsen/read-store.ts')).readJepsenStore,
-  plume: async () => (await import('./sessions.ts')).readPlume,
+  plume: async () => (await import('./plume.ts')).readPlume,
   awdit: async () => (await import('./sessions.ts')).readAwdit,
   dbcop: async () => (await import('./sessions.ts')).readDbcop,
   'dbcop-text': async () => (await import('./sessions.ts')).readDbcopText,

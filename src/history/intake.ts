@@ -18,20 +18,14 @@ interface IntakeOptions {
   readonly onIncomplete?: ((assumption: string) => void) | undefined;
 }
 
-/** The fields that all checks honour or refuse, and those that say where and how an operation ran. */
-const COMMON_FIELDS: ReadonlySet<string> = new Set([
-  'index',
-  'time',
-  'process',
-  'type',
-  'f',
-  'value',
-  'key',
-  'client',
-  'node',
-  'sent',
-  'declarations',
-]);
+/** The extra fields that all checks honour or refuse, and those that say where and how an operation ran. */
+const COMMON_FIELDS: ReadonlySet<string> = new Set(['key', 'client', 'node', 'sent', 'declarations']);
+
+function isExtraField(name: string): boolean {
+  return (
+    name !== 'index' && name !== 'time' && name !== 'process' && name !== 'type' && name !== 'f' && name !== 'value'
+  );
+}
 
 /** Converts the records of a file into operations, one by one: fills in optional fields and validates the others. */
 export class Intake {
@@ -84,7 +78,7 @@ export class Intake {
       throw new HistoryError(`${show(mark)} is not a mark; expected true or false`, { field: 'final?' });
     if (this.#onOtherField === undefined) return;
     for (const name in operation) {
-      if (COMMON_FIELDS.has(name) || (name === 'error' && operation.type !== 'ok')) continue;
+      if (!isExtraField(name) || COMMON_FIELDS.has(name) || (name === 'error' && operation.type !== 'ok')) continue;
       // Loggers write the fields that an entry lacks as null, false or an empty text.
       const field = operation[name];
       if (field !== null && field !== false && field !== '') this.#onOtherField(name);
@@ -117,10 +111,10 @@ export class Intake {
       time: this.#isAbsent(record['time']) ? (this.sequence.lastTime ?? index) : record['time'],
       process: this.renumber ? (process ?? this.#anonymousProcess(type)) : process,
       type,
-      f: this.renumber && isTransaction(value) ? (f ?? 'txn') : f,
+      f: f ?? (this.renumber && isTransaction(value) ? 'txn' : f),
       value,
     };
-    for (const name in record) if (!Object.hasOwn(operation, name)) setOwn(operation, name, record[name]);
+    for (const name in record) if (isExtraField(name)) setOwn(operation, name, record[name]);
     return operation;
   }
 
@@ -287,44 +281,11 @@ export class Renumbering {
   }
 }
 
-interface Field {
-  /** A noun with its article, for the message that a value is not one: `an index`. */
-  readonly noun: string;
-  readonly allowed: string;
-  fits(value: unknown): boolean;
-}
-
-const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
+const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 
 /**
- * The fields of histories/schema/operation.schema.json, in the order of the checks. They are implemented here because
- * loading a schema library takes longer than checking most histories; a test compares the two.
- */
-const fields: Readonly<Record<string, Field>> = {
-  type: {
-    noun: 'a type',
-    allowed: 'invoke, ok, fail or info',
-    fits: (value) => value === 'invoke' || value === 'ok' || value === 'fail' || value === 'info',
-  },
-  index: { noun: 'an index', allowed: 'a non-negative integer', fits: isCount },
-  time: { noun: 'a time', allowed: 'a non-negative integer (nanoseconds since the start)', fits: isCount },
-  process: {
-    noun: 'a process',
-    allowed: 'an integer (a client) or a string (not a client)',
-    fits: (value) => typeof value === 'string' || Number.isInteger(value),
-  },
-  f: {
-    noun: 'an f',
-    allowed: 'a non-empty string',
-    fits: (value) => typeof value === 'string' && value !== '',
-  },
-  value: { noun: 'a value', allowed: 'any value; null for none', fits: (value) => value !== undefined },
-};
-
-const checks: readonly (readonly [name: string, field: Field])[] = Object.entries(fields);
-
-/**
- * Validates a record against the schema of operations (histories/schema/operation.schema.json).
+ * Validates a record against histories/schema/operation.schema.json. The schema is implemented here because loading a
+ * schema library takes longer than checking most histories; a test compares the two.
  *
  * @throws HistoryError for the first invalid field, with the found and the allowed value
  */
@@ -332,14 +293,19 @@ export function validateOperation(record: unknown): Operation {
   if (typeof record !== 'object' || record === null || Array.isArray(record))
     throw new HistoryError(`${show(record)} is not an operation; expected an object with operation fields`);
   const given = record as Readonly<Record<string, unknown>>;
-  for (let at = 0; at < checks.length; at++) {
-    const [name, field] = checks[at]!;
-    if (!field.fits(given[name])) throw explain(given, name, field);
-  }
+  const { type, index, time, process, f, value } = given;
+  if (type !== 'invoke' && type !== 'ok' && type !== 'fail' && type !== 'info')
+    throw explain(given, 'type', 'a type', 'invoke, ok, fail or info');
+  if (!isCount(index)) throw explain(given, 'index', 'an index', 'a non-negative integer');
+  if (!isCount(time)) throw explain(given, 'time', 'a time', 'a non-negative integer (nanoseconds since the start)');
+  if (typeof process !== 'string' && !Number.isInteger(process))
+    throw explain(given, 'process', 'a process', 'an integer (a client) or a string (not a client)');
+  if (typeof f !== 'string' || f === '') throw explain(given, 'f', 'an f', 'a non-empty string');
+  if (value === undefined) throw explain(given, 'value', 'a value', 'any value; null for none');
   return record as Operation;
 }
 
-function explain(record: Readonly<Record<string, unknown>>, name: string, { noun, allowed }: Field): HistoryError {
+function explain(record: Readonly<Record<string, unknown>>, name: string, noun: string, allowed: string): HistoryError {
   const found = record[name];
   const problem = found === undefined ? 'is missing' : `${show(found)} is not ${noun}`;
   const size = isTooLarge(found) ? ', up to 2^53' : '';
@@ -349,7 +315,7 @@ function explain(record: Readonly<Record<string, unknown>>, name: string, { noun
     (typeof found === 'string' || typeof found === 'number' || typeof found === 'boolean')
       ? `. To translate it, use --rename ${found}=…`
       : '';
-  const others = found === undefined ? Object.keys(record).filter((other) => !Object.hasOwn(fields, other)) : [];
+  const others = found === undefined ? Object.keys(record).filter(isExtraField) : [];
   const advice =
     others.length === 0 ? '' : `. The record has ${others.join(', ')}: name the fields with --map (\`names\`)`;
   return new HistoryError(`${problem}; expected ${allowed}${size}${word}${advice}`, { field: name });

@@ -9,11 +9,9 @@ export const OK = 1;
 export const FAIL = 2;
 export const INFO = 3;
 
-const codes: Readonly<Record<Operation['type'], number>> = { invoke: INVOKE, ok: OK, fail: FAIL, info: INFO };
-
 /** The code of a type, as in `Columns.type`. */
 export function codeOfType(type: Operation['type']): number {
-  return codes[type];
+  return type === 'invoke' ? INVOKE : type === 'ok' ? OK : type === 'fail' ? FAIL : INFO;
 }
 
 const FIRST_FIELDS = ['index', 'time', 'process', 'type', 'f', 'value', 'error'];

@@ -4,67 +4,11 @@ import { DBCOP_PARAMETERS, type RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
 import { readJson } from './json/read-json.ts';
 import { forEachLine } from './lines.ts';
-import { type LoggedTransaction, type RegisterStep, SessionLog } from './session-log.ts';
+import { type RegisterStep, SessionLog } from './session-log.ts';
 
 function integerOf(digits: string | bigint): number | bigint {
   const number = Number(digits);
   return Number.isSafeInteger(number) ? number : BigInt(digits);
-}
-
-const ZERO = 48;
-
-/** Reads the unsigned integers of a line in turn. Unlike capture groups, it allocates no strings. */
-class IntegerScanner {
-  readonly #text: string;
-  #at = 0;
-
-  constructor(text: string) {
-    this.#text = text;
-  }
-
-  /** The line must contain another integer, and a character after it. */
-  next(): number | bigint {
-    const text = this.#text;
-    let at = this.#at;
-    let digit = text.charCodeAt(at) - ZERO;
-    while (digit < 0 || digit > 9) digit = text.charCodeAt(++at) - ZERO;
-    const start = at;
-    let number = 0;
-    for (; digit >= 0 && digit <= 9; digit = text.charCodeAt(++at) - ZERO) number = 10 * number + digit;
-    this.#at = at + 1;
-    return number <= Number.MAX_SAFE_INTEGER ? number : BigInt(text.slice(start, at));
-  }
-}
-
-const PLUME = /^[rw]\(\d+,\s*\d+,\s*\d+,\s*(?:\d+|-1)\)$/;
-
-/**
- * Reads the text format of Plume and PolySI: `r(key,value,session,transaction)` or `w(…)`, one operation on each line.
- * The transaction -1 stands for all aborted ones.
- */
-export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
-  const log = new SessionLog();
-  const sessions = new Map<number | bigint, Map<number | bigint, LoggedTransaction>>();
-  const transactionOf = (session: number | bigint, number: number | bigint, line: number): LoggedTransaction => {
-    let transactions = sessions.get(session);
-    if (transactions === undefined) sessions.set(session, (transactions = new Map()));
-    let transaction = transactions.get(number);
-    if (transaction === undefined) transactions.set(number, (transaction = log.add(Number(session), line, true)));
-    return transaction;
-  };
-  await forEachLine(chunks, (text, line) => {
-    if (!PLUME.test(text))
-      throw new HistoryError('invalid line; expected r(key,value,session,transaction) or w(…)', { line });
-    const integers = new IntegerScanner(text);
-    const key = integers.next();
-    const value = integers.next();
-    const session = integers.next();
-    const number = integers.next();
-    const isAborted = number === 1 && text.endsWith('-1)');
-    const transaction = isAborted ? log.add(Number(session), line, false) : transactionOf(session, number, line);
-    log.addStep(transaction, text[0] === 'w', key, value);
-  });
-  log.emit(sink);
 }
 
 const AWDIT = /^([rw]) (\d+) (\d+)$/;

@@ -74,8 +74,12 @@ function refineKind(
   if (hasKey && (f === 'read' || f === 'write' || f === 'cas')) return 'rw-register';
   if (hasKey && (f === 'inc' || f === 'delete')) return 'key-value';
   if (!Array.isArray(value)) return known;
-  const names = value.map((step: unknown) => (Array.isArray(step) ? (step[0] as unknown) : undefined));
-  if (names.includes('append')) return 'list-append';
-  if (names.some(isOwnStep)) return 'key-value';
-  return names.includes('w') || names.includes('r') ? 'rw-register' : known;
+  let kind: TransactionKind | undefined = known;
+  for (const step of value) {
+    const name: unknown = Array.isArray(step) ? step[0] : undefined;
+    if (name === 'r' || name === 'w') kind ??= 'rw-register';
+    else if (name === 'append') return 'list-append';
+    else if (isOwnStep(name)) kind = 'key-value';
+  }
+  return kind;
 }

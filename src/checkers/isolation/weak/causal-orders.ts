@@ -6,6 +6,7 @@ import { membersOf } from '../transactions.ts';
 import { NO_KEY, visibilityOrder, writes, type EmitOrder, type Observations } from './views.ts';
 
 const CLOCK_ENTRIES_PER_STEP = 16;
+const MAX_RANK = 0x7fffffff;
 
 /**
  * Emits the orders that causal consistency with sessions forces (AWDIT, PLDI 2025). Computes vector clocks over
@@ -41,10 +42,14 @@ export function emitCausalOrders(observations: Observations, budget: StepBudget,
     const sourceClock = source === INITIAL ? -1 : rank[source]! * width;
     for (let i = 0; i < runs.length; i++) {
       const run = runs[i]!;
-      const last = lastBelow(run, writers.values, clocks[readerClock + run.session]!);
-      // A writer that the source has seen already precedes it.
-      if (last < (source === INITIAL ? 0 : clocks[sourceClock + run.session]!)) continue;
-      const seen = byRank[last]!;
+      const visible = clocks[readerClock + run.session]!;
+      if (visible > run.upcoming) seek(run, writers.values, visible);
+      // A writer that the source has seen already precedes it, and so do all earlier ones.
+      const ordered = source === INITIAL ? 0 : clocks[sourceClock + run.session]!;
+      if (run.last < ordered) continue;
+      seek(run, writers.values, visible);
+      if (run.last < ordered) continue;
+      const seen = byRank[run.last]!;
       if (seen === source || (seen === run.seen && source === run.before)) continue;
       run.seen = seen;
       run.before = source;
@@ -116,8 +121,10 @@ interface WriterRun {
   readonly session: number;
   readonly start: number;
   end: number;
-  /** The first entry that the previous reader did not see. Successive readers see nearly the same writers. */
+  /** A cursor, and the ranks before it and at it. It moves little, since successive readers see nearly the same writers. */
   next: number;
+  last: number;
+  upcoming: number;
   /** The order that was emitted last. Further readers of the same version would repeat it. */
   seen: number;
   before: number;
@@ -128,19 +135,21 @@ function splitBySession({ start, values: ranks }: ByKey, key: number, { sessionA
   let run: WriterRun | undefined;
   for (let w = start[key]!; w < start[key + 1]!; w++) {
     const session = sessionAt[ranks[w]!]!;
-    if (run?.session !== session) runs.push((run = { session, start: w, end: w, next: w, seen: -1, before: -1 }));
+    if (run?.session !== session)
+      runs.push((run = { session, start: w, end: w, next: w, last: -1, upcoming: ranks[w]!, seen: -1, before: -1 }));
     run.end++;
   }
   return runs;
 }
 
-/** The greatest rank in a run that is below `limit`, or -1. */
-function lastBelow(run: WriterRun, ranks: Int32Array, limit: number): number {
+/** Moves the cursor to the first rank that is not below `limit`. */
+function seek(run: WriterRun, ranks: Int32Array, limit: number): void {
   let { next } = run;
   while (next < run.end && ranks[next]! < limit) next++;
   while (next > run.start && ranks[next - 1]! >= limit) next--;
   run.next = next;
-  return next === run.start ? -1 : ranks[next - 1]!;
+  run.last = next === run.start ? -1 : ranks[next - 1]!;
+  run.upcoming = next === run.end ? MAX_RANK : ranks[next]!;
 }
 
 /**
