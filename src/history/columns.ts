@@ -4,6 +4,7 @@ import { locate } from './history-error.ts';
 import { type History, Processes } from './history.ts';
 import type { Operation } from './operation.generated.ts';
 import { codeOfType, splitPair } from './operation.ts';
+import { doubled } from './value-column.ts';
 
 /** The narrowest array type that holds its numbers. */
 type Integers = Int8Array | Int16Array | Int32Array | Float64Array;
@@ -166,12 +167,6 @@ export class ColumnsBuilder {
     this.#index = doubled(this.#index);
     this.#pair = doubled(this.#pair);
   }
-}
-
-export function doubled<Column extends Uint8Array | Integers>(column: Column): Column {
-  const longer = new (column.constructor as new (length: number) => Column)(2 * column.length);
-  longer.set(column);
-  return longer;
 }
 
 /** Copies a column into a wider type, and stores the number that did not fit in `row`. */

@@ -32,13 +32,18 @@ export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordS
   log.emit(sink);
 
   function readLines(bytes: Uint8Array): void {
+    let transaction: LoggedTransaction | undefined;
     for (let at = 0; at < bytes.length; at++, line++) {
       const start = (at = skipSpaces(bytes, at));
       if (isLineEnd(bytes, at)) continue;
+      const lastNumber = fields[3];
       at = scanStep(bytes, start, fields);
       if (at === -1 || !isLineEnd(bytes, at))
         throw new HistoryError('invalid line; expected r(key,value,session,transaction) or w(…)', { line });
-      log.addStep(transactionOf(fields[2], fields[3]), bytes[start] === W, fields[0], fields[1]);
+      // The lines of a transaction are usually adjacent.
+      if (transaction?.session !== fields[2] || fields[3] !== lastNumber || !transaction.isCommitted)
+        transaction = transactionOf(fields[2], fields[3]);
+      log.addStep(transaction, bytes[start] === W, fields[0], fields[1]);
     }
   }
 

@@ -1,5 +1,5 @@
-import { doubled } from './columns.ts';
 import type { RecordSink } from './format.ts';
+import { ValueColumn } from './value-column.ts';
 
 export type RegisterStep = readonly [f: 'r' | 'w', key: unknown, value: unknown];
 
@@ -8,47 +8,36 @@ export interface LoggedTransaction {
   readonly line: number;
   readonly isCommitted: boolean;
   stepCount: number;
-  /** The offset of its last step in the log. Each step links to the previous one, since transactions may interleave. */
+  /** The position of its last step in the log. Each step links to the previous one, since transactions may interleave. */
   lastStep: number;
 }
 
-/** The integers that make up a step. */
-const IS_WRITE = 0;
-const KEY = 1;
-const VALUE = 2;
-const PREVIOUS = 3;
-const STEP_LENGTH = 4;
-
 /**
  * Collects the transactions of formats that record sessions but no real time. In these formats, 0 is a key's initial
- * value unless some transaction writes it, so nothing can be passed on before the file ends. The steps wait in a typed
- * array, where the garbage collector need not visit them.
+ * value unless some transaction writes it, so nothing can be passed on before the file ends.
  */
 export class SessionLog {
   readonly #transactions: LoggedTransaction[] = [];
   readonly #keysWithWrittenZero = new Set<unknown>();
-  /** Keys and values other than non-negative 31-bit integers. The code of entry i is `-1 - i`. */
-  readonly #others: unknown[] = [];
-  #steps = new Int32Array(256 * STEP_LENGTH);
-  #size = 0;
+  readonly #isWrite = new ValueColumn();
+  readonly #keys = new ValueColumn();
+  readonly #values = new ValueColumn();
+  readonly #previous = new ValueColumn();
 
   /** Adds a transaction. `addStep` can extend it later. */
   add(session: number, line: number, isCommitted: boolean, steps: readonly RegisterStep[] = []): LoggedTransaction {
-    const transaction = { session, line, isCommitted, stepCount: 0, lastStep: -1 };
+    const transaction = { session, line, isCommitted, stepCount: 0, lastStep: 0 };
     this.#transactions.push(transaction);
     for (const [f, key, value] of steps) this.addStep(transaction, f === 'w', key, value);
     return transaction;
   }
 
   addStep(transaction: LoggedTransaction, isWrite: boolean, key: unknown, value: unknown): void {
-    const at = this.#size;
-    if (at === this.#steps.length) this.#steps = doubled(this.#steps);
-    this.#steps[at + IS_WRITE] = isWrite ? 1 : 0;
-    this.#steps[at + KEY] = this.#encode(key);
-    this.#steps[at + VALUE] = this.#encode(value);
-    this.#steps[at + PREVIOUS] = transaction.lastStep;
-    this.#size += STEP_LENGTH;
-    transaction.lastStep = at;
+    this.#isWrite.push(Number(isWrite));
+    this.#keys.push(key);
+    this.#values.push(value);
+    this.#previous.push(transaction.lastStep);
+    transaction.lastStep = this.#keys.length - 1;
     transaction.stepCount++;
     if (isWrite && value === 0) this.#keysWithWrittenZero.add(key);
   }
@@ -58,24 +47,16 @@ export class SessionLog {
     for (const { session, line, isCommitted, stepCount, lastStep } of this.#transactions) {
       if (stepCount === 0) continue;
       const value = new Array<RegisterStep>(stepCount);
-      for (let i = stepCount - 1, at = lastStep; i >= 0; i--, at = this.#steps[at + PREVIOUS]!)
+      for (let i = stepCount - 1, at = lastStep; i >= 0; i--, at = this.#previous.get(at) as number)
         value[i] = this.#stepAt(at);
       sink({ process: session, type: isCommitted ? 'ok' : 'fail', f: 'txn', value }, line);
     }
   }
 
   #stepAt(at: number): RegisterStep {
-    const key = this.#decode(this.#steps[at + KEY]!);
-    const value = this.#decode(this.#steps[at + VALUE]!);
+    const key = this.#keys.get(at);
+    const value = this.#values.get(at);
     const isInitial = value === 0 && !this.#keysWithWrittenZero.has(key);
-    return [this.#steps[at + IS_WRITE] === 1 ? 'w' : 'r', key, isInitial ? null : value];
-  }
-
-  #encode(value: unknown): number {
-    return typeof value === 'number' && (value & 0x7fffffff) === value ? value : -this.#others.push(value);
-  }
-
-  #decode(code: number): unknown {
-    return code >= 0 ? code : this.#others[-1 - code];
+    return [this.#isWrite.get(at) === 1 ? 'w' : 'r', key, isInitial ? null : value];
   }
 }

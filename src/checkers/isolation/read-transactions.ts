@@ -1,8 +1,8 @@
-import { identityOf } from '../../history/canonical.ts';
+import { ValueTable } from '../../history/canonical.ts';
 import type { History, Outcome } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { double } from '../core/capacity.ts';
+import { doubled, ValueColumn } from '../../history/value-column.ts';
 import { initialValueOf, type InitialValues } from '../core/operations/initial-values.ts';
 import { describeUncheckedResult, hasUncheckedResult } from '../core/operations/signatures.ts';
 import {
@@ -48,10 +48,12 @@ interface Open {
 export class TransactionsBuilder {
   readonly #workload: TransactionKind;
   readonly #initial: InitialValues | undefined;
-  readonly #keys = new KeyInterner();
+  readonly #keyIds = new ValueTable();
+  /** The keys as recorded, which is how `initial` expects them. */
+  readonly #keys: unknown[] = [];
   readonly #open = new Map<number, Open>();
   readonly #outcome: Outcome[] = [];
-  readonly #opValue: unknown[] = [];
+  readonly #opValue = new ValueColumn();
   readonly #lists = new ReadListsBuilder();
   readonly #assumed = new Set<string>();
   #position = 0;
@@ -135,8 +137,8 @@ export class TransactionsBuilder {
       invokeTime: pick(this.#invokeTime),
       completeTime: pick(this.#completeTime),
       ...this.#sortOperations(members),
-      keys: this.#keys.keys,
-      initial: this.#keys.keys.map((key) => initialValueOf(this.#initial, key)),
+      keys: this.#keys,
+      initial: this.#keys.map((key) => initialValueOf(this.#initial, key)),
       assumed: [...this.#assumed],
     };
   }
@@ -175,7 +177,7 @@ export class TransactionsBuilder {
       return;
     }
     // Key-value steps were compared before their conversion to reads and writes of single keys.
-    if (outcome === 'ok' && this.#workload !== 'key-value' && invoke['key'] === undefined)
+    if (outcome === 'ok' && this.#workload !== 'key-value' && invoke['key'] === undefined && micros !== invoke.value)
       assertSameMicroOperations(requestedSteps(invoke), micros, position);
     if (micros !== source.value && hasUncheckedResult(SINGLE_SIGNATURES, f, invoke.value, source.value))
       this.#assumed.add(describeUncheckedResult(f));
@@ -194,7 +196,8 @@ export class TransactionsBuilder {
     const op = this.#opCount++;
     if (op === this.#opKind.length) this.#growOperations();
     this.#opKind[op] = isRead ? READ : WRITE;
-    this.#opKey[op] = this.#keys.intern(micro[1]);
+    this.#opKey[op] = this.#keyIds.idOf(micro[1]);
+    if (this.#opKey[op] === this.#keys.length) this.#keys.push(micro[1]);
     const value = micro[2] ?? null;
     if (isRead && this.#workload === 'list-append') {
       this.#opValue.push(null);
@@ -227,7 +230,7 @@ export class TransactionsBuilder {
         opKind[at] = this.#opKind[op]!;
         opKey[at] = this.#opKey[op]!;
         opTransaction[at] = t;
-        opValue[at] = this.#opValue[op];
+        opValue[at] = this.#opValue.get(op);
         if (this.#workload !== 'list-append') continue;
         start[at] = this.#listStart[op]!;
         length[at] = this.#listLength[op]!;
@@ -239,38 +242,23 @@ export class TransactionsBuilder {
   }
 
   #growTransactions(): void {
-    this.#isOther = double(this.#isOther, Uint8Array);
-    this.#process = double(this.#process, Int32Array);
-    this.#invokedAt = double(this.#invokedAt, Int32Array);
-    this.#completedAt = double(this.#completedAt, Int32Array);
-    this.#invokeIndex = double(this.#invokeIndex, Float64Array);
-    this.#completeIndex = double(this.#completeIndex, Float64Array);
-    this.#invokeTime = double(this.#invokeTime, Float64Array);
-    this.#completeTime = double(this.#completeTime, Float64Array);
-    this.#firstOp = double(this.#firstOp, Int32Array);
-    this.#endOp = double(this.#endOp, Int32Array);
+    this.#isOther = doubled(this.#isOther);
+    this.#process = doubled(this.#process);
+    this.#invokedAt = doubled(this.#invokedAt);
+    this.#completedAt = doubled(this.#completedAt);
+    this.#invokeIndex = doubled(this.#invokeIndex);
+    this.#completeIndex = doubled(this.#completeIndex);
+    this.#invokeTime = doubled(this.#invokeTime);
+    this.#completeTime = doubled(this.#completeTime);
+    this.#firstOp = doubled(this.#firstOp);
+    this.#endOp = doubled(this.#endOp);
   }
 
   #growOperations(): void {
-    this.#opKind = double(this.#opKind, Uint8Array);
-    this.#opKey = double(this.#opKey, Int32Array);
+    this.#opKind = doubled(this.#opKind);
+    this.#opKey = doubled(this.#opKey);
     if (this.#workload !== 'list-append') return;
-    this.#listStart = double(this.#listStart, Int32Array);
-    this.#listLength = double(this.#listLength, Int32Array);
-  }
-}
-
-/** Assigns equal numbers to equal keys. Keys that are not primitives are compared by their JSON. */
-class KeyInterner {
-  readonly keys: unknown[] = [];
-  readonly #numbers = new Map<unknown, number>();
-
-  intern(key: unknown): number {
-    const identity = identityOf(key);
-    const known = this.#numbers.get(identity);
-    if (known !== undefined) return known;
-    this.#numbers.set(identity, this.keys.length);
-    this.keys.push(key);
-    return this.keys.length - 1;
+    this.#listStart = doubled(this.#listStart);
+    this.#listLength = doubled(this.#listLength);
   }
 }

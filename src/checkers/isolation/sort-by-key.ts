@@ -23,8 +23,10 @@ export function sortByKey(
   for (let key = 0; key < keyCount; key++) start[key + 1]! += start[key]!;
   const next = start.slice();
   const values = new Int32Array(start[keyCount]!);
-  for (const t of order)
+  for (let i = 0; i < order.length; i++) {
+    const t = order[i]!;
     for (let access = accessStart[t]!; access < accessStart[t + 1]!; access++)
       if (keys[access]! >= 0) values[next[keys[access]!]!++] = valueOf(t, access);
+  }
   return { start, values };
 }

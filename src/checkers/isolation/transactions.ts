@@ -1,6 +1,7 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { Outcome } from '../../history/history.ts';
-import { double, powerOfTwoFrom } from '../core/capacity.ts';
+import { doubled } from '../../history/value-column.ts';
+import { powerOfTwoFrom } from '../core/capacity.ts';
 
 export type TransactionKind = 'list-append' | 'rw-register' | 'key-value';
 
@@ -105,7 +106,7 @@ export class ReadListsBuilder {
   readonly #codeOf = new Map<unknown, number>();
 
   push(list: readonly unknown[]): void {
-    while (this.size + list.length > this.codes.length) this.codes = double(this.codes, Int32Array);
+    while (this.size + list.length > this.codes.length) this.codes = doubled(this.codes);
     for (let i = 0; i < list.length; i++) this.codes[this.size + i] = this.#code(list[i]);
     this.size += list.length;
   }

@@ -1,6 +1,6 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { double } from '../core/capacity.ts';
+import { doubled } from '../../history/value-column.ts';
 import type { Exercised } from '../core/verdict.ts';
 import type { TimestampLevel } from './level.ts';
 import { type Access, accessesOf, isStrongRead, TimestampScale } from './timestamped.ts';
@@ -129,11 +129,11 @@ export class TimestampedBuilder {
   }
 
   #grow(): void {
-    this.#kind = double(this.#kind, Uint8Array);
-    this.#timestamp = double(this.#timestamp, Float64Array);
-    this.#invokedAt = double(this.#invokedAt, Int32Array);
-    this.#completedAt = double(this.#completedAt, Int32Array);
-    this.#keyStart = double(this.#keyStart, Int32Array);
+    this.#kind = doubled(this.#kind);
+    this.#timestamp = doubled(this.#timestamp);
+    this.#invokedAt = doubled(this.#invokedAt);
+    this.#completedAt = doubled(this.#completedAt);
+    this.#keyStart = doubled(this.#keyStart);
   }
 }
 
@@ -263,7 +263,7 @@ class KeyNumbers {
   }
 
   append(accesses: readonly Access[]): void {
-    while (this.size + accesses.length > this.numbers.length) this.numbers = double(this.numbers, Int32Array);
+    while (this.size + accesses.length > this.numbers.length) this.numbers = doubled(this.numbers);
     for (let i = 0; i < accesses.length; i++) this.numbers[this.size++] = this.#number(accesses[i]![1]);
   }
 

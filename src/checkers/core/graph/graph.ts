@@ -1,3 +1,5 @@
+import { doubled } from '../../../history/value-column.ts';
+
 /** Labelled edges in insertion order, in typed arrays that grow. Labels are bits, so that masks can select them. */
 export class EdgeList {
   from: Int32Array;
@@ -5,7 +7,8 @@ export class EdgeList {
   label: Uint8Array;
   size = 0;
 
-  constructor(capacity = 1024) {
+  constructor(expectedSize = 1024) {
+    const capacity = Math.max(expectedSize, 1);
     this.from = new Int32Array(capacity);
     this.to = new Int32Array(capacity);
     this.label = new Uint8Array(capacity);
@@ -20,16 +23,10 @@ export class EdgeList {
   }
 
   #grow(): void {
-    const capacity = Math.max(1024, this.size * 2);
-    this.from = copyInto(new Int32Array(capacity), this.from);
-    this.to = copyInto(new Int32Array(capacity), this.to);
-    this.label = copyInto(new Uint8Array(capacity), this.label);
+    this.from = doubled(this.from);
+    this.to = doubled(this.to);
+    this.label = doubled(this.label);
   }
-}
-
-function copyInto<T extends Int32Array | Uint8Array>(target: T, source: T): T {
-  target.set(source);
-  return target;
 }
 
 /**

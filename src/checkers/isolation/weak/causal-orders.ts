@@ -16,11 +16,15 @@ const MAX_RANK = 0x7fffffff;
  *
  * Works key by key, so that the writers that each read looks through stay in the CPU's caches.
  */
-export function emitCausalOrders(observations: Observations, budget: StepBudget, emit: EmitOrder): void {
+export function emitCausalOrders(
+  observations: Observations,
+  sessions: Sessions,
+  budget: StepBudget,
+  emit: EmitOrder,
+): void {
   const order = visibilityOrder(observations);
   if (order === undefined) return;
   const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
-  const sessions = numberSessions(dependencies);
   budget.stepsLeft -= Math.floor(((readKey.length + order.length) * sessions.count) / CLOCK_ENTRIES_PER_STEP);
   if (budget.stepsLeft <= 0) return;
   const clocks = computeClocks(observations, sessions, order);
@@ -60,9 +64,8 @@ export function emitCausalOrders(observations: Observations, budget: StepBudget,
 }
 
 /** The memory that `emitCausalOrders` needs for its vector clocks. */
-export function clockBytes({ transactions, present }: Dependencies): number {
-  const processes = transactions.process.filter((_, t) => present[t] === 1);
-  return Int32Array.BYTES_PER_ELEMENT * processes.length * new Set(processes).size;
+export function clockBytes({ byRank, count }: Sessions): number {
+  return Int32Array.BYTES_PER_ELEMENT * byRank.length * count;
 }
 
 interface Sessions {
@@ -74,7 +77,7 @@ interface Sessions {
   readonly sessionAt: Int32Array;
 }
 
-function numberSessions({ transactions, present }: Dependencies): Sessions {
+export function numberSessions({ transactions, present }: Dependencies): Sessions {
   const members = membersOf(transactions, (t) => present[t] === 1);
   const sessions = [...groupBy(members, (t) => transactions.process[t]).values()];
   const byRank = new Int32Array(members.length);

@@ -1,6 +1,6 @@
 import { cite, sentence } from '../../../history/text/sentence.ts';
 import { buildGraph, EdgeList, findComponents } from '../../core/graph/graph.ts';
-import { PathFinder, sourceOf, type StepBudget } from '../../core/graph/path.ts';
+import { PathFinder, sourceOf } from '../../core/graph/path.ts';
 import type { Anomaly } from '../../core/verdict.ts';
 import { kindOf, type RespectedOrder } from '../cycle-search.ts';
 import { type Dependencies, INITIAL, PROCESS, RW, WR, WW } from '../dependencies.ts';
@@ -11,14 +11,13 @@ import type { BaseLevel } from '../level.ts';
 import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import { type ExplainDependency, type Link, linkOf } from '../links.ts';
 import { lastWriteOf, READ } from '../transactions.ts';
-import { clockBytes, emitCausalOrders, emitCausalOrdersWithoutSessions } from './causal-orders.ts';
+import { clockBytes, emitCausalOrders, emitCausalOrdersWithoutSessions, numberSessions } from './causal-orders.ts';
 import {
   addVisibilityEdges,
   emitMonotonicViewOrders,
   type EmitOrder,
   emitReadAtomicOrders,
   type ForcedOrder,
-  type Observations,
   observe,
 } from './views.ts';
 
@@ -80,7 +79,8 @@ function decideWeak(
   sessions: boolean,
   budget: LevelBudget,
 ): WeakDecision {
-  if (level === 'causal' && sessions && clockBytes(dependencies) > budget.memoryBytes / 2)
+  const causalSessions = level === 'causal' && sessions ? numberSessions(dependencies) : undefined;
+  if (causalSessions !== undefined && clockBytes(causalSessions) > budget.memoryBytes / 2)
     return { verdict: 'unknown', exhausted: 'memory' };
   const observations = observe(dependencies);
   const edges = new EdgeList(2 * (observations.readKey.length + dependencies.transactions.count));
@@ -99,7 +99,11 @@ function decideWeak(
     }
     return before !== INITIAL && !isOutOfMemory();
   };
-  emitOrders(observations, level, sessions, budget.steps, emit);
+  const keyCount = dependencies.transactions.keys.length;
+  if (level === 'monotonic-atomic-view') emitMonotonicViewOrders(observations, keyCount, emit);
+  else if (level === 'read-atomic') emitReadAtomicOrders(observations, keyCount, sessions, emit);
+  else if (causalSessions !== undefined) emitCausalOrders(observations, causalSessions, budget.steps, emit);
+  else emitCausalOrdersWithoutSessions(observations, budget.steps, emit);
   const graph = buildGraph(dependencies.nodeCount, edges);
   const finder = new PathFinder(graph);
   const unlimited = { stepsLeft: Infinity };
@@ -131,20 +135,6 @@ function decideWeak(
     const sight = finder.find(from, forced.reader, WR | PROCESS, unlimited) ?? [];
     return { from, to, label, forced, sight: sight.map(stepOf) };
   }
-}
-
-function emitOrders(
-  observations: Observations,
-  level: WeakLevel,
-  sessions: boolean,
-  budget: StepBudget,
-  emit: EmitOrder,
-): void {
-  const keyCount = observations.dependencies.transactions.keys.length;
-  if (level === 'monotonic-atomic-view') emitMonotonicViewOrders(observations, keyCount, emit);
-  else if (level === 'read-atomic') emitReadAtomicOrders(observations, keyCount, sessions, emit);
-  else if (sessions) emitCausalOrders(observations, budget, emit);
-  else emitCausalOrdersWithoutSessions(observations, budget, emit);
 }
 
 const KINDS: Readonly<Record<WeakLevel, string>> = {

@@ -1,5 +1,5 @@
 import { partitionPoint } from '../../../support/binary-search.ts';
-import { double } from '../../core/capacity.ts';
+import { doubled } from '../../../history/value-column.ts';
 import { buildGraph, EdgeList, findComponents } from '../../core/graph/graph.ts';
 import { addSessionEdges, compact, type Dependencies, INITIAL, PROCESS, UNUSABLE, WR } from '../dependencies.ts';
 import { READ, WRITE } from '../transactions.ts';
@@ -10,6 +10,9 @@ import { READ, WRITE } from '../transactions.ts';
  */
 export const NO_KEY = -1;
 
+/** Scanning this many keys is cheaper than sorting them. */
+const FEW_WRITES = 16;
+
 /** The reads and writes of each transaction, for levels that check a transaction by the writes that it sees. */
 export interface Observations {
   readonly dependencies: Dependencies;
@@ -19,7 +22,7 @@ export interface Observations {
   readonly readKey: Int32Array;
   /** The transaction that wrote the value, or INITIAL. */
   readonly readWriter: Int32Array;
-  /** Keys that transaction t wrote, ascending, without repetitions; none for transactions that did not take effect. */
+  /** The distinct keys that transaction t wrote, if it took effect. They ascend if there are more than FEW_WRITES. */
   readonly writeStart: Int32Array;
   readonly writeKey: Int32Array;
 }
@@ -73,7 +76,7 @@ export function observe(dependencies: Dependencies): Observations {
         addRead(NO_KEY, writer);
       }
     }
-    if (writeCount > writeStart[t]! + 1) writeKey.subarray(writeStart[t], writeCount).sort();
+    if (writeCount - writeStart[t]! > FEW_WRITES) writeKey.subarray(writeStart[t], writeCount).sort();
     readStart[t + 1] = readCount;
     writeStart[t + 1] = writeCount;
   }
@@ -88,18 +91,21 @@ export function observe(dependencies: Dependencies): Observations {
 
   function addRead(key: number, writer: number): void {
     if (readCount === readKey.length) {
-      readKey = double(readKey, Int32Array);
-      readWriter = double(readWriter, Int32Array);
+      readKey = doubled(readKey);
+      readWriter = doubled(readWriter);
     }
     readKey[readCount] = key;
     readWriter[readCount++] = writer;
   }
 }
 
-/** Whether a transaction wrote a key. Binary search. */
+/** Whether a transaction wrote a key. */
 export function writes({ writeStart, writeKey }: Observations, t: number, key: number): boolean {
-  const at = partitionPoint(writeStart[t]!, writeStart[t + 1]!, (write) => writeKey[write]! < key);
-  return at < writeStart[t + 1]! && writeKey[at] === key;
+  const end = writeStart[t + 1]!;
+  let at = writeStart[t]!;
+  if (end - at > FEW_WRITES) at = partitionPoint(at, end, (write) => writeKey[write]! < key);
+  else while (at < end && writeKey[at] !== key) at++;
+  return at < end && writeKey[at] === key;
 }
 
 /** Adds an edge to each transaction from those that it read from, and from its predecessor if `sessions` is set. */
