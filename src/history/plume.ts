@@ -28,7 +28,9 @@ export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordS
   const sessions = new Map<Integer, Map<Integer, LoggedTransaction>>();
   const fields: Fields = [0, 0, 0, 0];
   let line = 1;
-  for await (const { bytes } of lineBlocks(chunks)) readLines(bytes);
+  // Some blocks are Buffers, and the scan is faster if it sees only one class.
+  for await (const { bytes } of lineBlocks(chunks))
+    readLines(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
   log.emit(sink);
 
   function readLines(bytes: Uint8Array): void {

@@ -50,8 +50,7 @@ export interface RegisterReads {
  */
 export function matchRegisterReads(transactions: Transactions, findings: Findings): RegisterReads {
   const { opKind, opKey, opValue, opTransaction, outcome } = transactions;
-  const writes = indexWrites(transactions);
-  const readsFrom = new Int32Array(opKind.length).fill(UNUSABLE);
+  const readsFrom = findWrites(transactions, indexWrites(transactions));
   const present = new Uint8Array(outcome.length).map((_, t) => (outcome[t] === 'ok' ? 1 : 0));
   const later = laterWrites(transactions);
   const lastOnKey = new Int32Array(transactions.keys.length).fill(-1);
@@ -60,7 +59,8 @@ export function matchRegisterReads(transactions: Transactions, findings: Finding
     const last = lastOnKey[opKey[op]!]!;
     lastOnKey[opKey[op]!] = op;
     if (opKind[op] !== READ) continue;
-    const write = writes.find(opKey[op]!, opValue[op]);
+    const write = readsFrom[op]!;
+    readsFrom[op] = UNUSABLE;
     if (last !== -1 && opTransaction[last] === opTransaction[op]) checkInternal(transactions, last, op, findings);
     else if (later[op] !== -1 && outcome[opTransaction[op]!] === 'ok') updates.push(op);
     if (write === -1 && sameValue(opValue[op], transactions.initial[opKey[op]!])) readsFrom[op] = INITIAL;
@@ -74,6 +74,13 @@ export function matchRegisterReads(transactions: Transactions, findings: Finding
   }
   checkLostUpdates(transactions, updates, findings);
   return { readsFrom, present };
+}
+
+/** For each read, the write of its value, or -1. In a loop of their own, the lookups can overlap their cache misses. */
+function findWrites({ opKind, opKey, opValue }: Transactions, writes: WriteIndex): Int32Array {
+  const found = new Int32Array(opKind.length).fill(UNUSABLE);
+  for (let op = 0; op < opKind.length; op++) if (opKind[op] === READ) found[op] = writes.find(opKey[op]!, opValue[op]);
+  return found;
 }
 
 function indexWrites(transactions: Transactions): WriteIndex {

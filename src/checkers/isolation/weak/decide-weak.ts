@@ -3,7 +3,7 @@ import { buildGraph, EdgeList, findComponents } from '../../core/graph/graph.ts'
 import { PathFinder, sourceOf } from '../../core/graph/path.ts';
 import type { Anomaly } from '../../core/verdict.ts';
 import { kindOf, type RespectedOrder } from '../cycle-search.ts';
-import { type Dependencies, INITIAL, PROCESS, RW, WR, WW } from '../dependencies.ts';
+import { addSessionEdges, type Dependencies, INITIAL, PROCESS, RW, WR, WW } from '../dependencies.ts';
 import { citeKey, describeStep, nameOf } from '../describe.ts';
 import { describeCycle } from '../explain-cycle.ts';
 import { headlineOf } from '../headlines.ts';
@@ -13,11 +13,11 @@ import { type ExplainDependency, type Link, linkOf } from '../links.ts';
 import { lastWriteOf, READ } from '../transactions.ts';
 import { clockBytes, emitCausalOrders, emitCausalOrdersWithoutSessions, numberSessions } from './causal-orders.ts';
 import {
-  addVisibilityEdges,
   emitMonotonicViewOrders,
   type EmitOrder,
   emitReadAtomicOrders,
   type ForcedOrder,
+  type Observations,
   observe,
 } from './views.ts';
 
@@ -86,7 +86,8 @@ function decideWeak(
   const edges = new EdgeList(2 * (observations.readKey.length + dependencies.transactions.count));
   const data = dependencies.edges;
   for (let e = 0; e < data.size; e++) if (data.label[e] === WW) edges.add(data.from[e]!, data.to[e]!, WW);
-  addVisibilityEdges(observations, sessions, edges);
+  addReadEdges(observations, edges);
+  if (sessions) addSessionEdges(dependencies, edges);
   const firstForced = edges.size;
   const causes: number[] = [];
   let initial: ForcedOrder | undefined;
@@ -135,6 +136,11 @@ function decideWeak(
     const sight = finder.find(from, forced.reader, WR | PROCESS, unlimited) ?? [];
     return { from, to, label, forced, sight: sight.map(stepOf) };
   }
+}
+
+function addReadEdges({ readStart, readWriter }: Observations, edges: EdgeList): void {
+  for (let t = 0; t < readStart.length - 1; t++)
+    for (let r = readStart[t]!; r < readStart[t + 1]!; r++) if (readWriter[r]! >= 0) edges.add(readWriter[r]!, t, WR);
 }
 
 const KINDS: Readonly<Record<WeakLevel, string>> = {

@@ -1,7 +1,6 @@
 import { partitionPoint } from '../../../support/binary-search.ts';
 import { doubled } from '../../../history/value-column.ts';
-import { buildGraph, EdgeList, findComponents } from '../../core/graph/graph.ts';
-import { addSessionEdges, compact, type Dependencies, INITIAL, PROCESS, UNUSABLE, WR } from '../dependencies.ts';
+import { type Dependencies, INITIAL, UNUSABLE } from '../dependencies.ts';
 import { READ, WRITE } from '../transactions.ts';
 
 /**
@@ -106,26 +105,6 @@ export function writes({ writeStart, writeKey }: Observations, t: number, key: n
   if (end - at > FEW_WRITES) at = partitionPoint(at, end, (write) => writeKey[write]! < key);
   else while (at < end && writeKey[at] !== key) at++;
   return at < end && writeKey[at] === key;
-}
-
-/** Adds an edge to each transaction from those that it read from, and from its predecessor if `sessions` is set. */
-export function addVisibilityEdges(observations: Observations, sessions: boolean, edges: EdgeList): void {
-  const { readStart, readWriter, dependencies } = observations;
-  for (let t = 0; t < dependencies.transactions.count; t++)
-    for (let r = readStart[t]!; r < readStart[t + 1]!; r++) if (readWriter[r]! >= 0) edges.add(readWriter[r]!, t, WR);
-  if (sessions) addSessionEdges(dependencies, edges);
-}
-
-/** Orders the transactions that took effect by their sessions and reads; undefined if these are cyclic. */
-export function visibilityOrder(observations: Observations): Int32Array | undefined {
-  const { present, transactions } = observations.dependencies;
-  const edges = new EdgeList(observations.readWriter.length + transactions.count);
-  addVisibilityEdges(observations, true, edges);
-  const { of, count, cyclicCount } = findComponents(buildGraph(transactions.count, edges), WR | PROCESS);
-  if (cyclicCount > 0) return undefined;
-  const order = new Int32Array(count).fill(-1);
-  for (let t = 0; t < transactions.count; t++) if (present[t] === 1) order[count - 1 - of[t]!] = t;
-  return compact(order, count);
 }
 
 /**
