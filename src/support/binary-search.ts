@@ -12,3 +12,15 @@ export function partitionPoint(low: number, high: number, isBefore: (index: numb
   }
   return first;
 }
+
+/** `partitionPoint` for ascending integers, without a closure: the first index whose entry is at least `wanted`. */
+export function firstAtLeast(sorted: Int32Array, low: number, high: number, wanted: number): number {
+  let first = low;
+  let last = high;
+  while (first < last) {
+    const middle = (first + last) >>> 1;
+    if (sorted[middle]! < wanted) first = middle + 1;
+    else last = middle;
+  }
+  return first;
+}

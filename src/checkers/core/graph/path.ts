@@ -1,3 +1,4 @@
+import { firstAtLeast } from '../../../support/binary-search.ts';
 import type { Graph } from './graph.ts';
 
 /** A budget of visited edges, so that a search stops at the same point on every machine. */
@@ -87,12 +88,5 @@ export class PathFinder {
 
 /** The source node of an edge, by binary search in the offsets. */
 export function sourceOf({ offsets, nodeCount }: Graph, edge: number): number {
-  let low = 0;
-  let high = nodeCount;
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if (offsets[middle]! <= edge) low = middle;
-    else high = middle;
-  }
-  return low;
+  return firstAtLeast(offsets, 1, nodeCount, edge + 1) - 1;
 }

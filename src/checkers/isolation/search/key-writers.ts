@@ -1,3 +1,4 @@
+import { firstAtLeast } from '../../../support/binary-search.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import { INITIAL } from '../dependencies.ts';
 import { agrees, Increment } from '../key-value/values.ts';
@@ -56,14 +57,7 @@ export class KeyWriters {
 
   /** The first entry of a run whose position is at least `place`, or the end of the run. */
   firstFrom(run: number, place: number): number {
-    let low = this.runStart[run]!;
-    let high = this.runStart[run + 1]!;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.places[middle]! < place) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstAtLeast(this.places, this.runStart[run]!, this.runStart[run + 1]!, place);
   }
 
   /** The writes of a key whose commits may be on either side of a node, and all writes on no chain. */

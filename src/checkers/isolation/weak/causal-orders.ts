@@ -1,21 +1,20 @@
-import { partitionPoint } from '../../../support/binary-search.ts';
+import { firstAtLeast } from '../../../support/binary-search.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import { type Dependencies, INITIAL } from '../dependencies.ts';
-import { type ByKey, sortByKey } from '../sort-by-key.ts';
+import { sortByKey } from '../sort-by-key.ts';
 import { membersOf } from '../transactions.ts';
 import { NO_KEY, writes, type EmitOrder, type Observations } from './views.ts';
 
 const CLOCK_ENTRIES_PER_STEP = 16;
-const MAX_RANK = 0x7fffffff;
+/** The clocks of this many reads stay in the CPU's caches while each session is checked against them. */
+const BATCH_READS = 256;
 
 /**
  * Emits the orders that causal consistency with sessions forces (AWDIT, PLDI 2025). Computes vector clocks over
  * sessions, in an order that respects sessions and reads. Every read must see, for each session, the last visible
  * writer of its key or a later one. O(n k log n) for k sessions. Stops when the budget is spent, and emits nothing if
  * sessions and reads are cyclic.
- *
- * Works key by key, so that the writers that each read looks through stay in the CPU's caches.
  */
 export function emitCausalOrders(
   observations: Observations,
@@ -30,36 +29,47 @@ export function emitCausalOrders(
   if (budget.stepsLeft <= 0) return;
   const clocks = computeClocks(observations, sessions, order);
   const keyCount = dependencies.transactions.keys.length;
-  const { rank, byRank, count: width } = sessions;
-  const writers = sortByKey(byRank, writeStart, writeKey, keyCount, (t) => rank[t]!);
-  const ranks = writers.values;
-  const readers = sortByKey(order, readStart, readKey, keyCount, (t) => t);
-  const sources = sortByKey(order, readStart, readKey, keyCount, (_, read) => readWriter[read]!);
+  const { rank, byRank, sessionAt, count: width } = sessions;
+  const rankOf = (t: number): number => (t === INITIAL ? INITIAL : rank[t]!);
+  const { start: firstWrite, values: writers } = sortByKey(byRank, writeStart, writeKey, keyCount, rankOf);
+  const { start: firstRead, values: readers } = sortByKey(order, readStart, readKey, keyCount, rankOf);
+  const { values: sources } = sortByKey(order, readStart, readKey, keyCount, (_, read) => rankOf(readWriter[read]!));
   for (let key = 0; key < keyCount; key++) {
-    const runs = splitBySession(writers, key, sessions);
-    for (let r = readers.start[key]!; r < readers.start[key + 1]!; r++) {
-      budget.stepsLeft -= runs.length;
-      if (budget.stepsLeft <= 0) return;
-      const reader = readers.values[r]!;
-      const source = sources.values[r]!;
-      const readerClock = rank[reader]! * width;
-      const sourceClock = source === INITIAL ? -1 : rank[source]! * width;
-      for (let i = 0; i < runs.length; i++) {
-        const run = runs[i]!;
-        const visible = clocks[readerClock + run.session]!;
-        if (visible > run.upcoming) seek(run, ranks, visible);
-        // A writer that the source has seen already precedes it, and so do all earlier ones.
-        const ordered = source === INITIAL ? 0 : clocks[sourceClock + run.session]!;
-        if (run.last < ordered || visible <= ordered) continue;
-        if (visible <= run.last) seek(run, ranks, visible);
-        if (run.last < ordered) continue;
-        const seen = byRank[run.last]!;
-        if (seen === source || (seen === run.seen && source === run.before)) continue;
-        run.seen = seen;
-        run.before = source;
-        if (!emit(seen, source, reader, key)) return;
-      }
+    // Sorted by rank, each session's writers are adjacent.
+    const bounds = [firstWrite[key]!];
+    for (let w = firstWrite[key]! + 1; w <= firstWrite[key + 1]!; w++)
+      if (w === firstWrite[key + 1] || sessionAt[writers[w]!] !== sessionAt[writers[w - 1]!]) bounds.push(w);
+    for (let from = firstRead[key]!; from < firstRead[key + 1]!; from += BATCH_READS) {
+      const to = Math.min(from + BATCH_READS, firstRead[key + 1]!);
+      for (let i = 1; i < bounds.length; i++)
+        if (budget.stepsLeft <= 0 || !emitForSession(key, bounds[i - 1]!, bounds[i]!, from, to)) return;
     }
+  }
+
+  /** Checks a key's reads `from .. to - 1` against one session's writers `start .. end - 1`. Returns false to stop. */
+  function emitForSession(key: number, start: number, end: number, from: number, to: number): boolean {
+    budget.stepsLeft -= to - from;
+    const session = sessionAt[writers[start]!]!;
+    // The last visible writer and the next one. Successive readers mostly agree on them.
+    let seen = -1;
+    let unseen = writers[start]!;
+    let emittedFor: number | undefined;
+    for (let r = from; r < to; r++) {
+      const visible = clocks[readers[r]! * width + session]!;
+      if (visible <= seen || visible > unseen) {
+        const next = firstAtLeast(writers, start, end, visible);
+        seen = next === start ? -1 : writers[next - 1]!;
+        unseen = next === end ? byRank.length : writers[next]!;
+        emittedFor = undefined;
+      }
+      const source = sources[r]!;
+      // A writer that the source has seen already precedes it.
+      if (seen < (source === INITIAL ? 0 : clocks[source * width + session]!)) continue;
+      if (seen === source || source === emittedFor) continue;
+      emittedFor = source;
+      if (!emit(byRank[seen]!, source === INITIAL ? INITIAL : byRank[source]!, byRank[readers[r]!]!, key)) return false;
+    }
+    return true;
   }
 }
 
@@ -101,16 +111,17 @@ function visibilityOrder({ readStart, readWriter }: Observations, sessions: Sess
   const { byRank, rank, sessionAt } = sessions;
   const order = new Int32Array(byRank.length);
   const state = new Uint8Array(rank.length);
-  const isSettled = (t: number): boolean => t === INITIAL || state[t] === ORDERED;
+  // A corrupt list read can have its own transaction as its source.
+  const isSettled = (cause: number, t: number): boolean => cause === INITIAL || cause === t || state[cause] === ORDERED;
   const nextRead = readStart.slice();
   const path: number[] = [];
   for (let size = 0, root = 0; size < order.length;) {
     const t = path.pop() ?? byRank[root++]!;
-    if (isSettled(t)) continue;
+    if (state[t] === ORDERED) continue;
     const own = rank[t]!;
     let cause = own > 0 && sessionAt[own - 1] === sessionAt[own] ? byRank[own - 1]! : INITIAL;
-    while (isSettled(cause) && nextRead[t]! < readStart[t + 1]!) cause = readWriter[nextRead[t]!++]!;
-    state[t] = isSettled(cause) ? ORDERED : WAITING;
+    while (isSettled(cause, t) && nextRead[t]! < readStart[t + 1]!) cause = readWriter[nextRead[t]!++]!;
+    state[t] = isSettled(cause, t) ? ORDERED : WAITING;
     if (state[t] === ORDERED) order[size++] = t;
     else if (state[cause] === WAITING) return undefined;
     else path.push(t, cause);
@@ -138,43 +149,11 @@ function computeClocks({ readStart, readWriter }: Observations, sessions: Sessio
       const writer = rank[readWriter[r]!]!;
       if (writer < clocks[row + sessionAt[writer]!]!) continue;
       for (let to = row, from = writer * width; to < row + width; to++, from++)
-        if (clocks[from]! > clocks[to]!) clocks[to] = clocks[from]!;
+        clocks[to] = Math.max(clocks[to]!, clocks[from]!);
       clocks[row + sessionAt[writer]!] = writer + 1;
     }
   }
   return clocks;
-}
-
-/** The writers of one key in one session: the entries `start .. end - 1` of the sorted writers. */
-interface WriterRun {
-  readonly session: number;
-  readonly start: number;
-  end: number;
-  /** The adjacent ranks that the last search found. Successive readers mostly see the same writers. */
-  last: number;
-  upcoming: number;
-  /** The order that was emitted last. Further readers of the same version would repeat it. */
-  seen: number;
-  before: number;
-}
-
-function splitBySession({ start, values: ranks }: ByKey, key: number, { sessionAt }: Sessions): WriterRun[] {
-  const runs: WriterRun[] = [];
-  let run: WriterRun | undefined;
-  for (let w = start[key]!; w < start[key + 1]!; w++) {
-    const session = sessionAt[ranks[w]!]!;
-    if (run?.session !== session)
-      runs.push((run = { session, start: w, end: w, last: -1, upcoming: ranks[w]!, seen: -1, before: -1 }));
-    run.end++;
-  }
-  return runs;
-}
-
-/** Finds the last rank below `limit`, and the one after it. */
-function seek(run: WriterRun, ranks: Int32Array, limit: number): void {
-  const next = partitionPoint(run.start, run.end, (writer) => ranks[writer]! < limit);
-  run.last = next === run.start ? -1 : ranks[next - 1]!;
-  run.upcoming = next === run.end ? MAX_RANK : ranks[next]!;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { partitionPoint } from '../../../support/binary-search.ts';
+import { firstAtLeast } from '../../../support/binary-search.ts';
 import { doubled } from '../../../history/value-column.ts';
 import { type Dependencies, INITIAL, UNUSABLE } from '../dependencies.ts';
 import { READ, WRITE } from '../transactions.ts';
@@ -102,7 +102,7 @@ export function observe(dependencies: Dependencies): Observations {
 export function writes({ writeStart, writeKey }: Observations, t: number, key: number): boolean {
   const end = writeStart[t + 1]!;
   let at = writeStart[t]!;
-  if (end - at > FEW_WRITES) at = partitionPoint(at, end, (write) => writeKey[write]! < key);
+  if (end - at > FEW_WRITES) at = firstAtLeast(writeKey, at, end, key);
   else while (at < end && writeKey[at] !== key) at++;
   return at < end && writeKey[at] === key;
 }
