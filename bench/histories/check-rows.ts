@@ -12,6 +12,8 @@ export interface Row {
   readonly verdict: 'holds' | 'violated';
   /** The model of the Go program, if it has one. */
   readonly model?: string;
+  /** AWDIT's name for the isolation level, if it can read the history. */
+  readonly awditLevel?: string;
 }
 
 /** Compare-and-set with five values, which no polynomial checker decides. */
@@ -119,6 +121,7 @@ export const ROWS: readonly Row[] = [
     name: `plume-100k, ${level}`,
     write: writePlume,
     flags: ['--isolation', level],
+    awditLevel: level === 'causal' ? level : 'read-committed',
     verdict: 'holds',
   })),
 ];

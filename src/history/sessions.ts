@@ -112,9 +112,8 @@ const INTEGER_BYTES = 8;
 export async function readDbcopBinary(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const bytes = viewOf(await allBytes(chunks));
   const log = new SessionLog();
-  let position = 0;
+  let position = DBCOP_PARAMETERS * INTEGER_BYTES;
   try {
-    position += DBCOP_PARAMETERS * INTEGER_BYTES;
     for (let text = 0; text < 3; text++) skip(Number(readInteger()));
     readList(readSession);
   } catch (error) {

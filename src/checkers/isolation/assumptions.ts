@@ -39,22 +39,16 @@ interface Touch {
 
 /** The versions that a transaction read or wrote, by key. Skips reads of impossible values. */
 function touchesOf(transactions: Transactions, readsFrom: Int32Array, t: number): Touch[] {
-  const { opStart, opKey } = transactions;
+  const { opStart, opKind, opKey } = transactions;
   const touches = new Map<number, number[]>();
   for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
-    const version = versionAt(transactions, readsFrom, op);
-    if (version === undefined) continue;
+    const version = opKind[op] === WRITE ? op : readsFrom[op]!;
+    if (version === UNUSABLE) continue;
     const versions = touches.get(opKey[op]!);
     if (versions === undefined) touches.set(opKey[op]!, [version]);
     else if (versions.at(-1) !== version) versions.push(version);
   }
   return [...touches].map(([key, versions]) => ({ transaction: t, key, versions }));
-}
-
-function versionAt({ opKind }: Transactions, readsFrom: Int32Array, op: number): number | undefined {
-  if (opKind[op] === WRITE) return op;
-  const seen = readsFrom[op]!;
-  return seen === UNUSABLE ? undefined : seen;
 }
 
 /** The version orders that follow from the assumptions. Several assumptions may yield the same edge. */

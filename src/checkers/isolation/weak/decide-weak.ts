@@ -100,9 +100,8 @@ function decideWeak(
     }
     return before !== INITIAL && !isOutOfMemory();
   };
-  const keyCount = dependencies.transactions.keys.length;
-  if (level === 'monotonic-atomic-view') emitMonotonicViewOrders(observations, keyCount, emit);
-  else if (level === 'read-atomic') emitReadAtomicOrders(observations, keyCount, sessions, emit);
+  if (level === 'monotonic-atomic-view') emitMonotonicViewOrders(observations, emit);
+  else if (level === 'read-atomic') emitReadAtomicOrders(observations, sessions, emit);
   else if (causalSessions !== undefined) emitCausalOrders(observations, causalSessions, budget.steps, emit);
   else emitCausalOrdersWithoutSessions(observations, budget.steps, emit);
   const graph = buildGraph(dependencies.nodeCount, edges);

@@ -113,10 +113,10 @@ export function writes({ writeStart, writeKey }: Observations, t: number, key: n
  * 2025): scans reads backwards with the next two writers of each key; orders with further ones follow from these.
  * O(n^1.5).
  */
-export function emitMonotonicViewOrders(observations: Observations, keyCount: number, emit: EmitOrder): void {
+export function emitMonotonicViewOrders(observations: Observations, emit: EmitOrder): void {
   const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
-  const count = dependencies.transactions.count;
-  const next = new NextWriters(keyCount);
+  const { count, keys } = dependencies.transactions;
+  const next = new NextWriters(keys.length);
   const firstRead = new Int32Array(count).fill(-1);
   const keysSeen: number[] = [];
   for (let t = 0; t < count; t++) {
@@ -179,16 +179,11 @@ class NextWriters {
  * and, with sessions, of the earlier ones in its session (AWDIT, PLDI 2025, whose read atomic includes sessions).
  * Iterates over the smaller of the two key sets: O(n^1.5).
  */
-export function emitReadAtomicOrders(
-  observations: Observations,
-  keyCount: number,
-  sessions: boolean,
-  emit: EmitOrder,
-): void {
+export function emitReadAtomicOrders(observations: Observations, sessions: boolean, emit: EmitOrder): void {
   const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
-  const { count, process, outcome } = dependencies.transactions;
-  const reader = new Int32Array(keyCount).fill(-1);
-  const writerRead = new Int32Array(keyCount);
+  const { count, process, outcome, keys } = dependencies.transactions;
+  const reader = new Int32Array(keys.length).fill(-1);
+  const writerRead = new Int32Array(keys.length);
   const visited = new Int32Array(count).fill(-1);
   const lastWriters = new Map<number, Map<number, number>>();
   for (let t = 0; t < count; t++) {
