@@ -135,8 +135,8 @@ export class ForeignRecords {
   #rename(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
     const { words } = this.#names;
     const known = fieldNamesOf(record, this.#names);
+    if (words === undefined && known === undefined) return record;
     const renamed = known === undefined ? { ...record } : renameFields(record, known);
-    if (words === undefined && known === undefined) return renamed;
     for (const name of ['type', 'f']) {
       const word = renamed[name];
       if (word === undefined || word === null) continue;

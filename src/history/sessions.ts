@@ -31,12 +31,6 @@ export async function readAwdit(chunks: AsyncIterable<Uint8Array>, sink: RecordS
   log.emit(sink);
 }
 
-/** An access in dbcop's JSON: the variable that an event reads or writes, and its version. */
-interface DbcopAccess {
-  readonly variable: number;
-  readonly version: number | null;
-}
-
 /**
  * Reads dbcop's JSON: a list of sessions, each a list of `{ events, committed }`, at the top level or as the `data` of
  * an object.
@@ -69,7 +63,7 @@ function stepOf(event: unknown, line: number): RegisterStep {
   const access = read ?? written;
   if (!isPlainObject(access))
     throw new HistoryError(`${show(event)} is not a valid event; expected {"Read": …} or {"Write": …}`, { line });
-  const { variable, version } = access as unknown as DbcopAccess;
+  const { variable, version } = access;
   return [read === undefined ? 'w' : 'r', variable, version ?? null];
 }
 

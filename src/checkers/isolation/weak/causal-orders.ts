@@ -27,13 +27,13 @@ export function emitCausalOrders(
   const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
   budget.stepsLeft -= Math.floor(((readKey.length + order.length) * sessions.count) / CLOCK_ENTRIES_PER_STEP);
   if (budget.stepsLeft <= 0) return;
-  const clocks = computeClocks(observations, sessions, order);
+  const { clocks, rowOf } = computeClocks(observations, sessions, order);
   const keyCount = dependencies.transactions.keys.length;
   const { rank, byRank, sessionAt, count: width } = sessions;
-  const rankOf = (t: number): number => (t === INITIAL ? INITIAL : rank[t]!);
-  const { start: firstWrite, values: writers } = sortByKey(byRank, writeStart, writeKey, keyCount, rankOf);
-  const { start: firstRead, values: readers } = sortByKey(order, readStart, readKey, keyCount, rankOf);
-  const { values: sources } = sortByKey(order, readStart, readKey, keyCount, (_, read) => rankOf(readWriter[read]!));
+  const rowOfSource = (_: number, r: number): number => (readWriter[r] === INITIAL ? INITIAL : rowOf[readWriter[r]!]!);
+  const { start: firstWrite, values: writers } = sortByKey(byRank, writeStart, writeKey, keyCount, (t) => rank[t]!);
+  const { start: firstRead, values: readers } = sortByKey(order, readStart, readKey, keyCount, (t) => rowOf[t]!);
+  const { values: sources } = sortByKey(order, readStart, readKey, keyCount, rowOfSource);
   for (let key = 0; key < keyCount; key++) {
     // Sorted by rank, each session's writers are adjacent.
     const bounds = [firstWrite[key]!];
@@ -54,7 +54,8 @@ export function emitCausalOrders(
     let seen = -1;
     let unseen = writers[start]!;
     let emittedFor: number | undefined;
-    for (let r = from; r < to; r++) {
+    // Readers that precede the first writer in the order cannot see it.
+    for (let r = firstAtLeast(readers, from, to, rowOf[byRank[unseen]!]!); r < to; r++) {
       const visible = clocks[readers[r]! * width + session]!;
       if (visible <= seen || visible > unseen) {
         const next = firstAtLeast(writers, start, end, visible);
@@ -65,9 +66,9 @@ export function emitCausalOrders(
       const source = sources[r]!;
       // A writer that the source has seen already precedes it.
       if (seen < (source === INITIAL ? 0 : clocks[source * width + session]!)) continue;
-      if (seen === source || source === emittedFor) continue;
+      if (rowOf[byRank[seen]!] === source || source === emittedFor) continue;
       emittedFor = source;
-      if (!emit(byRank[seen]!, source === INITIAL ? INITIAL : byRank[source]!, byRank[readers[r]!]!, key)) return false;
+      if (!emit(byRank[seen]!, source === INITIAL ? INITIAL : order![source]!, order![readers[r]!]!, key)) return false;
     }
     return true;
   }
@@ -130,30 +131,33 @@ function visibilityOrder({ readStart, readWriter }: Observations, sessions: Sess
 }
 
 /**
- * Vector clocks, with a row for each rank and a column for each session. A transaction sees the members of a session
- * whose ranks are below the entry.
+ * Vector clocks, with a row for each position in `order` and a column for each session. A transaction sees the members of
+ * a session whose ranks are below the entry.
  */
-function computeClocks({ readStart, readWriter }: Observations, sessions: Sessions, order: Int32Array): Int32Array {
-  const { count: width, rank, sessionAt } = sessions;
+function computeClocks({ readStart, readWriter }: Observations, sessions: Sessions, order: Int32Array) {
+  const { count: width, byRank, rank, sessionAt } = sessions;
   const clocks = new Int32Array(order.length * width);
-  for (let i = 0; i < order.length; i++) {
-    const t = order[i]!;
+  const rowOf = new Int32Array(rank.length);
+  for (let row = 0; row < order.length; row++) {
+    const t = order[row]!;
     const own = rank[t]!;
-    const row = own * width;
+    const start = row * width;
+    rowOf[t] = row;
     if (own > 0 && sessionAt[own - 1] === sessionAt[own]) {
-      clocks.copyWithin(row, row - width, row);
-      clocks[row + sessionAt[own]!] = own;
+      const previous = rowOf[byRank[own - 1]!]! * width;
+      clocks.copyWithin(start, previous, previous + width);
+      clocks[start + sessionAt[own]!] = own;
     }
     for (let r = readStart[t]!; r < readStart[t + 1]!; r++) {
       if (readWriter[r] === INITIAL) continue;
       const writer = rank[readWriter[r]!]!;
-      if (writer < clocks[row + sessionAt[writer]!]!) continue;
-      for (let to = row, from = writer * width; to < row + width; to++, from++)
+      if (writer < clocks[start + sessionAt[writer]!]!) continue;
+      for (let to = start, from = rowOf[readWriter[r]!]! * width; to < start + width; to++, from++)
         clocks[to] = Math.max(clocks[to]!, clocks[from]!);
-      clocks[row + sessionAt[writer]!] = writer + 1;
+      clocks[start + sessionAt[writer]!] = writer + 1;
     }
   }
-  return clocks;
+  return { clocks, rowOf };
 }
 
 /**
