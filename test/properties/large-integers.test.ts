@@ -44,8 +44,8 @@ test.each(subjects.filter(({ spec }) => specs.has(spec)))(
   },
 );
 
-// The version 0 of a deleted key cannot be shifted.
-const shiftable = subjects.filter(({ name }) => !name.endsWith('with conditions'));
+// The version 0 of a deleted key cannot be shifted, and neither can the amount in a counter's result.
+const shiftable = subjects.filter(({ name }) => !/with (conditions|results)$/.test(name));
 
 test.each(shiftable.filter(({ spec }) => spec === 'counter' || spec === 'versioned-register'))(
   'and of a $name that begins with such an integer',

@@ -19,7 +19,12 @@ const MIN_VIOLATIONS = scaled(25);
 /** Strings that are appended twice may be distinguished by reads that the witness omits. */
 const blurred: ReadonlySet<string> = new Set(['key-value, repeated texts', 'key-value, confusable texts']);
 
-const decidable = subjects.filter(({ spec, name }) => specOf(spec).fast !== undefined && !blurred.has(name));
+/** Its polynomial checker hardly ever applies. */
+const SEARCHED = 'counter, updates with results';
+
+const decidable = subjects.filter(
+  ({ spec, name }) => specOf(spec).fast !== undefined && !blurred.has(name) && name !== SEARCHED,
+);
 
 describe('the calls that a polynomial checker cites are not linearizable by themselves', () => {
   test.each(decidable)('$name', ({ spec: name, subject }) => {

@@ -80,7 +80,9 @@ describe.each<readonly [string, Sample, CheckOptions]>([
 
   test('a history in which every result is malformed is refused', () => {
     const isMalformed = results.some((at) => anomaliesIn(withCall(at, 'junk', at + 1))[0]?.kind === 'malformed-result');
-    const records = history.map((entry, at) => (results.includes(at) ? resultWith(at, 'junk') : entry));
+    // Strings are valid values of a monotonic sequence.
+    const junk = name === 'workload monotonic' ? true : 'junk';
+    const records = history.map((entry, at) => (results.includes(at) ? resultWith(at, junk) : entry));
     if (!isMalformed) return;
     expect(() => anomaliesIn(records)).toThrow(HistoryError);
   });
