@@ -23,7 +23,7 @@ function isFolder(path: string): boolean {
 
 /**
  * The path to read for a path that a user gave. For the folder of a Jepsen or capcheck run it is the history file, and a
- * folder of runs stands for its latest run.
+ * folder of Jepsen runs stands for its latest run.
  * For one client of an etcd robustness report it is the report, since the client has read what the others
  * wrote. Any other path is returned unchanged.
  */
@@ -35,12 +35,22 @@ export function resolveHistoryPath(path: string): string {
     .map((name) => join(path, name))
     .find((one) => existsSync(one) && statSync(one).size > 0);
   if (file !== undefined) return file;
-  const names = readdirSync(path);
-  const runs = names.filter((name) => name === 'latest' || RUN_NAME.test(name));
-  const changedAt = (name: string): number => statSync(join(path, name)).mtimeMs;
-  const savedRuns = names.filter((name) => SAVED_RUN_NAME.test(name)).sort((a, b) => changedAt(a) - changedAt(b));
-  const latest = runs.sort().at(-1) ?? savedRuns.at(-1);
+  const runs = readdirSync(path).filter((name) => name === 'latest' || RUN_NAME.test(name));
+  const latest = runs.sort().at(-1);
   return latest === undefined ? path : resolveHistoryPath(join(path, latest));
+}
+
+/**
+ * The folders of all runs that capcheck has saved below a path, such as `reports` or `reports/runs/TEST`. They are
+ * different seeds of a test, so a later one that passed must not hide one that failed.
+ */
+export function savedRunsIn(path: string): readonly string[] {
+  if (!isFolder(path)) return [];
+  return readdirSync(path).flatMap((name) => {
+    const child = join(path, name);
+    if (SAVED_RUN_NAME.test(name)) return [child];
+    return name === 'runs' || basename(path) === 'runs' ? savedRunsIn(child) : [];
+  });
 }
 
 /** The files of an etcd robustness report that together are its history; none for any other path. */

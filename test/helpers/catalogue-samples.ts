@@ -113,7 +113,7 @@ export const WORKLOAD_SAMPLES: Readonly<Record<string, WorkloadSample>> = {
   },
   lock: { ...lock, violations: [calls("acquire 'a'", "1: acquire 'b'")] },
   'leased-lock': {
-    history: timed(calls("acquire 'a' → 1", "release 'a'", "1: acquire 'b' → 2", "1: renew 'b' → 2")),
+    history: timed(calls("acquire 'a' → 1", "release 'a'", "1: acquire 'b' → 2", "1: renew 'b'")),
     options: { ttl: '1s' },
     violations: [timed(calls("acquire 'a' → 1", "1: acquire 'b' → 2"))],
   },

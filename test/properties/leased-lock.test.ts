@@ -23,10 +23,10 @@ function isPossible(history: History, reentry: Reentry): boolean {
     const { holder, holds, clock } = server;
     if (invoke.f === 'release')
       return holder === owner ? { ...server, holder: holds > 1 ? owner : null, holds: holds - 1 } : server;
-    const token = outcome === 'ok' ? (completion!.value as number) : undefined;
+    const token = outcome === 'ok' && invoke.f === 'acquire' ? (completion!.value as number) : undefined;
     if (token !== undefined && token < server.token + (server.tokenOwner === owner ? 0 : 1)) return undefined;
     const next = { ...server, expiry: clock + ttlMillis, ...(token !== undefined && { token, tokenOwner: owner }) };
-    if (holder === null) return { ...next, holder: owner, holds: 1 };
+    if (holder === null && invoke.f === 'acquire') return { ...next, holder: owner, holds: 1 };
     if (holder !== owner) return undefined;
     if (invoke.f === 'renew') return next;
     return {
@@ -78,6 +78,6 @@ test.each(['renew', 'keep', 'count', 'refuse'] as const)(
       expect(verdict.verdict !== 'violated', `seed ${seed}`).toBe(isPossible(history, reentry));
       outcomes.add(verdict.verdict === 'violated' ? verdict.anomalies[0].kind : verdict.verdict);
     }
-    expect(outcomes).toEqual(new Set(['holds', 'vacuous', 'double-grant', 'stale-token']));
+    expect(outcomes).toEqual(new Set(['holds', 'vacuous', 'double-grant', 'stale-token', 'lost-lease-renewed']));
   },
 );

@@ -21,10 +21,15 @@ const DEFINITION: Spec<Values> = {
 const subject: Subject<Values> = {
   initial: { x: 0, y: 0, z: 0 },
   request: (random) =>
-    random.chance(40) ? { f: 'inc', argument: random.pick(['x', 'y', 'z']) } : { f: 'read', argument: null },
-  answer(state, { f, argument }, random) {
+    random.chance(40)
+      ? { f: 'inc', argument: random.pick(['x', 'y', 'z']) }
+      : { f: 'read', argument: random.pick([null, { x: null, y: null }, { y: null, z: null }, { x: null, z: null }]) },
+  answer(state, { f, argument }) {
     if (f === 'read')
-      return { state, result: Object.fromEntries(Object.entries(state).filter(() => random.chance(75))) };
+      return {
+        state,
+        result: Object.fromEntries(Object.entries(state).filter(([key]) => key in (argument ?? state))),
+      };
     const result = { [String(argument)]: state[String(argument)]! + 1 };
     return { state: { ...state, ...result }, result };
   },

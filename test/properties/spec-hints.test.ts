@@ -62,6 +62,7 @@ const EMPTY: number[] = [];
 /** Ways to represent a state, most of which defeat a comparison by content. */
 const ENCODINGS: readonly (readonly [encode: (state: number) => unknown, decode: (state: never) => number])[] = [
   [(state) => state, (state: number) => state],
+  [(state) => state || undefined, (state: number | undefined) => state ?? 0],
   [(state) => ({ state }), ({ state }: { state: number }) => state],
   [(state) => MARKERS[state], (marker: object) => MARKERS.indexOf(marker)],
   [(state) => new Map([[0, MARKERS[state]]]), (map: Map<number, object>) => MARKERS.indexOf(map.get(0)!)],
@@ -80,6 +81,7 @@ function randomSpec(machine: Machine, random: Random): Spec {
     { stateAfter: ({ argument }) => encode(Number(argument) + 1) },
     { footprint: ({ argument }) => [Number(argument) % modulus] },
     { key: (state) => decode(state) % modulus },
+    { footprint: () => undefined as never },
     { omittable: [random.pick(OPERATIONS)] },
     { values: { fromAnyState: random.chance(50), of: ({ argument }) => [argument], without: () => undefined } },
     { monotone: { leadsTo: (state, { result }) => decode(state) <= Number(result), resets: () => modulus === 2 } },

@@ -34,7 +34,7 @@ export function amountOf(f: string, argument: unknown): Integer {
 export function updateShapes(amount: Shape): Readonly<Record<string, CallShape & { readonly argument: Shape }>> {
   // Some suites record `decrement -3` for subtracting 3, and others for adding it, so a negative amount is refused.
   const unsigned: Shape = {
-    expected: `${amount.expected} that is not negative, or null for 1; record a signed amount as add`,
+    expected: `${amount.expected}, or null for 1; it must not be negative, so record a signed amount as add`,
     fits: (value) => value === null || (amount.fits(value) && (value as Integer) >= 0),
   };
   const shapeOf = (f: string) => ({

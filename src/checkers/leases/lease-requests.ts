@@ -1,7 +1,8 @@
-import { isPlainObject, sameValue } from '../../history/canonical.ts';
+import { isPlainObject, narrow, sameValue } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { type Integer, isInteger } from '../core/operations/integer.ts';
-import type { CallShape, Signatures } from '../core/operations/signatures.ts';
+import { type CallShape, describeUncheckedResult, type Signatures } from '../core/operations/signatures.ts';
 import { invalidValue } from '../core/operations/values.ts';
 
 type Owner = string | Integer;
@@ -24,6 +25,9 @@ interface Fields {
 }
 
 const isOwner = (value: unknown): value is Owner => typeof value === 'string' || isInteger(value);
+/** JSON APIs send 64-bit integers as strings. */
+const asToken = (value: unknown): Integer | null =>
+  typeof value === 'string' && /^\d+$/.test(value) ? narrow(BigInt(value)) : isInteger(value) ? value : null;
 const FIELDS: Readonly<Record<string, (value: unknown) => boolean>> = {
   owner: isOwner,
   token: isInteger,
@@ -39,13 +43,13 @@ const REQUEST: CallShape = {
         : value === null || isOwner(value),
   },
   result: {
-    expected: 'an integer token, { owner, token } or null; record a refusal as fail',
+    expected: 'an integer token, { owner, token } or null; record a lease id as { owner: id }, and a refusal as fail',
     fits: (value) =>
       isPlainObject(value)
         ? Object.entries(value).every(([name, field]) => field === null || FIELDS[name]?.(field) !== false)
         : value === null || value === true || isOwner(value),
   },
-  repeats: (argument, result) => typeof result !== 'string' || result === argument || /^ok$/i.test(result),
+  repeats: (argument, result) => typeof result !== 'string' || result === argument || /^(ok|\d+)$/i.test(result),
 };
 
 export const LEASE_SIGNATURES: Signatures = { shapes: { acquire: REQUEST, renew: REQUEST, release: REQUEST } };
@@ -62,14 +66,14 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
   const isGrant = ({ invoke, outcome }: Invocation): boolean => invoke.f !== 'release' && outcome === 'ok';
   // Jepsen's completions repeat the argument unless the client replaces it, and a numeric owner would pass for a token.
   const returnsTokens = calls.some(
-    (call) => isGrant(call) && !sameValue(call.invoke.value, resultOf(call) ?? call.invoke.value),
+    (call) => call.invoke.f === 'acquire' && !sameValue(call.invoke.value, resultOf(call) ?? call.invoke.value),
   );
   const given = calls.map((call): Fields => {
     const [argument, result] = [call.invoke.value, resultOf(call)];
     const asked: Fields = isPlainObject(argument) ? argument : { owner: argument as Owner | null };
     const answered: Fields = isPlainObject(result)
       ? result
-      : { token: returnsTokens && isInteger(result) ? result : null };
+      : { token: returnsTokens && call.invoke.f === 'acquire' ? asToken(result) : null };
     return { ...asked, ...answered, owner: asked.owner ?? answered.owner ?? null };
   });
   const namesOwners = given.some(({ owner }) => owner !== null);
@@ -93,7 +97,17 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
     ];
   });
   const unread = [...new Set(given.flatMap((fields) => Object.keys(fields)))].filter((name) => !(name in FIELDS));
+  const sharesOwners = [...groupBy(requests, ({ owner }) => owner).values()].some((alike) =>
+    alike.some(
+      ({ call }, i) =>
+        i > 0 && alike[i - 1]!.call.outcome === 'ok' && alike[i - 1]!.call.invoke.process !== call.invoke.process,
+    ),
+  );
   const assumed = [
+    ...(sharesOwners ? ['processes with the same argument act for one owner; name a lock in the field "key"'] : []),
+    ...(calls.some((call) => call.invoke.f === 'renew' && isInteger(resultOf(call)))
+      ? [describeUncheckedResult('renew')]
+      : []),
     ...(namesOwners ? [] : ['each process is a separate owner']),
     ...unread.map((name) => `the field "${name}" of a result is an annotation`),
   ];

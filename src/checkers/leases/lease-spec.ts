@@ -13,6 +13,8 @@ export interface LeaseRules {
   /** The duration of a lease whose request states none. */
   readonly ttlMillis: number;
   readonly reentry: Reentry;
+  /** Relaxes the spec: a `renew` may also take a lock that is free. */
+  readonly mayRenewFreeLock?: boolean;
 }
 
 /** A lease that is held. Times are in nanoseconds, and requests are referred to by their number. */
@@ -58,8 +60,10 @@ export function leaseSpec(requests: readonly LeaseRequest[], rules: LeaseRules, 
       lastToken: request.token === undefined ? lastToken : number,
     });
     const freeAt = Math.max(now, lease?.until ?? now);
-    const afterExpiry = freeAt <= request.deadline ? [startingAt(freeAt, 1)] : [];
-    const mode = request.call.invoke.f === 'renew' ? 'renew' : rules.reentry;
+    const isRenewal = request.call.invoke.f === 'renew';
+    const mayTake = !isRenewal || rules.mayRenewFreeLock === true;
+    const afterExpiry = mayTake && freeAt <= request.deadline ? [startingAt(freeAt, 1)] : [];
+    const mode = isRenewal ? 'renew' : rules.reentry;
     if (isHolder(lease, request) && mode !== 'refuse') {
       const owner = request.owner ?? lease.owner;
       const reentered = startingAt(now, lease.depth + (mode === 'count' ? 1 : 0), owner);
@@ -67,7 +71,7 @@ export function leaseSpec(requests: readonly LeaseRequest[], rules: LeaseRules, 
       // A lease that starts later can only help if it resets the count, or may have another owner.
       return rules.reentry === 'count' || request.owner === null ? [kept, ...afterExpiry] : [kept];
     }
-    if (afterExpiry.length === 0) onConflict(number, lease!);
+    if (mayTake && afterExpiry.length === 0) onConflict(number, lease!);
     return afterExpiry;
   }
 

@@ -5,7 +5,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { acknowledgedAt } from '../core/operations/precedence.ts';
+import { acknowledgedAt, mayPrecede } from '../core/operations/precedence.ts';
 import { type Anomaly, type Unknown, type Verdict, verdictOf, withAssumptions, withHints } from '../core/verdict.ts';
 import type { BudgetOptions } from '../linearizability/budgets.ts';
 import { checkLinearizability } from '../linearizability/check-linearizability.ts';
@@ -29,6 +29,7 @@ export function exclusiveLeases(options: Options): Guarantee {
     isPrefixClosed: true,
     anomalies: {
       'double-grant': 'A lock was granted while another lease was still valid.',
+      'lost-lease-renewed': 'A lease was renewed although its owner no longer held the lock.',
       'stale-token': 'A fencing token was not higher than the token of an earlier owner.',
     },
     check: (history) => checkLeases(requireRealTime(history), options),
@@ -47,10 +48,8 @@ function checkLeases(history: History, options: Options): Verdict {
 
   const found = decide(requests, options);
   if (found !== undefined && 'reason' in found) return { ...found, exercised };
-  const isContended = owners > 1 || (owners === 1 && history.of('acquire').some(({ outcome }) => outcome === 'fail'));
-  const isTested = tokens > 1 || (hasDuration && isContended);
-  const untested = isContended ? 'the leases had neither a duration nor tokens' : 'no two owners competed for the lock';
-  const verdict = verdictOf(found ? [found] : [], exercised, isTested ? undefined : untested);
+  const untested = whyVacuous(history, grants, hasDuration);
+  const verdict = verdictOf(found ? [found] : [], exercised, untested);
   const dependsOnReentry =
     found?.kind === 'double-grant' &&
     search(requests.filter(isCertainOrRelease), { ...options, reentry: 'keep' }) === undefined;
@@ -58,19 +57,32 @@ function checkLeases(history: History, options: Options): Verdict {
   return withHints(withAssumptions(verdict, assumed), dependsOnReentry ? [hint] : []);
 }
 
+function whyVacuous(history: History, grants: readonly LeaseRequest[], hasDuration: boolean): string | undefined {
+  const owners = new Set(grants.map(({ owner }) => owner));
+  if (owners.size === 1 && new Set(grants.map(({ call }) => call.invoke.process)).size > 1)
+    return 'all grants went to one owner; if the argument names the lock instead, record it in the field "key"';
+  if (grants.filter(({ token }) => token !== undefined).length > 1) return undefined;
+  const hasRefusal = history.of('acquire').some(({ outcome }) => outcome === 'fail');
+  if (owners.size < (hasRefusal ? 1 : 2)) return 'no two owners competed for the lock';
+  return hasDuration || grants.some(isRenewal) ? undefined : 'the leases had no duration, tokens or renewals';
+}
+
+const isRenewal = ({ call }: LeaseRequest): boolean => call.invoke.f === 'renew';
 const isCertainOrRelease = ({ call }: LeaseRequest): boolean => call.outcome === 'ok' || call.invoke.f === 'release';
 
 /**
  * Returns undefined if the requests are linearizable. Grants of unknown outcome make the search much longer, and excuse
- * nothing unless they can make a lease end sooner, so they are considered last.
+ * nothing unless they explain a renewal or make a lease end sooner. So they are considered only if a search without them
+ * fails, and a relaxed search that cannot need them succeeds.
  */
 function decide(requests: readonly LeaseRequest[], options: Options): Anomaly | Unknown | undefined {
   const found = search(requests.filter(isCertainOrRelease), options);
   const mayShorten = options.reentry === 'keep' || new Set(requests.map(({ ttlMillis }) => ttlMillis)).size > 1;
-  if (found === undefined || !mayShorten) return found;
-  // Tokens that are out of order even without any duration need no further search.
-  const instant = requests.flatMap((request) => (request.token === undefined ? [] : [{ ...request, ttlMillis: 0 }]));
-  return search(instant, options) ?? search(requests, options);
+  if (found === undefined || !(mayShorten || requests.some(isRenewal))) return found;
+  const relaxed = mayShorten
+    ? requests.flatMap((request) => (request.token === undefined ? [] : [{ ...request, ttlMillis: 0 }]))
+    : requests.filter(isCertainOrRelease);
+  return search(relaxed, { ...options, mayRenewFreeLock: true }) ?? search(requests, options);
 }
 
 function search(requests: readonly LeaseRequest[], options: Options): Anomaly | Unknown | undefined {
@@ -92,7 +104,10 @@ function search(requests: readonly LeaseRequest[], options: Options): Anomaly | 
   });
   if (verdict.verdict !== 'violated') return verdict.verdict === 'unknown' ? verdict : undefined;
   const failing = requests.findIndex(({ call }) => verdict.anomalies[0].operations.includes(call.invoke.index));
-  return describeConflict(requests, requests[failing]!, obstacles.get(failing)!);
+  const request = requests[failing]!;
+  return isRenewal(request) && options.mayRenewFreeLock !== true
+    ? describeRenewal(requests, request)
+    : describeConflict(requests, request, obstacles.get(failing)!);
 }
 
 /** The history for {@link leaseSpec}, with one process for each request. */
@@ -122,6 +137,14 @@ function callsOf(requests: readonly LeaseRequest[]): History {
   return new History(entries.sort((a, b) => a.index - b.index));
 }
 
+function describeRenewal(requests: readonly LeaseRequest[], { call, owner }: LeaseRequest): Anomaly {
+  const endsLease = (other: LeaseRequest): boolean => (other.call.invoke.f === 'release') === (other.owner === owner);
+  const end = requests.findLast((other) => acknowledgedAt(other.call) < acknowledgedAt(call) && endsLease(other));
+  const since = end === undefined ? sentence`` : sentence` after ${end.call}`;
+  const text = sentence`${call} succeeded, although ${cite.value(owner)} cannot have held the lock${since}.`;
+  return { kind: 'lost-lease-renewed', ...text, occurrences: [acknowledgedAt(call)] };
+}
+
 function describeConflict(requests: readonly LeaseRequest[], failing: LeaseRequest, obstacle: Lease | number): Anomaly {
   const occurrences = [acknowledgedAt(failing.call)];
   const other = requests[typeof obstacle === 'number' ? obstacle : obstacle.grant]!;
@@ -130,6 +153,16 @@ function describeConflict(requests: readonly LeaseRequest[], failing: LeaseReque
     const text = sentence`${failing.call} gave the token ${failing.token!} to ${owner}, but ${other.call} had already given the token ${other.token!} to ${otherOwner}.`;
     return { kind: 'stale-token', ...text, occurrences };
   }
-  const text = sentence`${failing.call} had granted the lock to ${owner} by ${cite.time(failing.deadline)}, but ${other.call} gave ${otherOwner} a lease until at least ${cite.time(obstacle.until)}, and no release can have ended it in time.`;
+  const foreign = requests.findLast(
+    ({ call, owner: releaser }) =>
+      call.invoke.f === 'release' &&
+      call.outcome === 'ok' &&
+      releaser !== other.owner &&
+      mayPrecede(other.call, call) &&
+      mayPrecede(call, failing.call),
+  );
+  const suspect =
+    foreign === undefined ? sentence`` : sentence` In between, ${foreign.call} succeeded for a different owner.`;
+  const text = sentence`${failing.call} had granted the lock to ${owner} by ${cite.time(failing.deadline)}, but ${other.call} gave ${otherOwner} a lease until at least ${cite.time(obstacle.until)}, which ${otherOwner} had not released.${suspect}`;
   return { kind: 'double-grant', ...text, occurrences };
 }

@@ -31,7 +31,7 @@ export const MONOTONIC: Guarantee = {
 
 function checkMonotonic(history: History): Verdict {
   const calls = history.of('generate', 'inc', 'read').filter(({ outcome }) => outcome === 'ok');
-  const all = calls.flatMap(observationsOf);
+  const all = observationsOf(calls);
   const findings = new Findings();
   const byKey = [...groupBy(all, ({ key }) => key).values()].map((observations) => {
     const { regular, stray } = splitByType(observations);

@@ -1,13 +1,17 @@
 import type { Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { buildGraph, EdgeList, findComponents, type Graph } from '../core/graph/graph.ts';
 import { PathFinder } from '../core/graph/path.ts';
 import { acknowledgedAt, isAcknowledgedBefore } from '../core/operations/precedence.ts';
 import type { Anomaly } from '../core/verdict.ts';
-import { type Observation, observationsOf, type Order } from './observations.ts';
+import type { Observation, Order } from './observations.ts';
 
 const PRECEDES = 1;
+
+/** Why one call must precede another; undefined if it need not. */
+type Reason = (first: Invocation, second: Invocation) => Sentence | undefined;
 
 /** Finds operations that must each precede the next, in real time or by the values of a key, all the way around. */
 export function findCycle(
@@ -22,14 +26,17 @@ export function findCycle(
     const next = successors.find((node) => of[node] === of[start]);
     if (next === undefined) continue;
     const path = new PathFinder(graph).find(next, start, PRECEDES, { stepsLeft: Infinity }, { within: of })!;
+    const byCall = groupBy(byKey.flat(), ({ call }) => call);
+    const why: Reason = (first, second) =>
+      isAcknowledgedBefore(first, second)
+        ? sentence`${first} completed before ${second} began`
+        : compareResults(byCall.get(first) ?? [], byCall.get(second) ?? [], order);
     const cycle = shorten(
       path.flatMap((edge) => calls[graph.targets[edge]!] ?? []),
-      order,
+      why,
     );
-    return {
-      ...sentence`${cite.list(cycle)} have no order in which every key increases.`,
-      steps: cycle.map((call, i) => whyBefore(call, cycle[(i + 1) % cycle.length]!, order)!),
-    };
+    const reasons = cycle.map((call, i) => why(call, cycle[(i + 1) % cycle.length]!)!);
+    return sentence`These operations have no order: ${cite.join(reasons, '; and ')}.`;
   }
   return undefined;
 }
@@ -62,16 +69,24 @@ function precedenceGraph(
 }
 
 /** Removes calls from a cycle as long as their neighbours are ordered without them. */
-function shorten(cycle: readonly Invocation[], order: Order): readonly Invocation[] {
-  const skippable = cycle.findIndex((_, i) => whyBefore(cycle.at(i - 1)!, cycle[(i + 1) % cycle.length]!, order));
-  return skippable < 0 ? cycle : shorten(cycle.toSpliced(skippable, 1), order);
+function shorten(cycle: readonly Invocation[], why: Reason): readonly Invocation[] {
+  const kept = [...cycle];
+  for (;;) {
+    const skippable = kept.findIndex((_, i) => why(kept.at(i - 1)!, kept[(i + 1) % kept.length]!));
+    if (skippable < 0) return kept;
+    kept.splice(skippable, 1);
+  }
 }
 
-function whyBefore(first: Invocation, second: Invocation, order: Order): Sentence | undefined {
-  if (isAcknowledgedBefore(first, second)) return sentence`${first} completed before ${second} began.`;
-  const others = new Map(observationsOf(second).map((other) => [other.key, other]));
-  const lower = observationsOf(first).find((one) => others.has(one.key) && order(one, others.get(one.key)!) < 0);
+function compareResults(
+  first: readonly Observation[],
+  second: readonly Observation[],
+  order: Order,
+): Sentence | undefined {
+  const others = new Map(second.map((other) => [other.key, other]));
+  const lower = first.find((one) => others.has(one.key) && order(one, others.get(one.key)!) < 0);
   if (lower === undefined) return undefined;
-  const verb = lower.isNew ? sentence`produced` : sentence`read`;
-  return sentence`${first} ${verb} ${cite.literal(lower.value)} for key ${cite.key(lower.key)}, so it precedes ${second}, which returned ${cite.literal(others.get(lower.key)!.value)}.`;
+  const higher = others.get(lower.key)!;
+  const verb = lower.isNew ? sentence`produced` : sentence`saw`;
+  return sentence`${lower.call} ${verb} ${cite.literal(lower.value)} for key ${cite.key(lower.key)}, so it precedes ${higher.call}, which returned ${cite.literal(higher.value)}`;
 }

@@ -1,6 +1,7 @@
 import { isPlainObject } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
-import { resultOf } from '../core/operations/values.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { invalidValue, resultOf } from '../core/operations/values.ts';
 
 /** A value that a successful operation returned. */
 export interface Observation {
@@ -12,10 +13,29 @@ export interface Observation {
   readonly isNew: boolean;
 }
 
-export function observationsOf(call: Invocation): readonly Observation[] {
-  const result = resultOf(call).value;
-  const entries = isPlainObject(result) ? Object.entries(result) : [[undefined, result] as const];
-  return entries.map(([key, value]) => ({ call, key, value, isNew: call.invoke.f !== 'read' }));
+/** The values in a result, by their keys. A decimal such as EDN's `1.5M` becomes its text. */
+export function valuesIn(result: unknown): ReadonlyMap<string | undefined, unknown> {
+  const plain = (value: unknown): unknown => (isPlainObject(value) ? (value['#decimal'] ?? value) : value);
+  const entries = isPlainObject(plain(result)) ? Object.entries(result!) : [[undefined, result] as const];
+  return new Map(entries.map(([key, value]) => [key, plain(value)]));
+}
+
+/** A read covers the keys that its argument names, or else all keys. A key that it covers but lacks is observed as null. */
+export function observationsOf(calls: readonly Invocation[]): readonly Observation[] {
+  const results = calls.map((call) => valuesIn(resultOf(call).value));
+  const allKeys = new Set(results.flatMap((values) => [...values.keys()]));
+  return calls.flatMap((call, i) => {
+    const { f, value: argument } = call.invoke;
+    const values = results[i]!;
+    const isNew = f !== 'read';
+    const covered = isNew ? [] : isPlainObject(argument) ? Object.keys(argument) : allKeys;
+    return [...new Set([...values.keys(), ...covered])].map((key) => ({
+      call,
+      key,
+      value: values.get(key) ?? null,
+      isNew,
+    }));
+  });
 }
 
 /** Negative if the values prove that `a` took effect before `b`, positive for the opposite, and otherwise 0. */
@@ -36,17 +56,27 @@ const isNumeric = (text: string): boolean => NUMERALS.test(text) || DECIMAL.test
 /**
  * Separates the observations of one key by the type that most of them have. A stray error text among numbers would
  * otherwise get a place in the order, and the correct results around it would be blamed.
+ *
+ * @throws HistoryError for texts of different lengths, since "id-9" may come before or after "id-10"
  */
 export function splitByType(observations: readonly Observation[]): Record<'regular' | 'stray', readonly Observation[]> {
-  const count = (fits: (value: unknown) => boolean): number => observations.filter(({ value }) => fits(value)).length;
-  const types: readonly ((value: unknown) => boolean)[] = [
-    (value) => (typeof value === 'string' ? isNumeric(value) : typeof value !== 'object'),
-    (value) => typeof value === 'string',
-    Array.isArray,
-  ];
-  const counts = types.map(count);
-  const fits = types[counts.indexOf(Math.max(...counts))]!;
-  const isRegular = ({ value }: Observation): boolean => value === null || fits(value);
+  const present = observations.filter(({ value }) => value !== null);
+  // Some hexadecimal ids consist of digits by chance.
+  const areHex = present.every(({ value }) => typeof value === 'string' && /^[\da-f]+$/i.test(value));
+  const areIds = areHex && !present.every(({ value }) => isNumeric(value as string));
+  const typeOf = ({ value }: Observation): 'number' | 'text' | 'tuple' => {
+    if (typeof value === 'string') return areIds || !isNumeric(value) ? 'text' : 'number';
+    return Array.isArray(value) ? 'tuple' : 'number';
+  };
+  const byType = groupBy(present, typeOf);
+  const count = (type: ReturnType<typeof typeOf>): number => byType.get(type)?.length ?? 0;
+  const [type] = (['number', 'tuple', 'text'] as const).toSorted((a, b) => count(b) - count(a));
+  const texts = type === 'text' ? present.filter(({ value }) => typeof value === 'string') : [];
+  const uneven = texts.find(({ value }) => (value as string).length !== (texts[0]!.value as string).length);
+  if (uneven !== undefined)
+    throw invalidValue(resultOf(uneven.call), 'texts of equal length; record other values as numbers or tuples');
+  const isRegular = (one: Observation): boolean =>
+    one.value === null || (type === 'text' ? typeof one.value === 'string' : typeOf(one) === type);
   return { regular: observations.filter(isRegular), stray: observations.filter((one) => !isRegular(one)) };
 }
 
@@ -79,7 +109,8 @@ function compareParts(a: readonly Part[], b: readonly Part[]): number {
   for (let i = 0; i < Math.min(a.length, b.length); i++) {
     const [x, y] = [a[i]!, b[i]!];
     if ((typeof x === 'string') !== (typeof y === 'string')) return typeof x === 'string' ? -1 : 1;
-    if (x < y || x > y) return x < y ? -1 : 1;
+    if (x < y) return -1;
+    if (x > y) return 1;
   }
   return a.length - b.length;
 }

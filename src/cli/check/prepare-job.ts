@@ -6,6 +6,7 @@ import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
 import type { Terminal } from '../../report/terminal.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import type { LoadCatalog } from '../options/load-systems.ts';
 import type { CheckOptions } from './check-options.ts';
 import { chooseCheck } from './choose-check.ts';
@@ -37,6 +38,9 @@ export async function prepareJob(
     (options.maxRecovery ?? options.settle ?? options.tolerance ?? options.ttl) !== undefined;
   if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
   const onAssumedTimeUnit = ({ unit, isConventional }: AssumedTimeUnit): void => {
+    // Nanoseconds are only the fallback here, and with a wrong unit no lease would ever expire.
+    if (unit === 'ns' && !isConventional && (options.ttl ?? '0') !== '0')
+      throw new UsageError(`${file}: the unit of the times is unclear, and --ttl depends on it; set --time-unit.`);
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
   };
   const fields = new Set<string>();

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { checkFiles, type Job } from '../../actions/check/check-files.ts';
 import { withProgressLines } from '../../actions/check/still-working.ts';
-import { isEtcdReport, resolveHistoryPath } from '../../history/run-folder.ts';
+import { isEtcdReport, resolveHistoryPath, savedRunsIn } from '../../history/run-folder.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
 import type { CheckOptions } from '../check/check-options.ts';
 import { isCustomSpec } from '../check/choose-check.ts';
@@ -31,6 +31,10 @@ export const CHECK: CommandDefinition = {
   run({ args: files, flags, given, load, terminal }) {
     const options = given as CheckOptions;
     const paths = files
+      .flatMap((file) => {
+        const runs = savedRunsIn(file);
+        return runs.length > 0 ? runs : [file];
+      })
       .map((file) => (file === '-' ? STANDARD_INPUT : options.follow ? file : resolveHistoryPath(file)))
       // All client files of an etcd report resolve to the same history.
       .filter((path, i, all) => all.indexOf(path) === i || !isEtcdReport(path));

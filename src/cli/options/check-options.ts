@@ -134,7 +134,7 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   ),
   ttl: value(
     '--ttl <time>',
-    'with --workload leased-lock: the least duration of a lease (10s); 0 checks only fencing tokens',
+    'with --workload leased-lock: the least duration of a lease (10s); 0 checks only fencing tokens and renewals',
     (flag, given) => (given === '0' ? 0 : parseDuration(flag, given)),
   ),
   reentry: text(

@@ -8,7 +8,7 @@ import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts
 import type { Workload } from '../workload.ts';
 
 export interface LeasedLockOptions extends BudgetOptions {
-  /** The least duration of a lease. Subtract any allowance for clock drift. With 0, only fencing tokens are checked. */
+  /** The least duration of a lease. Subtract any allowance for clock drift. With 0, it may end at any time. */
   readonly ttlMillis: number;
   /** The effect of an `acquire` by the current holder. Default: `renew`. */
   readonly reentry?: Reentry;

@@ -2,27 +2,28 @@ import { forEachKey } from '../../checkers/core/each-key.ts';
 import type { CallShape } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { MONOTONIC } from '../../checkers/monotonic/check-monotonic.ts';
-import { isOrdered } from '../../checkers/monotonic/observations.ts';
+import { isOrdered, valuesIn } from '../../checkers/monotonic/observations.ts';
 import { isPlainObject } from '../../history/canonical.ts';
 import { checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
 const VALUE = 'a number, a string, or a tuple such as [term, index]';
-const valuesIn = (result: unknown): readonly unknown[] => (isPlainObject(result) ? Object.values(result) : [result]);
+const everyValue = (result: unknown, fits: (value: unknown) => boolean): boolean =>
+  [...valuesIn(result).values()].every(fits);
 
 const SHAPES: Readonly<Record<string, CallShape>> = {
-  generate: { result: { expected: VALUE, fits: isOrdered } },
+  generate: { result: { expected: VALUE, fits: (result) => isOrdered(valuesIn(result).get(undefined)) } },
   inc: {
     result: {
       expected: 'its new value, or {key: value} if it names a key',
-      fits: (result) => valuesIn(result).every(isOrdered),
+      fits: (result) => everyValue(result, isOrdered),
     },
     repeats: (argument, result) => argument === null || isPlainObject(result),
   },
   read: {
     result: {
       expected: `${VALUE}, or a map from keys to such values`,
-      fits: (result) => valuesIn(result).every((value) => value === null || isOrdered(value)),
+      fits: (result) => everyValue(result, (value) => value === null || isOrdered(value)),
     },
   },
 };

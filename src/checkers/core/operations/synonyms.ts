@@ -15,6 +15,8 @@ const SYNONYMS: Readonly<Record<string, string>> = {
 /** Advice on an unknown operation. It suggests `--rename` only for a synonym, since any other would change the verdict. */
 export function adviceOnName(f: string, known: readonly string[]): string | undefined {
   const synonym = known.find((name) => meaningOf(name) === meaningOf(f));
+  // Where values are also generated, a `get` may well fetch a fresh one.
+  if (synonym === 'read' && known.includes('generate')) return undefined;
   return synonym === undefined ? undefined : `To read ${f} as ${synonym}, use --rename ${f}=${synonym} (\`names\`).`;
 }
 

@@ -69,7 +69,8 @@ export function checkCounter(calls: CallTable, values: ValueNumbers, initial: un
     (row) => {
       if (f[row] === READ && isDone[row] === 0) raising.push(row);
       while (isDone[row] === 0)
-        if (!raise(ret[row]!)) return violation(f[row] === READ ? 'future-read' : 'non-linearizable', [], [row]);
+        if (!raise(ret[row]!))
+          return violation(f[row] === READ && !pinned.has(count + 1) ? 'future-read' : 'non-linearizable', [], [row]);
       return undefined;
     },
   );

@@ -31,10 +31,12 @@ export function checkUntrusted(
   try {
     return confirmViolations(checkObjects(columns, partitions, spec, options));
   } catch (error) {
-    if (!(error instanceof HintError)) throw error;
+    // A malformed hint causes a TypeError. If `step` caused it instead, it recurs without the hints.
+    if (!(error instanceof HintError || (error instanceof TypeError && hints !== ''))) throw error;
     const identity = 'step compares objects by identity (use symbols or strings as markers)';
     const suspects = hints === '' ? identity : `a hint is false (check ${hints}), or ${identity}`;
-    const cause = error.isSpecific ? error.problem : `${suspects}.`;
+    const contradiction = error instanceof HintError && (error.isSpecific ? error.problem : `${suspects}.`);
+    const cause = contradiction || `a hint is malformed (check ${hints}): ${error.message}.`;
     return {
       ...checkObjects(columns, partitions, withoutHints(spec, options.initial), options),
       warning: `The spec ${spec.name} had to be checked with a slower search, because ${cause}`,

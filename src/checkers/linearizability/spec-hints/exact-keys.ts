@@ -29,7 +29,7 @@ export class ExactKeys {
 
   /** A primitive, or a flat list of primitives. */
   of(state: unknown): unknown {
-    if (!isObject(state)) return state;
+    if (!isObject(state)) return state === undefined ? [] : state;
     const key: unknown[] = [];
     const numbers = new Map([[state, 0]]);
     for (const object of numbers.keys()) {

@@ -1,5 +1,6 @@
 // A hint is an optional field of a spec that states a property of `step`, such as `readOnly` or `footprint`. The hints of
 // the built-in specs are tested against brute force. A custom spec's hints may be false, so no verdict may rest on them.
+import { describeState } from '../explain/cite-call.ts';
 import type { Call, Spec } from '../spec.ts';
 import { isBuiltIn, type SpecName } from '../specs/catalog.ts';
 import { isReadOnly } from '../states.ts';
@@ -60,6 +61,11 @@ export function withoutHints(spec: Spec, initial: unknown): Spec {
     step: (state: unknown, call: Call) => keys.watch(state, () => step(state, call)),
   };
   for (const hint of HINTS) Reflect.deleteProperty(plain, hint);
-  // The spec's own key may see content that is stored outside the state, so it can still separate two states.
-  return { ...plain, key: (state) => (spec.key ? [keys.of(state), spec.key(state)] : keys.of(state)) };
+  if (spec.key === undefined) return { ...plain, key: (state) => keys.of(state) };
+  return {
+    ...plain,
+    // The spec's own key may see content that is stored outside the state, so it can still separate two states.
+    key: (state) => [keys.of(state), spec.key!(state)],
+    describeState: (state) => describeState(spec, state),
+  };
 }

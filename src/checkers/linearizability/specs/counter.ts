@@ -1,10 +1,16 @@
 import { add, type Integer } from '../../core/operations/integer.ts';
-import type { CallShape } from '../../core/operations/signatures.ts';
+import type { CallShape, Shape } from '../../core/operations/signatures.ts';
 import { amountOf, COUNTER_OPERATIONS, COUNTER_UPDATES, returnedSum, updateShapes } from '../../counter/updates.ts';
 import { checkCounter } from '../fast/counter.ts';
 import { type Call, exactNumber, exceptFor, type Spec } from '../spec.ts';
 
-const UPDATES = updateShapes(exactNumber);
+/** Stores disagree on whether 0.1 + 0.2 is 0.3, so only fractions with exact floating-point sums are accepted. */
+const AMOUNT: Shape = {
+  expected: 'an exact amount, such as whole cents',
+  fits: (value) => exactNumber.fits(value) && Number.isInteger(Number(value) * 2 ** 10),
+};
+
+const UPDATES = updateShapes(AMOUNT);
 
 const RETURNS_SUM: CallShape = {
   result: { expected: 'a sum, or [amount, sum]', fits: (result) => exactNumber.fits(returnedSum(result)) },
@@ -13,7 +19,7 @@ const RETURNS_SUM: CallShape = {
 
 const RETURNING_UPDATES: Readonly<Record<string, CallShape>> = {
   ...Object.fromEntries(COUNTER_UPDATES.map((f) => [`${f}-and-get`, { ...UPDATES[f], ...RETURNS_SUM }])),
-  'get-and-add': { argument: exactNumber, ...RETURNS_SUM },
+  'get-and-add': { argument: AMOUNT, ...RETURNS_SUM },
 };
 
 /**

@@ -234,7 +234,7 @@ describe('other rejections and hints', () => {
       '0 ok read ["x",1]',
     );
     expect((await checkContent('h.jsonl', counted, '--spec', 'counter')).err).toBe(
-      `capcheck: h.jsonl, line 1, field "value": invalid value [ 'x', 1 ]: add takes an exact number (spec counter); ${hint}\n`,
+      `capcheck: h.jsonl, line 1, field "value": invalid value [ 'x', 1 ]: add takes an exact amount, such as whole cents (spec counter); ${hint}\n`,
     );
   });
 

@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readBack } from '../../../helpers/check-content.ts';
@@ -7,13 +7,16 @@ import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
 test('check takes the history and the claim from the folder of a saved run', async () => {
   const out = temporaryFolder();
-  for (const seed of ['2', '1']) await runCliHere('run', 'synod', '--seed', seed, '--save', '--out', out);
+  await runCliHere('run', 'synod', '--seed', '1', '--save', '--out', out);
   const folder = join(out, 'runs/synod/seed-1');
-  for (const path of [folder, join(out, 'runs/synod')]) {
+  for (const path of [folder, join(out, 'runs/synod'), out]) {
     const result = await runCliHere('check', path);
     expect(result).toMatchObject({ code: 0, err: '' });
     expect(result.out).toMatch(/seed-1.history\.jsonl[^]*assumed: --claim synod/);
   }
+
+  cpSync(folder, join(out, 'runs/synod/seed-0'), { recursive: true });
+  expect((await runCliHere('check', out)).out).toMatch(/seed-0[^]*seed-1/);
 
   writeFileSync(join(folder, 'run.json'), JSON.stringify({ ending: { type: 'stopped' } }));
   expect((await runCliHere('check', folder)).err).toContain('the run ended early');

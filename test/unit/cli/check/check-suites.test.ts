@@ -16,6 +16,7 @@ test.each([
   ['--workload counter', calls('decrement -2'), 254, 'record a signed amount as add'],
   ['--workload counter', calls('add-and-get 2'), 254, 'It is an operation of --spec counter.'],
   ['--spec counter --rename add-and-get=add', calls('add-and-get 2 → [2,7]', 'read → 2'), 254, 'is add-and-get'],
+  ['--spec counter', calls('add 0.1', 'add 0.2', 'read → 0.3'), 254, 'whole cents'],
   ['--spec counter', calls('decrAndGet 2'), 254, '--rename decrAndGet=decrement-and-get'],
   ['--spec counter', calls('1: add-and-get 3 times out', 'read → 3', 'add-and-get 3 → [3,3]'), 1, 'impossible'],
   ['--spec counter', concurrently('add-and-get 1', '1: add-and-get 1'), 1, 'returned the same sum'],
@@ -24,6 +25,10 @@ test.each([
   [MONOTONIC, generated("'5-9'", "'5-10'", "'6-0'"), 0, 'holds'],
   [MONOTONIC, generated("'1.25'", "'1.5'", "'1.50'"), 1, 'duplicate-value'],
   [MONOTONIC, generated("'09'", "'0A'", "'10'"), 0, 'holds'],
+  [MONOTONIC, generated("'9'", "'10'", "'ERR'"), 1, 'malformed-result: '],
+  [MONOTONIC, generated("'id-9'", "'id-10'"), 254, 'texts of equal length'],
+  [MONOTONIC, generated("{'#decimal':'9.02'}", "{'#decimal':'9.1'}"), 0, 'holds'],
+  [MONOTONIC, calls("inc 'x' → {'x':1}", 'read → {}'), 1, 'returned null for key x'],
   [MONOTONIC, generated('[1,9]', '[1,10]', '[2,0]', '[1,11]'), 1, 'non-monotonic'],
   [MONOTONIC, calls('read', 'generate → 4', 'read → 4', 'read → 4'), 0, 'holds'],
   [MONOTONIC, calls('generate → 4', 'read'), 1, 'non-monotonic'],
@@ -31,6 +36,10 @@ test.each([
   [MONOTONIC, concurrently('generate → 2', '1: generate → 1'), 2, 'vacuous'],
   [MONOTONIC, concurrently("read → {'x':1,'y':0}", "1: read → {'x':0,'y':1}"), 1, 'monotonic-cycle'],
 
+  [LEASE, calls('acquire', 'release', 'renew'), 1, 'lost-lease-renewed'],
+  [LEASE, calls("acquire 'a' → '7'", "renew 'a' → 1", "release 'a'", "1: acquire 'b' → '10'"), 0, '2 tokens'],
+  [LEASE, calls("acquire 'door' → 1", "1: acquire 'door' → 2"), 2, 'if the argument names the lock'],
+  ['--workload lease --ttl 1s', calls('acquire', '1: release', '1: acquire'), 1, 'succeeded for a different owner'],
   [LEASE, calls('acquire', '1: acquire'), 1, 'double-grant'],
   [LEASE, calls('acquire', "1: acquire fails 'held'", '1: acquire'), 0, 'each process is a separate owner'],
   [LEASE, calls('acquire', 'acquire', '1: acquire'), 1, '--reentry keep'],
@@ -52,4 +61,6 @@ test.each([
 test('leases need times', async () => {
   const { err } = await checkContent('h.jsonl', jsonLinesOf(calls('acquire', '1: acquire')), ...LEASE.split(' '));
   expect(err).toContain('the history has no times');
+  const inMillis = calls('acquire', '1: acquire').map((entry, i) => ({ ...entry, time: 20 * i }));
+  expect((await checkContent('h.jsonl', jsonLinesOf(inMillis), ...LEASE.split(' '))).err).toContain('set --time-unit');
 });

@@ -68,7 +68,7 @@ describe('values that a spec rejects are reported with the line of the invocatio
     ],
     ['set', ['0 invoke read', '0 ok read 3'], 2, 'invalid value 3: read returns a list of items'],
     ['set', ['0 invoke contains 1', '0 ok contains 1'], 2, 'invalid value 1: contains returns true or false'],
-    ['counter', ['0 invoke add "1"'], 1, 'invalid value "1": add takes an exact number'],
+    ['counter', ['0 invoke add "1"'], 1, 'invalid value "1": add takes an exact amount, such as whole cents'],
     [
       'counter',
       ['0 invoke read', '0 ok read "9007199254740993"'],
