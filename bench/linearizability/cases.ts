@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LinearizabilityOptions } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
+import { ValueTable } from '../../src/history/canonical.ts';
 import type { Columns } from '../../src/history/columns.ts';
 import { readColumns } from '../../src/history/read.ts';
 import { collection, generate, registers, withStaleRead } from './histories.ts';
@@ -51,12 +52,9 @@ const file = async (name: string): Promise<readonly Columns[]> => [await readCol
 /** The same history with the key inside each value, so that it cannot be partitioned. */
 async function unpartitioned(name: string): Promise<readonly Columns[]> {
   const columns = await readColumns(join(CORPUS, name));
-  const values: unknown[] = [];
-  const value = columns.value.map((id, row) => {
-    values.push([columns.keys[columns.key[row]!], columns.values[id]]);
-    return row;
-  });
-  return [{ ...columns, value, values, key: columns.key.map(() => -1), keys: [] }];
+  const table = new ValueTable();
+  const value = columns.value.map((id, row) => table.idOf([columns.keys[columns.key[row]!], columns.values[id]]));
+  return [{ ...columns, value, values: table.values, key: columns.key.map(() => -1), keys: [] }];
 }
 
 const etcd = async (): Promise<readonly Columns[]> => {

@@ -1,6 +1,6 @@
 // Checks a set of histories (see docs/explanation/speed.md) with capcheck and with Porcupine. Reports CPU time on one
 // thread, excluding parsing: the median of five rounds after up to five warm-up rounds. The last row reads a file in a
-// separate process, and requires `npm run build`.
+// separate process, and requires `npm run build`. Set CAPCHECK_CORPORA to the absolute path of the corpora.
 // Run: npm run bench -- linearizability [part of a case's name]
 import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkLinearizabilityOfColumns } from '../../src/checkers/linearizability/check-linearizability.ts';

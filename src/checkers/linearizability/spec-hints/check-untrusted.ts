@@ -7,9 +7,7 @@ import { HintError } from '../states.ts';
 import { confirmingSearch } from './confirm-violation.ts';
 import { withoutHints } from './without-hints.ts';
 
-// If a hint is true and matters, a search without it rarely ends, so the user should not wait for the whole budget. The
-// confirmation gets a share of that budget, plus a multiple of the steps that the search with hints needed.
-const BUDGET_SHARE = 1 / 10;
+/** The confirmation has a budget of its own. It grows with the first search, since probes and exact keys cost extra steps. */
 const PROPOSAL_FACTOR = 4;
 /** Every object first gets this fraction of the steps, so that a hard one cannot hide an easy violation in another. */
 const FIRST_ROUND_SHARE = 1 / 2;
@@ -61,7 +59,7 @@ export function checkUntrusted(
     const latestFirst = proposed.violations.toSorted((a, b) => b.end - a.end);
     const firstByKey = new Map(latestFirst.map((violation) => [violation.key, violation]));
     const suspects = proposed.violations.filter((violation) => firstByKey.get(violation.key) === violation);
-    const allSteps = BUDGET_SHARE * options.stepBudget + PROPOSAL_FACTOR * proposed.steps;
+    const allSteps = options.stepBudget + PROPOSAL_FACTOR * proposed.steps;
     const fairShare = (FIRST_ROUND_SHARE * allSteps) / suspects.length;
     const easy = suspects.length === 1 ? [] : suspects.filter((one) => isConfirmed(one, fairShare));
     const violations = easy.length > 0 ? easy : suspects.filter((one) => isConfirmed(one, allSteps - steps));

@@ -34,7 +34,11 @@ export function confirmingSearch(
     return [{ ...one, klass: model.classOf({ ...call, f: PROBE + call.f }), skippable: true }, one];
   });
   if (holdInAllStates(model, PROOF_WORK_PER_CALL * calls.length)) return new Decision(problemOf(cutAt(whole, end)));
-  return new Search(problemOf(cutAt({ ...whole, calls: probed }, end)));
+  // `cutAt` would turn the pending calls into crashed ones, which the search considers in every state from the start.
+  const prefix = probed
+    .filter(({ call, ret, klass }) => call < end && (ret <= end || !model.readOnly[klass]))
+    .map((one) => (one.ret > end ? { ...one, skippable: true } : one));
+  return new Search(problemOf({ ...whole, calls: prefix }));
 }
 
 /**
