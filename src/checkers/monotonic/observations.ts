@@ -23,12 +23,13 @@ export function valuesIn(result: unknown): ReadonlyMap<string | undefined, unkno
 /** A read covers the keys that its argument names, or else all keys. A key that it covers but lacks is observed as null. */
 export function observationsOf(calls: readonly Invocation[]): readonly Observation[] {
   const results = calls.map((call) => valuesIn(resultOf(call).value));
-  const allKeys = new Set(results.flatMap((values) => [...values.keys()]));
+  const allKeys = new Set(results.flatMap((values) => [...values.keys()].filter((key) => key !== undefined)));
   return calls.flatMap((call, i) => {
     const { f, value: argument } = call.invoke;
     const values = results[i]!;
     const isNew = f !== 'read';
-    const covered = isNew ? [] : isPlainObject(argument) ? Object.keys(argument) : allKeys;
+    const isSingleValue = (values.get(undefined) ?? null) !== null;
+    const covered = isNew || isSingleValue ? [] : isPlainObject(argument) ? Object.keys(argument) : allKeys;
     return [...new Set([...values.keys(), ...covered])].map((key) => ({
       call,
       key,

@@ -29,6 +29,7 @@ test.each([
   [MONOTONIC, generated("'id-9'", "'id-10'"), 254, 'texts of equal length'],
   [MONOTONIC, generated("{'#decimal':'9.02'}", "{'#decimal':'9.1'}"), 0, 'holds'],
   [MONOTONIC, calls("inc 'x' → {'x':1}", 'read → {}'), 1, 'returned null for key x'],
+  [MONOTONIC, calls('generate → 5', "inc 'x' → {'x':1}", "read → {'x':1}", 'read → 5'), 0, 'holds'],
   [MONOTONIC, generated('[1,9]', '[1,10]', '[2,0]', '[1,11]'), 1, 'non-monotonic'],
   [MONOTONIC, calls('read', 'generate → 4', 'read → 4', 'read → 4'), 0, 'holds'],
   [MONOTONIC, calls('generate → 4', 'read'), 1, 'non-monotonic'],
