@@ -36,7 +36,7 @@ describe.skipIf(missing !== undefined)(`Knossos's histories ${missing ?? ''}`, (
     const history = await readHistory(`${path}/${file}`);
     const initial = name === 'multi-register' ? { x: 0, y: 0 } : specOf(name).initial;
     const spec: Spec = { ...specOf(name), initial };
-    const verdict = checkLinearizability(history, { spec });
+    const verdict = checkLinearizability(history, { spec, trustHints: true });
     expect(verdict.verdict).toBe(expected(history, linearizable));
     expect(faultOfProof(history, spec, verdict)).toBeUndefined();
   });

@@ -27,7 +27,7 @@ describe.skipIf(missing !== undefined)(`Porcupine's histories ${missing ?? ''}`,
   test.each(labelled)('$file', async ({ file, spec: name, initial, linearizable }) => {
     const history = await readHistory(`${path}/${file}`);
     const spec: Spec = { ...specOf(name === 'cas-register' ? name : 'key-value'), initial };
-    const verdict = checkLinearizability(history, { spec });
+    const verdict = checkLinearizability(history, { spec, trustHints: true });
     expect(verdict.verdict).toBe(linearizable ? 'holds' : 'violated');
     expect(faultOfProof(history, spec, verdict)).toBeUndefined();
     expect(verdict.exercised['undecidedKeys']).toBeUndefined();

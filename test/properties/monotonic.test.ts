@@ -28,7 +28,7 @@ const subject: Subject<Values> = {
     if (f === 'read')
       return {
         state,
-        result: Object.fromEntries(Object.entries(state).filter(([key]) => key in (argument ?? state))),
+        result: Object.fromEntries(Object.entries(state).filter(([key]) => Object.hasOwn(argument ?? state, key))),
       };
     const result = { [String(argument)]: state[String(argument)]! + 1 };
     return { state: { ...state, ...result }, result };

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { Run } from '../../definition/run.ts';
+import type { Catalog } from '../../runners/catalog.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandInput } from '../command.ts';
 import { openCase } from '../options/open-case.ts';
-import type { InferredCheck } from './infer-check.ts';
 
 /**
  * Selects the claim of the system that recorded a saved run. As for `replay`, a test file is loaded only if `--module`
@@ -15,7 +15,7 @@ import type { InferredCheck } from './infer-check.ts';
 export async function inferSavedClaim(
   caseFile: string,
   input: Pick<CommandInput, 'load' | 'terminal'>,
-): Promise<InferredCheck> {
+): Promise<{ options: { claim: string }; assumption: string; catalog: Catalog }> {
   const { catalog, system, recorded } = await openCase(input, caseFile);
   const runFile = fileBeside(caseFile, 'run.json');
   const run = existsSync(runFile) ? (JSON.parse(readFileSync(runFile, 'utf8')) as Partial<Run>) : {};

@@ -183,7 +183,7 @@ describe('rejects values that are invalid for a spec', () => {
     ['cas-register', 'cas [1,2] → false', 'record one that was refused as fail'],
     ['cas-register', 'cas [1,2,3] → null', 'a pair [old, new]'],
     ['fifo-queue', 'enqueue null → null', 'an item other than null, which means that the collection is empty'],
-    ['counter', 'add 9007199254740993 → null', 'an exact number'],
+    ['counter', 'add 9007199254740993 → null', 'an exact amount'],
     ['fenced-lease', 'acquire null → 0', 'a token (a positive integer)'],
   ])('%s: %s', (spec, call, expected) => {
     expect(() => checkLinearizability(historyOf(...linesOf(call)), { spec })).toThrow(expected);
