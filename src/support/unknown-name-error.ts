@@ -28,7 +28,7 @@ export class UnknownNameError extends Error {
 }
 
 /** The known name with the fewest edits, or undefined if none is similar. */
-export function nearestName(given: string, known: readonly string[]): string | undefined {
+function nearestName(given: string, known: readonly string[]): string | undefined {
   let best: string | undefined;
   let min = Math.max(2, Math.floor(given.length / 2)) + 1;
   for (const name of known) {
