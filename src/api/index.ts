@@ -41,6 +41,7 @@ export type {
   ClientFunctions,
   GuaranteeFactories,
   LiveSettings,
+  MachineSettings,
   MaelstromSettings,
   OperationMessages,
   SetupContext,

@@ -1,6 +1,6 @@
 // Calls the functions of `defineFault`. It uses only global timers, so it runs in the live driver and in a simulated process.
 import { isClientBug } from '../definition/clients/client-errors.ts';
-import type { DefinedFault, FaultContext, HostContext, LiveHost } from '../definition/nodes/live-role.ts';
+import type { Argv, DefinedFault, FaultContext, HostContext, LiveHost } from '../definition/nodes/live-role.ts';
 import { READY_MILLIS } from '../definition/nodes/role-life.ts';
 import { findDefinition } from '../definition/tests/defined-faults.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
@@ -29,6 +29,8 @@ export interface FaultEnvironment {
   /** Each call needs its own `restart`. */
   kill(host: string): Promise<void>;
   wipe(host: string): Promise<void>;
+  /** Absent in the simulation. */
+  exec?(host: string, argv: Argv): Promise<string>;
   restart(host: string, mode: string | undefined): Promise<void>;
 }
 
@@ -176,6 +178,13 @@ class Injection {
       ...this.#environment.contextOf(this.#host),
       random: this.#random,
       kill: async (host) => this.#kill(nameOf(host, false)),
+      exec: async (host, argv) => {
+        if (this.#environment.exec === undefined)
+          throw new ServiceError('exec() cannot be simulated; run this test with "capcheck live".');
+        if (!Array.isArray(argv) || argv.length === 0)
+          throw new ServiceError(`exec() takes a host and a list, such as ['rm', 'snapshot'].`);
+        return this.#environment.exec(nameOf(host, false), argv);
+      },
       wipe: async (host) => {
         await this.#kill(nameOf(host, true));
         await this.#environment.wipe(host.name);

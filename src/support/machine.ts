@@ -113,6 +113,9 @@ function userRanges(): readonly { readonly first: number; readonly count: number
 /** Id of the user and group `nobody`, which is the same on every Linux. */
 export const NOBODY = 65_534;
 
+/** The command prefix with which root runs a program as `nobody`. */
+export const AS_NOBODY: readonly string[] = ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
+
 /** Whether this process is root, and can give files and processes to `nobody`, as it also can in a rootless container. */
 export function canBecomeNobody(): boolean {
   return process.getuid?.() === 0 && userRanges().some(({ first, count }) => first <= NOBODY && NOBODY < first + count);
@@ -120,7 +123,7 @@ export function canBecomeNobody(): boolean {
 
 /** Prefix of the command line for a program that refuses to run as root. */
 export function asNobody(): readonly string[] {
-  if (canBecomeNobody()) return ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
+  if (canBecomeNobody()) return AS_NOBODY;
   // This namespace has no other user. A nested one maps the same user to another id.
   return rights() === 'inside' ? ['unshare', '--user', `--map-user=${NOBODY}`, `--map-group=${NOBODY}`] : [];
 }

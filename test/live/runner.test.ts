@@ -75,6 +75,7 @@ const NETWORK: readonly (readonly [FaultStep, string, Script['until']])[] = [
   [['delay', ['back'], { micros: 400_000 }], 'chain', fails('relay', /back is silent/)],
 ];
 const OTHERS: typeof NETWORK = [
+  [['loss', ['back'], ALWAYS], 'chain', fails('relay', /back is silent/)],
   [['pause', ['back']], 'chain', fails('relay', /back is silent/)],
   [['crash', ['back']], 'chain', fails('relay', /ECONNREFUSED/)],
   [['shutdown', ['back']], 'chain', ({ f, value }) => f === 'shutdown' && Object(value).code === 143],
@@ -119,6 +120,17 @@ describe.for([false, true])('with proxies: %s', (proxies) => {
     expect(readFileSync(join(directory, 'logs', 'back.log'), 'utf8')).toMatch(/^ *-\d+\.\d{6} back starts$/m);
   });
 });
+
+test.for([
+  ['notes', 'api1', { files: [expect.stringMatching(/^api1 crashes, and its file notes.txt is truncated/)] }],
+  ['chain', 'back', { whyMissed: expect.stringContaining('only a restart') }],
+] as const)(
+  'in the variant %s, the history says what damage to %s has done',
+  async ([variant, host, outcome], context) => {
+    const { history } = await run(context, variant, { faults: [['truncated-file', [host]]] });
+    expect(history.operations.find(({ f }) => f === 'stop-truncated-file')!.value).toMatchObject(outcome);
+  },
+);
 
 test('stores accept writes again after the faults of their sessions', async (context) => {
   const faults = (['terminated-session', 'read-only'] as const).map((kind): FaultStep => [kind, ['db', 'cache']]);

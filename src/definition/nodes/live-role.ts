@@ -64,6 +64,11 @@ export interface FaultContext extends HostContext {
   readonly wipe: (host: LiveHost) => Promise<void>;
   /** Starts a host again, after killing it if it runs. From then on, the `argv` and `env` of its command get `mode`. */
   readonly restart: (host: LiveHost, mode?: string) => Promise<void>;
+  /**
+   * Runs a program in a host's data folder, on its machine, and returns the standard output. It rejects with the error
+   * output if the program fails. Only live runs support it.
+   */
+  readonly exec: (host: LiveHost, argv: Argv) => Promise<string>;
 }
 
 /**

@@ -13,6 +13,7 @@ import { checkSecrets } from '../secrets/secrets.ts';
 import type { ClientCalls } from './call-types.ts';
 import { definedKindsOf, faultNamesOf, ownFaultsOf } from './defined-faults.ts';
 import { finalQueriesOf } from './final-queries.ts';
+import { checkMachines } from './machines.ts';
 import {
   allHosts,
   hasPrograms,
@@ -283,7 +284,8 @@ function checkServiceOptions(definition: TestContent): void {
     if (value !== undefined && typeof value !== 'boolean')
       throw new TypeError(`"${option}" must be true or false, not ${JSON.stringify(value)}.`);
   for (const option of Object.keys(live))
-    requireKnown('live option', option, [...Object.keys(LIVE_MINIMA), 'links', 'proxies']);
+    requireKnown('live option', option, [...Object.keys(LIVE_MINIMA), 'links', 'proxies', 'machines']);
+  checkMachines(definition);
   checkNumbers(live, LIVE_MINIMA, 'live.');
   if (live.links?.length === 0) throw new TypeError(`"live.links" must have a link, as in [['clients', 'api']].`);
   for (const [from, to] of live.links ?? []) {

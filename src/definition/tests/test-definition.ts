@@ -220,4 +220,18 @@ export interface LiveSettings<Role extends string = string> {
   readonly links?: readonly (readonly [from: Role | 'clients', to: Role])[];
   /** Connects hosts by loopback proxies. Default: in a test of atomicity, or if network namespaces are not available. */
   readonly proxies?: boolean;
+  /** Runs the servers on other machines, one for each host name. The clients stay here. See docs/reference/machines.md. */
+  readonly machines?: Readonly<Record<string, MachineSettings>>;
+}
+
+/**
+ * A Linux machine that runs one host of a live test.
+ *
+ * @experimental
+ */
+export interface MachineSettings {
+  /** One of the machine's own IPv4 addresses, which the clients and the other machines can reach. */
+  readonly address: string;
+  /** A command prefix that runs a program there as root and passes input to it, such as `['ssh', 'root@10.0.0.1']`. */
+  readonly via: readonly string[];
 }

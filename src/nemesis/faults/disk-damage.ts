@@ -9,6 +9,8 @@ import { cyclePower, Outage } from './restarts.ts';
 const DAMAGE = purposeOf('damage of a disk');
 const MISSING = purposeOf('where the misdirected write is missing');
 
+export const NO_FILE_DAMAGED = 'no target had a file with data, so it was only a restart';
+
 export const LYING_FSYNC: FaultDefinition<'lying-fsync', OnTargets> = {
   kind: 'lying-fsync',
   nouns: ['lying fsync', 'lying fsyncs'],
@@ -103,14 +105,19 @@ function damage(simulation: Simulation, targets: Targets, keys: readonly number[
     simulation.crash(node);
     for (const key of keys) node.disk.corrupt(mix(key, node.label));
     const text = kind && node.disk.files?.damage(kind, mix(keys[0]!, node.label));
-    return text === undefined ? [] : `${node.name} crashes, and its file ${text}.`;
+    return text === undefined ? [] : describeDamage(node.name, text);
   });
   const isMissed = files.length === 0 && nodes.every(({ disk }) => disk.files !== undefined);
   return {
     resolved: { targets: namesOf(nodes), ...(files.length > 0 && { files }) },
-    ...(isMissed && { whyMissed: 'no target had a file with data, so it was only a restart' }),
+    ...(isMissed && { whyMissed: NO_FILE_DAMAGED }),
     heal: () => nodes.forEach((node) => simulation.restart(node)),
   };
+}
+
+/** One entry of a damage fault's `files`. `text` begins with the file's path. */
+export function describeDamage(host: string, text: string): string {
+  return `${host} crashes, and its file ${text}.`;
 }
 
 function describeFiles({ files }: Effect['resolved']): string | undefined {

@@ -28,7 +28,9 @@ export function faultText(
   };
   const { targets } = value;
   const who = Array.isArray(targets) ? servers(targets.map(String)) : valueText(targets);
-  const text = described.describe({ who, resolved: value, serverCount, servers, duration: durationText });
+  // A live run records some details, such as the damaged file, only with the end of the fault.
+  const resolved = { ...(isFields(stop?.value) && stop.value), ...value };
+  const text = described.describe({ who, resolved, serverCount, servers, duration: durationText });
   const miss = recordedMiss({ stop });
   return miss === undefined ? text : `${text} It may have had no effect, since ${miss}.`;
 }

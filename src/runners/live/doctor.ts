@@ -1,12 +1,14 @@
 import { existsSync } from 'node:fs';
 import type { Requirement } from '../../definition/nodes/live-role.ts';
 import { describeMissing, missingRequirements } from '../../definition/nodes/requirements.ts';
+import type { MachineSettings } from '../../definition/tests/test-definition.ts';
 import { isAtomic, type Test, whyUntouchable } from '../../definition/tests/test.ts';
 import { type FaultKind, needsDefinition, NOT_DEFINED } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { failureInNamespaces, rights, whyNoNamespaces } from '../../support/machine.ts';
 import { needsOwnAddress } from './proxies/layout.ts';
 import { hasLoopbackAddresses } from './proxies/socket-table.ts';
+import { missingForDelay, missingOnMachine } from './remote/inspect.ts';
 
 /** The kinds of faults in live runs. */
 export const LIVE_KINDS = [
@@ -14,12 +16,17 @@ export const LIVE_KINDS = [
   'reset',
   'lost-reply',
   'delay',
+  'loss',
+  'corruption',
   'pause',
   'crash',
   'power-loss',
   'full-disk',
   'slow-disk',
   'sync-error',
+  'bit-rot',
+  'truncated-file',
+  'misdirected-write',
   'clock-offset',
   'fail-over',
   'broken-reply',
@@ -29,6 +36,23 @@ export const LIVE_KINDS = [
   'read-only',
 ] as const;
 export type LiveKind = (typeof LIVE_KINDS)[number];
+
+/** The faults that work on remote machines. */
+const REMOTE_KINDS: readonly FaultKind[] = [
+  'partition',
+  'delay',
+  'loss',
+  'corruption',
+  'pause',
+  'crash',
+  'shutdown',
+  'rolling-upgrade',
+  'fail-over',
+  'bit-rot',
+  'truncated-file',
+  'misdirected-write',
+];
+const NEED_NAMESPACES: readonly FaultKind[] = ['power-loss', 'full-disk', 'loss', 'corruption'];
 
 const OPENSSL: Requirement = { program: 'openssl', install: 'apt-get install openssl' };
 const STRACE: Requirement = { program: 'strace', install: 'apt-get install strace' };
@@ -40,12 +64,24 @@ const FAULT_REQUIREMENTS: Partial<Record<FaultKind, Requirement>> = {
   'clock-offset': { program: 'cc', install: 'apt-get install gcc' },
 };
 
-/** The requirements of a test that are not installed, each with a command that installs it. */
+/** The requirements of a test that are not installed, here or on its machines, each with a command that installs it. */
 export function missingFor(test: Test): readonly string[] {
+  const hosts = Object.keys(test.live.machines ?? {});
+  return [...missingHere(test), ...byLack(hosts, (host) => missingOnMachine(test, host))];
+}
+
+/** Names each lack once, with the hosts that have it. */
+function byLack(hosts: readonly string[], lacksOf: (host: string) => readonly string[]): readonly string[] {
+  return [...new Set(hosts.flatMap(lacksOf))].map(
+    (lack) => `${lack} on ${hosts.filter((host) => lacksOf(host).includes(lack)).join(', ')}`,
+  );
+}
+
+function missingHere(test: Test): readonly string[] {
   const { nodes, file } = test;
   if (process.platform === 'win32') return ['Linux or macOS (on Windows, use WSL)'];
   const requirements = Object.values(nodes).flatMap(({ live, aliases }) => [
-    ...(live?.requires ?? []),
+    ...(live?.requires ?? []).filter((one) => 'package' in one || test.live.machines === undefined),
     ...(aliases ? [OPENSSL] : []),
   ]);
   const clusters = Object.keys(nodes).filter((role) => needsOwnAddress(nodes[role]!));
@@ -58,6 +94,7 @@ type Settings = Pick<Test, 'nodes' | 'live'> & Partial<Pick<Test, 'workload'>>;
 
 /** Whether hosts are connected by loopback proxies instead of network namespaces. Only proxies see calls. */
 export function usesProxies(test: Settings): boolean {
+  if (test.live.machines !== undefined) return false;
   const leavesNamespaces = Object.values(test.nodes).some(({ live }) => live?.server !== undefined);
   return isAtomic(test) || leavesNamespaces || (test.live.proxies ?? whyNoNamespaces() !== undefined);
 }
@@ -67,12 +104,24 @@ export function whyNotLive(kind: FaultKind, test: Settings): string | undefined 
   if (isCustomKind(kind)) return undefined;
   if (needsDefinition(kind)) return NOT_DEFINED;
   if (!LIVE_KINDS.some((known) => known === kind)) return 'only the simulation has it';
+  if (kind === 'fail-over' && Object.values(test.nodes).every(({ live }) => live?.promote === undefined))
+    return 'no role has "promote"';
+  return test.live.machines === undefined ? whyNotHere(kind, test) : whyNotRemote(kind, test.live.machines);
+}
+
+function whyNotRemote(kind: FaultKind, machines: Readonly<Record<string, MachineSettings>>): string | undefined {
+  if (!REMOTE_KINDS.includes(kind)) return 'it is not supported on remote machines ("live.machines")';
+  const missing = kind === 'delay' ? byLack(Object.keys(machines), (host) => missingForDelay(machines[host]!)) : [];
+  return missing.length === 0 ? undefined : `requires ${missing.join('; ')}`;
+}
+
+function whyNotHere(kind: FaultKind, test: Settings): string | undefined {
   const proxies = usesProxies(test);
   const requirement = FAULT_REQUIREMENTS[kind];
   if (requirement !== undefined && !existsSync('/proc/self')) return 'requires Linux with /proc';
   const missing = requirement && describeMissing(requirement);
   if (missing !== undefined) return `requires ${missing}`;
-  if ((kind === 'power-loss' || kind === 'full-disk') && proxies) return 'requires namespaces';
+  if (NEED_NAMESPACES.includes(kind) && proxies) return 'requires namespaces';
   // A packet filter can drop a segment, but not shorten it.
   if (kind === 'broken-reply' && !proxies) return 'requires --proxies';
   const stores = Object.values(test.nodes).filter(({ hasSessions }) => hasSessions === true);
@@ -88,14 +137,12 @@ export function whyNotLive(kind: FaultKind, test: Settings): string | undefined 
     failureInNamespaces('tc', 'qdisc', 'add', 'dev', 'lo', 'root', 'netem') !== undefined
   )
     return 'requires the kernel module sch_netem, or --proxies';
-  if (kind === 'fail-over' && Object.values(test.nodes).every(({ live }) => live?.promote === undefined))
-    return 'no role has "promote"';
   return undefined;
 }
 
 /**
  * Checks this machine: one line about network namespaces, one for each fault that it doesn't support, and one for each
- * test file, with its missing requirements and its variants.
+ * test file, with its missing requirements its variants, and their remote machines.
  *
  * @param files the tests of each file, by variant
  */
@@ -108,13 +155,29 @@ export function examine(files: readonly ReadonlyMap<string, Test>[]): readonly s
   });
   const tests = files.flatMap((variants) => {
     const all = [...variants.values()];
-    const missing = [...new Set(all.flatMap(missingFor))];
+    const missing = [...new Set(all.flatMap(missingHere))];
+    if (missing.length === 0 && all.some((test) => missingFor(test).length > 0))
+      missing.push('requirements on the machines below');
     return [
       `${all[0]!.name.split('/')[0]}: ${missing.length === 0 ? 'yes' : `no, missing ${missing.join(', ')}`}`,
-      ...[...variants].map(([variant, { description, expect }]) =>
-        [`  --variant ${variant}`, description && `: ${description}`, expect && ` (${expect})`].join(''),
-      ),
+      ...[...variants].flatMap(([variant, test]) => [
+        [
+          `  --variant ${variant}`,
+          test.description && `: ${test.description}`,
+          test.expect && ` (${test.expect})`,
+        ].join(''),
+        ...examineMachines(test),
+      ]),
     ];
   });
   return [networks, ...faults, ...tests];
+}
+
+function examineMachines(test: Test): readonly string[] {
+  return Object.entries(test.live.machines ?? {}).flatMap(([host, machine]) => {
+    const heading = `    machine ${host} (${machine.address})`;
+    const missing = missingOnMachine(test, host);
+    if (missing.length > 0) return [`${heading}: no`, ...missing.map((lack) => `      missing ${lack}`)];
+    return [`${heading}: yes`, ...missingForDelay(machine).map((lack) => `      fault delay: no, requires ${lack}`)];
+  });
 }

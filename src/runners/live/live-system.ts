@@ -3,7 +3,7 @@ import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { Runner, System } from '../../definition/systems/system.ts';
 import { whyUndefinedFor } from '../../definition/tests/defined-faults.ts';
 import { describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
-import { hostsOf, isAtomic, roleOf, type ServiceTest, whyUntouchable } from '../../definition/tests/test.ts';
+import { allHosts, hostsOf, isAtomic, roleOf, type ServiceTest, whyUntouchable } from '../../definition/tests/test.ts';
 import { mayOverlap, rolesHitBy } from '../../definition/tests/test-faults.ts';
 import { choosePartitions } from '../../definition/tests/test-partitions.ts';
 import { type FaultKind, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
@@ -44,7 +44,11 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
     ...basics,
     defaults: { ...basics.defaults, operations: 0 },
     workload: withAllGuarantees(test),
-    claim: { recoveryMicros, faultModel: { clockOffsetMicros: 60 * MICROS_PER_SECOND } },
+    // The test's `faultLimits` choose the hosts whose disks may be damaged.
+    claim: {
+      recoveryMicros,
+      faultModel: { clockOffsetMicros: 60 * MICROS_PER_SECOND, disksLost: allHosts(test).length },
+    },
     phases: phasesOf({ faultsMicros, loadAfterHealMicros: 0, recoveryMicros }),
     roles: { ...basics.roles, [CLIENTS]: [] },
     faultTargets: (kind) =>
@@ -81,6 +85,10 @@ function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
     },
     run: (plan, context) => run(test, plan, context),
     tryOut() {
+      if (test.live.machines !== undefined && test.live.proxies === true)
+        throw new ModuleError(
+          `${test.name} has "live.machines", so it cannot use proxies, which work only on this machine.`,
+        );
       const missing = missingFor(test);
       if (missing.length > 0) throw new ModuleError(`${test.name} requires ${missing.join(', ')}.`);
     },

@@ -37,7 +37,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   if (signal?.aborted === true) return finish({ type: 'stopped' });
 
   const proxies = usesProxies(test);
-  const driver = startDriver(proxies, trust);
+  const driver = startDriver(!proxies && test.live.machines === undefined, trust);
   const closed = new Promise<string>((done) => {
     driver.on('error', ({ message }) => done(message));
     driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
@@ -105,9 +105,9 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   }
 }
 
-function startDriver(proxies: boolean, env: NodeJS.ProcessEnv): ChildProcess {
+function startDriver(isIsolated: boolean, env: NodeJS.ProcessEnv): ChildProcess {
   const node = [process.execPath, fileURLToPath(entryFile(PROGRAMS.liveDriver))];
-  const prefix = proxies ? [] : [...endWithThisProcess(), ...inNamespaces()];
+  const prefix = isIsolated ? [...endWithThisProcess(), ...inNamespaces()] : [];
   const [program = '', ...args] = [...prefix, ...node];
   const driver = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -116,7 +116,7 @@ function startDriver(proxies: boolean, env: NodeJS.ProcessEnv): ChildProcess {
     detached: true,
   });
   const { pid } = driver;
-  if (!proxies || pid === undefined) return driver;
+  if (isIsolated || pid === undefined) return driver;
   // Without a process namespace, the driver must live long enough to kill the descendants of its hosts.
   const cancel = killAfterThisProcess([-pid], 'SIGTERM');
   return driver.on('exit', () => {

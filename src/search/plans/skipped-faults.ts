@@ -122,11 +122,12 @@ function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
   const { group, takesEffect } = definitionOf(kind);
   if (group !== 'waiting' && starts.every(({ targets }) => Array.isArray(targets) && targets.length === 0))
     return 'it found no server to hit when it began';
-  const failures = isCustomKind(kind)
-    ? faultIntervals(history)
-        .filter((one) => one.kind === kind)
-        .map(recordedMiss)
-    : [];
+  const failures =
+    isCustomKind(kind) || !run.isSimulated
+      ? faultIntervals(history)
+          .filter((one) => one.kind === kind)
+          .map(recordedMiss)
+      : [];
   if (failures.length > 0 && !failures.includes(undefined)) return failures[0];
   const begun = plan.faults.filter((one) => one.kind === kind && starts.some(({ fault }) => fault === one.id));
   const reasons = begun.map((fault) => whyMissed(fault, run));

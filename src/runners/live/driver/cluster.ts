@@ -1,7 +1,8 @@
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CallLayer } from '../../../definition/calls/call-layer.ts';
 import {
+  type Argv,
   DISK_MEBIBYTES,
   type HostContext,
   type LiveHost,
@@ -24,13 +25,13 @@ import {
 } from '../../../definition/nodes/role-life.ts';
 import { workingFolder } from '../../../definition/nodes/working-folder.ts';
 import type { Plan } from '../../../definition/plan.ts';
-import { hostsOf, isAtomic, isDependency, type ServiceTest } from '../../../definition/tests/test.ts';
+import { allHosts, hostsOf, isAtomic, isDependency, roleOf, type ServiceTest } from '../../../definition/tests/test.ts';
 import { describeUnresolved } from '../../../definition/tests/unresolved-names.ts';
 import { describeExit } from '../../../history/text/exit.ts';
 import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../../nemesis/faults/custom.ts';
-import { asNobody, spawnAsNobody } from '../../../support/machine.ts';
-import { processesWith, unlessExited } from '../../../support/processes.ts';
+import { AS_NOBODY, asNobody, spawnAsNobody } from '../../../support/machine.ts';
+import { execute, processesWith, unlessExited } from '../../../support/processes.ts';
 import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { within } from '../../../support/within.ts';
 import { trustFor } from '../aliases.ts';
@@ -39,10 +40,15 @@ import { Migrations } from '../migrations/migrations.ts';
 import { adviceFor, describeForeign } from '../proxies/advice.ts';
 import { HOST_FILES } from '../proxies/host-files.ts';
 import { ProxyNetwork } from '../proxies/proxy-network.ts';
+import { quote } from '../remote/connection.ts';
+import { RemoteDisks } from '../remote/remote-disks.ts';
+import { RemoteMachine } from '../remote/remote-machine.ts';
+import { RemoteNetwork } from '../remote/remote-network.ts';
 import { DefaultReadiness } from './default-readiness.ts';
 import { Disks } from './disks.ts';
-import { Host, type Launch } from './host.ts';
+import { Host } from './host.ts';
 import type { Journal } from './journal.ts';
+import { type Launch, THIS_MACHINE } from './machine.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import type { Disturbance, Network } from './network.ts';
 
@@ -83,6 +89,8 @@ export class Cluster {
   /** Only if the plan shifts clocks. */
   readonly clocks: Clocks | undefined;
   readonly #journal: Journal;
+  /** By host. Empty if the servers run on this machine. */
+  readonly #machines = new Map<string, RemoteMachine>();
   /** In the order of their start: stores and fakes first, otherwise as in the test. */
   readonly #roles: readonly string[];
   readonly #mayWipe: boolean;
@@ -98,30 +106,29 @@ export class Cluster {
     this.proxies = proxies;
     this.#journal = journal;
     this.#roles = startOrderOf(test);
-    this.hosts = Object.keys(test.nodes).flatMap((role) =>
-      hostsOf(test, role).map((name) => new Host(name, role, (isFirst) => this.launchesOf(name, isFirst), journal)),
-    );
-    const names = this.hosts.map(({ name }) => name);
     const has = (kind: FaultKind): boolean => plan.faults.some((fault) => fault.kind === kind);
     this.#mayWipe = plan.faults.some(({ kind }) => isCustomKind(kind));
-    this.disks = new Disks(proxies ? 'folder' : has('power-loss') ? 'ext4' : 'tmpfs', dirname(test.file));
+    const { machines } = test.live;
+    this.disks = machines
+      ? new RemoteDisks(dirname(test.file), this.#machines, (name) => this.#commandsOf(name, true))
+      : new Disks(proxies ? 'folder' : has('power-loss') ? 'ext4' : 'tmpfs', dirname(test.file));
+    for (const [name, settings] of Object.entries(machines ?? {}))
+      this.#machines.set(name, new RemoteMachine(name, settings, join(this.disks.root, name), onFailure));
+    const names = allHosts(test);
+    this.hosts = names.map((name) => {
+      const machine = this.#machines.get(name) ?? THIS_MACHINE;
+      return new Host(name, roleOf(test, name), machine, (isFirst) => this.launchesOf(name, isFirst), journal);
+    });
     this.clocks = has('clock-offset') ? new Clocks(this.disks.root, names) : undefined;
     this.calls = new CallLayer(test);
     const calls = isAtomic(this.test) ? this.calls : undefined;
     const onUnknown = (name: string): void => journal.caveat(describeUnresolved(name));
     const onForeign = (host: string, address: string): void => journal.addAdvice(host, describeForeign(host, address));
-    this.network = proxies
-      ? new ProxyNetwork({
-          test,
-          hosts: this.hosts,
-          disks: this.disks,
-          calls,
-          gatewayPorts,
-          onUnknown,
-          onForeign,
-          onFailure,
-        })
-      : new NamespaceNetwork(test, this.disks.root, onUnknown);
+    const { hosts, disks } = this;
+    if (machines) this.network = new RemoteNetwork(test, this.#machines);
+    else if (proxies)
+      this.network = new ProxyNetwork({ test, hosts, disks, calls, gatewayPorts, onUnknown, onForeign, onFailure });
+    else this.network = new NamespaceNetwork(test, disks.root, onUnknown);
     this.#readiness = new DefaultReadiness(test, this.network, proxies);
     if (proxies) journal.advise = adviceFor;
   }
@@ -137,11 +144,10 @@ export class Cluster {
       this.network.open(),
       ...this.hosts.map(({ name, role }) => this.disks.add(name, this.#liveOf(role).diskMebibytes ?? DISK_MEBIBYTES)),
     ]);
-    // Before and after, since `prepare` may both run programs as `nobody` and write files as root.
+    // `prepare` may run programs as `nobody`.
     await this.disks.handOver();
     for (const role of this.#roles) await this.#call(role, 'prepare');
-    await this.disks.handOver();
-    if (this.#mayWipe) await this.disks.keepPrepared();
+    await this.disks.endPreparation(this.#mayWipe);
     const migrating = this.#roles.find((role) => this.#liveOf(role).migrations !== undefined);
     for (const role of this.#roles) {
       if (role === migrating) await new Migrations(this, this.#journal).apply();
@@ -221,6 +227,20 @@ export class Cluster {
     await Promise.all(stopped);
   }
 
+  /** Waits until the remote machines have removed all traces of the run. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#machines.values()].map((machine) => machine.close()));
+  }
+
+  /** See `FaultContext.exec`. */
+  async exec(name: string, argv: Argv): Promise<string> {
+    const script = `cd ${quote(this.disks.dataOf(name))} && exec ${quote(...argv)}`;
+    const machine = this.#machines.get(name);
+    return machine
+      ? String(await machine.run(script))
+      : execute([...this.network.prefixOf(name), '/bin/sh', '-c', script]);
+  }
+
   /** @throws NotReadyError */
   async awaitHost(host: Host): Promise<void> {
     const { name, role } = host;
@@ -233,6 +253,9 @@ export class Cluster {
       if (!host.isRunning) return 'it is not running';
       // No experiment harms a store, and each probe would cost a session.
       if (isAtomic(this.test) && this.#readyStores.get(name) === host.groups.join()) return undefined;
+      // A remote machine may already run such a store. The hook would reach that one, and clients would write to it.
+      if (this.#machines.has(name) && this.test.nodes[role]!.isStore && !(await this.network.isListening(name)))
+        return 'it does not listen';
       if (live.ready !== undefined) {
         const context = this.hostContextOf(name);
         const isReady = await within(PROBE_MILLIS, Promise.resolve(live.ready(context)));
@@ -284,10 +307,18 @@ export class Cluster {
     const context = this.startOf(name, isFirstStart);
     const live = this.#liveOf(this.host(name).role);
     const flags = isAtomic(this.test) ? (live.noSyncFlags ?? []) : [];
-    return this.network.adapt(name, commands ?? live.processes(context)).map((command, i) => {
+    return this.#commandsOf(name, isFirstStart, commands).map((command, i) => {
       const { env, inheritsEnv, cwd, refusesRoot = false, quitSignal } = command;
       const argv = [...EXEC, ...command.argv, ...(i === 0 ? flags : [])].map(String);
       const folder = cwd === 'data' ? context.host.data : workingFolder(cwd, context.directory);
+      // A remote machine has its own environment.
+      if (this.#machines.has(name))
+        return {
+          argv: [...(refusesRoot ? AS_NOBODY : []), ...argv],
+          env: { ...env, CAPCHECK_BIND: context.host.bind },
+          cwd: folder,
+          quitSignal,
+        };
       const prefix = [...this.network.prefixOf(name), ...(cwd === 'data' ? [] : this.disks.enterView(name, folder))];
       return {
         // The prefix needs root.
@@ -307,6 +338,11 @@ export class Cluster {
         quitSignal,
       };
     });
+  }
+
+  #commandsOf(name: string, isFirstStart: boolean, commands?: readonly ProcessCommand[]): readonly ProcessCommand[] {
+    const live = this.#liveOf(this.host(name).role);
+    return this.network.adapt(name, commands ?? live.processes(this.startOf(name, isFirstStart)));
   }
 
   #contextOf(role: string): RoleContext {

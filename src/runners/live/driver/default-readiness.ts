@@ -41,7 +41,7 @@ export class DefaultReadiness {
     this.#idlePolls.set(groups.join(), isIdle ? polls + 1 : Math.max(0, polls - 1));
     if (isIdle && !this.#workers.has(name) && polls + 1 === IDLE_POLLS) {
       this.#workers.add(name);
-      await this.#network.holdConnections(name);
+      await this.#network.holdConnections?.(name);
     }
     return describeNotListening(true);
   }

@@ -3,9 +3,11 @@ import { chmodSync, mkdirSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { lchown, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import type { Below, DamageKind } from '../../../simulation/files/disk-files.ts';
 import { canBecomeNobody, NOBODY } from '../../../support/machine.ts';
 import { execute } from '../../../support/processes.ts';
 import { makeTemporaryFolder } from '../../../support/temporary-folder.ts';
+import { damageFolder, type FileDamage } from './file-damage.ts';
 
 /** Exists on every Linux, so that no folder must be created and removed. */
 const MEMORY = '/dev/shm';
@@ -51,10 +53,13 @@ export class Disks {
   /** The last change of each disk. */
   readonly #changes = new Map<string, Promise<unknown>>();
 
-  constructor(type: DiskType, testDirectory: string) {
+  #preparedAtMillis = 0;
+
+  /** @param parent where a disk of the type `folder` is created */
+  constructor(type: DiskType, testDirectory: string, parent?: string) {
     this.#type = type;
     this.#testDirectory = testDirectory;
-    this.root = type === 'folder' ? makeTemporaryFolder('capcheck-live-', parentFolder()) : MEMORY;
+    this.root = type === 'folder' ? makeTemporaryFolder('capcheck-live-', parent ?? parentFolder()) : MEMORY;
     if (type !== 'folder') execFileSync('mount', ['-t', 'tmpfs', 'tmpfs', MEMORY]);
     if (type !== 'folder') chmodSync(this.root, 0o1777);
     else if (canBecomeNobody()) chmodSync(this.root, 0o755);
@@ -63,7 +68,7 @@ export class Disks {
   async add(host: string, mebibytes: number): Promise<void> {
     const disk = this.#diskOf(host);
     this.#mebibytes.set(host, mebibytes);
-    mkdirSync(disk);
+    mkdirSync(disk, { recursive: true });
     if (this.#type === 'tmpfs') await execute(['mount', '-t', 'tmpfs', '-o', `size=${mebibytes}m`, 'tmpfs', disk]);
     if (this.#type === 'ext4') {
       await execute(['mkfs.ext4', '-q', '-m', '0', '-E', 'lazy_journal_init', `${disk}.ext4`, `${mebibytes}m`]);
@@ -107,7 +112,7 @@ export class Disks {
     const ballast = join(disk, 'ballast');
     const resize = async (bytes: number): Promise<unknown> =>
       this.#type === 'tmpfs' && execute(['mount', '-o', `remount,size=${bytes}`, 'tmpfs', disk]);
-    await this.#change(host, async () => {
+    await this.change(host, async () => {
       const { bsize, blocks, bfree, bavail } = statfsSync(disk);
       // Writing all of the ballast would take that much time and memory.
       await resize(Math.min(blocks * bsize, (blocks - bfree) * bsize + MARGIN_BYTES));
@@ -117,7 +122,7 @@ export class Disks {
       await execute(['sh', '-c', script, ballast, String(reserved), String(2 * MARGIN_BYTES)]);
     });
     return () =>
-      this.#change(host, async () => {
+      this.change(host, async () => {
         rmSync(ballast, { force: true });
         await resize(this.#mebibytes.get(host)! * MEBIBYTE);
         // Otherwise a power loss would bring the ballast back.
@@ -128,7 +133,7 @@ export class Disks {
   /** Copies the image while it is mounted: the copy has only data that was written back or synced. */
   loseUnsynced(host: string): Promise<void> {
     const disk = this.#diskOf(host);
-    return this.#change(host, async () => {
+    return this.change(host, async () => {
       await execute(['cp', '--sparse=always', `${disk}.ext4`, `${disk}.copy`]);
       // Killed processes may still hold the old file system.
       await execute(['umount', '--lazy', ...(this.#hasView.delete(host) ? [`${disk}.view`] : []), disk]);
@@ -138,8 +143,11 @@ export class Disks {
     });
   }
 
-  /** Keeps a copy of each data folder for `wipe`. */
-  async keepPrepared(): Promise<void> {
+  /** Called after the `prepare` hooks, and before any server starts. */
+  async endPreparation(mayWipe: boolean): Promise<void> {
+    await this.handOver();
+    this.#preparedAtMillis = Date.now();
+    if (!mayWipe) return;
     for (const host of this.#mebibytes.keys())
       await execute(['cp', '-a', this.dataOf(host), `${this.#diskOf(host)}.prepared`]);
   }
@@ -147,7 +155,7 @@ export class Disks {
   /** Durably resets the disk of a host that is down. */
   wipe(host: string): Promise<void> {
     const disk = this.#diskOf(host);
-    return this.#change(host, async () => {
+    return this.change(host, async () => {
       if (this.#hasView.delete(host)) await execute(['umount', '--lazy', `${disk}.view`]);
       await execute(['rm', '-rf', ...['data', 'changes', 'work'].map((folder) => join(disk, folder))]);
       for (const folder of ['changes', 'work']) mkdirSync(join(disk, folder));
@@ -157,15 +165,20 @@ export class Disks {
     });
   }
 
+  /** Damages a file that a host has written. The host must be down. */
+  damage(host: string, kind: DamageKind, below: Below): Promise<FileDamage> {
+    return this.change(host, () => damageFolder(this.#diskOf(host), this.#preparedAtMillis, kind, below));
+  }
+
   /** Saves the disks in an archive, since servers allocate much more space than they use. */
-  async archive(path: string): Promise<void> {
+  async archive(path: string, root: string = this.root): Promise<void> {
     const folders = [...this.#mebibytes.keys()].flatMap((host) => [`${host}/data`, `${host}/changes`]);
     const flags = ['--create', '--use-compress-program=gzip -1'];
-    await execute(['tar', ...flags, '--file', path, '--directory', this.root, ...folders]);
+    await execute(['tar', ...flags, '--file', path, '--directory', root, ...folders]);
   }
 
   /** Faults may overlap, but their changes to a disk must not: during a power loss, it is not mounted. */
-  #change(host: string, change: () => Promise<void>): Promise<void> {
+  protected change<T>(host: string, change: () => Promise<T>): Promise<T> {
     const changed = Promise.resolve(this.#changes.get(host)).then(change);
     this.#changes.set(host, changed);
     return changed;

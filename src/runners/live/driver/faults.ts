@@ -2,9 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Fault } from '../../../nemesis/faults/catalogue.ts';
+import { describeDamage, NO_FILE_DAMAGED } from '../../../nemesis/faults/disk-damage.ts';
 import { CUT_OFF_MICROS } from '../../../nemesis/faults/fail-over.ts';
 import { separate } from '../../../nemesis/faults/partition.ts';
 import type { Grudge, PartitionShape } from '../../../nemesis/partition-shapes.ts';
+import type { DamageKind } from '../../../simulation/files/disk-files.ts';
 import { endWithThisProcess } from '../../../support/processes.ts';
 import type { LiveKind } from '../doctor.ts';
 import type { Cluster } from './cluster.ts';
@@ -66,12 +68,15 @@ export async function beginFault(injection: Injection, kind: LiveKind, resolved:
       return onEach((host) => demote(cluster, host));
     case 'delay':
       return cluster.disturb({ targets, delayMicros: micros });
+    case 'loss':
+    case 'corruption':
+      return cluster.disturb({ targets, lossPerMillion: perMillion });
     case 'reset':
-      await Promise.all(targets.map((name) => network.reset(name)));
+      await Promise.all(targets.map((name) => network.reset!(name)));
       return () => undefined;
     case 'pause':
-      return onEach((host) => {
-        host.pause();
+      return onEach(async (host) => {
+        await host.pause();
         return () => host.resume();
       });
     case 'crash':
@@ -81,6 +86,14 @@ export async function beginFault(injection: Injection, kind: LiveKind, resolved:
         if (kind === 'power-loss') await disks.loseUnsynced(host.name);
         return () => host.start();
       });
+    case 'bit-rot':
+    case 'truncated-file':
+    case 'misdirected-write':
+      return damageFiles(
+        injection,
+        kind,
+        targets.map((name) => cluster.host(name)),
+      );
     case 'full-disk':
       return onEach(({ name }) => disks.fill(name));
     case 'slow-disk':
@@ -102,6 +115,23 @@ export async function beginFault(injection: Injection, kind: LiveKind, resolved:
         return () => undefined;
       });
   }
+}
+
+/** Crashes hosts, and damages one file on each of them while they are down. */
+async function damageFiles(
+  { cluster, random, outcome }: Injection,
+  kind: DamageKind,
+  hosts: readonly Host[],
+): Promise<Heal> {
+  await Promise.all(hosts.map((host) => host.kill()));
+  const files: string[] = [];
+  for (const { name } of hosts) {
+    const damage = await cluster.disks.damage(name, kind, (bound) => random.below(bound));
+    // The first folder of the path is ours.
+    if (damage !== undefined) files.push(describeDamage(name, `${damage.path.replace(/^\w+\//, '')} ${damage.text}`));
+  }
+  Object.assign(outcome, files.length > 0 ? { files } : { whyMissed: NO_FILE_DAMAGED });
+  return () => hosts.forEach((host) => host.start());
 }
 
 function isolate({ hosts }: Cluster, targets: readonly string[]): Grudge {

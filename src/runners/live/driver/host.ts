@@ -1,24 +1,14 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { stripVTControlCharacters } from 'node:util';
 import { errorLineOf } from '../../../history/text/exit.ts';
-import { forEachLine, killAfterThisProcess, treeOf, unlessExited } from '../../../support/processes.ts';
+import { forEachLine, killAfterThisProcess, treeOf } from '../../../support/processes.ts';
 import { within } from '../../../support/within.ts';
 import type { Journal } from './journal.ts';
+import type { Launch, Machine, ServerProcess } from './machine.ts';
 
 /** As in the simulation. */
 const RESTART_MILLIS = 500;
 const QUIT_MILLIS = 2_000;
-
-/** A process as it is spawned. */
-export interface Launch {
-  readonly argv: readonly string[];
-  readonly env: NodeJS.ProcessEnv;
-  readonly cwd: string;
-  readonly uid?: number;
-  readonly gid?: number;
-  readonly quitSignal: NodeJS.Signals | undefined;
-}
 
 /** Supervises the processes of one host: one that exits by itself is restarted. Overlapping faults are counted. */
 export class Host {
@@ -33,11 +23,12 @@ export class Host {
   /** The time between the exit of a process and its restart. */
   restartMillis: number = RESTART_MILLIS;
   readonly #launches: (isFirstStart: boolean) => readonly Launch[];
+  readonly #machine: Machine;
   readonly #journal: Journal;
   /** The running processes, by their position in the list of launches. */
-  readonly #children = new Map<number, ChildProcess>();
-  readonly #terminated = new WeakSet<ChildProcess>();
-  readonly #quitSignals = new WeakMap<ChildProcess, NodeJS.Signals>();
+  readonly #children = new Map<number, ServerProcess>();
+  readonly #terminated = new WeakSet<ServerProcess>();
+  readonly #quitSignals = new WeakMap<ServerProcess, NodeJS.Signals>();
   /** Each cancels the kill that would end the stopped processes if the driver died. */
   readonly #pauses: (() => void)[] = [];
   /** The host is down until its first `start`. */
@@ -45,9 +36,16 @@ export class Host {
   /** The number of its processes, once it has started. */
   #launchCount = 0;
 
-  constructor(name: string, role: string, launches: (isFirstStart: boolean) => readonly Launch[], journal: Journal) {
+  constructor(
+    name: string,
+    role: string,
+    machine: Machine,
+    launches: (isFirstStart: boolean) => readonly Launch[],
+    journal: Journal,
+  ) {
     this.name = name;
     this.role = role;
+    this.#machine = machine;
     this.#launches = launches;
     this.#journal = journal;
   }
@@ -88,10 +86,9 @@ export class Host {
     const children = [...this.#children.values()];
     const exits = children.map((child) => new Promise((resolve) => child.once('exit', resolve)));
     // Stopped first, so that no process can react to the death of another.
-    this.#signal('SIGSTOP');
-    this.#signal('SIGKILL');
+    const killed = this.#signal('SIGSTOP', 'SIGKILL');
     this.#children.clear();
-    await Promise.all(exits);
+    await Promise.all([killed, ...exits]);
   }
 
   /** Ends its processes for good. */
@@ -100,8 +97,8 @@ export class Host {
     const quitting = [...this.#children.values()].filter((child) => this.#quitSignals.has(child));
     if (quitting.length > 0) {
       const exits = quitting.map((child) => new Promise((resolve) => child.once('exit', resolve)));
-      for (const child of quitting) child.kill(this.#quitSignals.get(child));
-      this.#signal('SIGCONT');
+      for (const child of quitting) child.kill(this.#quitSignals.get(child)!);
+      await this.#signal('SIGCONT');
       await within(QUIT_MILLIS, Promise.all(exits)).catch(() => undefined);
     }
     await this.kill();
@@ -129,22 +126,20 @@ export class Host {
     return true;
   }
 
-  pause(): void {
+  async pause(): Promise<void> {
     this.#pauses.push(killAfterThisProcess(this.pids, 'SIGCONT'));
-    this.#signal('SIGSTOP');
+    await this.#signal('SIGSTOP');
   }
 
-  resume(): void {
+  async resume(): Promise<void> {
     this.#pauses.pop()?.();
     if (this.#pauses.length > 0) return;
-    this.#signal('SIGCONT');
+    await this.#signal('SIGCONT');
     this.#spawnMissing();
   }
 
-  #signal(signal: NodeJS.Signals): void {
-    // A descendant may have left the process group, or lost its parent.
-    const groups = this.groups.map((pid) => -pid);
-    for (const pid of [...this.pids, ...groups]) unlessExited(() => process.kill(pid, signal));
+  #signal(...signals: readonly NodeJS.Signals[]): Promise<void> {
+    return this.#machine.signal(signals, this.groups);
   }
 
   #spawnMissing(): void {
@@ -155,15 +150,10 @@ export class Host {
   }
 
   /** @param onEnd replaces the restart after an exit */
-  #spawn(
-    position: number,
-    { argv: [program = '', ...args], quitSignal, ...options }: Launch,
-    onEnd?: (code: number) => void,
-  ): void {
-    const child = spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+  #spawn(position: number, launch: Launch, onEnd?: (code: number) => void): void {
+    const child = this.#machine.spawn(launch);
     this.#children.set(position, child);
-    if (quitSignal !== undefined) this.#quitSignals.set(child, quitSignal);
-    if (child.pid !== undefined) child.on('exit', killAfterThisProcess([-child.pid], quitSignal));
+    if (launch.quitSignal !== undefined) this.#quitSignals.set(child, launch.quitSignal);
     child.stdout.setEncoding('utf8').on('data', this.#journal.effectsOf(this.name));
     let stderr: string | undefined;
     for (const stream of ['stdout', 'stderr'] as const)
@@ -175,7 +165,6 @@ export class Host {
     const onExit = (code: number): void => {
       if (this.#children.get(position) !== child) return;
       this.#children.delete(position);
-      if (child.pid !== undefined) unlessExited(() => process.kill(-child.pid!, 'SIGKILL'));
       if (onEnd !== undefined) return onEnd(code);
       if (this.#terminated.has(child)) return this.#journal.observe(this.name, 'shutdown', { code });
       this.exits.push({
@@ -188,8 +177,8 @@ export class Host {
       this.#journal.observe(this.name, 'exit', { code, ...(code !== 0 && stderr !== undefined && { stderr }) });
       setTimeout(() => this.#spawnMissing(), this.restartMillis);
     };
-    child.on('exit', (code, signal) => onExit(code ?? 128 + constants.signals[signal!]));
-    child.on('error', ({ message }) => {
+    child.on('exit', (code: number | null, signal: NodeJS.Signals) => onExit(code ?? 128 + constants.signals[signal]));
+    child.on('error', ({ message }: Error) => {
       this.#journal.output(this.name, 'stderr', message);
       onExit(1);
     });

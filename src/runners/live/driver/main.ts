@@ -43,7 +43,10 @@ async function end(ending: Ending | undefined): Promise<void> {
 async function handle(request: Request): Promise<void> {
   if (request.type === 'run') return end(await run(request));
   if (request.type === 'stop') return end({ type: 'stopped' });
-  if (request.type === 'exit') process.exit();
+  if (request.type === 'exit') {
+    await cluster?.close();
+    process.exit();
+  }
   await cluster?.disks.archive(request.path).catch((error) => console.error(messageOf(error)));
   send({ type: 'archived' });
 }

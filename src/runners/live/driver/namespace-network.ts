@@ -9,6 +9,7 @@ import { tlsFront } from '../aliases.ts';
 import type { Host } from './host.ts';
 import { startNameServer } from './name-server.ts';
 import { amountFor, type Disturbance, type Network } from './network.ts';
+import { dropRules, randomShare, replaceTable } from './packet-filter.ts';
 import { type Endpoint, socketsOf } from './sockets.ts';
 
 const SUBNET = '10.77.0';
@@ -139,26 +140,19 @@ export class NamespaceNetwork implements Network {
   }
 
   async #filter(host: string, disturbances: readonly Disturbance[]): Promise<void> {
-    const senders = disturbances.flatMap(({ cuts = [] }) => cuts.filter(([, to]) => to === host));
-    const input = senders.map(([from]) => `ip saddr ${this.#addressOf(from)} drop`);
+    const senders = [...this.#hosts, CLIENTS].filter((from) => from !== host);
+    const input = senders.flatMap((from) => dropRules(`ip saddr ${this.#addressOf(from)}`, [from, host], disturbances));
     const perMillion = amountFor(host, disturbances, 'lostRepliesPerMillion');
     const output = (perMillion === 0 ? [] : this.#portsOf(host)).flatMap((port) => [
       // The server's end is reset in place of sending the reply.
-      `oifname eth0 tcp sport ${port} tcp flags & psh == psh numgen random mod 1000000 <= ${perMillion - 1} reject with tcp reset`,
+      `oifname eth0 tcp sport ${port} tcp flags & psh == psh ${randomShare(perMillion)} reject with tcp reset`,
       // Without separate acknowledgements, the caller repeats its last segment, and the answer resets its end too.
       `oifname eth0 tcp sport ${port} tcp flags == ack ip length <= 80 drop`,
     ]);
-    const rules = Object.entries({ input, output })
-      .map(([hook, lines]) => `chain ${hook} {\ntype filter hook ${hook} priority 0;\n${lines.join('\n')}\n}\n`)
-      .join('');
+    const rules = replaceTable({ input, output });
     if (rules === this.#rules.get(host) || (!this.#rules.has(host) && input.length + output.length === 0)) return;
     this.#rules.set(host, rules);
-    // One transaction replaces the old rules by the new ones.
-    await this.#on(
-      host,
-      ['nft', '-f', '-'],
-      `table inet faults\ndelete table inet faults\ntable inet faults {\n${rules}}\n`,
-    );
+    await this.#on(host, ['nft', '-f', '-'], rules);
     if (output.length > 0) this.#losingReplies.add(host);
     else if (this.#losingReplies.delete(host)) await this.#abortHalfOpen(host);
   }

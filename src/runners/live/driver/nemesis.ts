@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Plan } from '../../../definition/plan.ts';
 import { mayOverlap } from '../../../definition/tests/test-faults.ts';
 import type { Fault } from '../../../nemesis/faults/catalogue.ts';
+import { Random } from '../../../workloads/random.ts';
 import { FaultPerformer, LEFT_OUT } from '../../fault-performer.ts';
 import { whyClockIsFixed } from '../clocks.ts';
 import type { LiveKind } from '../doctor.ts';
@@ -28,13 +29,19 @@ export async function injectFaults(plan: Plan, cluster: Cluster, clients: Client
     const millis = Math.min(fault.durationMicros, healMicros - fault.atMicros) / 1000;
     if ('amounts' in fault) return performer.perform(fault, resolved.targets!, sleep(millis));
     journal.observe('nemesis', `start-${fault.kind}`, { fault: fault.id, ...resolved });
-    const heal = await beginFault({ cluster, journal, id: fault.id }, fault.kind as LiveKind, resolved);
+    const outcome = {};
+    const random = new Random(`${plan.seed}/${fault.id}`);
+    const heal = await beginFault(
+      { cluster, journal, id: fault.id, random, outcome },
+      fault.kind as LiveKind,
+      resolved,
+    );
     const lullMillis = fault.kind === 'pause' ? Math.min(LULL_BEFORE_MILLIS, millis / 4) : 0;
     await sleep(millis - lullMillis);
     if (lullMillis > 0) clients.waitFor(sleep(lullMillis + LULL_AFTER_MILLIS));
     await sleep(lullMillis);
     await heal();
-    journal.observe('nemesis', `stop-${fault.kind}`, { fault: fault.id, ...resolved });
+    journal.observe('nemesis', `stop-${fault.kind}`, { fault: fault.id, ...resolved, ...outcome });
   };
   const due = plan.faults.filter(({ atMicros }) => atMicros < healMicros);
   await Promise.all([sleep(healMicros / 1000), ...due.map(inject)]);
@@ -49,6 +56,7 @@ function performerOf({ seed, durationMicros }: Plan, cluster: Cluster, journal: 
     contextOf: (name) => cluster.hostContextOf(name),
     record: (f, value) => journal.observe('nemesis', f, value),
     kill: (name) => cluster.host(name).kill(),
+    exec: (name, argv) => cluster.exec(name, argv),
     wipe: (name) => cluster.disks.wipe(name),
     async restart(name, mode) {
       const host = cluster.host(name);

@@ -11,6 +11,8 @@ export interface Disturbance {
   /** Hosts whose traffic the amounts below affect. */
   readonly targets?: readonly string[];
   readonly lostRepliesPerMillion?: number;
+  /** Not with proxies. */
+  readonly lossPerMillion?: number;
   /** Only with proxies. */
   readonly brokenRepliesPerMillion?: number;
   readonly delayMicros?: number;
@@ -31,7 +33,7 @@ export interface Network {
   /** Whether a host has connected to another one since its processes started. */
   hasConnected(host: string): boolean;
   /** Lets connections to a presumed worker wait until it listens, in case it is a slow server. */
-  holdConnections(host: string): Promise<void>;
+  holdConnections?(host: string): Promise<void>;
   /** The host that a program on `caller` reaches at a real address; undefined if that is outside the test. */
   hostAt(caller: string, endpoint: Endpoint): string | undefined;
   /** Called when a role has started, before others use it. */
@@ -39,14 +41,14 @@ export interface Network {
   /** Replaces the active disturbances. Calls must not overlap. */
   disturb(disturbances: readonly Disturbance[]): Promise<void>;
   /** Aborts all connections from and to a host. */
-  reset(host: string): Promise<void>;
+  reset?(host: string): Promise<void>;
 }
 
 /** The largest amount that any of the disturbances gives a host; 0 if none targets it. */
 export function amountFor(
   host: string,
   disturbances: readonly Disturbance[],
-  field: 'lostRepliesPerMillion' | 'brokenRepliesPerMillion' | 'delayMicros',
+  field: Exclude<keyof Disturbance, 'cuts' | 'targets'>,
 ): number {
   return Math.max(0, ...disturbances.map((one) => (one.targets?.includes(host) === true ? (one[field] ?? 0) : 0)));
 }

@@ -1,6 +1,7 @@
 // The faults that need the cooperation of a service or a store. Each returns a function that ends it.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { graceOf } from '../../../definition/nodes/grace.ts';
+import type { Random } from '../../../workloads/random.ts';
 import { type Cluster, NotReadyError } from './cluster.ts';
 import type { Host } from './host.ts';
 import type { Journal } from './journal.ts';
@@ -15,6 +16,9 @@ export interface Injection {
   readonly cluster: Cluster;
   readonly journal: Journal;
   readonly id: number;
+  readonly random: Random;
+  /** Facts that are not yet known when the fault begins. They are recorded with its end. */
+  readonly outcome: { files?: readonly string[]; whyMissed?: string };
 }
 
 /** As in the simulation, the history records a kill after the grace period as a crash. */

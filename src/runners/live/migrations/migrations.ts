@@ -21,8 +21,9 @@ import {
 import { statusOf, TracedEntry } from '../../traced-cache.ts';
 import { trustFor } from '../aliases.ts';
 import type { Disks } from '../driver/disks.ts';
-import type { Host, Launch } from '../driver/host.ts';
+import type { Host } from '../driver/host.ts';
 import type { Journal } from '../driver/journal.ts';
+import type { Launch } from '../driver/machine.ts';
 import type { Network } from '../driver/network.ts';
 import { describeFiles, keyOf, stableCommandsOf } from './cache-key.ts';
 import { Trace } from './trace.ts';
@@ -99,6 +100,7 @@ export class Migrations {
   #openCache(): { entry: TracedEntry<Migrated>; traces: ReadonlyMap<Host, Trace> } | string {
     const { test, disks, proxies } = this.#cluster;
     if (process.env['CAPCHECK_LIVE_CACHE'] === 'off') return 'CAPCHECK_LIVE_CACHE is off';
+    if (test.live.machines !== undefined) return 'they run on another machine';
     const obstacle = whyOrderPreventsCaching(test);
     if (obstacle !== undefined) return obstacle;
     const keys = [...this.#stores, ...this.#migrators].map(({ name, role }) =>

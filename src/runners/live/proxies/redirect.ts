@@ -36,13 +36,8 @@ export function connectDirectly(address: string, port: number): Socket {
   return connect.call(new Socket({ allowHalfOpen: true }).setNoDelay(), port, address);
 }
 
-export function redirectConnections(routing: Routing): void {
-  const addresses = new Map(
-    Object.entries(routing.addresses).flatMap(([name, address]) => [
-      [name.toLowerCase(), address],
-      [address, address],
-    ]),
-  );
+/** Makes these lowercase host names resolve to these addresses in this process. */
+export function resolveNames(addresses: ReadonlyMap<string, string>): void {
   for (const api of [dns, dns.promises])
     Reflect.set(
       api,
@@ -53,6 +48,16 @@ export function redirectConnections(routing: Routing): void {
       }),
     );
   syncBuiltinESMExports();
+}
+
+export function redirectConnections(routing: Routing): void {
+  const addresses = new Map(
+    Object.entries(routing.addresses).flatMap(([name, address]) => [
+      [name.toLowerCase(), address],
+      [address, address],
+    ]),
+  );
+  resolveNames(addresses);
 
   function foreign(destination: string): object {
     routing.onForeign?.(destination);

@@ -1,0 +1,49 @@
+import { spawn } from 'node:child_process';
+import type { EventEmitter } from 'node:events';
+import type { Readable } from 'node:stream';
+import { killAfterThisProcess, treeOf, unlessExited } from '../../../support/processes.ts';
+
+/** A process as it is spawned. */
+export interface Launch {
+  readonly argv: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  readonly cwd: string;
+  readonly uid?: number;
+  readonly gid?: number;
+  readonly quitSignal: NodeJS.Signals | undefined;
+}
+
+/** The part of a `ChildProcess` that a host needs, with the events `error`, `exit` and `close`. */
+export interface ServerProcess extends EventEmitter {
+  /** The leader of a local process group. For a remote server, that is its connection. */
+  readonly pid?: number | undefined;
+  readonly stdout: Readable;
+  readonly stderr: Readable;
+  kill(signal: NodeJS.Signals): unknown;
+}
+
+/** Where the processes of a host run. They never outlive the driver. */
+export interface Machine {
+  /** Starts a process. When it exits, the rest of its process group is killed. */
+  spawn(launch: Launch): ServerProcess;
+  /** Sends signals, in order, to all processes of a host and to their descendants. */
+  signal(signals: readonly NodeJS.Signals[], groups: readonly number[]): Promise<void>;
+}
+
+export const THIS_MACHINE: Machine = {
+  spawn({ argv: [program = '', ...args], quitSignal, ...options }) {
+    const child = spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+    const { pid } = child;
+    if (pid === undefined) return child;
+    child.on('exit', killAfterThisProcess([-pid], quitSignal));
+    return child.on('exit', () => unlessExited(() => process.kill(-pid, 'SIGKILL')));
+  },
+
+  async signal(signals, groups) {
+    for (const signal of signals) {
+      // A descendant may have left the process group, or lost its parent.
+      const pids = [...groups.flatMap(treeOf), ...groups.map((pid) => -pid)];
+      for (const pid of pids) unlessExited(() => process.kill(pid, signal));
+    }
+  },
+};

@@ -1,0 +1,164 @@
+import { EventEmitter } from 'node:events';
+import { buffer } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { MachineSettings } from '../../../definition/tests/test-definition.ts';
+import { forEachLine } from '../../../support/processes.ts';
+import { within } from '../../../support/within.ts';
+import type { Launch, Machine, ServerProcess } from '../driver/machine.ts';
+import { Connection, quote } from './connection.ts';
+
+const HEARTBEAT_MILLIS = 1_000;
+/** A connection can drop without a sign. After this much silence, the machine cleans up and the run fails. */
+const SILENCE_SECONDS = 15;
+const STATUS = /^capcheck-status (\d+)$/;
+
+/**
+ * A machine that is reached through a command prefix, and runs one host. A control connection carries short commands
+ * and heartbeats, and each server process has another connection for its output. agent.sh is the other side.
+ */
+export class RemoteMachine implements Machine {
+  readonly name: string;
+  readonly address: string;
+  readonly #via: readonly string[];
+  readonly #disk: string;
+  readonly #onFailure: (error: Error) => void;
+  readonly #control: Connection;
+  readonly #connections = new Set<Connection>();
+  /** The callers that wait for a reply on the control connection, oldest first. */
+  readonly #waiting: ((reply: { status: number; output: string }) => void)[] = [];
+  /** The first process of the session, once it runs. */
+  #sessionPid = 0;
+  #serverCount = 0;
+  /** A signal waits for this, or it would miss a server whose connection is still opening. */
+  #serversStarted: Promise<unknown> = Promise.resolve();
+  #loss: Error | undefined;
+
+  /**
+   * @param disk the folder to create on the machine, which is removed at the end
+   * @param onFailure called if a connection is lost
+   */
+  constructor(name: string, { address, via }: MachineSettings, disk: string, onFailure: (error: Error) => void) {
+    this.name = name;
+    this.address = address;
+    this.#via = via;
+    this.#disk = disk;
+    this.#onFailure = onFailure;
+    this.#control = new Connection(via, ['session', disk, SILENCE_SECONDS]);
+    const lines: string[] = [];
+    forEachLine(this.#control.stdout, (line) => {
+      const status = STATUS.exec(line)?.[1];
+      if (status === undefined) lines.push(line);
+      else this.#waiting.shift()?.({ status: Number(status), output: lines.splice(0).join('\n') });
+    });
+    process.on('exit', () => this.#hangUp());
+  }
+
+  /** @throws Error if the machine cannot be reached, or is in use */
+  async open(): Promise<void> {
+    this.#sessionPid = await this.#control.ready.catch(({ message }: Error) => {
+      throw new Error(`cannot use ${this.#description}: ${message}`);
+    });
+    void this.#control.closed.then(() => this.#lose(this.#control.problem));
+    this.#sendHeartbeats().catch(() => this.#lose(`it has not answered for ${SILENCE_SECONDS} s`));
+  }
+
+  /** Ends the session, and waits until the machine has cleaned up. */
+  async close(): Promise<void> {
+    this.#control.child.stdin.end();
+    await this.#control.closed;
+  }
+
+  /**
+   * Runs a shell script that ends quickly, in the disk folder, and returns its output. It can call the functions of agent.sh.
+   *
+   * @throws Error with the output, if one of its commands fails
+   */
+  control(script: string): Promise<string> {
+    return new Promise((resolve, reject) => {
+      if (this.#loss !== undefined) return reject(this.#loss);
+      this.#waiting.push(({ status, output }) =>
+        status === 0 ? resolve(output) : reject(this.#loss ?? new Error(`on ${this.#description}: ${output}`)),
+      );
+      this.#control.child.stdin.write(`${script.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`);
+    });
+  }
+
+  /** Like `control`, but on a connection of its own, for a script that takes long or transfers files. */
+  async run(script: string, input: Buffer = Buffer.alloc(0)): Promise<Buffer> {
+    const connection = this.#connect(['run'], `set -e; cd ${quote(this.#disk)}; ${script}`);
+    await connection.ready.catch(({ message }: Error) => Promise.reject(this.#lose(message)));
+    connection.child.stdin.end(input);
+    const output = await buffer(connection.stdout);
+    if ((await connection.closed) !== 0) throw new Error(`on ${this.#description}: ${connection.problem}`);
+    return output;
+  }
+
+  spawn({ argv, env, cwd }: Launch): ServerProcess {
+    const file = `${this.#disk}/server${++this.#serverCount}`;
+    const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
+    const script = `cd ${quote(cwd)} && exec env ${quote(...variables, ...argv)}`;
+    const connection = this.#connect(['supervise', file, this.name], script);
+    const { child, stdout, ready, closed } = connection;
+    this.#serversStarted = Promise.all([
+      this.#serversStarted,
+      ready.catch(({ message }: Error) => this.#lose(message)),
+    ]);
+    const server = Object.assign(new EventEmitter(), {
+      pid: child.pid,
+      stdout,
+      stderr: child.stderr,
+      // The server may have exited already.
+      kill: (signal: NodeJS.Signals) =>
+        ready.then((pid) => this.control(`kill -s ${shellName(signal)} ${pid}`)).catch(() => undefined),
+    });
+    void closed.then(async () => {
+      const code = await this.control(`cat ${quote(file)}.code`).catch(() => undefined);
+      // This closes the history, so the exit below is not held against the server.
+      if (code === undefined) this.#lose(connection.problem);
+      for (const event of ['exit', 'close']) server.emit(event, Number(code));
+    });
+    return server;
+  }
+
+  async signal(signals: readonly NodeJS.Signals[]): Promise<void> {
+    await this.#serversStarted;
+    const script = signals.map((signal) => `signal_servers ${shellName(signal)}`).join('\n');
+    await this.control(script).catch(({ message }: Error) => this.#lose(message));
+  }
+
+  get #description(): string {
+    return `the machine of ${this.name} (${this.address})`;
+  }
+
+  #connect(call: readonly string[], script: string): Connection {
+    const connection = new Connection(this.#via, ['enter', this.#sessionPid, ...call], script);
+    this.#connections.add(connection);
+    void connection.closed.then(() => this.#connections.delete(connection));
+    return connection;
+  }
+
+  async #sendHeartbeats(): Promise<never> {
+    for (;;) {
+      await within(1000 * SILENCE_SECONDS, this.control(':'));
+      await sleep(HEARTBEAT_MILLIS);
+    }
+  }
+
+  /** Ends the run, and releases everyone who waits for this machine. */
+  #lose(reason: string): Error {
+    this.#loss ??= new Error(`lost the connection to ${this.#description}: ${reason}`);
+    this.#onFailure(this.#loss);
+    for (const answer of this.#waiting.splice(0)) answer({ status: 1, output: '' });
+    this.#hangUp();
+    return this.#loss;
+  }
+
+  /** Without a signal, `ssh` would wait for an unreachable machine for many minutes. */
+  #hangUp(): void {
+    for (const { child } of [this.#control, ...this.#connections]) child.kill();
+  }
+}
+
+function shellName(signal: NodeJS.Signals): string {
+  return signal.replace('SIG', '');
+}

@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { hasProgram } from '../../src/support/machine.ts';
+import { startMachines } from '../helpers/live/ssh-machines.ts';
+
+test.for([
+  ['linearizable', 'holds'],
+  ['serializable', 'violated'],
+] as const)('etcd over SSH with %s reads: %s', async ([variant, verdict], context) => {
+  context.skip(!hasProgram('etcd'), 'etcd is not installed');
+  const machines = await startMachines(context);
+  const run = machines.live(variant, ['--time-limit', '20']);
+  expect(await run.exitCode).toBe(verdict === 'holds' ? 0 : 1);
+  expect(run.output()).toMatch(new RegExp(`linearizable-cas-register +${verdict}`));
+  expect(run.history().map(({ f }) => f)).toEqual(
+    expect.arrayContaining(['stop-partition', 'stop-crash', 'stop-pause']),
+  );
+  expect(await machines.survey()).toEqual(machines.untouched);
+});
