@@ -100,6 +100,13 @@ describe.for([false, true])('with proxies: %s', (proxies) => {
     },
   );
 
+  test('a majority carries on without a host that refuses its damaged file', async (context) => {
+    const { ending, history } = await run(context, 'verifying', { faults: [['bit-rot', ['api1']]], proxies });
+    expect(ending).toBeUndefined();
+    expect(history.operations.findLast(({ f }) => f === 'note')!.type).toBe('ok');
+    expect(String(history.operations.findLast(({ f }) => f === 'caveats')!.value)).toContain('api1 did not start');
+  });
+
   test('every fault ends, and the final operations succeed', async (context) => {
     const kinds = LIVE_KINDS.filter((kind) => whyNotLive(kind, { nodes: {}, live: { proxies } }) === undefined);
     const faults = kinds
@@ -131,6 +138,11 @@ test.for([
     expect(history.operations.find(({ f }) => f === 'stop-truncated-file')!.value).toMatchObject(outcome);
   },
 );
+
+test('a run without an undamaged majority has no final operations', async (context) => {
+  const { ending } = await run(context, 'verifying', { faults: [['truncated-file', ['api1', 'api2']]] });
+  expect(ending).toMatchObject({ type: 'damaged' });
+});
 
 test('stores accept writes again after the faults of their sessions', async (context) => {
   const faults = (['terminated-session', 'read-only'] as const).map((kind): FaultStep => [kind, ['db', 'cache']]);

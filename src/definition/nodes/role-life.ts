@@ -54,3 +54,8 @@ export function hookFailure(role: string, hook: string, error: unknown, output: 
   const message = `"${hook}" of ${role} failed: ${problem}${output && `\n${output.trimStart()}`}`;
   return new ServiceError(message, { cause: error });
 }
+
+/** The note on a run that has gone on without a damaged host. */
+export function describeAbandoned(host: string): string {
+  return `${host} did not start with its damaged disk, so the other hosts answered the final operations.`;
+}

@@ -1,3 +1,4 @@
+import { describeAbandoned } from '../../definition/nodes/role-life.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { type FaultKind, findFault, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
 
@@ -16,7 +17,5 @@ export function replaceHost(simulation: Simulation, host: string, substitute: st
   simulation.crash(simulation.nodeNamed(host));
   for (const [replaced, current] of substitutes) if (current === host) substitutes.set(replaced, substitute);
   substitutes.set(host, substitute);
-  recorder.observe('nemesis', 'caveats', [
-    `${host} did not start with its damaged disk, so the other hosts answered the final operations.`,
-  ]);
+  recorder.observe('nemesis', 'caveats', [describeAbandoned(host)]);
 }

@@ -187,10 +187,15 @@ export class Cluster {
     return this.host(name ?? context.hosts[0]!.name).name;
   }
 
-  /** Removes a host permanently, and promotes another one of its role. */
-  async replace({ name, role }: Host): Promise<void> {
+  /** Removes a host from its role for the rest of the run. */
+  retire({ name }: Host): void {
     this.#lost.add(name);
-    await this.#call(role, 'promote');
+  }
+
+  /** Retires a host, and promotes another one of its role. */
+  async replace(host: Host): Promise<void> {
+    this.retire(host);
+    await this.#call(host.role, 'promote');
   }
 
   /** Adds a disturbance of the network. Returns a function that removes it. */

@@ -125,10 +125,12 @@ async function damageFiles(
 ): Promise<Heal> {
   await Promise.all(hosts.map((host) => host.kill()));
   const files: string[] = [];
-  for (const { name } of hosts) {
-    const damage = await cluster.disks.damage(name, kind, (bound) => random.below(bound));
-    // The first folder of the path is ours.
-    if (damage !== undefined) files.push(describeDamage(name, `${damage.path.replace(/^\w+\//, '')} ${damage.text}`));
+  for (const host of hosts) {
+    const damage = await cluster.disks.damage(host.name, kind, (bound) => random.below(bound));
+    if (damage === undefined) continue;
+    host.isDamaged = true;
+    // The server knows its file without our `data/` or `changes/`.
+    files.push(describeDamage(host.name, `${damage.path.replace(/^\w+\//, '')} ${damage.text}`));
   }
   Object.assign(outcome, files.length > 0 ? { files } : { whyMissed: NO_FILE_DAMAGED });
   return () => hosts.forEach((host) => host.start());

@@ -18,6 +18,8 @@ export class Host {
   readonly exits: { readonly code: number; readonly stderr: string | undefined }[] = [];
   /** The version that its next start runs. */
   version = 1;
+  /** Whether a fault has damaged one of its files since its disk was last wiped. */
+  isDamaged = false;
   /** See `StartContext.mode`. */
   mode: string | undefined = undefined;
   /** The time between the exit of a process and its restart. */

@@ -57,7 +57,10 @@ function performerOf({ seed, durationMicros }: Plan, cluster: Cluster, journal: 
     record: (f, value) => journal.observe('nemesis', f, value),
     kill: (name) => cluster.host(name).kill(),
     exec: (name, argv) => cluster.exec(name, argv),
-    wipe: (name) => cluster.disks.wipe(name),
+    async wipe(name) {
+      await cluster.disks.wipe(name);
+      cluster.host(name).isDamaged = false;
+    },
     async restart(name, mode) {
       const host = cluster.host(name);
       host.mode = mode ?? host.mode;

@@ -13,11 +13,12 @@ import { runExperiments } from '../../experiments/run-experiments.ts';
 import { ServiceUnderTest } from '../../experiments/service-under-test.ts';
 import { runSetup } from '../../run-setup.ts';
 import { Clients } from './clients.ts';
-import { type Cluster, NotReadyError } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
 import { performQueries } from './final-queries.ts';
 import type { Journal } from './journal.ts';
 import { injectFaults, withoutFixedClocks } from './nemesis.ts';
 import { Quiescence } from './quiescence.ts';
+import { awaitRecovery } from './recovery.ts';
 
 /** Clients continue for this long after the heal, as in the simulation. */
 const LOAD_AFTER_HEAL_MILLIS = 500;
@@ -77,15 +78,8 @@ export async function runPhases(
   await load;
 
   journal.progress(`waiting until all hosts are ready, and then ${test.recoveryMillis / 1000} s for recovery`);
-  try {
-    await cluster.awaitReady();
-    await sleep(test.recoveryMillis);
-    // A server may listen for a while before it gives up.
-    await cluster.awaitReady();
-  } catch (error) {
-    if (!(error instanceof NotReadyError)) throw error;
-    return { type: 'not-recovered', host: error.host, message: error.message };
-  }
+  const ending = await awaitRecovery(cluster, journal);
+  if (ending !== undefined) return ending;
   journal.progress('final operations');
   journal.observe('nemesis', 'final', null);
   await clients.finish();

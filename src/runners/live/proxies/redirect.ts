@@ -78,14 +78,27 @@ export function redirectConnections(routing: Routing): void {
     return failure('getaddrinfo', 'ENOTFOUND', name);
   }
 
+  interceptConnections((options, socket) => {
+    // Nagle's algorithm would hold a second write back for 40 ms, in which the sender seems quiescent.
+    socket.setNoDelay();
+    return destinationOf(options);
+  });
+}
+
+/** From now on, this process connects to `substitute` instead of any of these names and addresses. */
+export function substituteHost(replaced: readonly string[], substitute: string): void {
+  interceptConnections(({ host = '' }) => (replaced.includes(host) ? { host: substitute } : {}));
+}
+
+/** Lets `change` override the options of each new connection. */
+function interceptConnections(change: (options: Options, socket: Socket) => object): void {
+  const next = Reflect.get(Socket.prototype, 'connect') as typeof connect;
   Reflect.set(Socket.prototype, 'connect', function redirected(this: Socket, ...given: unknown[]) {
     // `net.connect` passes its arguments as one list.
     const args = given.flat();
     const options = optionsOf(args);
     const listeners = args.filter((arg) => typeof arg === 'function');
-    // Nagle's algorithm would hold a second write back for 40 ms, in which the sender seems quiescent.
-    this.setNoDelay();
-    return connect.call(this, { ...options, ...destinationOf(options) }, ...listeners);
+    return next.call(this, { ...options, ...change(options, this) }, ...listeners);
   });
 }
 

@@ -65,7 +65,7 @@ export class RemoteMachine implements Machine {
   /** Ends the session, and waits until the machine has cleaned up. */
   async close(): Promise<void> {
     this.#control.child.stdin.end();
-    await this.#control.closed;
+    if (this.#sessionPid !== 0) await this.#control.closed;
   }
 
   /**
@@ -121,6 +121,7 @@ export class RemoteMachine implements Machine {
   }
 
   async signal(signals: readonly NodeJS.Signals[]): Promise<void> {
+    if (this.#serverCount === 0) return;
     await this.#serversStarted;
     const script = signals.map((signal) => `signal_servers ${shellName(signal)}`).join('\n');
     await this.control(script).catch(({ message }: Error) => this.#lose(message));

@@ -81,7 +81,7 @@ test('a scenario may name roles and the clients', () => {
   expect(scripted('partition', ['clients', 'api2']).map(aimOf)).toEqual([{ clients: ['api2'], api2: ['clients'] }]);
   expect(scripted('partition', ['clients']).map(aimOf)).toMatchObject([{ clients: ['db', 'api1', 'api2', 'api3'] }]);
   expect(() => scripted('pause', ['web'])).toThrow('unknown server "web"');
-  expect(() => scripted('bit-rot', ['db'])).toThrow(/bit-rot.*only the simulation has it/);
+  expect(() => scripted('lying-fsync', ['db'])).toThrow(/lying-fsync.*only the simulation has it/);
 });
 
 test.for([
@@ -97,4 +97,18 @@ test('a command() is checked', () => {
   expect(() => command('python3 server.py' as never)).toThrow('as a list');
   expect(() => command(['a'], { count: 0 })).toThrow('count must be a positive integer');
   expect(() => command(['a'], { disk: 1 } as never)).toThrow('unknown option of command() "disk"');
+});
+
+test.for([
+  [{}, 2],
+  [{ damagedHosts: 1 }, 1],
+  [{ damagedHosts: 3 }, 3],
+] as const)('with the limits %j, file damage hits %i of five hosts', ([faultLimits, count]) => {
+  const nodes = { n: command(['n'], { count: 5, leader: () => 'n1' }) };
+  for (let seed = 1; seed <= 20; seed++) {
+    const { faults } = planWith({ nodes, faultLimits, faults: ['bit-rot', 'truncated-file', 'crash'] }, { seed });
+    const targets = new Set(faults.filter(({ kind }) => kind !== 'crash').flatMap(aimOf));
+    expect(targets).not.toContain('primaries');
+    expect(targets.size).toBe(count);
+  }
 });
