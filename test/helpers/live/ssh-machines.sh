@@ -6,13 +6,15 @@
 set -eu
 cd "$1"
 ssh-keygen -q -t ed25519 -N '' -f key
+# Login scripts often print something.
+echo "printf Welcome" > .bashrc
 cat > sshd_config << END
 Port 2222
 HostKey $1/key
 AuthorizedKeysFile $1/key.pub
 StrictModes no
 PidFile /run/sshd.pid
-SetEnv PATH=$PATH
+SetEnv HOME=$1 PATH=$PATH
 END
 # The control connection of m3 crosses a link that partitions cut.
 cat > ssh_config << END

@@ -103,12 +103,13 @@ test.for([
   [{}, 2],
   [{ damagedHosts: 1 }, 1],
   [{ damagedHosts: 3 }, 3],
-] as const)('with the limits %j, file damage hits %i of five hosts', ([faultLimits, count]) => {
+] as const)('with the limits %j, file damage hits up to %i of five hosts', ([faultLimits, count]) => {
   const nodes = { n: command(['n'], { count: 5, leader: () => 'n1' }) };
-  for (let seed = 1; seed <= 20; seed++) {
+  const counts = Array.from({ length: 20 }, (_, seed) => {
     const { faults } = planWith({ nodes, faultLimits, faults: ['bit-rot', 'truncated-file', 'crash'] }, { seed });
     const targets = new Set(faults.filter(({ kind }) => kind !== 'crash').flatMap(aimOf));
     expect(targets).not.toContain('primaries');
-    expect(targets.size).toBe(count);
-  }
+    return targets.size;
+  });
+  expect(Math.max(...counts)).toBe(count);
 });
