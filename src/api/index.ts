@@ -116,7 +116,9 @@ export type { Reentry } from '../checkers/leases/lease-spec.ts';
 export type { LeasedLockOptions } from '../workloads/catalogue/leased-lock.ts';
 export type { Hold, SemaphoreOptions } from '../workloads/catalogue/semaphore.ts';
 export type { ReadStep, TransactionCalls, TransactionOptions, WriteStep } from '../workloads/catalogue/transactions.ts';
-export { defineWorkload, type InputContext, type OperationDefinition } from '../workloads/define-workload.ts';
+export type { Attempt } from '../workloads/attempts.ts';
+export type { InputContext, OperationDefinition, UntilContext } from '../workloads/computed-inputs.ts';
+export { defineWorkload } from '../workloads/define-workload.ts';
 export type { Completion, PlannedOperation } from '../workloads/planned-operation.ts';
 export type { AtomicContext, FinalShare, OperationGenerator, Workload } from '../workloads/workload.ts';
 

@@ -4,9 +4,10 @@ import { FINAL_ATTEMPTS, isAnswer } from '../checkers/recovery/recovery.ts';
 import { statusOf } from '../definition/clients/http/http-error.ts';
 import type { Plan } from '../definition/plan.ts';
 import type { ServiceTest } from '../definition/tests/test.ts';
-import type { Completion, PlannedOperation } from '../workloads/planned-operation.ts';
+import { clientNumber } from '../simulation/topology.ts';
+import type { Completion } from '../workloads/planned-operation.ts';
 import { Random } from '../workloads/random.ts';
-import type { Inputs, OperationGenerator, Workload } from '../workloads/workload.ts';
+import type { Call, Inputs, OperationGenerator, Workload } from '../workloads/workload.ts';
 
 /** One answer does not suffice: it may be an early rejection, or concern a shard that works. Each failure adds one. */
 const ANSWERS_IN_A_ROW = 3;
@@ -15,8 +16,6 @@ const MAX_SCATTERED_FAILURES = 5 * FINAL_ATTEMPTS;
 /** A kind of operation is not probed if this many draws do not give it. */
 const MAX_DRAWS = 10_000;
 const MIN_SKIPPED_DRAWS = 1_000;
-
-type Call = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
 
 /** A way to reach the service: a client by its number from 0, and the host that it picks first, if any. */
 export interface Route {
@@ -118,17 +117,14 @@ export class RecoveryProbes {
   /** Returns whether the target is decided. */
   *#probe(target: Target, setup: unknown, repetition: number): Generator<Probe, boolean, Completion> {
     const { client, host, f, kind } = target;
+    const number = clientNumber(this.#options.plan.topology.clients[client]!.name, client);
     for (let answers = 0; answers < ANSWERS_IN_A_ROW + Math.min(target.failures, FINAL_ATTEMPTS); answers++) {
-      const call = this.#draw(target, setup);
+      const call = this.#draw(target, number, setup);
       if (call === undefined) return true;
-      const {
-        type,
-        value,
-        error = '',
-        extra,
-      } = yield { client, host, call, repetition: answers === 0 ? repetition : 0 };
+      const completion = yield { client, host, call, repetition: answers === 0 ? repetition : 0 };
+      const { type, error = '', extra } = completion;
+      this.#freshInputs?.completed(call, number, completion);
       if (type === 'ok') {
-        this.#freshInputs?.succeeded(call, value);
         this.#working.add(kind);
         target.successes++;
         continue;
@@ -173,7 +169,7 @@ export class RecoveryProbes {
   }
 
   /** Each attempt is a new operation, since a write need not be safe to repeat. */
-  #draw({ client, kind, failures, successes }: Target, setup: unknown): Call | undefined {
+  #draw({ client, kind, failures, successes }: Target, number: number, setup: unknown): Call | undefined {
     const { inputs } = this.#options;
     for (let draws = 0; draws < MAX_DRAWS; draws++) {
       const id = this.#nextId++;
@@ -181,8 +177,8 @@ export class RecoveryProbes {
       const call = { id, f, value };
       if (this.#kindOf(call) !== kind) continue;
       if (inputs === undefined) return call;
-      const fresh = successes > 0 || failures % 2 === 0 ? this.#freshInputs!.resolve(call, setup) : undefined;
-      const input = fresh ?? inputs.resolve(call, setup);
+      const fresh = successes > 0 || failures % 2 === 0 ? this.#freshInputs!.resolve(call, number, setup) : undefined;
+      const input = fresh ?? inputs.resolve(call, number, setup);
       if (input !== undefined) return { ...call, ...input };
     }
     return undefined;

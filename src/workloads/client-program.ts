@@ -6,9 +6,9 @@ import type { Recorder } from '../simulation/recorder.ts';
 import type { Message, Request } from '../simulation/request.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import type { Task } from '../simulation/task.ts';
-import type { PlannedClient, Topology } from '../simulation/topology.ts';
+import { clientNumber, type PlannedClient, type Topology } from '../simulation/topology.ts';
 import type { Completion, PlannedOperation } from './planned-operation.ts';
-import type { Inputs } from './workload.ts';
+import type { Caller, Inputs } from './workload.ts';
 
 /**
  * The client side of a system. It performs one operation at a time. With a `receive` method, servers can send it
@@ -47,6 +47,7 @@ export class ClientProgram implements Program {
   readonly #processStep: number;
   readonly #hasFinalOperations: boolean;
   readonly #inputs: Inputs | undefined;
+  readonly #caller: Caller;
   #process: number;
   #isBusy = true;
 
@@ -69,6 +70,12 @@ export class ClientProgram implements Program {
     this.#phases = phases;
     this.#process = firstProcess;
     this.#processStep = processStep;
+    this.#caller = {
+      client: clientNumber(host.name, firstProcess),
+      setup: () => recorder.operations.find(({ process, f }) => process === 'nemesis' && f === 'setup')?.value,
+      nowMicros: () => recorder.nowMicros,
+      observe: (f, value) => recorder.observe(host.name, f, value),
+    };
   }
 
   start(): void {
@@ -101,14 +108,14 @@ export class ClientProgram implements Program {
       const wait = phase === 'final' ? Math.max(0, this.#phases.finalMicros + 1 - elapsed) : 0;
       yield* this.#host.sleep(wait + thinkMicros);
       if (phase === 'final') yield* this.#awaitFinalPhase();
-      const input = this.#inputs === undefined ? operation : this.#inputs.resolve(operation, this.#setup());
-      if (input === undefined) continue;
-      const task = this.#perform(this.#withHotKey(input === operation ? operation : { ...operation, ...input }));
-      yield* this.#host.wait(
-        this.#host.spawnNamed(`operation ${operation.id}`, task),
-        Infinity,
-        'its operation to end',
-      );
+      for (const step of this.#inputs?.steps(operation, phase === 'final', this.#caller) ?? [operation]) {
+        if ('pauseMicros' in step) yield* this.#host.sleep(step.pauseMicros);
+        else {
+          const task = this.#perform(this.#withHotKey(step === operation ? operation : { ...operation, ...step }));
+          const performed = this.#host.spawnNamed(`operation ${operation.id}`, task);
+          yield* this.#host.wait(performed, Infinity, 'its operation to end');
+        }
+      }
     }
     if (this.#client.finish !== undefined) {
       yield* this.#host.sleep(Math.max(0, this.#phases.finalMicros + 1 - (this.#recorder.nowMicros - startedAt)));
@@ -121,10 +128,6 @@ export class ClientProgram implements Program {
   *#awaitFinalPhase(): Task<void> {
     const { finalPhase } = this.#client;
     if (finalPhase !== undefined) yield* this.#host.wait(finalPhase, Infinity, 'the servers to be ready');
-  }
-
-  #setup(): unknown {
-    return this.#recorder.operations.find(({ process, f }) => process === 'nemesis' && f === 'setup')?.value;
   }
 
   #withHotKey(operation: PlannedOperation): PlannedOperation {
@@ -143,7 +146,7 @@ export class ClientProgram implements Program {
     const { type, error, extra } = completion;
     const cause = error === undefined ? extra : { error, ...extra };
     this.#recorder.record(process, type, f, completion.value, cause);
-    if (type === 'ok') this.#inputs?.succeeded(operation, completion.value);
+    this.#inputs?.completed(operation, this.#caller.client, completion);
     if (type === 'info') this.#process += this.#processStep;
     const pause = this.#client.retryAfter?.(operation, completion, attempt);
     if (pause === undefined) return;

@@ -1,15 +1,16 @@
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import { vacuousIf } from '../checkers/core/untested.ts';
+import { afterFinalLoops } from '../checkers/recovery/final-loops.ts';
 import type { Workload } from './workload.ts';
 
-/** For a workload that may skip operations: the same guarantees, but vacuous in a run in which some kind never ran. */
+/** The same guarantees, which do not hold if the workload skipped some kind of operation, or did not finish a final loop. */
 export function unlessSkipped(
-  { inputs, operations }: Pick<Workload, 'inputs' | 'operations'>,
+  { inputs, operations, deadlinesMillis = {} }: Pick<Workload, 'inputs' | 'operations' | 'deadlinesMillis'>,
   guarantees: readonly Guarantee[],
 ): readonly Guarantee[] {
   if (inputs === undefined) return guarantees;
   return guarantees.map((guarantee) =>
-    vacuousIf(guarantee, (history) => {
+    vacuousIf(afterFinalLoops(guarantee, Object.keys(deadlinesMillis)), (history) => {
       const skipped = Object.keys(operations).find((f) => history.of(f).length === 0);
       return (
         skipped &&

@@ -1,8 +1,10 @@
 import type { Accepted } from '../checkers/atomicity/accept.ts';
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import type { Vocabulary } from '../history/text/vocabulary.ts';
+import type { Phases } from '../simulation/phases.ts';
 import type { Untyped } from '../support/json-data.ts';
-import type { DrawnOperation, PlannedOperation } from './planned-operation.ts';
+import { MICROS_PER_MILLI } from '../support/units.ts';
+import type { Completion, DrawnOperation, PlannedOperation } from './planned-operation.ts';
 import type { Random } from './random.ts';
 import type { JobQueue } from './job-queues/job-queue.ts';
 
@@ -18,6 +20,8 @@ export interface Workload<Calls = UntypedCalls> extends Vocabulary {
   generator(random: Random): OperationGenerator;
   /** Set if drawn values only stand for inputs that depend on earlier results. Called once for each run. */
   inputs?(): Inputs;
+  /** The deadline of each final operation that `inputs` repeats until a condition holds. */
+  readonly deadlinesMillis?: Readonly<Record<string, number>>;
   /** Set by `workloads.atomic`. Runners then perform experiments, and use neither the generator nor a client. */
   readonly atomic?: AtomicOperations;
   /**
@@ -65,8 +69,27 @@ export interface Inputs {
    * @param setup the result of the test's `setup`
    * @throws InvalidTestError if the user's function fails
    */
-  resolve(drawn: Pick<PlannedOperation, 'id' | 'f' | 'value'>, setup: unknown): { readonly value: unknown } | undefined;
-  succeeded(operation: Pick<PlannedOperation, 'id' | 'f'>, output: unknown): void;
+  resolve(drawn: Call, client: number, setup: unknown): { readonly value: unknown } | undefined;
+  /** What a client does for a drawn operation: nothing, one invocation, or a loop. Finish each step before taking the next. */
+  steps(drawn: Call, isFinal: boolean, caller: Caller): Iterable<Step>;
+  completed(call: Call, client: number, completion: Completion): void;
+}
+
+export type Call = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
+export type Step = { readonly value: unknown } | { readonly pauseMicros: number };
+
+/** A runner's client, as `Inputs` sees it. */
+export interface Caller {
+  readonly client: number;
+  readonly setup: () => unknown;
+  readonly nowMicros: () => number;
+  readonly observe: (f: string, value: unknown) => void;
+}
+
+/** Adapts phases to a workload: its final operations are marked, and its loops have time to reach their deadlines. */
+export function phasesFor({ deadlinesMillis = {} }: Pick<Workload, 'deadlinesMillis'>, phases: Phases): Phases {
+  const loopMillis = Object.values(deadlinesMillis).reduce((sum, millis) => sum + millis, 0);
+  return { ...phases, endMicros: phases.endMicros + loopMillis * MICROS_PER_MILLI, marksFinal: true };
 }
 
 /** The operations of a workload that declares no types. */

@@ -1,3 +1,4 @@
+import { withoutEarlierRounds } from '../../checkers/recovery/final-loops.ts';
 import { declarationsOf } from '../../history/declarations.ts';
 import { effectF } from '../../history/effects.ts';
 import type { History, Invocation } from '../../history/history.ts';
@@ -151,9 +152,10 @@ export class Reading {
   }
 
   #final(name: string): readonly [Source['entries'], unknown] {
-    const reads = operationsNamed(this.#history, name).filter(
+    const finals = operationsNamed(this.#history, name).filter(
       ({ invoke, outcome }) => invoke['final?'] === true && outcome === 'ok',
     );
+    const reads = withoutEarlierRounds(this.#history, finals);
     if (reads.length === 0) throw new Error((this.missing = `no final ${name} succeeded`));
     this.rounds = Math.max(this.rounds, reads.length);
     const read = reads[this.#view.round % reads.length]!;

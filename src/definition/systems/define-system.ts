@@ -13,6 +13,7 @@ import { checkOptionNames, UnknownNameError } from '../../support/unknown-name-e
 import { addClients } from '../../workloads/client-program.ts';
 import { planOperations, type SystemWorkload } from '../../workloads/plan-operations.ts';
 import { unlessSkipped } from '../../workloads/skipped-operations.ts';
+import { phasesFor } from '../../workloads/workload.ts';
 import { NO_CAPABILITIES } from './capabilities.ts';
 import type { Claim } from './claim.ts';
 import type { ClaimDefinition, DefinedSystem, SystemDefinition, VariantDefinition } from './definition.ts';
@@ -79,10 +80,8 @@ export function defineSystem<Mechanisms extends object = object>(
   checkFields(definition);
   const { name, variants = [], presets = [] } = definition;
   const claim = claimOf(definition);
-  const phases = {
-    ...(definition.phases ?? phasesOf({ loadAfterHealMicros: 500_000, recoveryMicros: claim.recoveryMicros })),
-    ...('workload' in definition && { marksFinal: true }),
-  };
+  const planned = definition.phases ?? phasesOf({ loadAfterHealMicros: 500_000, recoveryMicros: claim.recoveryMicros });
+  const phases = 'workload' in definition ? phasesFor(definition.workload, planned) : planned;
   const changesOf = (variant: string | null): Omit<VariantDefinition<Mechanisms>, 'name'> =>
     variant === null ? {} : findNamed(`${name} variant`, variants, variant);
   const mechanismsOf = (variant: string | null): Mechanisms =>

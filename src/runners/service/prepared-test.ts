@@ -16,6 +16,7 @@ import type { TracedRun } from '../../simulation/trace.ts';
 import { memoized } from '../../support/memoized.ts';
 import { describeVariables } from '../../support/variables.ts';
 import { addClients, type Client } from '../../workloads/client-program.ts';
+import { phasesFor } from '../../workloads/workload.ts';
 import { probeOptionsOf } from '../recovery-probes.ts';
 import { runPhases } from '../run-phases.ts';
 import { SimulatedProbes } from '../simulated-probes.ts';
@@ -122,7 +123,7 @@ export class PreparedTest {
     // The plans of a cluster are not fitted to its start, and its roles say themselves when they are ready.
     const isCluster = turnsOf(test) !== undefined && Object.values(test.nodes).every(isSupervised);
     const { survey, state } = isCluster ? { survey: undefined, state: this.#migrated() } : this.#surveyed();
-    const system = { ...this.#system, phases: { ...servicePhases(test, plan.durationMicros), marksFinal: true } };
+    const system = { ...this.#system, phases: phasesFor(test.workload, servicePhases(test, plan.durationMicros)) };
     const calls =
       plan.interceptsCalls || plan.faults.some(({ kind }) => isCallFault(kind)) ? new CallLayer(test) : undefined;
     let watch: CallWatch | undefined;

@@ -1,7 +1,7 @@
 import { checkClaim } from '../../checkers/core/claims/check-claim.ts';
 import { type ClaimResult, untestedResult } from '../../checkers/core/claims/claim-result.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
-import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
+import { checkIncomplete } from '../../checkers/core/incomplete.ts';
 import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
 import type { Ending, Run } from '../../definition/run.ts';
@@ -9,7 +9,6 @@ import type { Claim } from '../../definition/systems/claim.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
-import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { TIMEOUTS_PER_RUN, withStepTimeout } from '../../support/endless-loops/step-timeout.ts';
@@ -124,7 +123,7 @@ export function claimFor(system: System, { ending }: Pick<Run, 'ending'>): Claim
   const guarantees = claim.guarantees.map((claimed): Guarantee => {
     if (claimed.name === RECOVERY.name && ending?.type === 'not-recovered') return failedRecovery(ending.host);
     const check = (history: History): Verdict =>
-      ending === undefined ? claimed.check(history) : checkIncomplete(claimed, history, ending);
+      ending === undefined ? claimed.check(history) : checkIncomplete(claimed, history, EARLY_ENDS[ending.type]);
     return { ...claimed, check: (history) => orUnknown(() => check(history)) };
   });
   return { ...claim, guarantees };
@@ -143,27 +142,6 @@ const EARLY_ENDS: Readonly<Record<Ending['type'], string>> = {
   damaged: 'a server did not start with its damaged disk',
   failed: 'the run failed',
 };
-
-/** Without the final operations, a history can show a violation, but not its absence. */
-function checkIncomplete(guarantee: Guarantee, history: History, { type }: Ending): Verdict {
-  const verdict = guarantee.online === undefined ? guarantee.check(history) : findLastingViolation(guarantee, history);
-  if (verdict?.verdict === 'violated') {
-    if (guarantee.online !== undefined || guarantee.isPrefixClosed === true) return verdict;
-    const reason = `${EARLY_ENDS[type]}, so a suspected violation (${verdict.anomalies[0].kind}) could not be confirmed`;
-    return { verdict: 'unknown', exercised: verdict.exercised, reason };
-  }
-  if (verdict?.verdict === 'unknown' && guarantee.isPrefixClosed === true)
-    return { ...verdict, reason: `${EARLY_ENDS[type]}; ${verdict.reason}` };
-  const reason = `${EARLY_ENDS[type]}; no violation in the ${countOf(history.invocations.length, 'operation')} until then`;
-  return { verdict: 'unknown', exercised: verdict?.exercised ?? {}, reason };
-}
-
-/** The verdict on a whole history would count a message as lost that the final operations might have delivered. */
-function findLastingViolation(guarantee: Guarantee, { operations }: History): Verdict | undefined {
-  const monitor = createMonitor(guarantee);
-  for (const entry of operations) if (monitor.add(entry) !== undefined) break;
-  return monitor.check();
-}
 
 function orUnknown(check: () => Verdict): Verdict {
   try {

@@ -37,7 +37,7 @@ function recoveryOf(workload: Workload, service: Service): string {
   const generator = workload.generator(new Random('run'));
   const drawn = Array.from({ length: 50 }, (_, id) => generator.next(id, 0));
   for (const [id, [f, value]] of [...drawn, ...generator.final(0)].entries()) {
-    inputs?.succeeded({ id, f }, 'old');
+    inputs?.completed({ id, f, value }, 0, { type: 'ok', value: 'old' });
     for (const host of ['api1', 'api2'])
       probes.completed({ client: 0, host }, { id, f, value }, OK, id >= drawn.length);
   }

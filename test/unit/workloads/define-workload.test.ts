@@ -4,7 +4,8 @@ import { RECOVERY } from '../../../src/checkers/recovery/recovery.ts';
 import { invariant } from '../../../src/definition/invariants/invariant.ts';
 import { node } from '../../../src/definition/nodes/node.ts';
 import { defineTest } from '../../../src/definition/tests/define-test.ts';
-import { defineWorkload, type InputContext } from '../../../src/workloads/define-workload.ts';
+import type { InputContext } from '../../../src/workloads/computed-inputs.ts';
+import { defineWorkload } from '../../../src/workloads/define-workload.ts';
 import { Random } from '../../../src/workloads/random.ts';
 import { unlessSkipped } from '../../../src/workloads/skipped-operations.ts';
 import { serviceHistory, succeeded } from '../../helpers/service-history.ts';
@@ -26,8 +27,10 @@ function draw(count: number) {
 /** The note that each rename picks, if the creates with these ids have returned them. */
 function picksAmong(ids: readonly number[]): readonly unknown[] {
   const inputs = NOTES.inputs!();
-  for (const id of ids) inputs.succeeded({ id, f: 'create' }, id);
-  return draw(400).flatMap((operation) => (operation.f === 'rename' ? [inputs.resolve(operation, null)?.value] : []));
+  for (const id of ids) inputs.completed({ id, f: 'create', value: null }, 0, { type: 'ok', value: id });
+  return draw(400).flatMap((operation) =>
+    operation.f === 'rename' ? [inputs.resolve(operation, 0, null)?.value] : [],
+  );
 }
 
 const IDS = Array.from({ length: 50 }, (_, i) => 1_000 + i);
@@ -61,8 +64,8 @@ test('neighbouring operations often pick the same result, but most results are p
 function resolve(input: (context: InputContext) => unknown, setup?: unknown): unknown {
   const workload = defineWorkload({ open: input });
   const inputs = workload.inputs!();
-  for (const id of [1, 2]) inputs.succeeded({ id, f: 'open' }, id);
-  return inputs.resolve({ id: 3, f: 'open', value: workload.generator(new Random('')).next(3, 0)[1] }, setup)?.value;
+  for (const id of [1, 2]) inputs.completed({ id, f: 'open', value: null }, 0, { type: 'ok', value: id });
+  return inputs.resolve({ id: 3, f: 'open', value: workload.generator(new Random('')).next(3, 0)[1] }, 0, setup)?.value;
 }
 
 test('a condition selects another result, and the setup is needed like one', () => {
@@ -74,6 +77,8 @@ test('a condition selects another result, and the setup is needed like one', () 
 
 test.each<[string, (context: InputContext) => unknown]>([
   ['unknown operation "opne"', ({ earlier }) => earlier('opne')],
+  ['unknown operation "opne"', ({ attempted }) => attempted('opne')],
+  ['must be synchronous', ({ attempted }) => attempted('open', (async () => false) as never)],
   ['it returned undefined', () => undefined],
   ['found a Promise', async () => 1],
   ['two calls returned different values', () => Math.random()],
@@ -86,6 +91,10 @@ test.each<[string, object]>([
   ['use camel case', { 'add-one': {} }],
   ['"weight" must be an integer', { add: { weight: 0.5 } }],
   ['needs "final: true"', { add: {}, read: { weight: 0 } }],
+  ['"until" repeats a final operation', { add: { until: () => true } }],
+  ['"until" must be a function', { add: { final: true, until: true } }],
+  ['"deadlineMillis" needs "until"', { add: { final: true, deadlineMillis: 5 } }],
+  ['"deadlineMillis" must be an integer', { add: { final: true, until: () => true, deadlineMillis: Infinity } }],
   ['needs an operation', {}],
 ])('an invalid definition is refused: %s', (message, operations) => {
   expect(() => defineWorkload(operations as never)).toThrow(message);

@@ -28,7 +28,7 @@ export function checkClaim(
   const guarantees = withInvariants(claim.guarantees, history).map((guarantee) =>
     resultOf(guarantee, labelVerdict(withoutCertificate(requireVerdict(guarantee, guarantee.check(history))), labels)),
   );
-  const notes = claim.guarantees.flatMap((guarantee) => guarantee.notes?.(history) ?? []);
+  const notes = new Set(claim.guarantees.flatMap((guarantee) => guarantee.notes?.(history) ?? []));
   const caveats = [...(claim.caveats ?? []), ...notes, ...caveatsOf(history)];
   return {
     verdict: combinedVerdict(guarantees),

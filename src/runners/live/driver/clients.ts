@@ -12,9 +12,10 @@ import {
 import type { Plan } from '../../../definition/plan.ts';
 import type { ServiceTest } from '../../../definition/tests/test.ts';
 import type { ClientContext } from '../../../definition/tests/test-definition.ts';
-import type { Completion, DrawnOperation, PlannedOperation } from '../../../workloads/planned-operation.ts';
+import { MICROS_PER_MILLI } from '../../../support/units.ts';
+import type { Completion, DrawnOperation } from '../../../workloads/planned-operation.ts';
 import { Random } from '../../../workloads/random.ts';
-import type { Inputs, OperationGenerator } from '../../../workloads/workload.ts';
+import type { Call, Caller, Inputs, OperationGenerator } from '../../../workloads/workload.ts';
 import { finalShareOf } from '../../final-share.ts';
 import { type Probe, probeOptionsOf, RecoveryProbes } from '../../recovery-probes.ts';
 import { settle } from '../../run-setup.ts';
@@ -37,6 +38,7 @@ const namedHosts = new AsyncLocalStorage<Set<string>>();
 export class Clients {
   readonly warmUp: WarmUp;
   readonly #clients: readonly Client[];
+  readonly #callers: readonly Caller[];
   readonly #generator: OperationGenerator;
   readonly #inputs: Inputs | undefined;
   readonly #probes: RecoveryProbes;
@@ -72,6 +74,12 @@ export class Clients {
       count: topology.clients.length,
       pending: new Set<ReadonlySet<string>>(),
     };
+    this.#callers = topology.clients.map(({ name }, client) => ({
+      client,
+      setup: () => setup,
+      nowMicros: () => performance.now() * MICROS_PER_MILLI,
+      observe: (f, value) => journal.observe(name, f, value),
+    }));
     this.#clients = topology.clients.map(({ name }, i) => new Client(run, i, this.#random.stream(name)));
   }
 
@@ -80,8 +88,9 @@ export class Clients {
     await Promise.all(
       this.#clients.map(async (client, i) => {
         while (!this.#isStopped) {
-          const operation = this.#resolve(this.#generator.next(this.#nextId, i));
-          const attempt = operation && (await client.perform(operation, this.#test.timeoutMillis));
+          let attempt: Attempt | undefined;
+          for await (const call of this.#callsOf([this.#generator.next(this.#nextId, i)], i, false))
+            attempt = await client.perform(call, this.#test.timeoutMillis);
           const millis =
             attempt?.hasFailed === true ? AFTER_ERROR_MILLIS : this.#random.below(2 * this.#paceMillis + 1);
           await (millis > 0 ? sleep(millis) : yieldTurn());
@@ -103,7 +112,7 @@ export class Clients {
   /** Performs the final operations. */
   async finish(): Promise<void> {
     const finalOf = (i: number) => this.#generator.final(i, finalShareOf(this.#test, i, this.#clients.length));
-    await Promise.all(this.#clients.map((client, i) => client.finish(this.#resolveAll(finalOf(i)))));
+    await Promise.all(this.#clients.map((client, i) => client.finish(this.#callsOf(finalOf(i), i, true))));
   }
 
   /** Tries each other kind of operation again. */
@@ -115,23 +124,17 @@ export class Clients {
     }
   }
 
-  /** Undefined if the operation must be skipped. */
-  #resolve([f, value]: DrawnOperation): Resolved | undefined {
-    const operation = { id: this.#nextId++, f, value };
-    const input = this.#inputs === undefined ? operation : this.#inputs.resolve(operation, this.#setup);
-    return input && { ...operation, ...input };
-  }
-
   /** Lazy, since each input may depend on the result of the operation before it. */
-  *#resolveAll(drawn: readonly DrawnOperation[]): Iterable<Resolved> {
-    for (const one of drawn) {
-      const operation = this.#resolve(one);
-      if (operation !== undefined) yield operation;
+  async *#callsOf(drawn: readonly DrawnOperation[], client: number, isFinal: boolean): AsyncIterable<Call> {
+    for (const [f, value] of drawn) {
+      const call = { id: this.#nextId++, f, value };
+      for (const step of this.#inputs?.steps(call, isFinal, this.#callers[client]!) ?? [call]) {
+        if ('pauseMicros' in step) await sleep(step.pauseMicros / MICROS_PER_MILLI);
+        else yield { ...call, ...step };
+      }
     }
   }
 }
-
-type Resolved = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
 
 interface Shared {
   readonly probes: RecoveryProbes;
@@ -182,14 +185,14 @@ class Client {
   }
 
   /** @throws ServiceError if the test's client is invalid */
-  async perform({ id, f, value }: Resolved, timeoutMillis: number, isFinal = false): Promise<Attempt> {
+  async perform({ id, f, value }: Call, timeoutMillis: number, isFinal = false): Promise<Attempt> {
     const { inputs, probes, journal, warmUp, count, pending } = this.#shared;
     const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
     const complete = (completion: Completion, outcome: Outcome, fields = {}): Attempt => {
       const { type, value: result, error, extra } = completion;
       probes.completed({ client: this.#context.index, host: this.#picks[0] }, { id, f, value }, completion, isFinal);
       journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...extra, ...fields });
-      if (type === 'ok') inputs?.succeeded({ id, f }, result);
+      inputs?.completed({ id, f, value }, this.#context.index, completion);
       if (type === 'info') this.#process += count;
       const reason: unknown = outcome?.status === 'rejected' ? outcome.reason : undefined;
       const hasFailed = type !== 'ok' && !isRejection(reason);
@@ -228,11 +231,11 @@ class Client {
    *
    * @throws ServiceError for an invalid function that the warm-up did not call, since only final operations use it
    */
-  async finish(operations: Iterable<Resolved>): Promise<void> {
+  async finish(operations: AsyncIterable<Call>): Promise<void> {
     const { test, warmUp } = this.#shared;
     // Its connection may have been lost while it was idle.
     this.#disconnect();
-    for (const operation of operations) {
+    for await (const operation of operations) {
       const deadline = performance.now() + FINAL_MILLIS;
       const { f } = operation;
       this.#picks = [];

@@ -1,0 +1,26 @@
+import type { History } from '../../history/history.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import type { Guarantee } from './guarantee.ts';
+import { createMonitor } from './online/create-monitor.ts';
+import type { Verdict } from './verdict.ts';
+
+/** Without the final operations, a history can show a violation, but not its absence. */
+export function checkIncomplete(guarantee: Guarantee, history: History, cause: string): Verdict {
+  const verdict = guarantee.online === undefined ? guarantee.check(history) : findLastingViolation(guarantee, history);
+  if (verdict?.verdict === 'violated') {
+    if (guarantee.online !== undefined || guarantee.isPrefixClosed === true) return verdict;
+    const reason = `${cause}, so a suspected violation (${verdict.anomalies[0].kind}) could not be confirmed`;
+    return { verdict: 'unknown', exercised: verdict.exercised, reason };
+  }
+  if (verdict?.verdict === 'unknown' && guarantee.isPrefixClosed === true)
+    return { ...verdict, reason: `${cause}; ${verdict.reason}` };
+  const reason = `${cause}; no violation in the ${countOf(history.invocations.length, 'operation')} until then`;
+  return { verdict: 'unknown', exercised: verdict?.exercised ?? {}, reason };
+}
+
+/** The verdict on a whole history would count a message as lost that the final operations might have delivered. */
+function findLastingViolation(guarantee: Guarantee, { operations }: History): Verdict | undefined {
+  const monitor = createMonitor(guarantee);
+  for (const entry of operations) if (monitor.add(entry) !== undefined) break;
+  return monitor.check();
+}

@@ -1,0 +1,53 @@
+import { hashText, mix } from '../simulation/hash.ts';
+import type { Untyped } from '../support/json-data.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+
+/** An operation that has ended, as `attempted` and `until` see it. */
+export interface Attempt {
+  readonly input: Untyped;
+  /** Undefined unless the outcome is `ok`. A write that returned nothing repeats its input. */
+  readonly output: Untyped;
+  /** An `unknown` operation may have taken effect. A `fail` had none. */
+  readonly outcome: 'ok' | 'fail' | 'unknown';
+  /** The number of the client that performed it, from 0. */
+  readonly client: number;
+}
+
+/** A pick considers this many attempts, and further blocks only while it has no candidate. */
+const BLOCK = 4_096;
+
+/** Attempts by operation name, in the order of their completion. */
+export class Attempts {
+  readonly #kinds: ReadonlyMap<string, { readonly ids: number[]; readonly attempts: Attempt[] }>;
+
+  constructor(names: readonly string[]) {
+    this.#kinds = new Map(names.map((f) => [f, { ids: [], attempts: [] }]));
+  }
+
+  add(f: string, id: number, attempt: Attempt): void {
+    this.#kinds.get(f)!.ids.push(id);
+    this.#kinds.get(f)!.attempts.push(attempt);
+  }
+
+  of(f: string): readonly Attempt[] {
+    if (!this.#kinds.has(f)) throw new UnknownNameError('operation', f, [...this.#kinds.keys()]);
+    return this.#kinds.get(f)!.attempts;
+  }
+
+  /** Rendezvous hashing: within a block, the choice stays the same when shrinking removes any other operation. */
+  pick(f: string, salt: number, where: (attempt: Attempt) => unknown): Attempt | undefined {
+    const attempts = this.of(f);
+    const { ids } = this.#kinds.get(f)!;
+    const key = mix(salt, hashText(f));
+    const blocks = Math.ceil(ids.length / BLOCK);
+    let best: { readonly score: number; readonly attempt: Attempt } | undefined;
+    for (let block = 0; block < blocks && best === undefined; block++) {
+      const start = ((salt + block) % blocks) * BLOCK;
+      for (let i = start; i < Math.min(start + BLOCK, ids.length); i++) {
+        const score = mix(key, ids[i]!);
+        if ((best === undefined || score > best.score) && where(attempts[i]!)) best = { score, attempt: attempts[i]! };
+      }
+    }
+    return best?.attempt;
+  }
+}

@@ -1,0 +1,206 @@
+import { isPromise } from 'node:util/types';
+import { LOOP_END, type LoopEnd } from '../checkers/recovery/final-loops.ts';
+import { isAnswer } from '../checkers/recovery/recovery.ts';
+import { show } from '../history/history-error.ts';
+import { freezePlainData } from '../simulation/plain-data.ts';
+import { jsonOf, type Untyped } from '../support/json-data.ts';
+import { InvalidTestError } from '../support/module-error.ts';
+import { placeInUserCode } from '../support/stack-frames.ts';
+import { MICROS_PER_MILLI } from '../support/units.ts';
+import { type Attempt, Attempts } from './attempts.ts';
+import type { Completion } from './planned-operation.ts';
+import { Random } from './random.ts';
+import type { Call, Caller, Inputs, Step } from './workload.ts';
+
+/** The argument of a function that computes the input of an operation. */
+export interface InputContext<Name extends string = string> {
+  /** An integer that is unique in the run. Put it into what you write, so that each value is traceable to its write. */
+  readonly id: number;
+  /** The number of the client, from 0, like `index` in the test's `client`. A timeout does not change it. */
+  readonly client: number;
+  /** The only permitted source of randomness. */
+  readonly random: Pick<Random, 'below' | 'between' | 'percent' | 'pick' | 'shuffle'>;
+  /**
+   * The output of an earlier successful operation of any client. Operations that are close in time often get the same
+   * one, so that they contend. If there is none, this operation is skipped. Equal calls return the same output.
+   *
+   * @param where restricts the choice, as in `earlier('open', ({ id }) => id !== from.id)`. It gets a frozen output,
+   *   and the number of the client that received it.
+   */
+  readonly earlier: (operation: Name, where?: (output: Untyped, client: number) => boolean) => Untyped;
+  /** Like `earlier`, but chooses among the operations that have ended with any outcome, and returns the whole attempt. */
+  readonly attempted: (operation: Name, where?: (attempt: Attempt) => boolean) => Attempt;
+  /** The result of the test's `setup`. While there is none, an operation that reads it is skipped. */
+  readonly setup: Untyped;
+}
+
+/** The argument of `until`. */
+export interface UntilContext<Name extends string = string> extends Pick<InputContext, 'client'> {
+  /** The successful operations of all clients so far, in the order of their completion. Each is frozen. */
+  readonly ok: (operation: Name) => readonly Attempt[];
+}
+
+/** One kind of operation of `defineWorkload`. */
+export interface OperationDefinition<Name extends string = string> {
+  /** Computes the argument of the client function, as JSON data, just before the invocation. Default: `null`. */
+  readonly input?: (context: InputContext<Name>) => unknown;
+  /** Its share of the operations, an integer. With 0, it is only a final operation. Default: 1. */
+  readonly weight?: number;
+  /** A `read` changes nothing, and must return a result. Default: `write`. */
+  readonly access?: 'read' | 'write';
+  /** Whether each client also performs it after recovery, until it is answered. It must be safe to repeat. */
+  readonly final?: boolean;
+  /**
+   * Each client repeats the final operation until this synchronous condition is true, and then once more. A run that
+   * misses the deadline never passes. See "Repeating a final operation" in docs/reference/test-file.md.
+   */
+  readonly until?: (context: UntilContext<Name>) => boolean;
+  /** The time that each client has to meet `until`. Default: 60,000. */
+  readonly deadlineMillis?: number;
+  /** The reasons of `Refused` that are regular answers, such as `sold out`. With any, a refusal answers a final operation. */
+  readonly rejections?: readonly string[];
+}
+
+/** A definition with its defaults. */
+export type OperationKind = Required<Omit<OperationDefinition, 'until'>> & {
+  readonly until: OperationDefinition['until'];
+};
+
+/** The value of an operation in a plan, from which its input follows. */
+export interface Draw {
+  readonly seed: number;
+  /** Operations with the same salt pick the same earlier result. */
+  readonly salt: number;
+}
+
+/** Unwinds an input function that needs a result which does not exist. */
+const NO_RESULT = new Error('there is no such earlier result');
+/** The rounds of a loop are not in the plan, so their ids begin above all planned ones. They fit a 32-bit column. */
+const FIRST_ROUND_ID = 1_000_000_000;
+/** A round may take no virtual time, so only a pause ensures that a loop reaches its deadline. */
+const MIN_PAUSE_MICROS = 10_000;
+/** A loop pauses for this share of the time since its last new answer, so that waiting does not flood the history. */
+const PAUSE_SHARE = 0.1;
+
+/** The `Inputs` of `defineWorkload`. It performs no I/O, so all runners share it. */
+export class ComputedInputs implements Inputs {
+  readonly #kinds: ReadonlyMap<string, OperationKind>;
+  readonly #attempts: Attempts;
+  readonly #successes: Attempts;
+  /** The current round of each client that is in a loop. */
+  readonly #rounds = new Map<number, { readonly id: number; answer?: string }>();
+  #nextRoundId = FIRST_ROUND_ID;
+
+  constructor(kinds: ReadonlyMap<string, OperationKind>) {
+    this.#kinds = kinds;
+    this.#attempts = new Attempts([...kinds.keys()]);
+    this.#successes = new Attempts([...kinds.keys()]);
+  }
+
+  completed({ id, f, value: input }: Call, client: number, { type, value }: Completion): void {
+    const output = type === 'ok' ? value : undefined;
+    const outcome = type === 'info' ? 'unknown' : type;
+    const attempt = freezePlainData<Attempt>(structuredClone({ input, output, outcome, client }));
+    const round = this.#rounds.get(client);
+    this.#attempts.add(f, round?.id ?? id, attempt);
+    if (type === 'ok') this.#successes.add(f, round?.id ?? id, attempt);
+    if (round !== undefined && isAnswer(type, this.#kinds.get(f)!)) round.answer = JSON.stringify(attempt);
+  }
+
+  resolve({ id, f, value }: Call, client: number, setup: unknown): { readonly value: unknown } | undefined {
+    const { seed, salt } = value as Draw;
+    const pick = (among: Attempts, name: string, where: (attempt: Attempt) => boolean): Attempt => {
+      const attempt = among.pick(name, salt, (one) => synchronous(where(one)));
+      if (attempt === undefined) throw NO_RESULT;
+      return structuredClone(attempt);
+    };
+    const compute = (): string =>
+      jsonOf(
+        this.#kinds.get(f)!.input({
+          id,
+          client,
+          random: new Random(String(seed)),
+          earlier: (name, where = () => true) =>
+            pick(this.#successes, name, (one) => where(one.output, one.client)).output,
+          attempted: (name, where = () => true) => pick(this.#attempts, name, where),
+          get setup(): unknown {
+            // Under the preset `startup`, operations begin before the setup.
+            if (setup === undefined) throw NO_RESULT;
+            return structuredClone(setup);
+          },
+        }),
+      );
+    try {
+      const text = compute();
+      if (text === undefined) throw new Error('it returned undefined; return JSON data, or null');
+      if (text !== compute()) throw new Error('two calls returned different values; use only its id and random');
+      return { value: JSON.parse(text) as unknown };
+    } catch (error) {
+      if (error === NO_RESULT) return undefined;
+      throw invalid('input', f, error);
+    }
+  }
+
+  *steps(drawn: Call, isFinal: boolean, caller: Caller): Iterable<Step> {
+    if (isFinal && this.#kinds.get(drawn.f)!.until !== undefined) return yield* this.#loop(drawn, caller);
+    const input = this.resolve(drawn, caller.client, caller.setup());
+    if (input !== undefined) yield input;
+  }
+
+  *#loop({ f, value }: Call, caller: Caller): Iterable<Step> {
+    const { client, nowMicros } = caller;
+    const limitMicros = this.#kinds.get(f)!.deadlineMillis * MICROS_PER_MILLI;
+    const deadline = nowMicros() + limitMicros;
+    const answers = new Set<string>();
+    let changedAt = nowMicros();
+    let unansweredAt = changedAt;
+    let isMet = false;
+    for (let { seed } = value as Draw; ; seed++) {
+      const id = this.#nextRoundId++;
+      this.#rounds.set(client, { id });
+      yield* this.steps({ id, f, value: { seed, salt: seed } satisfies Draw }, false, caller);
+      const { answer } = this.#rounds.get(client)!;
+      this.#rounds.delete(client);
+      // Another client's result may have met the condition. One more round ensures that this client's last one is no older.
+      if (isMet) break;
+      if (answer === undefined) unansweredAt = nowMicros();
+      else if (!answers.has(answer)) {
+        answers.add(answer);
+        changedAt = nowMicros();
+      }
+      isMet = this.#isMet(f, client);
+      if (isMet) continue;
+      if (nowMicros() >= deadline) break;
+      const pauseMicros = Math.min(PAUSE_SHARE * (nowMicros() - changedAt), deadline - nowMicros());
+      yield { pauseMicros: Math.max(MIN_PAUSE_MICROS, Math.ceil(pauseMicros)) };
+    }
+    const miss = Math.max(changedAt, unansweredAt) < deadline - limitMicros / 2 ? 'stalled' : 'cut-short';
+    caller.observe(LOOP_END, { f, outcome: isMet ? 'met' : miss } satisfies LoopEnd);
+  }
+
+  #isMet(f: string, client: number): boolean {
+    // A condition may call `ok` once for each message, so each list is copied only once.
+    const lists = new Map<string, readonly Attempt[]>();
+    const ok = (name: string) => lists.get(name) ?? lists.set(name, [...this.#successes.of(name)]).get(name)!;
+    try {
+      const result: unknown = synchronous(this.#kinds.get(f)!.until!({ ok, client }));
+      if (typeof result !== 'boolean') throw new Error(`it returned ${show(result)}; return true or false`);
+      return result;
+    } catch (error) {
+      throw invalid('"until"', f, error);
+    }
+  }
+}
+
+/** A promise would count as true. */
+function synchronous<T>(result: T): T {
+  if (!isPromise(result)) return result;
+  // Its rejection would end the process before the error below is shown.
+  result.catch(() => undefined);
+  throw new Error('a condition returned a promise; it must be synchronous');
+}
+
+function invalid(option: string, f: string, error: unknown): Error {
+  const problem = error instanceof Error ? error.message : String(error);
+  return new InvalidTestError(`invalid ${option} of operation ${f}: ${problem}${placeInUserCode(error)}`);
+}
