@@ -6,6 +6,7 @@ import { systemNamed } from '../definition/systems/look-up.ts';
 import type { System } from '../definition/systems/system.ts';
 import { contentOf, defineTest, isDefinedTest } from '../definition/tests/define-test.ts';
 import { hasPrograms, type TestContent, type TestOverrides } from '../definition/tests/test.ts';
+import { testArraysOf, withArrayMembers } from '../definition/tests/test-arrays.ts';
 import type { TestDefinition } from '../definition/tests/test-definition.ts';
 import { variantName } from '../definition/tests/test-names.ts';
 import { fileNameOf, flagOf } from '../history/text/plain-text.ts';
@@ -42,6 +43,8 @@ export interface Catalog extends HasSource {
   readonly defaults: readonly System[];
   /** The tests and systems that the last module exports one by one, by the names of `--variant`. */
   readonly variants: ReadonlyMap<string, System>;
+  /** The tests in each array that the last module exports, by the names of `--variant`. */
+  readonly arrays?: ReadonlyMap<string, readonly Pick<System, 'name'>[]> | undefined;
   /** The argument of `loadCatalog`. */
   readonly modules: readonly Module[];
 }
@@ -61,7 +64,7 @@ const SYSTEM_FIELDS = {
 };
 
 /**
- * Loads the tests and systems that each module exports, one by one or in a list named `systems`. A system replaces an
+ * Loads the tests and systems that each module exports, one by one, in arrays of tests, or in a list named `systems`. A system replaces an
  * earlier one with the same name. The defaults are those of the last module: its list, or else its default export, or
  * else all its exports.
  *
@@ -71,7 +74,7 @@ export async function loadCatalog(modules: readonly Module[]): Promise<Catalog> 
   const loaded: Exports[] = [];
   for (const module of modules) loaded.push(await loadModule(module));
   const byName = new Map(loaded.flatMap(({ systems }) => systems).map((system) => [system.name, system]));
-  const { defaults = [], variants = new Map<string, System>() } = loaded.at(-1) ?? {};
+  const { defaults = [], variants = new Map<string, System>(), arrays } = loaded.at(-1) ?? {};
   const source = sourceOf(modules.at(-1), [...byName.values()]);
   for (const [name, system] of byName) byName.set(name, { ...system, source });
   const withSource = ({ name }: System): System => byName.get(name)!;
@@ -79,6 +82,7 @@ export async function loadCatalog(modules: readonly Module[]): Promise<Catalog> 
     systems: [...byName.values()],
     defaults: defaults.filter(({ runsByDefault }) => runsByDefault !== false).map(withSource),
     variants: new Map([...variants].map(([name, system]) => [name, withSource(system)])),
+    arrays,
     modules,
     source,
   };
@@ -99,7 +103,7 @@ async function loadModule(given: Module): Promise<Exports> {
   const module = asTestModule(given);
   const { file } = module;
   const loaded = await watchDefinitions(() => importModule(module));
-  const { exports } = loaded;
+  const exports = withArrayMembers(file, loaded.exports);
   const { systems: list = [] } = exports;
   const variants = new Map<string, System>();
   let main: System | undefined;
@@ -126,7 +130,15 @@ async function loadModule(given: Module): Promise<Exports> {
     loaded,
     systems.flatMap(({ claim }) => claim.guarantees),
   );
-  return { systems, variants, defaults: list.length > 0 ? list : main === undefined ? systems : [main] };
+  const systemOf = (test: unknown): System =>
+    variants.get(variantName(Object.keys(exports).find((name) => exports[name] === test)!))!;
+  const arrays = new Map(testArraysOf(exports).map(([name, tests]) => [variantName(name), tests.map(systemOf)]));
+  return {
+    systems,
+    variants,
+    arrays,
+    defaults: list.length > 0 ? list : main ? [main] : (arrays.get('default') ?? systems),
+  };
 }
 
 async function importModule({ file, definition }: TestModule): Promise<Readonly<Record<string, unknown>>> {

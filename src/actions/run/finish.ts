@@ -124,13 +124,20 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     ),
   );
   const scores = tally.systems.map(({ of: { system, variant, outsideFaultModel }, presets, tally: own }) => {
-    const { cap } = systemNamed(systems, system).claim;
+    const { claim, expectedVerdict: expected = null } = systemNamed(systems, system);
     const score = addNotes(partialScore(own.score(), incomplete), system);
-    return { system, cap, variant, outsideFaultModel, presets: [...presets], seeds: own.seeds, score };
+    return {
+      system,
+      cap: claim.cap,
+      expected,
+      variant,
+      outsideFaultModel,
+      presets: [...presets],
+      seeds: own.seeds,
+      score,
+    };
   });
-  const [expected = null, another] = new Set(
-    scores.map(({ system }) => systemNamed(systems, system).expectedVerdict ?? null),
-  );
+  const [expected = null, another] = new Set(scores.map((one) => one.expected));
   const verdicts = settings.map(({ score }) => score.verdict);
   const overall = overallVerdict(incomplete === undefined ? verdicts : [...verdicts, 'unknown']);
   // A system that holds must not hide another one that tested nothing.
@@ -152,7 +159,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     incomplete: incomplete ?? null,
     expected: another === undefined ? expected : null,
     unexpected: scores.flatMap(
-      ({ system, score }) => describeUnexpected(systemNamed(systems, system).expectedVerdict, score.verdict) ?? [],
+      (one) => describeUnexpected(one.expected, one.score.verdict, scores.length > 1 ? one.system : undefined) ?? [],
     ),
     planned,
     finished: tally.finished,

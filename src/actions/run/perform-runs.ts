@@ -28,7 +28,7 @@ export const DEFAULT_SEEDS = 30;
 export const DEFAULT_SLOW_SEEDS = 10;
 
 /** Options of `performRuns`. */
-export interface PerformOptions extends EngineOptions, Omit<Limits, 'stopsIfBroken'> {
+export interface PerformOptions extends EngineOptions, Omit<Limits, 'stopsIfBroken' | 'isPerSystem'> {
   /** Whether each run is saved when it happens. Runs in real time always are. */
   readonly save?: boolean;
   /** Whether failures are shrunk. Default: true. */
@@ -58,7 +58,8 @@ export async function performRuns(
   // Such a run takes a minute, so it should show its progress and keep its logs.
   const isAtomic = queue === 'local' && systems.every((system) => capabilitiesOf(system).runsExperiments);
   const isNarrated = isRealTime || isAtomic;
-  const limits = { ...options, stopsIfBroken: mayBlock || isRealTime };
+  const isPerSystem = (catalog.arrays?.size ?? 0) > 0;
+  const limits = { ...options, isPerSystem, stopsIfBroken: mayBlock || isRealTime };
   const isReportWanted = options.out !== undefined;
   const finished = {
     systems: catalog.systems,

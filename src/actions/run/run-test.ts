@@ -12,7 +12,7 @@ import { checkOptions } from '../../support/unknown-name-error.ts';
 
 /** Options of `runTest`. They are the flags of `capcheck run`. */
 export interface TestOptions {
-  /** A named export of the test file, in kebab case. Default: its default export. */
+  /** A named export of the test file, or the name of a test in an array, in kebab case. Default: its default export. */
   readonly variant?: string;
   /** Runs the nodes as real processes. */
   readonly live?: boolean;

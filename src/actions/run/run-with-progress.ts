@@ -26,6 +26,8 @@ export interface Limits {
   readonly guarantee?: readonly string[];
   /** Whether a run without a verdict ends it. A program that hangs would take its time limit in every run. */
   readonly stopsIfBroken?: boolean;
+  /** Whether `bail` and `stopsIfBroken` end only the runs of the failing system, so that each test in an array gets a verdict. */
+  readonly isPerSystem?: boolean;
 }
 
 /**
@@ -50,6 +52,8 @@ export async function runWithProgress(
     deadline === Infinity ? undefined : setTimeout(() => timeLimit.abort(), Math.max(0, deadline - startedAt));
   const progress = startProgress(terminal, total, results.count);
   let failures = 0;
+  const failuresBySystem = new Map<string, number>();
+  const stopped = new Set<string>();
   let isCutShort = false;
   const onOutcome = (outcome: RunOutcome): void => {
     // A run in real time ends at an interruption. If it found nothing, `--resume` must repeat it.
@@ -59,14 +63,18 @@ export async function runWithProgress(
     if ((isStopped && !isFailure && results instanceof ResultsFile) || !results.append(outcome)) return;
     if (isFailure) failures++;
     progress.advance(1, isFailure ? 1 : 0);
-    const isFatal = 'broken' in outcome && (limits.stopsIfBroken === true || outcome.broken.isStuck === true);
-    if (failures >= bail || isFatal) bailing.abort();
+    const { system } = requestOfOutcome(outcome);
+    failuresBySystem.set(system, (failuresBySystem.get(system) ?? 0) + Number(isFailure));
+    const isFatal = 'broken' in outcome && limits.stopsIfBroken === true;
+    const isStuck = 'broken' in outcome && outcome.broken.isStuck === true;
+    if (failuresBySystem.get(system)! >= bail || isFatal) stopped.add(system);
+    if (isStuck || (limits.isPerSystem !== true && (failures >= bail || isFatal))) bailing.abort();
     const runMillis = ((Date.now() - startedAt) * engine.width) / (results.count - countAtStart);
     const reserveMillis = Math.min(failures * RESERVED_RUNS * runMillis, MAX_RESERVED_SHARE * (deadline - startedAt));
     if (hasPassed(deadline - Math.max(0, reserveMillis))) timeLimit.abort();
   };
   try {
-    await runCampaign(missingRequests(results), { engine, signal: AbortSignal.any(signals), onOutcome });
+    await runCampaign(missingRequests(results, stopped), { engine, signal: AbortSignal.any(signals), onOutcome });
   } finally {
     clearTimeout(timer);
     progress.stop();
@@ -75,13 +83,17 @@ export async function runWithProgress(
   if (results.count === total && !isCutShort) return 'complete';
   if (terminal.signal.aborted) return 'interrupted';
   if (bailing.signal.aborted) return 'bail';
-  return timeLimit.signal.aborted || hasPassed(deadline) ? 'time-limit' : 'incomplete';
+  if (timeLimit.signal.aborted || hasPassed(deadline)) return 'time-limit';
+  return stopped.size > 0 ? 'bail' : 'incomplete';
 }
 
-function* missingRequests(results: Results): Generator<PlanRequest> {
+function* missingRequests(results: Results, stopped: ReadonlySet<string>): Generator<PlanRequest> {
   const { numbers, head } = results;
-  for (let number = 0; number < numbers.total; number++)
-    if (numbers.isInShard(number, head.shard) && !results.has(number)) yield numbers.requestOf(number);
+  for (let number = 0; number < numbers.total; number++) {
+    if (!numbers.isInShard(number, head.shard) || results.has(number)) continue;
+    const request = numbers.requestOf(number);
+    if (!stopped.has(request.system)) yield request;
+  }
 }
 
 function isCanary({ canary }: ResultsHead, outcome: RunOutcome): boolean {

@@ -5,7 +5,7 @@ import { pathOfTest, runTest, type TestOptions } from '../run/run-test.ts';
 
 /**
  * Declares a test without a timeout that runs a test file, as `capcheck run FILE` does or, with `live`, `capcheck live
- * FILE`. It passes if the verdict is the file's `expect`, by default `holds`. A failure has the command's output, which
+ * FILE`. It passes if each test's verdict is its `expect`, by default `holds`. A failure has the command's output, which
  * names the page and the case. Skipped faults and other limits of the verdict are annotations.
  *
  * @param source a URL, a path from the working directory, or the name of a bundled store
@@ -24,7 +24,7 @@ export function testFile(source: string | URL, options: Omit<TestOptions, 'signa
     `${pathOfTest(source)}${details.map((detail) => `, ${detail}`).join('')}`,
     { timeout: 0 },
     async ({ signal, annotate }) => {
-      const { verdict, expected, results, text } = await runTest(source, { ...options, signal });
+      const { tests, results, text } = await runTest(source, { ...options, signal });
       for (const { skippedFaults, caveats = [], errorsWithoutFaults = [] } of results)
         for (const note of [
           ...describeSkipped(skippedFaults),
@@ -32,8 +32,12 @@ export function testFile(source: string | URL, options: Omit<TestOptions, 'signa
           ...describeClientView({ errorsWithoutFaults }),
         ])
           await annotate(note, 'warning');
-      const wanted = expected ?? 'holds';
-      if (verdict !== wanted) throw new Error(`expected the verdict ${wanted}, but it is ${verdict}\n${text}`);
+      const wrong = tests
+        .filter(({ verdict, expected }) => verdict !== (expected ?? 'holds'))
+        .map(
+          ({ name, verdict, expected }) => `${name}: expected the verdict ${expected ?? 'holds'}, but it is ${verdict}`,
+        );
+      if (wrong.length > 0 || tests.length === 0) throw new Error([...wrong, text].join('\n'));
     },
   );
 }

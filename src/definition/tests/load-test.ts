@@ -17,6 +17,7 @@ import {
   type TestContent,
   type TestOrigin,
 } from './test.ts';
+import { withArrayMembers } from './test-arrays.ts';
 import { defaultFaultsOf } from './test-faults.ts';
 import { toWords, variantName } from './test-names.ts';
 
@@ -30,7 +31,9 @@ const ATOMIC_TIMEOUT_MILLIS = 30_000;
  */
 export function completeTest(definition: TestContent, origin: TestOrigin): Test {
   const { file, exportName, overrides } = origin;
-  const { name = toWords(basename(file, extname(file))), nodes, live = {} } = definition;
+  const { nodes, live = {} } = definition;
+  // In an array, `name` is the name of the variant.
+  const name = (exportName.startsWith('[') ? undefined : definition.name) ?? toWords(basename(file, extname(file)));
   const { clients = String(definition.clients ?? (hasPrograms(definition) ? '2n' : DEFAULT_CLIENTS)) } = overrides;
   const { recoveryMillis = definition.recoveryMillis ?? 10_000, ...others } = overrides;
   const {
@@ -82,7 +85,7 @@ export function asServiceTest(test: Test): ServiceTest {
  * @throws ModuleError if the file cannot be loaded, or no longer has the test
  */
 export async function loadTest(origin: TestOrigin): Promise<ServiceTest> {
-  const exported = (await importFile(origin.file))[origin.exportName];
+  const exported = withArrayMembers(origin.file, await importFile(origin.file))[origin.exportName];
   if (!isDefinedTest(exported))
     throw new ModuleError(`${origin.file} no longer exports the test "${origin.exportName}".`);
   return asServiceTest(completeTest(contentOf(exported), origin));
@@ -95,8 +98,8 @@ export async function loadTest(origin: TestOrigin): Promise<ServiceTest> {
  * @throws ModuleError if the file cannot be loaded, or exports no test
  */
 export async function loadTests(file: string): Promise<ReadonlyMap<string, Test>> {
-  const exported = Object.entries(await importFile(file)).filter((entry): entry is [string, DefinedTest] =>
-    isDefinedTest(entry[1]),
+  const exported = Object.entries(withArrayMembers(file, await importFile(file))).filter(
+    (entry): entry is [string, DefinedTest] => isDefinedTest(entry[1]),
   );
   if (exported.length === 0)
     throw new ModuleError(`${file} exports no test; expected: export default defineTest({ … });`);

@@ -29,7 +29,7 @@ export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'p
 export interface TestOrigin {
   /** Absolute path of the test file. Paths in the test are relative to its folder. */
   readonly file: string;
-  /** The name of the file's export, such as `default`. */
+  /** The name of the file's export, such as `default`; `[NAME]` for a test that only an array exports. */
   readonly exportName: string;
   readonly overrides: TestOverrides;
 }

@@ -42,6 +42,8 @@ export interface RunDocument {
   readonly expected: CampaignSummary['expected'];
   /** A sentence for each test whose verdict is the opposite of its `expect`. */
   readonly unexpected: readonly string[];
+  /** The verdict and the `expect` of each test or system that ran. */
+  readonly tests: readonly (Pick<RunDocument, 'verdict' | 'expected'> & { readonly name: string })[];
   readonly runs: { readonly planned: number; readonly finished: number };
   readonly results: readonly ResultEntry[];
   readonly failures: readonly GroupEntry[];
@@ -68,6 +70,7 @@ function composeDocument(summary: CampaignSummary): RunDocument {
     incomplete: summary.incomplete,
     expected: summary.expected,
     unexpected: summary.unexpected,
+    tests: summary.systems.map(({ system, score, expected }) => ({ name: system, verdict: score.verdict, expected })),
     runs: { planned, finished },
     results: settings.map(({ setting, seeds, score, marks, failures: failing }) => {
       const { operations: _, ...what } = setting;

@@ -4,9 +4,10 @@ import { env } from 'node:process';
 import { pathToFileURL } from 'node:url';
 import { ClientContract } from '../../definition/clients/client-functions.ts';
 import type { Machine, SimulatedProcess } from '../../definition/nodes/node-implementation.ts';
-import { contentOf, type DefinedTest } from '../../definition/tests/define-test.ts';
+import { contentOf, isDefinedTest } from '../../definition/tests/define-test.ts';
 import { completeTest } from '../../definition/tests/load-test.ts';
 import type { ServiceTest, TestContent } from '../../definition/tests/test.ts';
+import { withArrayMembers } from '../../definition/tests/test-arrays.ts';
 import { describeError } from '../../hosts/node/process/call-stack.ts';
 import { currentProcess, outside } from '../../hosts/node/process/context.ts';
 import { locatePackage, redirectImports } from '../../support/machine.ts';
@@ -77,7 +78,10 @@ export function spawnTestProcess(
       }));
     for (const name of Object.keys(variables))
       if (REDIRECTING_VARIABLE.test(name) && !used.has(name)) Reflect.deleteProperty(variables, name);
-    const content = contentOf((exports as Record<string, DefinedTest>)[test.exportName]!);
+    const exported = withArrayMembers(test.file, exports as Record<string, unknown>)[test.exportName];
+    if (!isDefinedTest(exported))
+      throw contract.invalid(`the file lacked the test ${test.name} when a simulated process loaded it again`);
+    const content = contentOf(exported);
     const [first, second] = [test, completeTest(content, test)].map(
       ({ name, nodes }) => `${name} (${Object.keys(nodes).join(', ')})`,
     );

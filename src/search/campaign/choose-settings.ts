@@ -67,7 +67,7 @@ export function chooseSettings(
   return settings;
 }
 
-/** Replaces `--variant` by a system's name, if it names an export of the test file. */
+/** Replaces `--variant` by the names of systems, if it names an export of the test file. */
 function selectExport(
   catalog: Catalog,
   names: readonly string[],
@@ -80,8 +80,15 @@ function selectExport(
   if (!systems.every((system) => exported.includes(system))) return [names, flags];
   const injected = systems.flatMap(({ variants }) => variants.map(({ name }) => name));
   if (injected.includes(variant)) return [names, flags];
+  const array = catalog.arrays?.get(variant);
+  if (array !== undefined) return [array.map(({ name }) => name), others];
   const selected = catalog.variants.get(variant);
-  if (selected === undefined) throw new UnknownNameError('variant', variant, [...catalog.variants.keys(), ...injected]);
+  if (selected === undefined)
+    throw new UnknownNameError('variant', variant, [
+      ...catalog.variants.keys(),
+      ...(catalog.arrays?.keys() ?? []),
+      ...injected,
+    ]);
   return [[selected.name], others];
 }
 

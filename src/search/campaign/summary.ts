@@ -64,6 +64,7 @@ export interface SettingScore {
 /** The aggregated results of one system and variant, over all presets and scenarios. */
 export interface SystemScore extends Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'> {
   readonly cap: CapChoice | undefined;
+  readonly expected: CampaignSummary['expected'];
   /** Names of presets or scenarios. */
   readonly presets: readonly string[];
   readonly seeds: SeedRange;

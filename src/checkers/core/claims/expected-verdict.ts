@@ -7,8 +7,9 @@ export type ExpectedVerdict = 'holds' | 'violated';
 export function describeUnexpected(
   expected: ExpectedVerdict | null | undefined,
   verdict: VerdictKind,
+  subject = 'the test',
 ): string | undefined {
   if (!expected || verdict === expected || verdict === 'unknown' || verdict === 'vacuous') return undefined;
   const advice = verdict === 'holds' ? '; more seeds or a longer run may find the violation' : '';
-  return `unexpected: the test expects "${expected}", but the verdict is "${verdict}"${advice}`;
+  return `unexpected: ${subject} expects "${expected}", but the verdict is "${verdict}"${advice}`;
 }
