@@ -28,6 +28,12 @@ describe('live runs', () => {
     });
   });
 
+  test('a retry shows a duplicate, and the next test of the array still drains its queue', async (context) => {
+    const { code, out } = await live(context, 'mailbox');
+    expect(out).toMatch(/mailbox\/late-key: .*no-message-is-duplicated violated.*mailbox\/correct: holds/s);
+    expect(code).toBe(1);
+  });
+
   test('inputs use earlier results', async (context) => {
     const { out } = await live(context, 'tallies', '--variant', 'correct', '--faults', 'none', '--time-limit', '1');
     expect(out).toMatch(/no-increment-is-lost +holds.*linearizable-model +holds/s);

@@ -32,7 +32,7 @@ const SIMULATION_NAMES: readonly OptionName[] = ['bin', 'ops', 'queue', 'logNetS
 export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
   description:
     'Like `run`, with the nodes of a test as local processes, until the first violation. Cuts links and pauses or kills ' +
-    'processes, one fault at a time. Requires neither root nor containers.',
+    'processes; faults may overlap. Requires neither root nor containers.',
   argument: ['[system]', `the path of a test file, or a bundled store: ${STORE_NAMES.join(', ')}`],
   options: [...RUN_NAMES.filter((name) => !SIMULATION_NAMES.includes(name)), 'updateBaseline', 'doctor', 'goOverlay'],
   defaults: { seeds: '1', live: true, bail: '1' },

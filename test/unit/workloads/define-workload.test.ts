@@ -4,6 +4,7 @@ import { RECOVERY } from '../../../src/checkers/recovery/recovery.ts';
 import { invariant } from '../../../src/definition/invariants/invariant.ts';
 import { node } from '../../../src/definition/nodes/node.ts';
 import { defineTest } from '../../../src/definition/tests/define-test.ts';
+import { Attempts } from '../../../src/workloads/attempts.ts';
 import type { InputContext } from '../../../src/workloads/computed-inputs.ts';
 import { defineWorkload } from '../../../src/workloads/define-workload.ts';
 import { Random } from '../../../src/workloads/random.ts';
@@ -59,6 +60,16 @@ test('neighbouring operations often pick the same result, but most results are p
   // Uniform picks would agree in 2 % of the cases.
   expect(picks.filter((pick, i) => pick === picks[i - 1]).length / picks.length).toBeGreaterThan(0.2);
   expect(new Set(picks).size).toBeGreaterThan(IDS.length / 2);
+});
+
+test('a pick examines only a part of many attempts, but finds the only candidate anywhere', () => {
+  const attempts = new Attempts(['add']);
+  for (let id = 0; id < 13_000; id++) attempts.add('add', id, { input: id, output: id, outcome: 'ok', client: 0 });
+  for (const only of [0, 4_095, 4_096, 12_999])
+    expect(attempts.pick('add', 2, ({ input }) => input === only)?.input).toBe(only);
+  const examined: number[] = [];
+  attempts.pick('add', 2, ({ input }) => examined.push(input) > 0 && input % 1_000 === 0);
+  expect(examined.at(-1)! - examined[0]!).toBeLessThan(4_096);
 });
 
 function resolve(input: (context: InputContext) => unknown, setup?: unknown): unknown {

@@ -70,9 +70,10 @@ function performerOf({ seed, durationMicros }: Plan, cluster: Cluster, journal: 
 }
 
 /** Removes the clock faults if a process ignores the shifted clock, which shows only once it runs. */
-export function withoutFixedClocks(plan: Plan, { hosts }: Cluster): { plan: Plan; caveats: readonly string[] } {
+export function withoutFixedClocks(plan: Plan, { hosts }: Cluster, journal: Journal): Plan {
   const faults = plan.faults.filter(({ kind }) => kind !== 'clock-offset');
   const reason = faults.length < plan.faults.length ? whyClockIsFixed(hosts.flatMap(({ pids }) => pids)) : undefined;
-  if (reason === undefined) return { plan, caveats: [] };
-  return { plan: { ...plan, faults }, caveats: [`The fault clock-offset was skipped: ${reason}.`] };
+  if (reason === undefined) return plan;
+  journal.observe('nemesis', 'skip-clock-offset', reason);
+  return { ...plan, faults };
 }

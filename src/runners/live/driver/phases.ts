@@ -37,12 +37,12 @@ export async function runPhases(
   cluster: Cluster,
   journal: Journal,
 ): Promise<Ending | undefined> {
-  const { plan, caveats: skipped } = withoutFixedClocks(planned, cluster);
-  const caveats = [...skipped, ...Object.values(test.nodes).flatMap(({ live }) => live?.caveats ?? [])];
+  const caveats = Object.values(test.nodes).flatMap(({ live }) => live?.caveats ?? []);
   if (test.fileSystem !== undefined)
     caveats.push('This run uses a real disk: fileSystem applies only to the simulation.');
   const lastOutput = (): string => journal.lastOutputOf(...cluster.hosts.map(({ name }) => name));
-  journal.open(plan.topology, declarationsFor(test.workload));
+  journal.open(planned.topology, declarationsFor(test.workload));
+  const plan = withoutFixedClocks(planned, cluster, journal);
   let setup: unknown;
   if (test.setup !== undefined) {
     journal.progress('setup');
