@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
+import { testFile } from '../../src/api/vitest.ts';
 import type { Plan } from '../../src/definition/plan.ts';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { paste } from '../helpers/printed-commands.ts';
@@ -10,6 +11,9 @@ import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const FILE = fileURLToPath(new URL('../fixtures/services/domain/mailbox.ts', import.meta.url));
+
+// Each test of the array has its own `expect`.
+testFile(FILE, { seeds: [1, 1], shrink: false, out: temporaryFolder(afterAll) });
 
 test.each([
   {

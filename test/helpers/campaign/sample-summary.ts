@@ -19,7 +19,16 @@ export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSum
     finished: 2,
     settings: [{ setting: SPANNER, seeds, score, marks: [], failures: [] }],
     systems: [
-      { system: 'spanner', cap: 'CP', variant: null, outsideFaultModel: null, presets: ['everything'], seeds, score },
+      {
+        system: 'spanner',
+        cap: 'CP',
+        expected: null,
+        variant: null,
+        outsideFaultModel: null,
+        presets: ['everything'],
+        seeds,
+        score,
+      },
     ],
     failures: [],
     broken: [],
@@ -75,6 +84,7 @@ export function failedSummary(): CampaignSummary {
       {
         system: 'spanner',
         cap: 'CP',
+        expected: null,
         variant: null,
         outsideFaultModel: null,
         presets: ['everything'],

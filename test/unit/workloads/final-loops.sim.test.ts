@@ -6,8 +6,11 @@ import type { OperationDefinition } from '../../../src/workloads/computed-inputs
 import { defineWorkload } from '../../../src/workloads/define-workload.ts';
 import type { PlannedOperation } from '../../../src/workloads/planned-operation.ts';
 
-const hasAll = ({ ok }: { ok: (name: string) => readonly { input: unknown; output: unknown }[] }): boolean =>
-  ok('publish').every(({ input }) => ok('fetch').some(({ output }) => output === input));
+const hasAll = ({
+  ok,
+}: {
+  ok: (name: 'publish' | 'fetch') => readonly { input: unknown; output: unknown }[];
+}): boolean => ok('publish').every(({ input }) => ok('fetch').some(({ output }) => output === input));
 
 interface Options extends OperationDefinition {
   /** Undefined is a timeout. */
@@ -72,7 +75,7 @@ test('each round has a new id, and a client keeps its number after timeouts and 
 });
 
 test.each<[string, (context: Parameters<typeof hasAll>[0]) => unknown]>([
-  ['unknown operation "fecth"', ({ ok }) => ok('fecth')],
+  ['unknown operation "fecth"', ({ ok }) => ok('fecth' as never)],
   ['Cannot read properties', ({ ok }) => ok('fetch')[99]!.output],
   ['a condition returned a promise', () => Promise.reject(new Error('late'))],
   ['it returned 1', () => 1],
