@@ -70,7 +70,7 @@ export interface Inputs {
    * @throws InvalidTestError if the user's function fails
    */
   resolve(drawn: Call, client: number, setup: unknown): { readonly value: unknown } | undefined;
-  /** What a client does for a drawn operation: nothing, one invocation, or a loop. Finish each step before taking the next. */
+  /** Expands a drawn operation to nothing, one invocation, or a loop. Finish each step before taking the next. */
   steps(drawn: Call, isFinal: boolean, caller: Caller): Iterable<Step>;
   completed(call: Call, client: number, completion: Completion): void;
 }

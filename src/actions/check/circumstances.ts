@@ -155,6 +155,6 @@ function faultsAt({ index, time }: Operation, allEvents: readonly Operation[], i
   const last = faults.toSorted((a, b) => a.toNanos - b.toNanos).at(-1);
   if (last !== undefined) return [`${after(last.toNanos)} a fault ended: ${describe(last)}`];
   // Other harnesses record faults that have no known start and stop events.
-  const event = events.findLast(({ f }) => !['topology', 'heal', 'final', 'caveats'].includes(f));
+  const event = events.findLast(({ f }) => !['topology', 'heal', 'final', 'caveats', 'skipped'].includes(f));
   return event === undefined ? [] : [`${after(event.time)} ${describe({ kind: event.f, value: event.value })}`];
 }

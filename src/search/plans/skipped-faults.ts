@@ -114,8 +114,8 @@ function whyUnplanned(kind: FaultKind, system: System, { topology, preset }: Pla
 
 function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
   const { plan, history, coverage } = run;
-  const skip = history.nemesis().find(({ f }) => f === `skip-${kind}`);
-  if (skip !== undefined) return String(skip.value);
+  const recorded = history.nemesis().find(({ f }) => f === 'skipped')?.value;
+  if (isFields(recorded) && kind in recorded) return String(recorded[kind]);
   const starts = history.nemesis().flatMap(({ f, value }) => (f === `start-${kind}` && isFields(value) ? [value] : []));
   if (starts.length === 0 && isCallFault(kind)) return 'it met no call of SQL, Redis or HTTP between servers';
   const isLate = plan.faults.every((one) => one.kind !== kind || one.atMicros >= (plan.durationMicros ?? 0));

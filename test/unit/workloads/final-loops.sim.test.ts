@@ -12,7 +12,7 @@ const hasAll = ({
   ok: (name: 'publish' | 'fetch') => readonly { input: unknown; output: unknown }[];
 }): boolean => ok('publish').every(({ input }) => ok('fetch').some(({ output }) => output === input));
 
-interface Options extends OperationDefinition {
+interface Options extends OperationDefinition<'publish' | 'fetch'> {
   /** Undefined is a timeout. */
   readonly take?: (queue: unknown[]) => unknown;
   readonly check?: Parameters<typeof invariant>[1];

@@ -74,6 +74,6 @@ export function withoutFixedClocks(plan: Plan, { hosts }: Cluster, journal: Jour
   const faults = plan.faults.filter(({ kind }) => kind !== 'clock-offset');
   const reason = faults.length < plan.faults.length ? whyClockIsFixed(hosts.flatMap(({ pids }) => pids)) : undefined;
   if (reason === undefined) return plan;
-  journal.observe('nemesis', 'skip-clock-offset', reason);
+  journal.observe('nemesis', 'skipped', { 'clock-offset': reason });
   return { ...plan, faults };
 }

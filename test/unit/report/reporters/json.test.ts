@@ -129,6 +129,13 @@ test('one document, without the per-system scores that follow from the settings'
         "finished": 5,
         "planned": 10,
       },
+      "tests": [
+        {
+          "expected": null,
+          "name": "spanner",
+          "verdict": "violated",
+        },
+      ],
       "unexpected": [],
       "verdict": "violated",
     }

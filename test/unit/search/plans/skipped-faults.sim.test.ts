@@ -6,7 +6,8 @@ import type { System } from '../../../../src/definition/systems/system.ts';
 import { contentOf } from '../../../../src/definition/tests/define-test.ts';
 import { asServiceTest, completeTest } from '../../../../src/definition/tests/load-test.ts';
 import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
-import type { History } from '../../../../src/history/history.ts';
+import { faultIntervals } from '../../../../src/history/fault-intervals.ts';
+import { History } from '../../../../src/history/history.ts';
 import type { Engine } from '../../../../src/hosts/engine.ts';
 import { type FaultKind, FAULTS } from '../../../../src/nemesis/faults/catalogue.ts';
 import type { Scenario, Step } from '../../../../src/nemesis/scenario.generated.ts';
@@ -14,7 +15,7 @@ import { MODEL_RUNNER } from '../../../../src/runners/model/model-runner.ts';
 import { runnerOf } from '../../../../src/runners/runner-of.ts';
 import { type DrawOptions, drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { simulatePlan } from '../../../../src/search/plans/run-plan.ts';
-import { NO_FAULT, withSkippedFaults } from '../../../../src/search/plans/skipped-faults.ts';
+import { accountForFaults, NO_FAULT, withSkippedFaults } from '../../../../src/search/plans/skipped-faults.ts';
 import { counter } from '../../../../src/workloads/catalogue/objects.ts';
 import { REGISTER } from '../../../helpers/register-system.ts';
 import { unstartedSystem } from '../../../helpers/service-test.ts';
@@ -175,4 +176,15 @@ test('a --nemesis whose partitions cut no link tests nothing', () => {
     verdict: 'vacuous',
     skippedFaults: [{ kind: 'partition', reason: expect.stringContaining('no link') }],
   });
+});
+
+test('a fault that the runner skipped has the recorded reason, and does not count as injected', () => {
+  const [system, options] = scripted('clock-offset');
+  const { run } = simulatePlan(system, drawPlan(system, { ...options, seed: 1 }));
+  const value = { 'clock-offset': 'the clock is fixed' };
+  const history = new History([{ index: 0, time: 0, process: 'nemesis', type: 'info', f: 'skipped', value }]);
+  expect(accountForFaults(system, { ...run, history }).skipped).toEqual([
+    { kind: 'clock-offset', reason: 'the clock is fixed' },
+  ]);
+  expect(faultIntervals(history)).toEqual([]);
 });
