@@ -146,6 +146,8 @@ export type {
   RecordedEffect,
 } from '../definition/invariants/invariant-context.ts';
 export { linearizableModel, type ModelDefinition } from '../definition/model/linearizable-model.ts';
+export { noLogLine, type NoLogLineOptions } from '../definition/servers/no-log-line.ts';
+export type { ExpectedExit, ServerOptions } from '../definition/servers/server-options.ts';
 export { cite, sentence } from '../history/text/sentence.ts';
 
 // Histories, and checks of them

@@ -188,6 +188,7 @@ class Injection {
       wipe: async (host) => {
         await this.#kill(nameOf(host, true));
         await this.#environment.wipe(host.name);
+        this.#environment.record('wipe', host.name);
       },
       restart: async (host, mode) => {
         await this.#kill(nameOf(host, mode !== undefined));

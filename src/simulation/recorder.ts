@@ -43,4 +43,11 @@ export class Recorder {
   observe(who: string, f: string, value: unknown): void {
     this.record(who, 'info', f, value);
   }
+
+  /** Like `observe`, but keeps `output` out of the digest, since the paths in a stack trace differ between machines. */
+  observeOutput(who: string, f: string, value: { readonly output?: readonly string[] }): void {
+    const { output: _, ...portable } = value;
+    const index = this.record(who, 'info', f, portable);
+    this.operations[index] = { ...this.operations[index]!, value };
+  }
 }

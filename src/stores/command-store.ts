@@ -2,12 +2,13 @@ import { command, type CommandOptions } from '../definition/nodes/command.ts';
 import type { LiveRole, RoleContext } from '../definition/nodes/live-role.ts';
 import { defineNode, implementationOf, type NodeDefinition } from '../definition/nodes/node-definition.ts';
 import type { NodeImplementation } from '../definition/nodes/node-implementation.ts';
+import { SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../definition/servers/server-options.ts';
 import { checkOptions } from '../support/unknown-name-error.ts';
 
 export type ServerSettings = Readonly<Record<string, string | number>>;
 
 /** The options that stores share. An unknown option throws `UnknownNameError`, and an invalid value `TypeError`. */
-export interface StoreOptions {
+export interface StoreOptions extends ServerOptions {
   /** Number of hosts. */
   readonly count?: number;
   /** Settings of each server, in its own names and syntax. They override those that capcheck chooses. */
@@ -23,7 +24,7 @@ type Launcher = CommandOptions &
 
 /** @param others the store's own options, as for `checkOptions` */
 export function checkStoreOptions(name: string, options: StoreOptions, others: object = {}): void {
-  checkOptions(name, options, { count: undefined, settings: undefined, ...others });
+  checkOptions(name, options, { ...SERVER_OPTIONS, count: undefined, settings: undefined, ...others });
   const { count = 1, settings = {} } = options;
   if (!Number.isInteger(count) || count < 1)
     throw new TypeError(`${name}(): count must be a positive integer, not ${JSON.stringify(count)}`);
@@ -47,12 +48,13 @@ export function commandStore(
     ...launcher
   }: Launcher,
 ): NodeDefinition {
-  if (launcher.count !== undefined) checkOptions<object>(name, options, { settings: undefined });
+  if (launcher.count !== undefined) checkOptions<object>(name, options, { ...SERVER_OPTIONS, settings: undefined });
   checkStoreOptions(name, options);
   const servers = command(argv, { cwd: 'data', count: options.count ?? 3, ...launcher });
   const node = implementationOf(servers);
   return defineNode({
     ...node,
+    ...serverOptionsOf(`${name}()`, options),
     live: { ...node.live!, faults, tools, assumesSingleFaults },
     isStore: true,
     fileSystem,

@@ -19,7 +19,9 @@ export async function showExperiments(opened: OpenedCase, terminal: Terminal): P
   const failure = await loadFailureCase(opened);
   const { run, result } = failure;
   const analysis = analysisOf(system.claim.guarantees, run.history);
-  if (!analysis?.causes.length) throw new UsageError(`${path} violates nothing.`);
+  if (result.claimResult.verdict !== 'violated') throw new UsageError(`${path} violates nothing.`);
+  if (!analysis?.causes.length)
+    throw new UsageError(`${path} has no race to shrink or explain; "capcheck replay" shows how its server dies.`);
   const lines = analysis.causes.flatMap(([finding], i) => [
     ...findingAsMarkdown(finding!).split('\n'),
     `reproduce this one experiment: ${caseCommand(system, 'replay', causeFile(path, run.plan, i))}`,

@@ -2,6 +2,7 @@ import { relative } from 'node:path';
 import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
 import { byFinding, nextBaseline } from '../../checkers/atomicity/baseline.ts';
 import { describeGaps, whyVacuous } from '../../checkers/atomicity/gaps.ts';
+import { NO_UNEXPECTED_EXIT } from '../../definition/servers/no-unexpected-exit.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import { writeBaseline } from '../../definition/tests/baseline-file.ts';
 import { countOf } from '../../history/text/plain-text.ts';
@@ -21,11 +22,12 @@ export async function updateBaseline(
 ): ReturnType<typeof finish> {
   const run = finished.lastRun?.run;
   const analysis = run && analysisOf(systemNamed(finished.systems, run.plan.system).claim.guarantees, run.history);
-  const problem = analysis && (describeGaps(analysis)[0] ?? whyVacuous(analysis));
+  const hasDied = finished.lastRun?.result.claimResult.guarantees.some(({ name }) => name === NO_UNEXPECTED_EXIT);
+  const problem = hasDied ? 'a server died' : analysis && (describeGaps(analysis)[0] ?? whyVacuous(analysis));
   if (analysis?.baseline === undefined || problem !== undefined || finished.ended !== 'complete') {
     const { summary, code } = await finish(finished, reporters, terminal);
     terminal.err(`capcheck: the baseline was not updated: ${problem ?? 'the experiments did not finish'}.\n`);
-    return { summary, code: Math.max(code, exitCodeOf('unknown')) };
+    return { summary, code: hasDied ? code : Math.max(code, exitCodeOf('unknown')) };
   }
   const baseline = nextBaseline(analysis, analysis.baseline);
   writeBaseline(baseline);

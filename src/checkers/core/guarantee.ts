@@ -46,6 +46,8 @@ export interface Guarantee {
   readonly assumesSingleFaults?: boolean;
   /** Set if a result is `vacuous` whenever this guarantee is, although others hold. A test's own guarantees are. */
   readonly isRequired?: true;
+  /** Set if results list it only when it is violated, so that it never makes a run pass. */
+  readonly isImplicit?: true;
   /** Set if it checks what a system does when it must choose between consistency and availability. */
   readonly choice?: ChoiceTest;
   /** Set if it is an instance of one of the properties by which reports compare systems. */

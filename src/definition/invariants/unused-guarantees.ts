@@ -46,7 +46,7 @@ export function refuseUnusedGuarantees(
   { exports, definitions }: Loaded,
   used: readonly Guarantee[],
 ): void {
-  const checksNothing = used.every(({ name }) => name === RECOVERY.name);
+  const checksNothing = used.every(({ name, isImplicit }) => isImplicit ?? name === RECOVERY.name);
   const isOwn = ({ place }: Definition): boolean => place?.startsWith(`${relative('.', realpathSync(file))}:`) === true;
   const exported = Object.values(exports)
     .flat()

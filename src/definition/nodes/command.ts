@@ -1,5 +1,6 @@
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { writeFiles } from '../../support/write-files.ts';
+import { SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
 import { graceOf } from './grace.ts';
 import type { Argv, HostContext, ProcessCommand, RoleContext, RoleHooks, StartContext } from './live-role.ts';
 import { checkMigrations, type MigrationOptions } from './migrations.ts';
@@ -9,7 +10,7 @@ import { checkWorkingFolder } from './working-folder.ts';
 type Texts = Readonly<Record<string, string>>;
 type Commands = Argv | ((context: StartContext) => Argv | readonly Argv[]);
 
-export interface CommandOptions extends RoleHooks, MigrationOptions {
+export interface CommandOptions extends RoleHooks, MigrationOptions, ServerOptions {
   /** Number of hosts that run the command. Default: 1. */
   readonly count?: number;
   /**
@@ -35,6 +36,7 @@ export interface CommandOptions extends RoleHooks, MigrationOptions {
 }
 
 const OPTIONS = {
+  ...SERVER_OPTIONS,
   count: undefined,
   env: undefined,
   files: undefined,
@@ -55,7 +57,7 @@ const OPTIONS = {
 };
 
 /**
- * A program in any language, unmodified. It must stay in the foreground, and restarts half a second after it exits.
+ * A program in any language, unmodified. It must stay in the foreground: an exit fails the run, unless it is expected.
  * docs/reference/simulated-commands.md describes how it is simulated.
  *
  * @param argv the program and its arguments; or a function that returns them, or one such list for each process of a host
@@ -105,6 +107,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
     return lists.map((list) => ({ argv: list, env: variables, inheritsEnv: true, cwd, refusesRoot }));
   };
   return defineNode({
+    ...serverOptionsOf('command()', options),
     count,
     configuration: [env, files, ...versions, ...migrate].map(describeSetting),
     ...(aliases && { aliases }),

@@ -2,6 +2,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { Refused } from '../clients/client-errors.ts';
+import { SERVER_OPTIONS } from '../servers/server-options.ts';
 import { functionNameOf } from '../tests/call-types.ts';
 import { InvalidResultError } from '../tests/service-error.ts';
 import type { ClientContext, ClientFunctions } from '../tests/test-definition.ts';
@@ -37,6 +38,7 @@ export function library<Exports extends object = object>(
   options: Omit<NodeOptions, 'args' | 'cwd' | 'aliases'> = {},
 ): LibraryNode<NoInfer<Exports>> {
   checkOptions('library', options, {
+    ...SERVER_OPTIONS,
     count: undefined,
     env: undefined,
     graceMillis: undefined,

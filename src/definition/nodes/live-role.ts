@@ -1,4 +1,5 @@
 import type { Random } from '../../workloads/random.ts';
+import type { ExpectedExit } from '../servers/server-options.ts';
 
 /** The default size of a host's disk. */
 export const DISK_MEBIBYTES = 1_024;
@@ -85,6 +86,8 @@ export interface FaultOptions<Started = unknown> {
   readonly repeatMillis?: number;
   /** Timeout for one call of `start` or `stop`. Default: 30,000. */
   readonly timeoutMillis?: number;
+  /** For a fault that makes its host exit: the exits that do not fail the run while it lasts, as for `command()`. */
+  readonly expectedExits?: true | readonly ExpectedExit[];
   /** Begins the fault. If it throws, times out or returns `false`, the fault does not count as tested. */
   readonly start: (context: FaultContext) => Promise<Started | false> | Started | false;
   /**

@@ -3,11 +3,15 @@ import type { Future } from '../../simulation/future.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { StoreSessions } from '../../simulation/operating-system.ts';
 import type { Protocol } from '../calls/protocol.ts';
+import type { ServerOptions } from '../servers/server-options.ts';
 import type { LiveRole } from './live-role.ts';
 import type { Snapshot } from './snapshot.ts';
 
+/** The home folder of a simulated Node process, which is also its data folder. */
+export const HOME = '/home/simulated';
+
 /** The content of a `NodeDefinition`: how its hosts are simulated, and how they run live. */
-export interface NodeImplementation {
+export interface NodeImplementation extends ServerOptions {
   /** Number of hosts. Role `api` gives the host `api` if this is 1, and `api1`, `api2` and so on otherwise. */
   readonly count: number;
   /** The names of the hosts, instead of those that follow from the role. */

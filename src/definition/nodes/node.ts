@@ -6,19 +6,20 @@ import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { nodeArgv } from '../../support/processes.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
+import { SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import { graceOf } from './grace.ts';
 import type { StartContext } from './live-role.ts';
 import { checkMigrations, type MigrationOptions } from './migrations.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
-import type { NodeImplementation } from './node-implementation.ts';
+import { HOME, type NodeImplementation } from './node-implementation.ts';
 import { Replacements } from './replacements.ts';
 import { checkWorkingFolder, workingFolder } from './working-folder.ts';
 
 /** Makes jiti follow the `paths` of tsconfig.json. */
 const JITI_PATHS = { JITI_TSCONFIG_PATHS: 'true' };
 
-export interface NodeOptions extends MigrationOptions {
+export interface NodeOptions extends MigrationOptions, ServerOptions {
   /** Number of hosts that run the program. Default: 1. */
   readonly count?: number;
   /** The whole environment, beside `HOME`, `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
@@ -50,7 +51,7 @@ export interface NodeOptions extends MigrationOptions {
 }
 
 /**
- * A Node program, unmodified. It restarts half a second after it exits.
+ * A Node program, unmodified. An exit fails the run, unless it is expected; the program restarts half a second later.
  *
  * @param entry the main module, relative to the test file: CommonJS, ESM or TypeScript
  * @throws RangeError if `count`, `graceMillis` or `maxSteps` is not a positive integer; TypeError if `upgrade` is not a path, or
@@ -65,6 +66,7 @@ export interface NodeOptions extends MigrationOptions {
  */
 export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
   checkOptions('node', options, {
+    ...SERVER_OPTIONS,
     count: undefined,
     env: undefined,
     cwd: undefined,
@@ -110,7 +112,10 @@ export function nodeProcess(
       if (existsSync(file)) return realpathSync(file);
       throw new ServiceError(`${who}: file not found: ${file}. The path of ${callee}() is relative to the test file.`);
     });
+  const server = serverOptionsOf(`${callee}("${entry}")`, options);
+  const envWith = (data: string): typeof env => (server.logFiles.length === 0 ? env : { CAPCHECK_DATA: data, ...env });
   return {
+    ...server,
     count,
     configuration: [env, options.args?.join(' '), migrate],
     graceMillis,
@@ -128,7 +133,7 @@ export function nodeProcess(
         boot(machine) {
           const { version } = machine.host;
           if (upgrade !== undefined && version > 1) machine.host.observe('upgrade', { to: upgrade });
-          machine.spawn({ ...launch(files[version - 1]!), env, maxSteps, cwd: folder, ...hook });
+          machine.spawn({ ...launch(files[version - 1]!), env: envWith(HOME), maxSteps, cwd: folder, ...hook });
         },
       };
     },
@@ -151,7 +156,12 @@ export function nodeProcess(
         return [
           {
             argv: [...argvOf(main, file), ...args],
-            env: { HOSTNAME: host.name, NODE_ENV: 'production', ...(isTypeScript(entry) && JITI_PATHS), ...env },
+            env: {
+              HOSTNAME: host.name,
+              NODE_ENV: 'production',
+              ...(isTypeScript(entry) && JITI_PATHS),
+              ...envWith(host.data),
+            },
             cwd,
           },
         ];

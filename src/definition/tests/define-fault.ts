@@ -4,6 +4,7 @@ import { PRESETS, STARTUP } from '../../nemesis/preset.ts';
 import { SCHEDULE_NAMES } from '../../nemesis/schedules/catalogue.ts';
 import { checkOptionNames } from '../../support/unknown-name-error.ts';
 import type { DefinedFault, FaultOptions } from '../nodes/live-role.ts';
+import { serverOptionsOf } from '../servers/server-options.ts';
 
 const NAME = /^(?!custom-)[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/;
 
@@ -26,7 +27,16 @@ const NAME = /^(?!custom-)[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/;
  * ```
  */
 export function defineFault<Started>(options: FaultOptions<Started>): DefinedFault {
-  checkOptionNames('defineFault()', options, ['name', 'targets', 'repeatMillis', 'timeoutMillis', 'start', 'stop']);
+  checkOptionNames('defineFault()', options, [
+    'name',
+    'targets',
+    'repeatMillis',
+    'timeoutMillis',
+    'expectedExits',
+    'start',
+    'stop',
+  ]);
+  serverOptionsOf('defineFault()', options);
   const { name, targets = 'leader', repeatMillis, timeoutMillis, start, stop } = options;
   const invalid = (problem: string): Error => new TypeError(`fault "${name}": ${problem}.`);
   if (typeof name !== 'string' || !NAME.test(name))

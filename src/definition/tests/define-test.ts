@@ -10,6 +10,8 @@ import type { UntypedCalls } from '../../workloads/workload.ts';
 import { invariant } from '../invariants/invariant.ts';
 import { linearizableModel } from '../model/linearizable-model.ts';
 import { checkSecrets } from '../secrets/secrets.ts';
+import { logPatternsOf } from '../servers/log-watcher.ts';
+import { NO_UNEXPECTED_EXIT } from '../servers/no-unexpected-exit.ts';
 import type { ClientCalls } from './call-types.ts';
 import { definedKindsOf, faultNamesOf, ownFaultsOf } from './defined-faults.ts';
 import { finalQueriesOf } from './final-queries.ts';
@@ -215,10 +217,14 @@ function checkGuarantees(definition: TestContent): void {
       `"guarantees" must be a list of guarantees, such as [invariant(name, check)], or a function that returns one.`,
     );
   const all = new Set([RECOVERY, ...(typeof workload === 'string' ? [] : workload.guarantees), ...guarantees]);
-  const names = [...all].map(({ name }) => name);
+  const names = [NO_UNEXPECTED_EXIT, ...[...all].map(({ name }) => name)];
   const repeated = names.find((name, i) => names.indexOf(name) < i);
   if (repeated !== undefined) throw new TypeError(`two guarantees are named "${repeated}"; rename one.`);
   finalQueriesOf(definition);
+  for (const { roles = [] } of logPatternsOf(definition)) {
+    if (hasPrograms(definition)) throw new TypeError('noLogLine() does not apply to tests of maelstromNode().');
+    for (const role of roles) requireKnown('role', role, Object.keys(definition.nodes));
+  }
 }
 
 function checkCommonOptions(definition: TestContent): void {

@@ -3,9 +3,12 @@ import { withoutUnsentEffects } from '../../checkers/core/operations/unsent-requ
 import { required, unlessUntested, vacuousIf, withFirstRequired } from '../../checkers/core/untested.ts';
 import { PROBE, PROBE_OBSERVATION } from '../../checkers/recovery/probes.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
+import { describeCode, type Exit } from '../../history/text/exit.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
 import { buildTopology, type Topology, zonePlace } from '../../simulation/topology.ts';
 import type { Workload } from '../../workloads/workload.ts';
+import { LOG_MATCH, LOG_SEARCH, type LogMatch } from '../servers/log-watcher.ts';
+import { noUnexpectedExit } from '../servers/no-unexpected-exit.ts';
 import type { System } from '../systems/system.ts';
 import { definedKindsOf, faultNamesOf } from './defined-faults.ts';
 import { allHosts, hasPrograms, hostsOf, type ServiceTest, type Test } from './test.ts';
@@ -21,6 +24,14 @@ export type TestBasics = Required<
 export const TEST_OPERATIONS = 120;
 const NO_GUARANTEES =
   'no result is checked, since the test has no "guarantees"; add some, or an empty list to check only recovery';
+
+/** The wording of the observations that the runners of services record. */
+export const SERVER_OBSERVATIONS: NonNullable<Workload['observations']> = {
+  [PROBE]: PROBE_OBSERVATION,
+  exit: { describe: (value) => `exits with ${describeCode((value as Exit).code)}` },
+  [LOG_MATCH]: { describe: (value) => `logs "${(value as LogMatch).output[0]}"` },
+  [LOG_SEARCH]: { describe: () => 'reaches the end of its logs' },
+};
 
 /** The fields of `defineSystem` that all runners share. `build` only checks that a plan has the test's nodes. */
 export function describeTest(test: Test): TestBasics {
@@ -69,13 +80,15 @@ function guaranteesOf(workload: Workload, own: readonly Guarantee[]): readonly G
   return [...withFirstRequired(workload.guarantees), ...own.map(required)];
 }
 
-/** The workload of a test of services with all its guarantees: the workload's, the test's own, and `RECOVERY`. */
-export function withAllGuarantees({ workload, guarantees, statesGuarantees, singleRequests }: ServiceTest): Workload {
-  const observations = { ...workload.observations, [PROBE]: PROBE_OBSERVATION };
+/** The workload of a test of services with all its guarantees: the workload's, the test's own, and the built-in ones. */
+export function withAllGuarantees(test: ServiceTest): Workload {
+  const { workload, guarantees, statesGuarantees, singleRequests } = test;
+  const exits = noUnexpectedExit(test);
+  const observations = { ...workload.observations, ...SERVER_OBSERVATIONS };
   if (workload.guarantees.length === 0 && !statesGuarantees)
-    return { ...workload, observations, guarantees: [vacuousIf(RECOVERY, () => NO_GUARANTEES)] };
+    return { ...workload, observations, guarantees: [exits, vacuousIf(RECOVERY, () => NO_GUARANTEES)] };
   const others = guaranteesOf(workload, guarantees)
     .filter(({ name }) => name !== RECOVERY.name)
     .map((guarantee) => withoutUnsentEffects(guarantee, singleRequests));
-  return { ...workload, observations, guarantees: unlessUntested(others, [RECOVERY]) };
+  return { ...workload, observations, guarantees: unlessUntested(others, [exits, RECOVERY]) };
 }

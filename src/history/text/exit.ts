@@ -1,6 +1,24 @@
-import { clipped } from './plain-text.ts';
+import { clipped, printable } from './plain-text.ts';
 
 const MAX_LENGTH = 300;
+const MAX_QUOTED_LENGTH = 1_000;
+const LAST_LINES = 24;
+/** Enough for the stacks of a few thousand goroutines. */
+const KEPT_CHARACTERS = 2 ** 21;
+/** Go and Rust print the cause of a crash before a long stack trace. */
+export const PANIC: RegExp = /^(?:panic: |fatal error: |SIG[A-Z]+: |thread '.*panicked at)/;
+/** The middle of a long stack trace or of a printed object, which would push the error out of the last lines. */
+const LONG_INDENTATION = /((?:\n[ \t].*){5})(?:\n[ \t].*){2,}((?:\n[ \t].*){4})/g;
+/** A shell reports the death by a signal as 128 plus the signal's number. These numbers are the same on every Unix. */
+const SIGNALS: Readonly<Record<number, string>> = {
+  132: 'SIGILL',
+  134: 'SIGABRT',
+  136: 'SIGFPE',
+  137: 'SIGKILL',
+  139: 'SIGSEGV',
+  141: 'SIGPIPE',
+  143: 'SIGTERM',
+};
 
 /** The value of the observation `exit`: a process has ended by itself. */
 export interface Exit {
@@ -9,6 +27,50 @@ export interface Exit {
   readonly error?: string;
   /** Otherwise, if the code is not 0: the last line of its standard error that mentions an error. */
   readonly stderr?: string;
+  /** Its last lines on both streams. */
+  readonly output?: readonly string[];
+  /** Set if its host had never been ready. */
+  readonly starting?: true;
+  /** Set if it had got SIGTERM, but did not end in an orderly way. */
+  readonly terminated?: true;
+}
+
+/** Whether a process that got SIGTERM has reported success, or has left the signal to its default action. */
+export function isOrderly(code: number): boolean {
+  return code === 0 || SIGNALS[code] === 'SIGTERM';
+}
+
+/** Keeps the end of a process's output, to describe its exit. */
+export class OutputTail {
+  text = '';
+  #errorLine: string | undefined;
+
+  add(stream: 'stdout' | 'stderr', text: string): void {
+    if (stream === 'stderr') this.#errorLine = errorLineOf(text) ?? this.#errorLine;
+    this.text += text;
+    if (this.text.length > 2 * KEPT_CHARACTERS) this.text = this.text.slice(-KEPT_CHARACTERS);
+  }
+
+  exitWith(code: number): Exit & Required<Pick<Exit, 'output'>> {
+    const lines = this.text.replaceAll(LONG_INDENTATION, '$1\n    …$2').match(/.+/g) ?? [];
+    const panic = lines.findLastIndex((line) => PANIC.test(line));
+    const isCutOff = panic >= 0 && panic < lines.length - LAST_LINES;
+    const shown = isCutOff
+      ? [...lines.slice(panic, panic + LAST_LINES / 2), '…', ...lines.slice(-LAST_LINES / 2)]
+      : lines.slice(-LAST_LINES);
+    const stderr = code === 0 ? undefined : this.#errorLine;
+    return { code, ...(stderr !== undefined && { stderr }), output: shown.map(quotedLine) };
+  }
+}
+
+/** A line of output as a history records it. */
+export function quotedLine(line: string): string {
+  return printable(clipped(line, MAX_QUOTED_LENGTH).replace(/^\t/, '    '));
+}
+
+/** Such as `code 1` or `code 139 (SIGSEGV)`. */
+export function describeCode(code: number): string {
+  return `code ${code}${code in SIGNALS ? ` (${SIGNALS[code]})` : ''}`;
 }
 
 /** An error message as one line of limited length. */
@@ -17,7 +79,7 @@ export function oneLine(message: string): string {
 }
 
 /** The last line of some output that mentions an error. What follows an error is indented or in parentheses. */
-export function errorLineOf(output: string): string | undefined {
+function errorLineOf(output: string): string | undefined {
   const line = output.split('\n').findLast((each) => /^[^\s(]/.test(each) && /error|exception|fatal|panic/i.test(each));
   return line && oneLine(line);
 }
@@ -25,7 +87,7 @@ export function errorLineOf(output: string): string | undefined {
 /** The end of a sentence about an exit, such as ` with code 1: TypeError: x is not a function`. */
 export function describeExit(exit: unknown): string {
   const { code, error, stderr } = Object(exit) as Partial<Exit>;
-  const status = typeof code === 'number' ? ` with code ${code}` : '';
+  const status = typeof code === 'number' ? ` with ${describeCode(code)}` : '';
   if (error !== undefined) return `${status}: ${error}`;
   return stderr === undefined ? `${status}.` : `${status}. Its last logged error: ${stderr}`;
 }

@@ -26,6 +26,8 @@ export type Part =
   | { readonly kind: 'literal'; readonly value: unknown; readonly focus?: number }
   /** The end of a sentence about a failed comparison. Lines begin with `-` if expected, `+` if actual, or a space. */
   | { readonly kind: 'diff'; readonly lines: readonly string[] }
+  /** The end of a sentence that quotes the output of a process. */
+  | { readonly kind: 'output'; readonly lines: readonly string[] }
   | { readonly kind: 'count'; readonly count: number; readonly noun: string }
   | { readonly kind: 'time'; readonly nanos: number }
   | { readonly kind: 'duration' | 'timestamp'; readonly micros: number };
@@ -82,6 +84,8 @@ export function formatPart(part: Part, isSimulated = false): string {
         : clipped(found(part.value), MAX_VALUE_LENGTH);
     case 'diff':
       return ['', '- expected, + actual', ...part.lines].join('\n  ');
+    case 'output':
+      return ['', ...part.lines].join('\n    | ');
     case 'count':
       return countOf(part.count, part.noun);
     case 'time':

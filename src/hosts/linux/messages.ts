@@ -13,6 +13,7 @@ const TYPES = [
   'kill',
   'lose-power',
   'disk', // values: whether a crash waits for a file operation, free pages or -1, whether writes may be short; starts the reports of files
+  'follow', // string: the path of a log file
   'synced', // thread; values: errno or 0
   'failed-pages', // file; values: whether it has data that is only in the cache, since a sync has failed
   'restore-bytes', // file; double: offset; bytes
@@ -34,6 +35,7 @@ const TYPES = [
 
   // From the session.
   'output', // 1 or 2; bytes
+  'log', // the position of its `follow`, from 0; bytes: one write, or the contents of a new file
   'exit', // command; values: exit code, signal or 0
   'listen', // listener; values: port, whether only for IPv6; text: address
   'unlisten', // listener

@@ -1,6 +1,7 @@
+import { noUnexpectedExit } from '../../definition/servers/no-unexpected-exit.ts';
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { Runner, System } from '../../definition/systems/system.ts';
-import { describeTest } from '../../definition/tests/describe-test.ts';
+import { describeTest, SERVER_OBSERVATIONS } from '../../definition/tests/describe-test.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
@@ -14,7 +15,11 @@ export function atomicSystem(
   const system = defineSystem({
     ...describeTest({ ...test, clients: 2 }),
     defaults: { preset: DEFAULT_PRESET, operations: 0 },
-    workload: test.workload,
+    workload: {
+      ...test.workload,
+      observations: { ...test.workload.observations, ...SERVER_OBSERVATIONS },
+      guarantees: [...test.workload.guarantees, noUnexpectedExit(test)],
+    },
     runner: {
       ...runner,
       capabilities: {

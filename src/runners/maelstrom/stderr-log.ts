@@ -1,11 +1,10 @@
+import { PANIC } from '../../history/text/exit.ts';
 import { clipped, printable } from '../../history/text/plain-text.ts';
 
 const MAX_LINE_LENGTH = 2_000;
 const KEPT_LINES = 500;
 const SHOWN_LINES = 10;
 const MAX_SHOWN_LENGTH = 240;
-/** Go and Rust print the cause of a crash before a long stack trace. */
-const PANIC = /^(?:panic: |fatal error: |thread '.*panicked at)/;
 
 /** Splits the standard error of a process into lines, and keeps the last ones. */
 export class StderrLog {

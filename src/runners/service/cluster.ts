@@ -2,6 +2,7 @@ import type { CallLayer } from '../../definition/calls/call-layer.ts';
 import type { Protocol } from '../../definition/calls/protocol.ts';
 import { describeLimit } from '../../definition/limits/limits.ts';
 import type { BootedStore, Machine, PreparedNode } from '../../definition/nodes/node-implementation.ts';
+import type { LogWatcher } from '../../definition/servers/log-watcher.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
 import { runsUserCode, saveCompiledModules } from '../../hosts/node/process/compile.ts';
@@ -21,6 +22,8 @@ export interface ClusterOptions {
   readonly isInterrupted?: boolean;
   /** Receives the output of all hosts as it is written. */
   readonly onOutput?: Chassis['onOutput'];
+  /** By server. */
+  readonly logs?: ReadonlyMap<string, LogWatcher>;
   /** The hosts that fake outside services, by their further names in lower case. */
   readonly aliases?: ReadonlyMap<string, string>;
   /** Gets the traffic between servers. It runs in events of the kernel that belong to no host, and drain no promise jobs. */
@@ -97,6 +100,18 @@ export class Cluster {
   /** Records no further effects. Those of recovery probes have no operation that explains them. */
   ignoreEffects(): void {
     for (const chassis of this.#chassis.values()) chassis.recordsEffects = false;
+  }
+
+  /** Ends the first start of some servers, which excuses their exits. */
+  markReady(servers: readonly string[]): void {
+    for (const { node, processes, tcp } of this.#chassis.values())
+      if (servers.includes(node.name)) processes.markReady(tcp.isListening);
+  }
+
+  /** Adds a line of a log file to the output of a server. */
+  show(server: string, text: string): void {
+    this.#machines.get(this.#simulation.nodeNamed(server))!.host.annotate('log', () => ({ stream: 'stdout', text }));
+    this.#options.onOutput?.(server, 'stdout', text);
   }
 
   /** Whether the server has accepted a connection so far. */
@@ -193,6 +208,7 @@ export class Cluster {
     } finally {
       try {
         for (const machine of this.#machines.values()) machine.stop('end-of-run');
+        for (const logs of this.#options.logs?.values() ?? []) logs.end();
       } finally {
         uninstall();
         saveCompiledModules();
@@ -220,7 +236,7 @@ export class Cluster {
     const known = this.#chassis.get(node);
     if (known !== undefined) return known;
     const tcp = new TcpStack(this.#simulation, node, this.#stacks, this.#options.aliases ?? new Map());
-    const { kernel } = this.#simulation;
+    const { kernel, recorder } = this.#simulation;
     const { onOutput, isInterrupted = false, calls, recordsCalls } = this.#options;
     const to = node.name;
     tcp.tapFor = (from) => (calls?.covers(from, to) ? (transport) => calls.open({ from, to }, transport) : undefined);
@@ -228,7 +244,8 @@ export class Cluster {
       kernel,
       node,
       tcp,
-      processes: new ProcessManager(),
+      processes: new ProcessManager((exit) => node.isFailing || recorder.observeOutput(node.name, 'exit', exit)),
+      logs: this.#options.logs?.get(node.name),
       isInterrupted,
       findsSources: () =>
         calls && recordsCalls

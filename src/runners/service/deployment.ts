@@ -5,6 +5,7 @@ import { possibleWorkersOf } from '../../definition/nodes/workers.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { SimulateOptions } from '../../definition/run.ts';
 import { Redactor } from '../../definition/secrets/redactor.ts';
+import { LogWatcher } from '../../definition/servers/log-watcher.ts';
 import { ownFaultsOf } from '../../definition/tests/defined-faults.ts';
 import { buildTestTopology } from '../../definition/tests/describe-test.ts';
 import { loadTest } from '../../definition/tests/load-test.ts';
@@ -14,6 +15,8 @@ import {
   allHosts,
   hostsOf,
   isAtomic,
+  isSupervised,
+  roleOf,
   type ServiceTest,
   type TestOrigin,
 } from '../../definition/tests/test.ts';
@@ -106,7 +109,16 @@ export class Deployment {
     const seed = plan?.seed ?? 0;
     const output = (this.output = new LastOutput());
     const hasOperator = this.supervised.size > 0 || ownFaultsOf(test).length > 0;
+    const watchLogs = (host: string): LogWatcher => {
+      const node = test.nodes[roleOf(test, host)]!;
+      return new LogWatcher(test, host, node.isStore !== true || isSupervised(node), {
+        record: (f, value) => simulation.recorder.observeOutput(host, f, value),
+        caveat: (text) => simulation.recorder.observe('nemesis', 'caveats', [text]),
+        show: (line) => cluster.show(host, line),
+      });
+    };
     const cluster = new Cluster(simulation, {
+      logs: new Map(allHosts(test).map((host) => [host, watchLogs(host)])),
       // The operator has seen its hosts ready, however soon a fault follows.
       mayNeverStart: plan !== undefined && (plan.isColdStart === true || hasOperator),
       isInterrupted: interrupt,

@@ -3,6 +3,7 @@ import { caveatsOf } from '../../checkers/core/claims/check-claim.ts';
 import { describeCommonError, describeKindsWithout } from '../../checkers/core/untested.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
+import { noUnexpectedExit } from '../../definition/servers/no-unexpected-exit.ts';
 import { functionNameOf } from '../../definition/tests/call-types.ts';
 import { ErrorWithLogs } from '../../definition/tests/error-with-logs.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
@@ -89,9 +90,12 @@ export function checkPreflight(test: ServiceTest, run: (options: SimulateOptions
   const { history, waits = [], output = [] } = run({ keepsOutput: true });
   const problems = problemsOf(history);
   if (problems.length === 0) return checkResults(test, history);
+  const exits = noUnexpectedExit(test);
+  // A server that dies is a finding, which the seeds report with a case.
+  if (exits.check(history).verdict === 'violated') return;
   const lines = [
     ...problems.map((problem) => `  ${problem}`),
-    ...[...caveatsOf(history), ...waits].map((note) => `  note: ${note}`),
+    ...[...caveatsOf(history), ...exits.notes!(history), ...waits].map((note) => `  note: ${note}`),
     ...(output.length > 0 ? [formatOutput(output).trimStart()] : []),
   ];
   throw new ErrorWithLogs([`test ${test.name} does not work even without faults:`, ...lines].join('\n'), output);

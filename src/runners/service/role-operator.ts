@@ -214,7 +214,9 @@ export class RoleOperator implements Operator {
     const hosts = hostsOf(this.#test, role);
     if (!isSupervised(this.#test.nodes[role]!)) {
       const awaited = hosts.filter((name) => listeners?.includes(name) ?? true);
-      return (yield* awaitStart(this.#test, this.#host, this.#cluster, awaited, listeners === undefined, hosts)).micros;
+      const start = yield* awaitStart(this.#test, this.#host, this.#cluster, awaited, listeners === undefined, hosts);
+      this.#cluster.markReady(hosts);
+      return start.micros;
     }
     const startedAt = this.#host.now();
     const failure = yield* this.#awaitRole(role, this.#options.onStep);
@@ -267,7 +269,7 @@ export class RoleOperator implements Operator {
     for (const waiting = [...this.#remaining(role)]; waiting.length > 0;) {
       const reason = yield* this.#whyNotReady(role, waiting[0]!);
       if (reason === undefined) {
-        waiting.shift();
+        this.#cluster.markReady(waiting.splice(0, 1));
         continue;
       }
       onStep?.(`waiting for ${waiting[0]}: ${reason}${this.#output.latestOf(waiting[0]!)}`);

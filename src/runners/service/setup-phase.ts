@@ -1,6 +1,6 @@
 import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import { describeSetupFailure, type Outcome, SETUP_TIMEOUT_MILLIS } from '../../definition/clients/client-functions.ts';
-import type { ServiceTest } from '../../definition/tests/test.ts';
+import { allHosts, type ServiceTest } from '../../definition/tests/test.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Task } from '../../simulation/task.ts';
@@ -70,6 +70,7 @@ export class SetupPhase {
   *#perform(host: Host, isAfterFaults: boolean): Task<void> {
     const { test, sharedModules, listeners } = this.#options;
     if (listeners !== undefined) yield* awaitStart(test, host, this.#cluster, listeners, false);
+    this.#cluster.markReady(allHosts(test));
     if (test.setup === undefined) return;
     const caller = spawnTestProcess(this.#cluster.machineOf(host), test, sharedModules);
     let outcome = yield* this.#call(host, caller);

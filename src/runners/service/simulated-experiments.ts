@@ -101,6 +101,7 @@ export function withEnvironment(
 
   const perform = function* (host: Host): Task<PromiseSettledResult<void>> {
     if (supervisedRolesOf(test).length === 0) yield* awaitStart(test, host, cluster, allHosts(test), true);
+    cluster.markReady(allHosts(test));
     const listeners = cluster.listeners();
     const { process, load } = spawnTestProcess(cluster.machineOf(host), test, sharedModules);
     const enter = (action: () => void): void => outside(() => void process.call(action));

@@ -57,6 +57,8 @@ const membershipChange = defineFault({
   name: 'membership-change',
   // Longer than `waitUntil`, so that no removal is still being tried during `stop`.
   timeoutMillis: 60_000,
+  // A member stops when it learns of its removal, and again at each restart with its old data.
+  expectedExits: [{ code: 0 }, { code: 1, output: /permanently removed from the cluster/ }],
   async start(context) {
     // etcd refuses a change until its members have been connected for five seconds.
     await waitUntil('the member is removed', async () => {

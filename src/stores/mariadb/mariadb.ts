@@ -2,6 +2,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Argv, LiveHost, Requirement, RoleContext } from '../../definition/nodes/live-role.ts';
 import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { SERVER_OPTIONS, serverOptionsOf } from '../../definition/servers/server-options.ts';
 import { execute } from '../../support/processes.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
@@ -55,7 +56,7 @@ export async function createData({ hosts: [first, ...others] }: RoleContext): Pr
   for (const { data } of others) cpSync(db, join(data, 'db'), { recursive: true });
 }
 
-export interface MariadbOptions extends Pick<StoreOptions, 'settings'>, UrlOption {
+export interface MariadbOptions extends Omit<StoreOptions, 'count'>, UrlOption {
   /**
    * SQL files, dumps of `mariadb-dump` or `mysqldump`, or folders of migrations, relative to the test file. They are applied
    * to the database `test`, in order. Each run begins with the result.
@@ -75,7 +76,7 @@ export interface MariadbOptions extends Pick<StoreOptions, 'settings'>, UrlOptio
  * ```
  */
 export function mariadb(options: MariadbOptions = {}): NodeDefinition {
-  checkOptions('mariadb', options, { settings: undefined, schema: undefined, url: undefined });
+  checkOptions('mariadb', options, { ...SERVER_OPTIONS, settings: undefined, schema: undefined, url: undefined });
   const { schema = [], settings = {} } = options;
   if (options.url !== undefined) {
     const afterReady = ({ hosts, directory }: RoleContext): Promise<void> =>
@@ -90,7 +91,7 @@ export function mariadb(options: MariadbOptions = {}): NodeDefinition {
   const storePort = Number(options.settings?.['port'] ?? 3306);
   const store = commandStore(
     'mariadb',
-    { settings },
+    { ...serverOptionsOf('mariadb()', options), settings },
     {
       argv: ({ host }) => [...serverArgv(host), ...formatFlags({ ...settings, port: host.port(storePort) })],
       count: 1,

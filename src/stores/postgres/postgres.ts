@@ -1,5 +1,6 @@
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
+import { serverOptionsOf } from '../../definition/servers/server-options.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { runningStore, type UrlOption } from '../gateway/node.ts';
 import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
@@ -76,6 +77,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
   const initialData = (directory: string): string => hashSqlFiles(readSqlFiles('postgres', schema, directory));
   const isKept = keepMigrated && (options.count ?? 1) === 1;
   const store: NodeImplementation = {
+    ...serverOptionsOf('postgres()', options),
     count: options.count ?? 1,
     isStore: true,
     ...access,

@@ -62,7 +62,7 @@ async function formCluster({ hosts }: RoleContext): Promise<void> {
  * const nodes = { cache: redisCluster({ settings: { 'cluster-node-timeout': 2000 } }) };
  * ```
  */
-export function redisCluster(options: Pick<StoreOptions, 'settings'> = {}): NodeDefinition {
+export function redisCluster(options: Omit<StoreOptions, 'count'> = {}): NodeDefinition {
   return commandStore('redisCluster', options, {
     argv: SERVER_ARGV,
     count: 2 * SHARDS,

@@ -1,6 +1,7 @@
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { BootedStore, Machine } from '../../definition/nodes/node-implementation.ts';
 import type { Snapshot } from '../../definition/nodes/snapshot.ts';
+import { serverOptionsOf } from '../../definition/servers/server-options.ts';
 import { NotSimulatedError } from '../../definition/tests/service-error.ts';
 import { handlerFor } from '../../hosts/tcp/session.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
@@ -83,6 +84,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
   const save = (host: string): Promise<Snapshot> =>
     saveKeys(host, password ?? options.settings?.['requirepass']?.toString());
   const store = {
+    ...serverOptionsOf('redis()', options),
     count,
     configuration: { password: password ?? options.settings?.['requirepass'] },
     save,

@@ -2,7 +2,6 @@ import { declarationsOf, withDeclarations } from '../../../history/declarations.
 import { History } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import { describeExit } from '../../../history/text/exit.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { withInvariants } from '../invariants.ts';
@@ -25,7 +24,7 @@ export function checkClaim(
   const history = declared(recorded, claim);
   const labels = labelSource(history, claim);
   const availabilityCost = computeAvailabilityCost(history);
-  const guarantees = withInvariants(claim.guarantees, history).map((guarantee) =>
+  const guarantees = listedGuarantees(claim, history).map((guarantee) =>
     resultOf(guarantee, labelVerdict(withoutCertificate(requireVerdict(guarantee, guarantee.check(history))), labels)),
   );
   const notes = new Set(claim.guarantees.flatMap((guarantee) => guarantee.notes?.(history) ?? []));
@@ -47,6 +46,11 @@ export function checkClaim(
   };
 }
 
+function listedGuarantees({ guarantees }: CheckedClaim, history: History): readonly Guarantee[] {
+  const listed = guarantees.filter(({ isImplicit, check }) => !isImplicit || check(history).verdict === 'violated');
+  return withInvariants(listed, history);
+}
+
 /** @throws TypeError if a check, which may be a user's, returned something else than a consistent verdict */
 function requireVerdict({ name }: Guarantee, verdict: Verdict): Verdict {
   const { verdict: kind, anomalies = [], exercised } = Object(verdict) as Record<string, unknown>;
@@ -62,23 +66,18 @@ function requireVerdict({ name }: Guarantee, verdict: Verdict): Verdict {
 const CODING_ERROR = / is not (a function|a constructor|defined|iterable)|Cannot (read|set|destructure) propert/;
 
 /**
- * The recorded caveats, each process that ended by itself, and each kind of operation that ended in a coding error. No
+ * The recorded caveats and each kind of operation that ended in a coding error. No
  * guarantee forbids those, but they are rarely intended.
  */
 export function caveatsOf(history: History): readonly string[] {
   const recorded = history
     .nemesis()
     .flatMap(({ f, value }) => (f === 'caveats' && Array.isArray(value) ? value.map(String) : []));
-  // Errors often differ only in an id, so each process and code has one note, with its first error.
-  const kindOf = ({ process, value }: Operation): string => `${process} ${String(Reflect.get(Object(value), 'code'))}`;
-  const exits = [...groupBy(history.observations('exit'), kindOf).values()].map(
-    ([first]) => `${first!.process} exited by itself${describeExit(first!.value)}`,
-  );
   const thrown = history.operations.filter(({ error }) => typeof error === 'string' && CODING_ERROR.test(error));
   const errors = [...groupBy(thrown, ({ f }) => f)].map(
     ([f, [first]]) => `${f} ended with what looks like a coding error: ${first!.error as string}`,
   );
-  return [...new Set([...recorded, ...exits, ...errors])];
+  return [...new Set([...recorded, ...errors])];
 }
 
 /** The part of a claim that decides verdicts. `operations` may be omitted if the history or no guarantee needs them. */
@@ -108,7 +107,7 @@ export function resultOf({ name, evidence, parameters, isRequired }: Guarantee, 
 export function checkGuarantees(recorded: History, claim: CheckedClaim): readonly GuaranteeResult[] {
   const history = declared(recorded, claim);
   const labels = labelSource(history, claim);
-  return withInvariants(claim.guarantees, history).map((guarantee) => {
+  return listedGuarantees(claim, history).map((guarantee) => {
     const { name, check } = guarantee;
     try {
       return resultOf(guarantee, labelVerdict(check(history), labels));

@@ -18,6 +18,7 @@ typedef enum {
   KILL,
   LOSE_POWER,
   DISK,
+  FOLLOW,
   SYNCED,
   FAILED_PAGES,
   RESTORE_BYTES,
@@ -37,6 +38,7 @@ typedef enum {
   EXCHANGE,
   // From the session.
   OUTPUT,
+  LOG,
   EXIT,
   LISTEN,
   UNLISTEN,

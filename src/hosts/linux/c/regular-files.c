@@ -9,6 +9,7 @@
 #include "failure.h"
 #include "file-times.h"
 #include "isolation.h"
+#include "log-files.h"
 #include "mapped-writes.h"
 #include "messages.h"
 #include "shared.h"
@@ -53,15 +54,17 @@ static void write_to_disk(Thread *thread, FileWrite write, File *file, int64_t s
   if (to <= from || (to < wanted && !has_short_writes())) return answer(thread, -ENOSPC);
   report_mapped_writes(file, from, to);
   Buffer replaced = read_extents(write.copy, from, MIN(to, size));
+  notice_logs();
   // Most writes need no second stop. If such a one fails, undoing it restores bytes that are unchanged.
   if (to < wanted) to = from + execute_up_to(thread, to);
-  else if (waits || write.is_copy || file->copy) to = from + execute_unchanged(thread);
+  else if (waits || file->log || write.is_copy || file->copy) to = from + execute_unchanged(thread);
   if (to <= from) return free(replaced.bytes);
   mark_modified(file);
   update_copy(file, from, to);
   use_pages(needed_pages);
   Message message = {.type = WRITE, .id = handle, .values = {descriptor_key(thread, write.fd)}};
   report_range(message, from, to, size, replaced);
+  if (file->log) report_log(file, write.copy, from, to);
   // A synchronous write covers only its own pages.
   if (syncs) request_sync(thread, write.fd, file, from, to);
   else if (waits) offer_crash_after(thread);

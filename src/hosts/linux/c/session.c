@@ -13,6 +13,7 @@
 #include "isolation.h"
 #include "kill.h"
 #include "launch.h"
+#include "log-files.h"
 #include "machine.h"
 #include "mapped-times.h"
 #include "mapped-writes.h"
@@ -86,6 +87,7 @@ static void step(const char *bytes, size_t length) {
   int64_t wake = run_until_idle(seed, start);
   stop_watchdog();
   notice_mapped_writes();
+  notice_logs();
   if (is_isolated()) report_closed_sockets();
   double wake_micros = wake == NEVER ? (double)INFINITY : (wake + MICROSECOND - 1) / MICROSECOND;
   emit((Message){.type = IDLE, .values = {stop_count() - earlier_stops, is_busy()}, .length = sizeof wake_micros},
@@ -137,6 +139,8 @@ static void handle(Message message, char *bytes) {
     simulate_disk();
     expect_crash(values[0]);
     return limit_space(values[1], values[2]);
+  case FOLLOW:
+    return follow_log(bytes);
   case FAILED_PAGES:
     held_as(message.id)->file->has_failed_pages = values[0];
     return;

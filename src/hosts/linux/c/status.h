@@ -34,6 +34,8 @@ typedef struct File {
   int handle;
   // Whether it has data that is only in the cache, since a sync has failed.
   bool has_failed_pages;
+  // Its position among the log files, from 1; 0 for any other file.
+  int log;
   // Set by disk-space.c.
   Buffer reservations;
   // Set by mapped-writes.c.

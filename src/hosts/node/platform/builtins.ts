@@ -1,13 +1,13 @@
 import type * as AsyncHooks from 'node:async_hooks';
 import { createRequire } from 'node:module';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
+import { HOME } from '../../../definition/nodes/node-implementation.ts';
 import { outside, type ProcessContext } from '../process/context.ts';
 import { createConsole } from './console.ts';
 import { createCrypto } from './crypto.ts';
 import { createDns } from './dns.ts';
 import { settingsOf } from './environment.ts';
 import { createFs } from './fs/module.ts';
-import { HOME } from './fs/real-files.ts';
 import { createHttp, createHttps } from './http.ts';
 import { createDgram } from './net/dgram.ts';
 import { createTls } from './net/tls.ts';

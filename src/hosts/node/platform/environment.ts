@@ -1,5 +1,5 @@
+import { HOME } from '../../../definition/nodes/node-implementation.ts';
 import type { ProcessContext } from '../process/context.ts';
-import { HOME } from './fs/real-files.ts';
 
 /**
  * The prototype of `process.env`, which converts each assigned value to a string. `process.env` is not itself the

@@ -1,9 +1,11 @@
 import type {
   Machine,
   OutputStream,
+  ProcessExit,
   ProcessOptions,
   SocketCounts,
 } from '../../../definition/nodes/node-implementation.ts';
+import type { LogWatcher } from '../../../definition/servers/log-watcher.ts';
 import type { Disk } from '../../../simulation/disk.ts';
 import type { TcpStack } from '../../tcp/stack.ts';
 
@@ -13,6 +15,9 @@ export interface Cancellable {
 
 /** A machine as its processes see it. */
 export interface Hardware extends Machine {
+  readonly logs: LogWatcher | undefined;
+  /** Records the end of a process that has got SIGTERM. */
+  recordShutdown(exit: ProcessExit, cwd: string): void;
   readonly tcp: TcpStack;
   readonly disk: Disk;
   /** Whether writes to sockets are to name the line of code that causes them, which is slow. */

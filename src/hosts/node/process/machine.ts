@@ -4,10 +4,12 @@ import type {
   Connection,
   ConnectionHandler,
   OutputStream,
+  ProcessExit,
   ProcessOptions,
   SimulatedProcess,
   StopReason,
 } from '../../../definition/nodes/node-implementation.ts';
+import type { LogWatcher } from '../../../definition/servers/log-watcher.ts';
 import { effectReader } from '../../../history/effects.ts';
 import { CLOCK_START_MICROS, EPOCH_MICROS } from '../../../simulation/clock.ts';
 import type { Disk } from '../../../simulation/disk.ts';
@@ -28,6 +30,7 @@ export interface Chassis {
   readonly node: Node;
   readonly tcp: TcpStack;
   readonly processes: ProcessManager;
+  readonly logs: LogWatcher | undefined;
   /** See `SimulateOptions.interrupt`. */
   readonly isInterrupted: boolean;
   readonly findsSources: Hardware['findsSources'];
@@ -47,6 +50,7 @@ export class BootedMachine implements Hardware {
   readonly tcp: TcpStack;
   readonly disk: Disk;
   readonly processes: ProcessManager;
+  readonly logs: LogWatcher | undefined;
   readonly findsSources: () => boolean;
   /** Whether `logEvent` has an effect. */
   readonly isLogged: boolean;
@@ -72,6 +76,7 @@ export class BootedMachine implements Hardware {
     this.isLogged = chassis.kernel.log !== undefined;
     this.isInterrupted = chassis.isInterrupted;
     this.processes = chassis.processes;
+    this.logs = chassis.logs;
     this.#chassis = chassis;
     this.tcp.boot({ schedule: (action) => this.#notify(action), noteLimit: (name) => this.noteLimit(name) });
   }
@@ -134,8 +139,14 @@ export class BootedMachine implements Hardware {
     const text = stripVTControlCharacters(written);
     this.host.annotate('log', () => ({ stream, text }));
     if (stream === 'stdout' && this.#chassis.recordsEffects) this.#readEffects(text);
+    this.logs?.write(stream, text);
     this.processes.recordOutput(stream, text);
     this.#chassis.onOutput?.(this.host.name, stream, text);
+  }
+
+  recordShutdown(exit: ProcessExit, cwd: string): void {
+    this.host.observe('shutdown', { code: exit.code });
+    this.processes.recordShutdown(exit, cwd);
   }
 
   noteLimit(name: string): void {

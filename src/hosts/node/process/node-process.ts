@@ -249,7 +249,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
       if (!this.isAlive) return;
       code = exitCodeOf(own);
     }
-    if (this.#hasGotSignal) outside(() => this.machine.host.observe('shutdown', { code }));
+    if (this.#hasGotSignal) outside(() => this.machine.recordShutdown({ ...exit, code }, this.options.cwd));
     this.#end(true);
     exhaustSteps();
     this.machine.after(0, () => this.#onExit({ ...exit, code }));

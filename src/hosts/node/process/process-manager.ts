@@ -1,7 +1,7 @@
 import { inspect, stripVTControlCharacters } from 'node:util';
 import type { OutputStream, ProcessExit, ProcessOptions } from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { errorLineOf, type Exit, oneLine } from '../../../history/text/exit.ts';
+import { type Exit, isOrderly, oneLine, OutputTail } from '../../../history/text/exit.ts';
 import { excerptOf } from '../../../history/text/last-output.ts';
 import { describeError } from './call-stack.ts';
 import type { Hardware } from './context.ts';
@@ -28,15 +28,29 @@ export class ProcessManager {
   #hasEverStarted = false;
   #failedStarts = 0;
   #lastFailure: ServiceError | undefined = undefined;
-  #output = '';
+  #output = new OutputTail();
   #processes: readonly ManagedProcess[] = [];
   readonly #terminated = new WeakSet<ManagedProcess>();
-  #errorLine: string | undefined = undefined;
+  readonly #record: (exit: Exit) => void;
+  #wasReady = false;
 
-  /** Keeps the output of a start, for error messages. */
+  constructor(record: (exit: Exit) => void) {
+    this.#record = record;
+  }
+
   recordOutput(stream: OutputStream, text: string): void {
-    if (stream === 'stderr') this.#errorLine = errorLineOf(text) ?? this.#errorLine;
-    if (!this.#hasEverStarted) this.#output += text;
+    this.#output.add(stream, text);
+  }
+
+  /** Ends the first start of the host. If it listens, a later exit is a death, and no failure to start. */
+  markReady(isListening: boolean): void {
+    this.#wasReady = true;
+    this.#hasEverStarted ||= isListening;
+  }
+
+  /** Records an exit after SIGTERM as a death, unless it was orderly. */
+  recordShutdown(exit: ProcessExit, cwd: string): void {
+    if (!isOrderly(exit.code)) this.#record({ ...this.#summaryOf(exit, cwd), terminated: true });
   }
 
   /** Calls `start`, and again after each exit unless the options have `onExit`. */
@@ -46,11 +60,11 @@ export class ProcessManager {
     start: (pid: number, onExit: (exit: ProcessExit) => void) => Process,
   ): Process {
     const isFirst = this.#starts === 0;
-    this.#output = '';
-    this.#errorLine = undefined;
+    this.#output = new OutputTail();
+    machine.logs?.flush();
     const process: Process = start(FIRST_PID + this.#starts++, (exit) => {
       if (options.onExit !== undefined) return options.onExit(exit);
-      machine.host.observe('exit', { ...this.#summaryOf(exit, options) });
+      this.#record(this.#summaryOf(exit, options.cwd));
       if (exit.code === 0) this.#hasEverStarted = true;
       else if (!this.#hasEverStarted) {
         this.#failedStarts++;
@@ -84,11 +98,13 @@ export class ProcessManager {
     if (this.#lastFailure && !this.#hasEverStarted && this.#failedStarts >= MIN_FAILED_STARTS) throw this.#lastFailure;
   }
 
-  #summaryOf({ code, error }: ProcessExit, { cwd }: ProcessOptions): Exit {
+  #summaryOf({ code, error }: ProcessExit, cwd: string): Exit {
     // The history must be equal in another folder.
-    const portable = (text: string): string => oneLine(stripVTControlCharacters(text).replaceAll(cwd, '.'));
-    if (error !== undefined) return { code, error: portable(summarize(error)) };
-    return code === 0 || this.#errorLine === undefined ? { code } : { code, stderr: portable(this.#errorLine) };
+    const portable = (text: string): string => stripVTControlCharacters(text).replaceAll(cwd, '.');
+    const { stderr, output } = this.#output.exitWith(code);
+    const cause =
+      error === undefined ? stderr && { stderr: portable(stderr) } : { error: oneLine(portable(summarize(error))) };
+    return { code, ...cause, ...(!this.#wasReady && { starting: true }), output: output.map(portable) };
   }
 
   #failureOf(
@@ -96,7 +112,7 @@ export class ProcessManager {
     { entry = 'its process' }: ProcessOptions,
     { code, error }: ProcessExit,
   ): ServiceError {
-    const details = error === undefined ? excerptOf(this.#output).join('\n') : describeError(error);
+    const details = error === undefined ? excerptOf(this.#output.text).join('\n') : describeError(error);
     const summary = `${host.name}: cannot start ${entry}: it exited with code ${code}.`;
     return new ServiceError(`${summary}\n${details}`.trimEnd(), { cause: error });
   }

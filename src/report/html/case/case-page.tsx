@@ -43,7 +43,8 @@ export function caseContent(
   const who = [result.system, ...(result.variant === null ? [] : [result.variant])].join(' ');
   const title = `${what} in ${who}, seed ${result.seed} · capcheck`;
   const analysis = analysisOf(system?.claim.guarantees ?? [], view.history);
-  if (analysis !== undefined)
+  // Without a cause, the violation is the death of a server.
+  if (analysis !== undefined && (analysis.causes.length > 0 || view.witness === undefined))
     return { title, body: <ExperimentsPage view={view} failure={failure} analysis={analysis} isAlone={isAlone} /> };
   return pageOf(
     title,

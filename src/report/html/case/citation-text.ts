@@ -33,7 +33,8 @@ export function sentenceSpans(parts: readonly Part[], isSimulated: boolean): rea
   if (first === undefined) return [];
   const text = startsWithWord(parts[0]!) ? first.text.charAt(0).toUpperCase() + first.text.slice(1) : first.text;
   const last = parts.findLast(({ kind }) => kind !== 'entries');
-  const isEnded = last?.kind === 'diff' || (last?.kind === 'text' && '.!?'.includes(last.text.slice(-1)));
+  const isEnded =
+    (last !== undefined && 'lines' in last) || (last?.kind === 'text' && '.!?'.includes(last.text.slice(-1)));
   return [{ ...first, text }, ...rest, ...(isEnded ? [] : [{ text: '.', indices: [] }])];
 }
 

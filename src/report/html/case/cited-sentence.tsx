@@ -17,6 +17,12 @@ export function CitedSentence({ view, parts }: CitedSentenceProps): VNode {
   const content = sentenceSpans(parts, isSimulated).map(({ text, indices }, at) => {
     const part = parts[at];
     if (part?.kind === 'diff') return <Diff key="diff" lines={part.lines} />;
+    if (part?.kind === 'output')
+      return (
+        <code key="output" class="diff">
+          {part.lines.join('\n')}
+        </code>
+      );
     const rows = [...new Set(indices.flatMap((index) => citations.firstIndexOf(index) ?? []))];
     // A bare reference to a row that the sentence already links to adds nothing.
     const shown = text === '' ? rows.filter((row) => !linked.has(row)).slice(0, MAX_REFERENCES) : rows;

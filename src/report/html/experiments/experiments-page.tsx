@@ -11,7 +11,7 @@ import {
 import { asSentence, countOf, words } from '../../../history/text/plain-text.ts';
 import { causeFile } from '../../../search/cases/cause-file.ts';
 import { caseCommand } from '../../command-line.ts';
-import { CaseFacts } from '../case/case-facts.tsx';
+import { CaseFacts, Verdicts } from '../case/case-facts.tsx';
 import { Breadcrumb, headlineOf, Notes } from '../case/case-header.tsx';
 import type { CaseView } from '../case/case-view.ts';
 import type { FailureCase } from '../report-view.ts';
@@ -59,6 +59,7 @@ export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlon
         <ExperimentMatrix analysis={analysis} />
         <Notes view={view} claimResult={result.claimResult} />
       </section>
+      {view.guarantees.length > 1 && <Verdicts view={view} />}
       <CaseFacts view={view} />
     </main>
   );

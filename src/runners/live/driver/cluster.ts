@@ -273,7 +273,6 @@ export class Cluster {
       const reason = await whyNotReady().catch((error: unknown) => describeReadyError(role, error));
       if (reason === undefined) break;
       report(`waiting for ${name}: ${reason}`);
-      // By now, its last output has arrived.
       const exits = host.exits.slice(exitsBefore);
       await sleep(POLL_MILLIS);
       // After a migration has failed halfway, later starts fail with another error.
@@ -281,6 +280,7 @@ export class Cluster {
       if (exits.length >= MAX_EXITS) throw failure(describeExits(MAX_EXITS, exits.at(-1)!.code) + first);
       if (performance.now() >= deadline) throw failure(describeSlowStart(this.test, reason) + first);
     }
+    host.wasReady = true;
     if (this.test.nodes[role]!.isStore === true) this.#readyStores.set(name, host.groups.join());
   }
 

@@ -1,7 +1,6 @@
 import { constants } from 'node:os';
-import { stripVTControlCharacters } from 'node:util';
-import { errorLineOf } from '../../../history/text/exit.ts';
-import { forEachLine, killAfterThisProcess, treeOf } from '../../../support/processes.ts';
+import { type Exit, isOrderly } from '../../../history/text/exit.ts';
+import { killAfterThisProcess, treeOf } from '../../../support/processes.ts';
 import { within } from '../../../support/within.ts';
 import type { Journal } from './journal.ts';
 import type { Launch, Machine, ServerProcess } from './machine.ts';
@@ -15,7 +14,9 @@ export class Host {
   readonly name: string;
   readonly role: string;
   /** One for each time that a process has exited by itself. */
-  readonly exits: { readonly code: number; readonly stderr: string | undefined }[] = [];
+  readonly exits: Exit[] = [];
+  /** Its exits are excused until it is first ready. */
+  wasReady = false;
   /** The version that its next start runs. */
   version = 1;
   /** Whether a fault has damaged one of its files since its disk was last wiped. */
@@ -156,27 +157,18 @@ export class Host {
     const child = this.#machine.spawn(launch);
     this.#children.set(position, child);
     if (launch.quitSignal !== undefined) this.#quitSignals.set(child, launch.quitSignal);
-    child.stdout.setEncoding('utf8').on('data', this.#journal.effectsOf(this.name));
-    let stderr: string | undefined;
-    for (const stream of ['stdout', 'stderr'] as const)
-      forEachLine(child[stream], (line) => {
-        const text = stripVTControlCharacters(line);
-        if (stream === 'stderr') stderr = errorLineOf(text) ?? stderr;
-        this.#journal.output(this.name, stream, text);
-      });
+    const recordExit = this.#journal.follow(this.name, child);
     const onExit = (code: number): void => {
       if (this.#children.get(position) !== child) return;
       this.#children.delete(position);
       if (onEnd !== undefined) return onEnd(code);
-      if (this.#terminated.has(child)) return this.#journal.observe(this.name, 'shutdown', { code });
-      this.exits.push({
-        code,
-        // The last output may arrive after the exit.
-        get stderr() {
-          return stderr;
-        },
-      });
-      this.#journal.observe(this.name, 'exit', { code, ...(code !== 0 && stderr !== undefined && { stderr }) });
+      const terminated = this.#terminated.has(child);
+      if (terminated) this.#journal.observe(this.name, 'shutdown', { code });
+      if (terminated && isOrderly(code)) return;
+      const circumstances = { ...(terminated && { terminated }), ...(!this.wasReady && { starting: true as const }) };
+      const exit = recordExit({ code, ...circumstances });
+      if (terminated) return;
+      void exit.then((complete) => this.exits.push(complete));
       setTimeout(() => this.#spawnMissing(), this.restartMillis);
     };
     child.on('exit', (code: number | null, signal: NodeJS.Signals) => onExit(code ?? 128 + constants.signals[signal]));

@@ -1,11 +1,22 @@
+import type { ChildProcessByStdio } from 'node:child_process';
+import type { Readable, Writable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stripVTControlCharacters } from 'node:util';
+import { logPatternsOf, LogWatcher } from '../../../definition/servers/log-watcher.ts';
+import { allHosts, roleOf, type ServiceTest } from '../../../definition/tests/test.ts';
 import type { Declarations } from '../../../history/declarations.ts';
 import { effectReader } from '../../../history/effects.ts';
 import type { Operation, Process } from '../../../history/operation.generated.ts';
+import { type Exit, OutputTail } from '../../../history/text/exit.ts';
 import { LastOutput } from '../../../history/text/last-output.ts';
 import type { OutputLine } from '../../../history/text/output-lines.ts';
+import { forEachLine } from '../../../support/processes.ts';
 import { slowStepReporter } from '../../../support/slow-steps.ts';
+import { LogFile, type LogPlace } from './log-file.ts';
 import { monotonicNanos, type Report } from './messages.ts';
 
+/** The time for output that is still on its way. A daemon may hold the pipes open, so their end is not certain to come. */
+const OUTPUT_MILLIS = 250;
 const MAX_QUOTE = 160;
 const REPORT_POLL_MILLIS = 1_000;
 
@@ -24,6 +35,9 @@ export class Journal {
   #index = 0;
   #recordsEffects = true;
   readonly #early: (() => void)[] = [];
+  readonly #logs = new Map<string, { readonly watcher: LogWatcher; readonly files: readonly LogFile[] }>();
+  readonly #exits: Promise<Exit>[] = [];
+  #hasPatterns = false;
 
   constructor(send: (report: Report) => void) {
     this.#send = send;
@@ -39,8 +53,57 @@ export class Journal {
   }
 
   /** Ends the history. Pending operations stay open, since shutting down is not among the recorded faults. */
-  close(): void {
+  async close(): Promise<void> {
+    const logs = [...this.#logs.values()];
+    if (this.#hasPatterns) await sleep(OUTPUT_MILLIS);
+    await Promise.all(logs.flatMap(({ files }) => files.map((file) => file.close())));
+    await Promise.all(this.#exits);
+    for (const { watcher } of logs) watcher.end();
+    this.#logs.clear();
     this.#originNanos = undefined;
+  }
+
+  /** Follows the test's `logFiles`, and searches all logs for its patterns. Call it before the first process starts. */
+  watchLogs(test: ServiceTest, placeOf: (host: string) => LogPlace): void {
+    this.#hasPatterns = logPatternsOf(test).length > 0;
+    for (const host of allHosts(test)) {
+      const watcher = new LogWatcher(test, host, test.nodes[roleOf(test, host)]!.live?.server === undefined, {
+        record: (f, value) => this.keep(host, f, value),
+        caveat: (text) => this.caveat(text),
+        show: (line) => this.output(host, 'stdout', line),
+      });
+      const onTruncated = (): void =>
+        this.caveat(`${host} truncated a log file; lines from the last moment before that may be missing.`);
+      const files = watcher.files.map((name) => new LogFile(name, placeOf(host), watcher, onTruncated));
+      this.#logs.set(host, { watcher, files });
+    }
+  }
+
+  /** Reads the output of a process. Returns a function that records its death, once its last output has arrived. */
+  follow(host: string, child: ChildProcessByStdio<Writable | null, Readable, Readable>): (exit: Exit) => Promise<Exit> {
+    const tail = new OutputTail();
+    const closed = new Promise((resolve) => child.once('close', resolve));
+    child.once('exit', () => this.#logs.get(host)?.files.forEach((file) => file.reread()));
+    child.stdout.setEncoding('utf8').on('data', this.effectsOf(host));
+    for (const stream of ['stdout', 'stderr'] as const) {
+      child[stream].on('data', (data: Buffer | string) =>
+        this.#logs.get(host)?.watcher.write(stream, data, ` ${child.pid}`),
+      );
+      forEachLine(child[stream], (line) => {
+        const text = stripVTControlCharacters(line);
+        tail.add(stream, `${text}\n`);
+        this.output(host, stream, text);
+      });
+    }
+    return (exit) => {
+      const recorded = Promise.race([closed, sleep(OUTPUT_MILLIS)]).then(() => {
+        const complete = { ...exit, ...tail.exitWith(exit.code) };
+        this.keep(host, 'exit', complete);
+        return complete;
+      });
+      this.#exits.push(recorded);
+      return recorded;
+    };
   }
 
   record(process: Process, type: Operation['type'], f: string, value: unknown, fields?: object): void {

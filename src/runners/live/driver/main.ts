@@ -25,6 +25,7 @@ async function run({
     forgetForeignStores(process.env);
     const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });
     cluster = new Cluster(test, plan, { proxies, gatewayPorts, journal, onFailure });
+    journal.watchLogs(test, (host) => ({ data: cluster!.disks.dataOf(host), command: (argv) => argv }));
     await cluster.start();
     return await runPhases(test, plan, cluster, journal);
   } catch (error) {
@@ -35,7 +36,7 @@ async function run({
 async function end(ending: Ending | undefined): Promise<void> {
   if (hasEnded) return;
   hasEnded = true;
-  journal.close();
+  await journal.close();
   await cluster?.stop();
   send({ type: 'ended', ending });
 }

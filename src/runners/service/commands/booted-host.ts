@@ -67,7 +67,7 @@ export class BootedHost implements StepListener {
       end: (code?: number) => {
         command.isAlive = false;
         this.#commands.delete(id);
-        if (code !== undefined && isTerminated) machine.host.observe('shutdown', { code });
+        if (code !== undefined && isTerminated) machine.recordShutdown({ code }, launch.cwd);
         else if (code !== undefined) onExit({ code });
         for (const listener of listeners) listener();
       },
@@ -92,6 +92,7 @@ export class BootedHost implements StepListener {
     this.#machine.logEvent(
       () => `${type} ${id} (${values.join(' ')}), ${bytes.length} bytes with CRC ${CRC32.buf(bytes) >>> 0}`,
     );
+    if (type === 'log') return this.#machine.logs!.write(this.#machine.logs!.files[id]!, bytes);
     if (type === 'limit') return this.#machine.noteLimit(bytes.toString());
     if (this.#disk.handle(report, (message) => this.#completeSync(message))) return;
     if (type !== 'exit') return this.#sockets.handle(report);
@@ -141,6 +142,8 @@ export class BootedHost implements StepListener {
 
   #stop(reason: StopReason): void {
     this.#isStopped = true;
+    for (const stream of ['stdout', 'stderr'] as const)
+      if (this.#output[stream] !== '') this.#machine.log(stream, this.#output[stream]);
     for (const command of this.#commands.values()) command.end();
     if (reason === 'end-of-run') return this.#session.close();
     this.#session.send({ type: 'kill' });

@@ -213,6 +213,8 @@ export class SupervisedHosts implements PreparedNode {
       test: realpathSync(dirname(this.#test.file)),
     };
     this.#sessions.set(name, { session, root, disk: new HostDisk(machine, session, folders, () => this.#wipe(name)) });
+    for (const file of machine.logs?.files ?? [])
+      session.send({ type: 'follow', bytes: Buffer.from(`${folders.data}/${file}\0`) });
     if (this.#extension !== undefined) copyFileSync(this.#extension, root + EXTENSION);
     const folder = join(root, folders.data);
     mkdirSync(folder, { recursive: true });

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { HOME } from '../../../../definition/nodes/node-implementation.ts';
 import type { Inode, InodeId } from '../../../../simulation/files/inode.ts';
 import type { Volume } from '../../../../simulation/files/volume.ts';
 import { currentProcess, type Hardware, type ProcessContext } from '../../process/context.ts';
@@ -31,6 +32,12 @@ export class Mount {
       nowMicros: () => this.#stamp(),
       base: realFiles(() => this.#machine.noteLimit('node-system-files')),
     });
+    const { logs } = machine;
+    if (logs === undefined || logs.files.length === 0) return;
+    this.files.onWrite = (path, bytes) => {
+      const file = logs.files.find((name) => path === `${HOME}/${name}`);
+      if (file !== undefined) logs.write(file, bytes);
+    };
   }
 
   get volume(): Volume {

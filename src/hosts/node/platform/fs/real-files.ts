@@ -1,12 +1,11 @@
 // The files of a host before its first write: the real ones, without anything that differs between two checkouts.
 import realFs from 'node:fs';
 import { basename, dirname, resolve, sep } from 'node:path';
+import { HOME } from '../../../../definition/nodes/node-implementation.ts';
 import { EPOCH_MICROS } from '../../../../simulation/clock.ts';
 import { Directory, File, Inode, SymbolicLink } from '../../../../simulation/files/inode.ts';
 import type { VolumeBase } from '../../../../simulation/files/volume.ts';
 
-/** The home folder of every process. It starts empty. */
-export const HOME = '/home/simulated';
 export const DAY_MICROS = 86_400_000_000;
 const INSTALLED_MICROS = EPOCH_MICROS - DAY_MICROS;
 

@@ -1,0 +1,78 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { LogWatcher } from '../../../definition/servers/log-watcher.ts';
+import { forEachLine } from '../../../support/processes.ts';
+import { within } from '../../../support/within.ts';
+
+const POLL_MILLIS = 10;
+const DRAIN_MILLIS = 10_000;
+
+/**
+ * For each line of input, checks whether the name leads to a new file. `tail -F` would drop the old file at once, although
+ * a server writes to it until it reopens its log. So each file gets its own `tail`, which stays for 500 more polls.
+ * When the input ends, each `tail` reads the rest of its file, and exits.
+ */
+const FOLLOW = `
+while read -r _; do
+  if [ -f "$0" ] && ! [ "$0" -ef /dev/fd/3 ] && { command exec 3< "$0"; } 2> /dev/null; then
+    retired="$retired $!" age=0
+    echo opened >&2
+    LC_ALL=C tail -c +1 -f -s ${POLL_MILLIS / 1000} --pid=$$ <&3 &
+  fi
+  if [ $((age += 1)) = 500 ]; then kill $retired 2> /dev/null; retired=; fi
+done`;
+
+/** Where a host keeps its files. */
+export interface LogPlace {
+  readonly data: string;
+  /** Returns the command line that runs `argv` on the host's machine. */
+  command(argv: readonly string[]): readonly string[];
+}
+
+/** Follows one of the `logFiles` of a live host. It uses only commands, so the host may be on another machine. */
+export class LogFile {
+  readonly #name: string;
+  readonly #place: LogPlace;
+  readonly #watcher: LogWatcher;
+  readonly #follower: ChildProcessWithoutNullStreams;
+  readonly #timer: NodeJS.Timeout;
+  readonly #readers: Promise<unknown>[] = [];
+  #problem: string | undefined;
+
+  constructor(name: string, place: LogPlace, watcher: LogWatcher, onTruncated: () => void) {
+    this.#name = name;
+    this.#place = place;
+    this.#watcher = watcher;
+    this.#follower = this.#read(['sh', '-c', FOLLOW], '');
+    this.#follower.on('exit', (code) => code === 0 || (this.#problem ??= 'its reader has died'));
+    this.#timer = setInterval(() => this.#follower.stdin.write('\n'), POLL_MILLIS);
+    forEachLine(this.#follower.stderr, (line) => {
+      if (line === 'opened') watcher.write(name, '');
+      else if (line.endsWith('file truncated')) onTruncated();
+      else if (line.includes('tail:')) this.#problem ??= `it needs GNU tail (${line})`;
+    });
+  }
+
+  /** Searches the whole file again. `tail` overlooks a truncation if the file has regained its size by the next poll. */
+  reread(): void {
+    this.#read(['cat'], ` ${this.#readers.length}`).stdin.end();
+  }
+
+  /** Resolves when everything that has been written so far is read. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#follower.stdin.end('\n');
+    this.reread();
+    await within(DRAIN_MILLIS, Promise.all(this.#readers)).catch(() => (this.#problem ??= 'its reader is stuck'));
+    if (this.#problem !== undefined)
+      this.#watcher.gaps.set(this.#name, `cannot follow ${this.#name}: ${this.#problem}`);
+  }
+
+  #read(argv: readonly string[], writer: string): ChildProcessWithoutNullStreams {
+    const [program = '', ...args] = this.#place.command([...argv, `${this.#place.data}/${this.#name}`]);
+    const child = spawn(program, args).on('error', ({ message }) => (this.#problem ??= message));
+    child.stdin.on('error', () => undefined);
+    child.stdout.on('data', (bytes: Buffer) => this.#watcher.write(this.#name, bytes, writer));
+    this.#readers.push(new Promise((resolve) => child.once('close', resolve)));
+    return child;
+  }
+}
