@@ -6,6 +6,7 @@ const SERVICES = 'bench/atomicity/services/tests.ts';
 
 test.for([
   ['cache', /atomicity +unknown.*addCached does not repeat.*"reset".*exit 2/s],
+  ['dies', /api died by itself with code 1.*exit 1/s],
   ['cache-with-reset', /atomicity +holds.*exit 0/s],
   ['shared-connection', /^(?=.*addUnlocked in count)(?=.*renew in until)(?=.*extend in pass).*exit 1/s],
   ...fullOnly([

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { caveatsOf } from '../../../../src/checkers/core/claims/check-claim.ts';
 import { History } from '../../../../src/history/history.ts';
+import { describeExit } from '../../../../src/history/text/exit.ts';
 import { refused, serviceHistory, timedOut } from '../../../helpers/service-history.ts';
 import { on, runPrograms } from '../../../helpers/service-run.ts';
 
@@ -10,7 +11,9 @@ it.each([
   [`console.error(new Error('no seats')); process.exit(0)`, 'code 0.'],
 ])('notes why a process has exited: %s', async (statement, note) => {
   const { simulation } = await runPrograms({ 'app.cjs': `setTimeout(() => { ${statement} }, 2000)` });
-  expect(caveatsOf(new History(simulation.recorder.operations))).toEqual([`app exited by itself with ${note}`]);
+  expect(describeExit(new History(simulation.recorder.operations).observations('exit')[0]!.value)).toBe(
+    ` with ${note}`,
+  );
 });
 
 it('notes a coding error once for each kind of operation, however rare it is', () => {

@@ -4,6 +4,7 @@ import { scoreRuns } from '../../../../src/checkers/core/claims/scorecard.ts';
 import { verdictOf } from '../../../../src/checkers/core/verdict.ts';
 import { RECOVERY } from '../../../../src/checkers/recovery/recovery.ts';
 import type { Plan } from '../../../../src/definition/plan.ts';
+import { noUnexpectedExit } from '../../../../src/definition/servers/no-unexpected-exit.ts';
 import { withAllGuarantees } from '../../../../src/definition/tests/describe-test.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
@@ -155,14 +156,15 @@ test('the scorecard shows each caveat once, and the reason for a vacuous result'
   ]);
 });
 
-test('the scorecard names the processes that exited, and a seed that shows it', () => {
-  const claim = { guarantees: [RECOVERY], tradeoffs: [], operations: healthCheck().operations };
+test('the scorecard names an expected exit, and a seed that shows it', () => {
+  const exits = noUnexpectedExit({ nodes: { api: { count: 2, expectedExits: true } } });
+  const claim = { guarantees: [RECOVERY, exits], tradeoffs: [], operations: healthCheck().operations };
   const exit = { process: 'api1', f: 'exit', value: { code: 1 } };
-  const runs = [[], [exit, exit], [exit]].map((exits, i) => ({
+  const runs = [[], [exit, exit], [exit]].map((entries, i) => ({
     seed: i + 1,
-    claimResult: checkClaim(historyOf([OK], ...exits, FINAL), claim),
+    claimResult: checkClaim(historyOf([OK], ...entries, FINAL), claim),
   }));
   expect(formatScore('shop', scoreRuns(runs)).match(/note: .*/g)).toEqual([
-    'note: api1 exited by itself with code 1. (2 of 3 runs, first with seed 2)',
+    'note: api1 exited as expected, with code 1. (2 of 3 runs, first with seed 2)',
   ]);
 });
