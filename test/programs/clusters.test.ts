@@ -40,7 +40,7 @@ describe('commands', () => {
 
   test('a host that cannot restart violates recovery', async () => {
     const { code, text } = await runScript(MEMBERS, 'fragile', CRASH);
-    expect(text).toContain('n was not ready again');
+    expect(text).toMatch(/recovery violated.*n died by itself/s);
     expect(text).toContain('the log is damaged');
     expect(code).toBe(1);
   });

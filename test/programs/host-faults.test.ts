@@ -63,7 +63,12 @@ test.for([
 });
 
 test.for([
-  ['exits in its handler', 'lambda *_: (time.sleep(1), sys.exit(3))', false, [{ code: 3 }]],
+  [
+    'exits in its handler',
+    'lambda *_: (time.sleep(1), sys.exit(3))',
+    false,
+    [{ code: 3 }, expect.objectContaining({ code: 3, terminated: true })],
+  ],
   ['has no handler', 'signal.SIG_DFL', false, [{ code: 143 }]],
   ['ignores it', 'signal.SIG_IGN', true, []],
 ] as const)('SIGTERM for a program that %s', async ([, handler, isKilled, recorded]) => {

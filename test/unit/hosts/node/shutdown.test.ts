@@ -72,7 +72,7 @@ describe('a graceful shutdown', () => {
       setTimeout(() => get(2), 1200);`;
     const { output, events } = await shutDown(server, [SHUTDOWN], { 'user.cjs': client });
     expect(output).toEqual({ app: ['start', 'closed', 'exit 3', 'start'], user: ['/1', 'ECONNREFUSED', '/800'] });
-    expect(events).toEqual(endedAt(1700, 3));
+    expect(events).toEqual(endedAt(1700, 3).toSpliced(2, 0, expect.stringMatching(/^1700 exit app .*"terminated"/)));
   });
 
   const PEER = { 'peer.cjs': `require('net').createServer().listen(7)` };
