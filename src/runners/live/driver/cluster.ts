@@ -148,6 +148,10 @@ export class Cluster {
     await this.disks.handOver();
     for (const role of this.#roles) await this.#call(role, 'prepare');
     await this.disks.endPreparation(this.#mayWipe);
+    await this.#journal.watchLogs(this.test, (name) => ({
+      data: this.disks.dataOf(name),
+      machine: this.#machines.get(name) ?? THIS_MACHINE,
+    }));
     const migrating = this.#roles.find((role) => this.#liveOf(role).migrations !== undefined);
     for (const role of this.#roles) {
       if (role === migrating) await new Migrations(this, this.#journal).apply();

@@ -1,5 +1,3 @@
-import type { ChildProcessByStdio } from 'node:child_process';
-import type { Readable, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { logPatternsOf, LogWatcher } from '../../../definition/servers/log-watcher.ts';
@@ -13,6 +11,7 @@ import type { OutputLine } from '../../../history/text/output-lines.ts';
 import { forEachLine } from '../../../support/processes.ts';
 import { slowStepReporter } from '../../../support/slow-steps.ts';
 import { LogFile, type LogPlace } from './log-file.ts';
+import type { ServerProcess } from './machine.ts';
 import { monotonicNanos, type Report } from './messages.ts';
 
 /** The time for output that is still on its way. A daemon may hold the pipes open, so their end is not certain to come. */
@@ -38,6 +37,7 @@ export class Journal {
   readonly #logs = new Map<string, { readonly watcher: LogWatcher; readonly files: readonly LogFile[] }>();
   readonly #exits: Promise<Exit>[] = [];
   #hasPatterns = false;
+  #isClosing = false;
 
   constructor(send: (report: Report) => void) {
     this.#send = send;
@@ -54,6 +54,7 @@ export class Journal {
 
   /** Ends the history. Pending operations stay open, since shutting down is not among the recorded faults. */
   async close(): Promise<void> {
+    this.#isClosing = true;
     const logs = [...this.#logs.values()];
     if (this.#hasPatterns) await sleep(OUTPUT_MILLIS);
     await Promise.all(logs.flatMap(({ files }) => files.map((file) => file.close())));
@@ -64,7 +65,7 @@ export class Journal {
   }
 
   /** Follows the test's `logFiles`, and searches all logs for its patterns. Call it before the first process starts. */
-  watchLogs(test: ServiceTest, placeOf: (host: string) => LogPlace): void {
+  async watchLogs(test: ServiceTest, placeOf: (host: string) => LogPlace): Promise<void> {
     this.#hasPatterns = logPatternsOf(test).length > 0;
     for (const host of allHosts(test)) {
       const watcher = new LogWatcher(test, host, test.nodes[roleOf(test, host)]!.live?.server === undefined, {
@@ -76,11 +77,12 @@ export class Journal {
         this.caveat(`${host} truncated a log file; lines from the last moment before that may be missing.`);
       const files = watcher.files.map((name) => new LogFile(name, placeOf(host), watcher, onTruncated));
       this.#logs.set(host, { watcher, files });
+      await Promise.all(files.map((file) => file.start()));
     }
   }
 
   /** Reads the output of a process. Returns a function that records its death, once its last output has arrived. */
-  follow(host: string, child: ChildProcessByStdio<Writable | null, Readable, Readable>): (exit: Exit) => Promise<Exit> {
+  follow(host: string, child: ServerProcess): (exit: Exit) => Promise<Exit> {
     const tail = new OutputTail();
     const closed = new Promise((resolve) => child.once('close', resolve));
     child.once('exit', () => this.#logs.get(host)?.files.forEach((file) => file.reread()));
@@ -95,7 +97,9 @@ export class Journal {
         this.output(host, stream, text);
       });
     }
-    return (exit) => {
+    return async (exit) => {
+      // Whatever has ended the run, such as a lost machine, may also end its processes.
+      if (this.#isClosing) return exit;
       const recorded = Promise.race([closed, sleep(OUTPUT_MILLIS)]).then(() => {
         const complete = { ...exit, ...tail.exitWith(exit.code) };
         this.keep(host, 'exit', complete);
@@ -107,7 +111,7 @@ export class Journal {
   }
 
   record(process: Process, type: Operation['type'], f: string, value: unknown, fields?: object): void {
-    if (this.#originNanos === undefined) return;
+    if (this.#originNanos === undefined || (this.#isClosing && typeof process === 'number')) return;
     const time = monotonicNanos() - this.#originNanos;
     const operation = { index: this.#index++, time, process, type, f, value: value ?? null, ...fields };
     this.#send({ type: 'operation', operation });

@@ -1,7 +1,7 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import type { LogWatcher } from '../../../definition/servers/log-watcher.ts';
 import { forEachLine } from '../../../support/processes.ts';
 import { within } from '../../../support/within.ts';
+import type { Helper, Machine } from './machine.ts';
 
 const POLL_MILLIS = 10;
 const DRAIN_MILLIS = 10_000;
@@ -24,8 +24,7 @@ done`;
 /** Where a host keeps its files. */
 export interface LogPlace {
   readonly data: string;
-  /** Returns the command line that runs `argv` on the host's machine. */
-  command(argv: readonly string[]): readonly string[];
+  readonly machine: Machine;
 }
 
 /** Follows one of the `logFiles` of a live host. It uses only commands, so the host may be on another machine. */
@@ -33,9 +32,9 @@ export class LogFile {
   readonly #name: string;
   readonly #place: LogPlace;
   readonly #watcher: LogWatcher;
-  readonly #follower: ChildProcessWithoutNullStreams;
-  readonly #timer: NodeJS.Timeout;
+  readonly #follower: Helper;
   readonly #readers: Promise<unknown>[] = [];
+  #timer: NodeJS.Timeout | undefined;
   #problem: string | undefined;
 
   constructor(name: string, place: LogPlace, watcher: LogWatcher, onTruncated: () => void) {
@@ -43,36 +42,39 @@ export class LogFile {
     this.#place = place;
     this.#watcher = watcher;
     this.#follower = this.#read(['sh', '-c', FOLLOW], '');
-    this.#follower.on('exit', (code) => code === 0 || (this.#problem ??= 'its reader has died'));
-    this.#timer = setInterval(() => this.#follower.stdin.write('\n'), POLL_MILLIS);
-    forEachLine(this.#follower.stderr, (line) => {
+    this.#follower.child.on('exit', (code) => code === 0 || (this.#problem ??= 'its reader has died'));
+    forEachLine(this.#follower.child.stderr, (line) => {
       if (line === 'opened') watcher.write(name, '');
       else if (line.endsWith('file truncated')) onTruncated();
       else if (line.includes('tail:')) this.#problem ??= `it needs GNU tail (${line})`;
     });
   }
 
+  async start(): Promise<void> {
+    await this.#follower.ready;
+    this.#timer = setInterval(() => this.#follower.child.stdin.write('\n'), POLL_MILLIS);
+  }
+
   /** Searches the whole file again. `tail` overlooks a truncation if the file has regained its size by the next poll. */
   reread(): void {
-    this.#read(['cat'], ` ${this.#readers.length}`).stdin.end();
+    this.#read(['cat'], ` ${this.#readers.length}`);
   }
 
   /** Resolves when everything that has been written so far is read. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
-    this.#follower.stdin.end('\n');
+    this.#follower.child.stdin.end('\n');
     this.reread();
     await within(DRAIN_MILLIS, Promise.all(this.#readers)).catch(() => (this.#problem ??= 'its reader is stuck'));
     if (this.#problem !== undefined)
       this.#watcher.gaps.set(this.#name, `cannot follow ${this.#name}: ${this.#problem}`);
   }
 
-  #read(argv: readonly string[], writer: string): ChildProcessWithoutNullStreams {
-    const [program = '', ...args] = this.#place.command([...argv, `${this.#place.data}/${this.#name}`]);
-    const child = spawn(program, args).on('error', ({ message }) => (this.#problem ??= message));
+  #read(argv: readonly string[], writer: string): Helper {
+    const { child, stdout, ready } = this.#place.machine.startHelper([...argv, `${this.#place.data}/${this.#name}`]);
     child.stdin.on('error', () => undefined);
-    child.stdout.on('data', (bytes: Buffer) => this.#watcher.write(this.#name, bytes, writer));
+    stdout.on('data', (bytes: Buffer) => this.#watcher.write(this.#name, bytes, writer));
     this.#readers.push(new Promise((resolve) => child.once('close', resolve)));
-    return child;
+    return { child, stdout, ready: ready.catch(({ message }: Error) => (this.#problem ??= message)) };
   }
 }

@@ -1,5 +1,5 @@
-import { spawn } from 'node:child_process';
-import type { EventEmitter } from 'node:events';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { type EventEmitter, once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { killAfterThisProcess, treeOf, unlessExited } from '../../../support/processes.ts';
 
@@ -22,10 +22,20 @@ export interface ServerProcess extends EventEmitter {
   kill(signal: NodeJS.Signals): unknown;
 }
 
+/** A process of our own beside the servers. No fault hits it. */
+export interface Helper {
+  readonly child: ChildProcessWithoutNullStreams;
+  readonly stdout: Readable;
+  /** Input must wait for this. */
+  readonly ready: Promise<unknown>;
+}
+
 /** Where the processes of a host run. They never outlive the driver. */
 export interface Machine {
   /** Starts a process. When it exits, the rest of its process group is killed. */
   spawn(launch: Launch): ServerProcess;
+  /** The program must end when its input does. */
+  startHelper(argv: readonly string[]): Helper;
   /** Sends signals, in order, to all processes of a host and to their descendants. */
   signal(signals: readonly NodeJS.Signals[], groups: readonly number[]): Promise<void>;
 }
@@ -37,6 +47,11 @@ export const THIS_MACHINE: Machine = {
     if (pid === undefined) return child;
     child.on('exit', killAfterThisProcess([-pid], quitSignal));
     return child.on('exit', () => unlessExited(() => process.kill(-pid, 'SIGKILL')));
+  },
+
+  startHelper([program = '', ...args]) {
+    const child = spawn(program, args);
+    return { child, stdout: child.stdout, ready: once(child, 'spawn') };
   },
 
   async signal(signals, groups) {

@@ -25,7 +25,6 @@ async function run({
     forgetForeignStores(process.env);
     const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });
     cluster = new Cluster(test, plan, { proxies, gatewayPorts, journal, onFailure });
-    journal.watchLogs(test, (host) => ({ data: cluster!.disks.dataOf(host), command: (argv) => argv }));
     await cluster.start();
     return await runPhases(test, plan, cluster, journal);
   } catch (error) {

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MachineSettings } from '../../../definition/tests/test-definition.ts';
 import { forEachLine } from '../../../support/processes.ts';
 import { within } from '../../../support/within.ts';
-import type { Launch, Machine, ServerProcess } from '../driver/machine.ts';
+import type { Helper, Launch, Machine, ServerProcess } from '../driver/machine.ts';
 import { Connection, quote } from './connection.ts';
 
 const HEARTBEAT_MILLIS = 1_000;
@@ -118,6 +118,10 @@ export class RemoteMachine implements Machine {
       for (const event of ['exit', 'close']) server.emit(event, Number(code));
     });
     return server;
+  }
+
+  startHelper(argv: readonly string[]): Helper {
+    return this.#connect(['run'], `exec ${quote(...argv)}`);
   }
 
   async signal(signals: readonly NodeJS.Signals[]): Promise<void> {
