@@ -56,6 +56,7 @@ test('faults end, logs arrive, and the machines are clean when the command exits
   const steps = faults.map(([fault, host], i) => ({ at: `${i}s`, for: '900ms', fault, target: { servers: [host] } }));
   const run = machines.live('probe', ['--time-limit', '5'], steps);
   await run.exitCode;
+  expect(run.read('logs/n1.log')).toMatch(/settings: .*state/);
   expect(await machines.survey()).toEqual(machines.untouched);
   expect(viewsOf(run)).toEqual({ n1: 'n1,n2,n3', n2: 'n1,n2,n3', n3: 'n1,n2,n3' });
   expect(run.history().filter(({ f }) => f === 'shutdown')).toMatchObject([{ process: 'n1', value: { code: 255 } }]);
