@@ -31,7 +31,7 @@ describe.for([
   ['simulated', 'command'],
   ['live', 'node'],
 ] as const)('a %s %s()', ([runner, kind]) => {
-  const it = test.skipIf(kind === 'command' && whyNoHosts() !== undefined);
+  const skip = kind === 'command' && whyNoHosts() !== undefined;
   async function run(variant: string, ...faults: (typeof SHUTDOWN)[]) {
     const loaded = await loadTest({ file: FILE, exportName: kind + variant, overrides: {} });
     const system = withSecrets(runner === 'live' ? liveSystem(loaded) : serviceSystem(loaded), loaded);
@@ -41,7 +41,7 @@ describe.for([
     return { ...checked, outcomes: outcomesOf(claimResult), notes: claimResult.caveats };
   }
 
-  it('may exit before it is first ready, but not afterwards', async () => {
+  test('may exit before it is first ready, but not afterwards', { skip }, async () => {
     const { outcomes, notes } = await run('Dies');
     expect(outcomes['no-unexpected-exit']).toMatch(
       /died by itself with code 1.*Error: the table is full\n.*server\.cjs:/s,
@@ -49,13 +49,13 @@ describe.for([
     expect(notes).toContain('api exited before it was first ready, with code 3.');
   });
 
-  it('must not crash on SIGTERM, and a missing log file does not pass', async () => {
+  test('must not crash on SIGTERM, and a missing log file does not pass', { skip }, async () => {
     const { outcomes } = await run('FailsShutdown', SHUTDOWN);
     expect(outcomes['no-unexpected-exit']).toContain('died while shutting down with code 139 (SIGSEGV)');
     expect(outcomes['line-0']).toBe('unknown');
   });
 
-  it('has all its lines searched, and keeps its secrets', async () => {
+  test('has all its lines searched, and keeps its secrets', { skip }, async () => {
     const {
       outcomes,
       run: { output, trace, history },
