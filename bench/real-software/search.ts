@@ -7,6 +7,8 @@ import type { Installation } from './install.ts';
 export const SEARCH_SECONDS = 120;
 const SHRINK_SECONDS = 240;
 const MAX_SEED = 100_000;
+/** Many of these small services exit when they lose their store. That must not count as finding the published bug. */
+const ANY_BUT_AN_EXIT = '^(?!no-unexpected-exit/)';
 
 export interface Result {
   /** `untested` if a run was broken, or if some guarantee was decided in no run; for a control, not in every run. */
@@ -42,7 +44,7 @@ export async function search(
   const variant = entry.variant === undefined ? [] : ['--variant', entry.variant];
   const only = entry.guarantee === undefined ? [] : ['--guarantee', entry.guarantee];
   const flags = [...variant, ...only, '--bail', '--no-shrink', '--out', `../reports/${entry.name}-${role}`];
-  const symptom = new RegExp('violation' in entry && role === 'bad' ? entry.violation : '');
+  const symptom = new RegExp('violation' in entry && role === 'bad' ? entry.violation : ANY_BUT_AN_EXIT);
   const cost: { runs: number; cpuSeconds: number; otherViolations?: number } = { runs: 0, cpuSeconds: 0 };
   let failure: GroupEntry | undefined;
   while (failure === undefined) {

@@ -7,6 +7,7 @@ import { describeCode, describeExit, type Exit } from '../../history/text/exit.t
 import { cite, sentence, sentenceOf } from '../../history/text/sentence.ts';
 import { type FaultKind, findFault, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
 import { nameOfKind } from '../../nemesis/faults/custom.ts';
+import { namesDamagedFile } from '../../nemesis/faults/disk-damage.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { findDefinition } from '../tests/defined-faults.ts';
 import { allHosts, roleOf, type TestContent } from '../tests/test.ts';
@@ -17,6 +18,8 @@ type Servers = Pick<TestContent, 'nodes' | 'faults'>;
 export const NO_UNEXPECTED_EXIT = 'no-unexpected-exit';
 
 const IO_ERRORS: readonly string[] = ['full-disk', 'sync-error'] satisfies FaultKind[];
+/** Such a fault is only a restart if it finds no file to damage. */
+const FILE_DAMAGE: readonly string[] = ['bit-rot', 'truncated-file', 'misdirected-write'] satisfies FaultKind[];
 /** A server that meets an error at the very end of a fault needs some time to stop. */
 const STOPPING_NANOS = 1e9;
 
@@ -59,6 +62,8 @@ function excuseOf(test: Servers, history: History, { process, value, index, time
   const wipe = history.nemesis().findLast((entry) => entry.f === 'wipe' && entry.value === host && entry.index < index);
   const explains = ({ kind, start, stop, targets = [] }: FaultSpan): boolean => {
     if (!targets.includes(host) || start.index > index) return false;
+    if (FILE_DAMAGE.includes(kind) && ![start, stop].some((entry) => namesDamagedFile(entry?.value, host)))
+      return false;
     if (findFault(kind) !== undefined && isDiskDamage(kind as FaultKind)) return start.index > (wipe?.index ?? -1);
     if (stop !== undefined && time > stop.time + STOPPING_NANOS) return false;
     return IO_ERRORS.includes(kind) || isExpected(exit, findDefinition(test, kind, role));

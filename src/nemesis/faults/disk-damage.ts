@@ -120,6 +120,12 @@ export function describeDamage(host: string, text: string): string {
   return `${host} crashes, and its file ${text}.`;
 }
 
+/** Whether the recorded value of a fault says that it has damaged a file on this host. */
+export function namesDamagedFile(value: unknown, host: string): boolean {
+  const { files = [] } = Object(value) as { readonly files?: readonly string[] };
+  return files.some((text) => text.startsWith(`${host} `));
+}
+
 function describeFiles({ files }: Effect['resolved']): string | undefined {
   return Array.isArray(files) ? files.join(' ') : undefined;
 }

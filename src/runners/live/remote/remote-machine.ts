@@ -111,12 +111,8 @@ export class RemoteMachine implements Machine {
       kill: (signal: NodeJS.Signals) =>
         ready.then((pid) => this.control(`kill -s ${shellName(signal)} ${pid}`)).catch(() => undefined),
     });
-    void closed.then(async () => {
-      const code = await this.control(`cat ${quote(file)}.code`).catch(() => undefined);
-      // This closes the history, so the exit below is not held against the server.
-      if (code === undefined) this.#lose(connection.problem);
-      for (const event of ['exit', 'close']) server.emit(event, Number(code));
-    });
+    const exited = this.#awaitExit(connection, file).then((code) => server.emit('exit', code));
+    void Promise.all([exited, closed]).then(() => server.emit('close'));
     return server;
   }
 
@@ -140,6 +136,19 @@ export class RemoteMachine implements Machine {
     this.#connections.add(connection);
     void connection.closed.then(() => this.#connections.delete(connection));
     return connection;
+  }
+
+  /** Polls for the exit code, because a daemon that shares the server's output keeps the connection open. */
+  async #awaitExit(connection: Connection, file: string): Promise<number> {
+    const closed = connection.closed.then(() => true);
+    for (let isClosed = false; !isClosed && this.#loss === undefined;) {
+      isClosed = await Promise.race([closed, sleep(HEARTBEAT_MILLIS, false)]);
+      const code = await this.control(`cat ${quote(file)}.code`).catch(() => '');
+      if (code !== '') return Number(code);
+    }
+    // This closes the history, so the exit is not held against the server.
+    this.#lose(connection.problem);
+    return 1;
   }
 
   async #sendHeartbeats(): Promise<never> {

@@ -17,6 +17,7 @@ import { noUnexpectedExit } from '../../../../src/definition/servers/no-unexpect
 import type { ServerOptions } from '../../../../src/definition/servers/server-options.ts';
 import { History } from '../../../../src/history/history.ts';
 import { OutputTail } from '../../../../src/history/text/exit.ts';
+import { describeDamage } from '../../../../src/nemesis/faults/disk-damage.ts';
 
 type Entry = readonly [process: string, f: string, value: unknown];
 
@@ -27,6 +28,11 @@ const historyOf = (entries: readonly Entry[]): History =>
   );
 const start = (kind: string, host = 'n1'): Entry => ['nemesis', `start-${kind}`, { targets: [host] }];
 const stop = (kind: string): Entry => ['nemesis', `stop-${kind}`, { targets: ['n1'] }];
+const BIT_ROT: Entry = [
+  'nemesis',
+  'start-bit-rot',
+  { targets: ['n1'], files: [describeDamage('n1', 'wal is damaged')] },
+];
 const exit = (code: number, ...output: string[]): Entry => ['n1', 'exit', { code, output }];
 
 const nodes = { n: implementationOf(etcd({ expectedExits: [{ code: 7, output: /no lease/gy }] })) };
@@ -38,9 +44,10 @@ test.for<readonly [string, string, readonly Entry[]]>([
   ['with a full disk', 'holds', [start('full-disk'), exit(1)]],
   ['with a full disk on another host', 'violated', [start('full-disk', 'n2'), exit(1)]],
   ['after a sync error has ended', 'violated', [start('sync-error'), stop('sync-error'), exit(1)]],
-  ['before damage', 'violated', [exit(1), start('bit-rot')]],
-  ['long after damage', 'holds', [start('bit-rot'), stop('bit-rot'), exit(1)]],
-  ['after a damaged disk was replaced', 'violated', [start('bit-rot'), ['nemesis', 'wipe', 'n1'], exit(1)]],
+  ['before damage', 'violated', [exit(1), BIT_ROT]],
+  ['long after damage', 'holds', [BIT_ROT, stop('bit-rot'), exit(1)]],
+  ['after damage that found no file', 'violated', [start('bit-rot'), stop('bit-rot'), exit(1)]],
+  ['after a damaged disk was replaced', 'violated', [BIT_ROT, ['nemesis', 'wipe', 'n1'], exit(1)]],
   ['of a removed member', 'holds', [start('custom-membership-change'), exit(0)]],
   ['of a removed member that panics', 'violated', [start('custom-membership-change'), exit(2, 'panic: x')]],
   ['during a compaction', 'violated', [start('custom-compaction'), exit(0)]],
