@@ -5,6 +5,7 @@ import type { ClaimResult } from '../../src/checkers/core/claims/claim-result.ts
 import { loadTest } from '../../src/definition/tests/load-test.ts';
 import { outputOf } from '../../src/history/text/output-lines.ts';
 import { whyNoHosts } from '../../src/hosts/linux/availability.ts';
+import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import { liveSystem } from '../../src/runners/live/live-system.ts';
 import { serviceSystem } from '../../src/runners/service/service-system.ts';
 import { withSecrets } from '../../src/runners/with-secrets.ts';
@@ -32,7 +33,7 @@ describe.for([
   ['live', 'node'],
 ] as const)('a %s %s()', ([runner, kind]) => {
   const skip = kind === 'command' && whyNoHosts() !== undefined;
-  async function run(variant: string, ...faults: (typeof SHUTDOWN)[]) {
+  async function run(variant: string, ...faults: Fault[]) {
     const loaded = await loadTest({ file: FILE, exportName: kind + variant, overrides: {} });
     const system = withSecrets(runner === 'live' ? liveSystem(loaded) : serviceSystem(loaded), loaded);
     const plan = { ...drawPlan(system, { seed: 1, preset: 'none' }), faults };
@@ -47,6 +48,11 @@ describe.for([
       /died by itself with code 1.*Error: the table is full\n.*server\.cjs:/s,
     );
     expect(notes).toContain('api exited before it was first ready, with code 3.');
+  });
+
+  test('keeps its log file out of the reach of file damage', { skip }, async () => {
+    const { history } = (await run('Dies', { ...SHUTDOWN, kind: 'bit-rot' })).run;
+    expect(history.nemesis().find(({ f }) => f === 'stop-bit-rot')!.value).not.toHaveProperty('files');
   });
 
   test('must not crash on SIGTERM, and a missing log file does not pass', { skip }, async () => {

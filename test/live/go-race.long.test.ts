@@ -7,7 +7,8 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const FOLDER = fileURLToPath(new URL('../../examples/go-race', import.meta.url));
 
-test.skipIf(!hasProgram('go'))("Go's race detector fails the racy example, but not the fixed one", async () => {
+test("Go's race detector fails the racy example, but not the fixed one", async (context) => {
+  context.skip(!hasProgram('go'), 'go is not installed');
   execFileSync('go', ['build', '-race', '-buildvcs=false'], { cwd: FOLDER });
   const run = (variant: string) =>
     runCliHere('live', `${FOLDER}/hits.ts`, '--variant', variant, '--out', temporaryFolder());

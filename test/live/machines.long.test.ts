@@ -16,3 +16,8 @@ test.for([
   );
   expect(await machines.survey()).toEqual(machines.untouched);
 });
+
+test('a synchronous hook does not make the machines give up', async (context) => {
+  const machines = await startMachines(context);
+  expect(await machines.live('blocking', ['--time-limit', '1']).exitCode).toBe(0);
+});

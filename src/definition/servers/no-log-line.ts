@@ -32,6 +32,9 @@ export function noLogLine(pattern: RegExp, options: NoLogLineOptions = {}): Guar
   checkOptionNames('noLogLine()', options, ['name', 'roles']);
   const { name = 'no-log-line', roles } = options;
   if (!types.isRegExp(pattern)) throw new TypeError('noLogLine() takes a regular expression, such as /DATA RACE/.');
+  const escapesAndClasses: readonly string[] = pattern.source.match(/\\.|\[(?:\\.|[^\]\\])*\]/g) ?? [];
+  if (escapesAndClasses.includes('\\n'))
+    throw new TypeError(`noLogLine() sees one line at a time, so ${pattern} cannot match its \\n; use $ instead.`);
   if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name)) throw new TypeError('noLogLine(): name must be in kebab case.');
   if (roles !== undefined && !(Array.isArray(roles) && roles.length > 0))
     throw new TypeError(`noLogLine(): roles must be a list such as ['api'].`);

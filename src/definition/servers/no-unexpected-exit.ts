@@ -20,6 +20,8 @@ export const NO_UNEXPECTED_EXIT = 'no-unexpected-exit';
 const IO_ERRORS: readonly string[] = ['full-disk', 'sync-error'] satisfies FaultKind[];
 /** Such a fault is only a restart if it finds no file to damage. */
 const FILE_DAMAGE: readonly string[] = ['bit-rot', 'truncated-file', 'misdirected-write'] satisfies FaultKind[];
+/** SIGFPE and SIGSEGV. A server may stop or abort when its disk fails, but it never chooses to end like this. */
+const ACCIDENT_CODES = [136, 139];
 /** A server that meets an error at the very end of a fault needs some time to stop. */
 const STOPPING_NANOS = 1e9;
 
@@ -60,13 +62,15 @@ function excuseOf(test: Servers, history: History, { process, value, index, time
   const exit = value as Exit;
   if (exit.starting === true) return 'before it was first ready';
   const wipe = history.nemesis().findLast((entry) => entry.f === 'wipe' && entry.value === host && entry.index < index);
+  const mayBeDeliberate = !ACCIDENT_CODES.includes(exit.code);
   const explains = ({ kind, start, stop, targets = [] }: FaultSpan): boolean => {
     if (!targets.includes(host) || start.index > index) return false;
     if (FILE_DAMAGE.includes(kind) && ![start, stop].some((entry) => namesDamagedFile(entry?.value, host)))
       return false;
-    if (findFault(kind) !== undefined && isDiskDamage(kind as FaultKind)) return start.index > (wipe?.index ?? -1);
+    if (findFault(kind) !== undefined && isDiskDamage(kind as FaultKind))
+      return mayBeDeliberate && start.index > (wipe?.index ?? -1);
     if (stop !== undefined && time > stop.time + STOPPING_NANOS) return false;
-    return IO_ERRORS.includes(kind) || isExpected(exit, findDefinition(test, kind, role));
+    return (mayBeDeliberate && IO_ERRORS.includes(kind)) || isExpected(exit, findDefinition(test, kind, role));
   };
   const fault = history.view(readFaultSpans).findLast(explains);
   if (fault !== undefined) return `under the fault ${nameOfKind(fault.kind)}`;

@@ -110,7 +110,7 @@ export function whyNotLive(kind: FaultKind, test: Settings): string | undefined 
 }
 
 function whyNotRemote(kind: FaultKind, machines: Readonly<Record<string, MachineSettings>>): string | undefined {
-  if (!REMOTE_KINDS.includes(kind)) return 'it is not supported on remote machines ("live.machines")';
+  if (!REMOTE_KINDS.includes(kind)) return 'not supported on remote machines ("live.machines")';
   const missing = kind === 'delay' ? byLack(Object.keys(machines), (host) => missingForDelay(machines[host]!)) : [];
   return missing.length === 0 ? undefined : `requires ${missing.join('; ')}`;
 }

@@ -63,8 +63,8 @@ export function measureFaultEffects(history: History): readonly FaultEffect[] {
   const disconnects = errors.flat().filter((one) => DISCONNECTED.test(messageOf(one)));
   // The crashes within a defined fault are a part of it.
   const defined = faults.filter(({ kind }) => isCustomKind(kind)).map(({ id }) => id);
-  const counted = faults.filter((one) =>
-    isCustomKind(one.kind) ? recordedMiss(one) === undefined : !defined.includes(one.id),
+  const counted = faults.filter(
+    (one) => recordedMiss(one) === undefined && (isCustomKind(one.kind) || !defined.includes(one.id)),
   );
   return [...groupBy(counted, ({ kind }) => kind)].map(([kind, own]) => {
     if (explainsDisconnects(slices, own, disconnects)) return { kind, count: own.length, effect: 'errors' };

@@ -29,6 +29,8 @@ export interface Sync extends Range {
  * rules and their sources. A subclass holds the files as programs see them, and reports each change.
  */
 export abstract class PageCache implements DiskFiles {
+  /** The server never reads its `logFiles`, so damage to them would test nothing. */
+  logPaths: readonly string[] = [];
   sparedName: string | undefined = undefined;
   protected readonly disk: Disk;
   readonly #host: Host;
@@ -107,7 +109,8 @@ export abstract class PageCache implements DiskFiles {
 
   damage(kind: DamageKind, label: number): string | undefined {
     this.writeBack();
-    const damage = damageFile(kind, this.dataFiles(), this.disk.drawsFor(label));
+    const files = this.dataFiles().filter(({ path }) => !this.logPaths.includes(path));
+    const damage = damageFile(kind, files, this.disk.drawsFor(label));
     return damage && `${this.#shown(damage.path)} ${damage.text}`;
   }
 

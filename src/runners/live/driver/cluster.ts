@@ -243,7 +243,7 @@ export class Cluster {
 
   /** See `FaultContext.exec`. */
   async exec(name: string, argv: Argv): Promise<string> {
-    const script = `cd ${quote(this.disks.dataOf(name))} && exec ${quote(...argv)}`;
+    const script = `export CAPCHECK_DATA=${quote(this.disks.dataOf(name))}; cd "$CAPCHECK_DATA" && exec ${quote(...argv)}`;
     const machine = this.#machines.get(name);
     return machine
       ? String(await machine.run(script))

@@ -3,11 +3,10 @@ import { chmodSync, mkdirSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { lchown, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import type { Below, DamageKind } from '../../../simulation/files/disk-files.ts';
 import { canBecomeNobody, NOBODY } from '../../../support/machine.ts';
 import { execute } from '../../../support/processes.ts';
 import { makeTemporaryFolder } from '../../../support/temporary-folder.ts';
-import { damageFolder, type FileDamage } from './file-damage.ts';
+import { damageFolder, type DamageRequest, type FileDamage } from './file-damage.ts';
 
 /** Exists on every Linux, so that no folder must be created and removed. */
 const MEMORY = '/dev/shm';
@@ -166,8 +165,8 @@ export class Disks {
   }
 
   /** Damages a file that a host has written. The host must be down. */
-  damage(host: string, kind: DamageKind, below: Below): Promise<FileDamage> {
-    return this.change(host, () => damageFolder(this.#diskOf(host), this.#preparedAtMillis, kind, below));
+  damage(host: string, request: DamageRequest): Promise<FileDamage> {
+    return this.change(host, () => damageFolder(this.#diskOf(host), this.#preparedAtMillis, request));
   }
 
   /** Saves the disks in an archive, since servers allocate much more space than they use. */

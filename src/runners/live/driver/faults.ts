@@ -119,19 +119,21 @@ export async function beginFault(injection: Injection, kind: LiveKind, resolved:
 
 /** Crashes hosts, and damages one file on each of them while they are down. */
 async function damageFiles(
-  { cluster, random, outcome }: Injection,
+  { cluster, journal, random, outcome }: Injection,
   kind: DamageKind,
   hosts: readonly Host[],
 ): Promise<Heal> {
   await Promise.all(hosts.map((host) => host.kill()));
   const files: string[] = [];
   for (const host of hosts) {
-    const damage = await cluster.disks.damage(host.name, kind, (bound) => random.below(bound));
+    const { logFiles = [] } = cluster.test.nodes[host.role]!;
+    const damage = await cluster.disks.damage(host.name, { kind, logFiles, below: (bound) => random.below(bound) });
     if (damage === undefined) continue;
     host.isDamaged = true;
     // The server knows its file without our `data/` or `changes/`.
     files.push(describeDamage(host.name, `${damage.path.replace(/^\w+\//, '')} ${damage.text}`));
   }
+  for (const text of files) journal.progress(text);
   Object.assign(outcome, files.length > 0 ? { files } : { whyMissed: NO_FILE_DAMAGED });
   return () => hosts.forEach((host) => host.start());
 }

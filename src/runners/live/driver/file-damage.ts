@@ -7,16 +7,23 @@ import type { Below, DamageKind } from '../../../simulation/files/disk-files.ts'
 /** The path of the damaged file within its disk, and what has happened to it. Undefined if no file had data. */
 export type FileDamage = ReturnType<typeof damageFile>;
 
+export interface DamageRequest {
+  readonly kind: DamageKind;
+  readonly below: Below;
+  /** The server never reads these files of its data folder, so damage to them would test nothing. */
+  readonly logFiles: readonly string[];
+}
+
 /** Durably damages one real file below a folder, among the files that have changed since a time, as the simulation would. */
 export async function damageFolder(
   disk: string,
   sinceMillis: number,
-  kind: DamageKind,
-  below: Below,
+  { kind, below, logFiles }: DamageRequest,
 ): Promise<FileDamage> {
   const files: DataFile[] = [];
   for (const path of [...(await filesIn(join(disk, 'data'))), ...(await filesIn(join(disk, 'changes')))].sort()) {
-    if ((await stat(path)).mtimeMs <= sinceMillis) continue;
+    if ((await stat(path)).mtimeMs <= sinceMillis || logFiles.some((name) => path === join(disk, 'data', name)))
+      continue;
     const bytes = await readFile(path);
     files.push({
       path: relative(disk, path),

@@ -29,18 +29,27 @@ session() (
   rmdir "${disk%/*}"
 )
 
-# Runs one command for each line of input, until the input ends or stays silent for too long.
+# Runs one command for each line of input, until the input ends or stays silent for too long. Heartbeats have another
+# writer than commands, so one may arrive in the middle of a long command.
 serve() {
   disk=$1
   # Other connections need our PID as seen from outside, which only the old /proc has.
   read -r outer_pid _ < /proc/self/stat
   mount -t proc proc /proc && mount -t tmpfs tmpfs /dev/shm && cd "$disk" || exit
   echo "capcheck-ready $outer_pid"
+  request=
   # shellcheck disable=SC2016
-  while request=$(timeout "$2" sh -c 'read -r line && printf %b "$line"'); do
-    (set -e && eval "$request") < /dev/null 2>&1
-    printf '\ncapcheck-status %s\n' $?
+  while request=$request$(timeout "$2" sh -c 'IFS= read -r line && printf %s "$line"'); do
+    case $request in
+      *capcheck-heartbeat) request=${request%capcheck-heartbeat} ;;
+      *)
+        (set -e && eval "$(printf %b "$request")") < /dev/null 2>&1
+        printf '\ncapcheck-status %s\n' $?
+        request=
+        ;;
+    esac
   done
+  echo "it has heard nothing from the controller for $2 s, or its input has ended" >&2
 }
 
 # Registers a command for the end of the session. The last one to be registered runs first.

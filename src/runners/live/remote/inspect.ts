@@ -80,7 +80,10 @@ function probe({ via }: MachineSettings, probes: readonly Probe[]): readonly str
     const env = { ...process.env, PATH: SEARCH_PATH };
     const options = { input, env, encoding: 'utf8', timeout: CONNECT_MILLIS } as const;
     const { stdout, stderr, error } = spawnSync(via[0]!, [...via.slice(1), 'sh'], options);
-    const problem = stderr?.trim() || error?.message || 'it must pass its input on, as "docker exec -i" does';
+    const problem =
+      stderr?.trim() ||
+      error?.message ||
+      'it must pass its input on, as "docker exec -i" does, and must not use a terminal';
     const lacks = stdout?.includes(`${END}\n`)
       ? probes.filter((_, i) => stdout.includes(`capcheck-lacks-${i}\n`)).map(([, lack]) => lack)
       : [`a shell from "${via.join(' ')} sh" (${problem})`];

@@ -3,11 +3,10 @@ import { mkdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { ProcessCommand } from '../../../definition/nodes/live-role.ts';
-import type { Below, DamageKind } from '../../../simulation/files/disk-files.ts';
 import { NOBODY } from '../../../support/machine.ts';
 import { execute } from '../../../support/processes.ts';
 import { Disks } from '../driver/disks.ts';
-import { damageFolder, type FileDamage } from '../driver/file-damage.ts';
+import { damageFolder, type DamageRequest, type FileDamage } from '../driver/file-damage.ts';
 import { quote } from './connection.ts';
 import type { RemoteMachine } from './remote-machine.ts';
 
@@ -67,10 +66,10 @@ export class RemoteDisks extends Disks {
     });
   }
 
-  override damage(host: string, kind: DamageKind, below: Below): Promise<FileDamage> {
+  override damage(host: string, request: DamageRequest): Promise<FileDamage> {
     return this.change(host, async () => {
       const copy = await this.#download(host, 'find data changes -type f -newer prepared');
-      const damage = await damageFolder(copy, 0, kind, below);
+      const damage = await damageFolder(copy, 0, request);
       if (damage === undefined) return undefined;
       await this.#machines.get(host)!.run(`cat > ${quote(damage.path)}`, await readFile(join(copy, damage.path)));
       return damage;

@@ -1,13 +1,15 @@
+import { spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MachineSettings } from '../../../definition/tests/test-definition.ts';
 import { forEachLine } from '../../../support/processes.ts';
-import { within } from '../../../support/within.ts';
 import type { Helper, Launch, Machine, ServerProcess } from '../driver/machine.ts';
 import { Connection, quote } from './connection.ts';
 
-const HEARTBEAT_MILLIS = 1_000;
+const POLL_MILLIS = 1_000;
+/** A process of its own sends the heartbeats, because a synchronous hook may block the driver for minutes. */
+const HEARTBEATS = 'while kill -0 $PPID && echo capcheck-heartbeat; do sleep 1; done';
 /** A connection can drop without a sign. After this much silence, the machine cleans up and the run fails. */
 const SILENCE_SECONDS = 15;
 const STATUS = /^capcheck-status (\d+)$/;
@@ -59,13 +61,14 @@ export class RemoteMachine implements Machine {
       throw new Error(`cannot use ${this.#description}: ${message}`);
     });
     void this.#control.closed.then(() => this.#lose(this.#control.problem));
-    this.#sendHeartbeats().catch(() => this.#lose(`it has not answered for ${SILENCE_SECONDS} s`));
+    spawn('/bin/sh', ['-c', HEARTBEATS], { stdio: ['ignore', this.#control.child.stdin, 'ignore'] });
+    void this.#watchForSilence();
   }
 
   /** Ends the session, and waits until the machine has cleaned up. */
   async close(): Promise<void> {
     this.#control.child.stdin.end();
-    if (this.#sessionPid !== 0) await this.#control.closed;
+    if (this.#sessionPid !== 0 && this.#loss === undefined) await this.#control.closed;
   }
 
   /**
@@ -135,6 +138,7 @@ export class RemoteMachine implements Machine {
     const connection = new Connection(this.#via, ['enter', this.#sessionPid, ...call], script);
     this.#connections.add(connection);
     void connection.closed.then(() => this.#connections.delete(connection));
+    if (this.#loss !== undefined) connection.child.kill();
     return connection;
   }
 
@@ -142,7 +146,7 @@ export class RemoteMachine implements Machine {
   async #awaitExit(connection: Connection, file: string): Promise<number> {
     const closed = connection.closed.then(() => true);
     for (let isClosed = false; !isClosed && this.#loss === undefined;) {
-      isClosed = await Promise.race([closed, sleep(HEARTBEAT_MILLIS, false)]);
+      isClosed = await Promise.race([closed, sleep(POLL_MILLIS, false)]);
       const code = await this.control(`cat ${quote(file)}.code`).catch(() => '');
       if (code !== '') return Number(code);
     }
@@ -151,11 +155,14 @@ export class RemoteMachine implements Machine {
     return 1;
   }
 
-  async #sendHeartbeats(): Promise<never> {
-    for (;;) {
-      await within(1000 * SILENCE_SECONDS, this.control(':'));
-      await sleep(HEARTBEAT_MILLIS);
-    }
+  /** Counts polls instead of time, so that a blocked driver does not blame the machine. */
+  async #watchForSilence(): Promise<void> {
+    for (const unanswered = { polls: 0 }; unanswered.polls++ < SILENCE_SECONDS; await sleep(POLL_MILLIS))
+      this.control(':').then(
+        () => (unanswered.polls = 0),
+        () => undefined,
+      );
+    this.#lose(`it has not answered for ${SILENCE_SECONDS} s`);
   }
 
   /** Ends the run, and releases everyone who waits for this machine. */

@@ -78,8 +78,9 @@ export class HostDisk extends PageCache {
   readonly #files = new Map<number, HeldFile>();
   #replacedBytes = 0;
 
-  constructor({ disk, host }: BootedMachine, session: Session, folders: HostFolders, onWipe: () => void) {
+  constructor({ disk, host, logs }: BootedMachine, session: Session, folders: HostFolders, onWipe: () => void) {
     super(disk, host, [folders.data, folders.test]);
+    this.logPaths = logs?.files.map((file) => `${folders.data}/${file}`) ?? [];
     this.#name = host.name;
     this.#session = session;
     this.#folders = folders;

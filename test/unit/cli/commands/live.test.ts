@@ -38,7 +38,7 @@ test.each([
 test.each([
   [['--variant', 'two-node'], 'unknown variant "two-node". Did you mean "two-nodes"?'],
   [['--variant', 'uninstalled'], 'tally/uninstalled requires no-such-server (make it).'],
-  [['--faults', 'crash,loss'], 'cannot inject loss: only the simulation has it'],
+  [['--faults', 'crash,reordering'], 'cannot inject reordering: only the simulation has it'],
   [['--workers', '2'], '--workers must be 1'],
   [['--faults', 'fail-over'], 'cannot inject fail-over'],
   [['--faults', 'crash', '--scenario', 'a.json'], '--faults and --scenario are mutually exclusive'],

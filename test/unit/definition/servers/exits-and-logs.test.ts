@@ -46,6 +46,9 @@ test.for<readonly [string, string, readonly Entry[]]>([
   ['after a sync error has ended', 'violated', [start('sync-error'), stop('sync-error'), exit(1)]],
   ['before damage', 'violated', [exit(1), BIT_ROT]],
   ['long after damage', 'holds', [BIT_ROT, stop('bit-rot'), exit(1)]],
+  ['by SIGABRT after damage', 'holds', [BIT_ROT, exit(134)]],
+  ['by SIGSEGV after damage', 'violated', [BIT_ROT, exit(139)]],
+  ['by SIGSEGV with a full disk', 'violated', [start('full-disk'), exit(139)]],
   ['after damage that found no file', 'violated', [start('bit-rot'), stop('bit-rot'), exit(1)]],
   ['after a damaged disk was replaced', 'violated', [BIT_ROT, ['nemesis', 'wipe', 'n1'], exit(1)]],
   ['of a removed member', 'holds', [start('custom-membership-change'), exit(0)]],
@@ -58,6 +61,11 @@ test.for<readonly [string, string, readonly Entry[]]>([
   const { check, notes } = noUnexpectedExit({ nodes });
   expect(check(historyOf(entries)).verdict).toBe(verdict);
   if (verdict === 'holds') expect(notes!(historyOf(entries))).toHaveLength(1);
+});
+
+test('a pattern that needs a line break is refused', () => {
+  expect(() => noLogLine(/Error\n +at/)).toThrow('one line at a time');
+  expect(() => noLogLine(/Error[^\n]*\\n/)).not.toThrow();
 });
 
 test('the last output has the cause of a panic, however many stacks follow it', () => {

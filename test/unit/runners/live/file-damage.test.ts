@@ -16,6 +16,7 @@ test.for(['bit-rot', 'truncated-file', 'misdirected-write'] as const)(
       writeFiles(disk, {
         'data/wal/1': CONTENT,
         'data/settings': CONTENT,
+        'data/server.log': CONTENT,
         'outside/file': CONTENT,
         'changes/empty': '',
       });
@@ -23,7 +24,9 @@ test.for(['bit-rot', 'truncated-file', 'misdirected-write'] as const)(
       symlinkSync('../outside', join(disk, 'data/folder-link'));
       symlinkSync('../outside/file', join(disk, 'data/file-link'));
       const random = new Random(String(seed));
-      expect(await damageFolder(disk, 1_000, kind, (bound) => random.below(bound))).toMatchObject({
+      expect(
+        await damageFolder(disk, 1_000, { kind, logFiles: ['server.log'], below: (bound) => random.below(bound) }),
+      ).toMatchObject({
         path: 'data/wal/1',
       });
       const damaged = readFileSync(join(disk, 'data/wal/1'), 'latin1');

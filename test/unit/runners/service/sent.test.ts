@@ -23,7 +23,7 @@ async function perform(
   const [file, entry] = [join(cwd, 'test.cjs'), join(cwd, 'server.cjs')];
   writeFileSync(
     file,
-    `module.exports = { definition: { nodes: { api: {} }, client: () => ({ async add() { ${body} } }) } };`,
+    `module.exports = { format: 'capcheck-test/1', definition: { nodes: { api: {} }, client: () => ({ async add() { ${body} } }) } };`,
   );
   writeFileSync(entry, "require('node:http').createServer((_, response) => response.end()).listen(80);");
   const definition = { nodes: { api: node(entry) }, workload: counter(), client: () => ({}) };

@@ -22,7 +22,7 @@ async function perform(body: string, ...operations: readonly string[]): Promise<
   const file = join(realpathSync(temporaryFolder()), 'test.cjs');
   writeFileSync(
     file,
-    `let calls = 0; module.exports = { definition: { nodes: { api: {} }, async client({ pick }) { ${body} } } };`,
+    `let calls = 0; module.exports = { format: 'capcheck-test/1', definition: { nodes: { api: {} }, async client({ pick }) { ${body} } } };`,
   );
   const definition = { nodes: { api: node('none.js', { count: 2 }) }, workload: WORKLOAD, client: () => ({}) };
   const completions: Completion[] = [];

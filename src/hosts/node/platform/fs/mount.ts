@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { HOME } from '../../../../definition/nodes/node-implementation.ts';
-import type { Inode, InodeId } from '../../../../simulation/files/inode.ts';
+import { File, type Inode, type InodeId } from '../../../../simulation/files/inode.ts';
 import type { Volume } from '../../../../simulation/files/volume.ts';
 import { currentProcess, type Hardware, type ProcessContext } from '../../process/context.ts';
 import { findInode } from './lookup.ts';
@@ -34,9 +34,17 @@ export class Mount {
     });
     const { logs } = machine;
     if (logs === undefined || logs.files.length === 0) return;
-    this.files.onWrite = (path, bytes) => {
-      const file = logs.files.find((name) => path === `${HOME}/${name}`);
-      if (file !== undefined) logs.write(file, bytes);
+    this.files.logPaths = logs.files.map((name) => `${HOME}/${name}`);
+    // A log is the file to which its name leads, through any link. It stays a log if it is renamed.
+    const names = new Map<Inode, string>();
+    this.files.onChange = (written) => {
+      if (written !== undefined && names.has(written.file)) logs.write(names.get(written.file)!, written.bytes);
+      for (const name of logs.files) {
+        const file = this.find(`${HOME}/${name}`);
+        if (!(file instanceof File) || names.has(file)) continue;
+        names.set(file, name);
+        logs.write(name, file.bytes);
+      }
     };
   }
 

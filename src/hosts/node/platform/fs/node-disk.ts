@@ -51,8 +51,8 @@ const copyOf = (logs: Logs): Map<string, unknown[]> =>
  */
 export class NodeDisk extends PageCache {
   volume: Volume;
-  /** Gets the bytes of each write, and the contents of a file that gets a name. */
-  onWrite: ((path: string, bytes: Buffer) => void) | undefined;
+  /** Called with the new bytes after each write, and without arguments after each change of a name. */
+  onChange: ((written?: { file: File; bytes: Buffer }) => void) | undefined;
   readonly #storage: VolumeStorage;
   readonly #cached = new Map<Inode, CachedInode>();
   /** Every record of the volume. A power loss adds records that undo others. */
@@ -86,7 +86,7 @@ export class NodeDisk extends PageCache {
     const replaced = [{ offset: from, bytes: Buffer.from(file.bytes.subarray(from, to)) }];
     this.recordContents(cached, { kind: 'write', from, to, oldSize: file.size, replaced, descriptor });
     this.volume.write(file, from, bytes.subarray(0, to - from));
-    this.onWrite?.(path, bytes.subarray(0, to - from));
+    this.onChange?.({ file, bytes: bytes.subarray(0, to - from) });
     this.#haltIfCrashing();
     return to - from;
   }
@@ -129,7 +129,7 @@ export class NodeDisk extends PageCache {
     const removed = to === undefined ? inode : to.inode;
     if (removed instanceof File && removed.links === 0) this.#usePages(-removed.allocatedPages);
     if (removed instanceof Directory) this.#usePages(-1);
-    if (to !== undefined && inode instanceof File) this.onWrite?.(canonicalPath(to), inode.bytes);
+    this.onChange?.();
     const moved = this.#cache(inode, canonicalPath((from ?? to)!));
     this.recordName({
       from: from && entryOf(from),
