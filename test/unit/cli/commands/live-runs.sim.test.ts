@@ -65,11 +65,14 @@ describe('a pass', () => {
   );
 
   test('names the faults that only the simulation has, and those that do not fit into the run', async () => {
-    const { results, out, read } = await live({}, { faults: ['crash', 'pause', 'bit-rot'], timeLimitMillis: 4_000 });
+    const { results, out, read } = await live(
+      {},
+      { faults: ['crash', 'pause', 'lying-fsync'], timeLimitMillis: 4_000 },
+    );
     const { faultEffects, skippedFaults } = results[0]!;
     expect(skippedFaults).toEqual([
       { kind: faultEffects![0]!.kind === 'crash' ? 'pause' : 'crash', reason: expect.stringContaining('too short') },
-      { kind: 'bit-rot', reason: 'only the simulation has it' },
+      { kind: 'lying-fsync', reason: 'only the simulation has it' },
     ]);
     for (const text of [out, ...[`${FIRST}/case.html`, 'junit', 'github'].map(read)])
       expect(text).toContain('only the simulation has it');
