@@ -15,9 +15,9 @@ trap 'rm -rf "$dir"' EXIT
 cd "$dir"
 apt-get download -qq 'go-dqlite=1.11.5-*' 'libdqlite0=1.11.1-*' libraft2 libuv1 libsqlite3-0 2> /dev/null ||
   { echo 'This finding needs the packages of Debian 12.' >&2; exit 2; }
-for package in *.deb; do dpkg -x "$package" root; done
-LD_LIBRARY_PATH=$(echo "$dir"/root/usr/lib/*-linux-gnu)
-export LD_LIBRARY_PATH PATH=$dir/root/usr/bin:$PATH
+for package in *.deb; do dpkg -x "$package" unpacked; done
+LD_LIBRARY_PATH=$(echo "$dir"/unpacked/usr/lib/*-linux-gnu)
+export LD_LIBRARY_PATH PATH=$dir/unpacked/usr/bin:$PATH
 
 cat > run.py << 'EOF'
 import socket, struct, subprocess, sys, time

@@ -18,9 +18,9 @@ trap 'rm -rf "$dir"' EXIT
 cd "$dir"
 apt-get download -qq 'nftables=1.0.6-*' 'libnftables1=1.0.6-*' libnftnl11 libjansson4 libedit2 2> /dev/null ||
   { echo 'This finding needs the packages of Debian 12.' >&2; exit 2; }
-for package in *.deb; do dpkg -x "$package" root; done
-LD_LIBRARY_PATH=$(echo "$dir"/root/usr/lib/*-linux-gnu)
-export LD_LIBRARY_PATH PATH=$dir/root/usr/sbin:$PATH
+for package in *.deb; do dpkg -x "$package" unpacked; done
+LD_LIBRARY_PATH=$(echo "$dir"/unpacked/usr/lib/*-linux-gnu)
+export LD_LIBRARY_PATH PATH=$dir/unpacked/usr/sbin:$PATH
 
 cat > run.py << 'EOF'
 import re, socket, subprocess, sys, threading
