@@ -30,9 +30,10 @@ export function checkMachines(test: TestContent): void {
       throw new TypeError(`${first} and ${host} both have the address ${address}; each needs its own machine.`);
   }
   if (isAtomic(test)) throw new TypeError('workloads.atomic() runs only on this machine; remove "live.machines".');
-  for (const [role, { aliases, live }] of Object.entries(test.nodes))
-    if (aliases !== undefined || live?.server !== undefined)
-      throw new TypeError(
-        `"live.machines" does not support the option "${aliases ? 'aliases' : 'url'}" of "nodes.${role}".`,
-      );
+  for (const [role, { aliases, live }] of Object.entries(test.nodes)) {
+    const localOptions = { aliases, url: live?.server, diskMebibytes: live?.diskMebibytes };
+    for (const [option, value] of Object.entries(localOptions))
+      if (value !== undefined)
+        throw new TypeError(`"live.machines" does not support the option "${option}" of "nodes.${role}".`);
+  }
 }

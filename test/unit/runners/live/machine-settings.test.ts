@@ -19,3 +19,13 @@ test.for([
     defineTest({ ...content, client: () => ({ generate: () => 1 }), live: { machines: machines as never } }),
   ).toThrow(message);
 });
+
+test.for([{ diskMebibytes: 64 }, { aliases: ['api.example.com'] }])(
+  'live.machines refuses a node with %j',
+  (options) => {
+    const content = { nodes: { n1: command(['server'], options) }, workload: workloads.uniqueIds() };
+    expect(() => defineTest({ ...content, client: () => ({ generate: () => 1 }), live: { machines: { n1 } } })).toThrow(
+      `does not support the option "${Object.keys(options)[0]}"`,
+    );
+  },
+);
