@@ -66,4 +66,9 @@ async function inTransaction(work) {
   }
 }
 
+app.get('/health', async (_request, response) => {
+  await db.query('SELECT 1 FROM orders LIMIT 1');
+  response.sendStatus(200);
+});
+
 app.listen(process.env.PORT ?? 3000);

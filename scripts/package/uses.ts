@@ -106,7 +106,7 @@ export function useService(project: Project): void {
   project.write({
     'server.js': "import http from 'node:http'; http.createServer((_, reply) => reply.end()).listen(3000);",
   });
-  project.run(project.bin('capcheck'), ['init']);
+  project.run(project.bin('capcheck'), ['init', '--start=node server.js', '--port=3000', '--stores=none', '--path=/']);
   assert.match(project.run(project.bin('capcheck'), ['run', 'capcheck.ts', '--seeds', '1..1']), /recovery +holds/);
 }
 

@@ -79,7 +79,9 @@ function excerptPattern(lines: readonly string[]): RegExp {
 }
 
 function runCommand(command: string, cwd: string): ReturnType<typeof runBuiltCli> {
-  return runBuiltCli(command.replace(/^.*npx capcheck /, '').split(' '), { cwd });
+  const words = command.replace(/^.*npx capcheck /, '').matchAll(/"([^"]*)"|\S+/g);
+  const argv = Array.from(words, ([word, quoted]) => quoted ?? word);
+  return runBuiltCli(argv, { cwd });
 }
 
 /** Runs the lines of a script that copy files or call capcheck. The project already has its packages. */
@@ -136,8 +138,7 @@ test('the tutorial on services leads from `init` to the double charge and its fi
   const packages = /&& npm install (.*)/.exec(text)![1]!.split(' ');
   for (const name of packages) symlinkSync(join(ROOT, 'node_modules', name), join(cwd, 'node_modules', name));
   const dependencies = Object.fromEntries(packages.map((name) => [name, '*']));
-  // `npm init` names a main file that does not exist.
-  writeFileSync(join(cwd, 'package.json'), JSON.stringify({ type: 'module', main: 'index.js', dependencies }));
+  writeFileSync(join(cwd, 'package.json'), JSON.stringify({ type: 'module', dependencies }));
 
   const [firstTest, fix] = blocks(text, 'sh');
   await expectCommandsPass(firstTest!, cwd);

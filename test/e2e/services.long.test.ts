@@ -84,28 +84,22 @@ test('a case shrinks, is explained, and holds once the service is fixed', async 
   });
 });
 
-test('init writes a working test for the service of package.json, and never overwrites it', async () => {
-  const cwd = project(GENERATE);
+test.for([
+  { status: 200, code: 0, message: /recovery +holds/ },
+  { status: 404, code: 254, message: /check never succeeded; .*GET \/ returned 404/ },
+  { status: 302, code: 254, message: /check never succeeded; .*GET \/ returned 302/ },
+])('the test that init writes exits with $code if its route returns $status', async ({ status, code, message }) => {
+  const cwd = temporaryFolder();
   writeFileSync(
-    join(cwd, 'package.json'),
-    JSON.stringify({ name: '@acme/ids', scripts: { start: 'node server.mjs' } }),
+    join(cwd, 'server.cjs'),
+    `require('http').createServer(({ url }, response) => {
+      response.writeHead(url === '/' ? ${status} : 200, { location: '/login' }).end();
+    }).listen(process.env.PORT);`,
   );
-  await runBuiltCli(['init'], { cwd });
-  const first = await runBuiltCli(['run', 'capcheck.ts', '--seeds', '1..1'], { cwd });
-  expect(first).toMatchObject({ code: 0, out: expect.stringMatching(/^acme-ids: .*\n +recovery +holds/) });
-  expect(await runBuiltCli(['init'], { cwd })).toMatchObject({
-    code: 254,
-    err: expect.stringContaining('already exists'),
-  });
-});
-
-test('the test of init does not pass if the chosen path is not found', async () => {
-  const cwd = project(GENERATE);
-  await runBuiltCli(['init', '--path', '/helth'], { cwd });
-  expect(await runBuiltCli(['run', 'capcheck.ts', '--seed', '1'], { cwd })).toMatchObject({
-    code: 254,
-    err: expect.stringMatching(/check never succeeded; .*GET \/helth returned 404/),
-  });
+  await runBuiltCli(['init', '--start=node server.cjs', '--port=8123', '--stores=none', '--path=/'], { cwd });
+  const result = await runBuiltCli(['run', 'capcheck.ts', '--seed', '1'], { cwd });
+  expect(result.out + result.err).toMatch(message);
+  expect(result.code).toBe(code);
 });
 
 interface DebuggerEvent {

@@ -1,65 +1,44 @@
-import { implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { existsSync } from 'node:fs';
+import { implementationOf } from '../../definition/nodes/node-definition.ts';
 import { missingRequirements } from '../../definition/nodes/requirements.ts';
-import { kafkaCluster } from '../../stores/kafka/kafka.ts';
-import { mariadb } from '../../stores/mariadb/mariadb.ts';
-import { mongodb } from '../../stores/mongodb/mongodb.ts';
-import { nats } from '../../stores/nats/nats.ts';
-import { postgres } from '../../stores/postgres/postgres.ts';
-import { redis } from '../../stores/redis/redis.ts';
-import { blanksOf, type FirstTest } from './first-test.ts';
-
-const FACTORIES: Readonly<Record<string, () => NodeDefinition>> = {
-  postgres,
-  mariadb,
-  mongodb,
-  redis,
-  nats,
-  kafkaCluster,
-};
+import { hasProgram } from '../../support/machine.ts';
+import type { Service } from './service.ts';
 
 export interface Platform {
   readonly name: NodeJS.Platform;
-  /** The reason why commands cannot be simulated. It takes time, so it is only asked if the test has some. */
+  /** Why commands can't be simulated here. Finding out is slow, so this is called only for a test that has commands. */
   whyNoHosts(): string | undefined;
 }
 
-/** The lines that tell the user what is left to do. They end with a command only if it can then work on this machine. */
-export function adviseOn(test: FirstTest, file: string, platform: Platform): readonly string[] {
-  const { stores, module, migrate, workers, prerequisites } = test;
-  const factories = stores.map(({ value }) => value.factory);
-  const hasCommands =
-    module === undefined ||
-    migrate.length + workers.length > 0 ||
-    factories.some((name) => !['postgres', 'redis'].includes(name));
-  const requirements = factories.flatMap((name) => implementationOf(FACTORIES[name]!()).live?.requires ?? []);
-  const tasks = [
-    ...section(`Fill in the blanks in ${file}:`, blanksOf(test)),
-    ...section('Install:', missingRequirements(requirements, file)),
-    ...section('Prepare the service:', prerequisites),
-  ];
-  const linuxOnly = factories.find((name) => !['postgres', 'redis', 'mariadb'].includes(name));
-  if (platform.name === 'win32' && (hasCommands || stores.length > 0))
-    return [...tasks, '', 'The programs and stores of this test do not run on Windows; use WSL 2.'];
-  if (platform.name !== 'linux' && linuxOnly !== undefined)
-    return [...tasks, '', `This test cannot run here, since ${linuxOnly}() needs Linux; use Docker, for example.`];
-
-  const lacksStores = platform.name !== 'linux' && stores.length > 0;
-  const obstacle = lacksStores
-    ? 'real stores are simulated only on Linux'
-    : hasCommands
-      ? platform.whyNoHosts()
-      : undefined;
-  return [
-    ...tasks,
-    ...section(tasks.length === 0 ? 'Run the test:' : 'When all that is done, run the test:', [
-      obstacle === undefined ? `npx capcheck run ${file} --seed 1` : `npx capcheck live ${file}`,
-    ]),
-    ...(obstacle === undefined
-      ? []
-      : [`It runs with real processes (see docs/reference/proxies.md), since ${obstacle}.`]),
-  ];
+/** Returns the lines that tell the user what to install, and how to run the test on this machine. */
+export function adviseOn(service: Service, file: string, platform: Platform): readonly string[] {
+  const missing = findMissing(service, file).map((line) => `  ${line}`);
+  const run = howToRun(service, file, platform);
+  return missing.length === 0 ? run : ['First install or build:', ...missing, '', ...run];
 }
 
-function section(heading: string, lines: readonly string[]): readonly string[] {
-  return lines.length === 0 ? [] : ['', heading, ...lines.map((line) => `  ${line}`)];
+function findMissing({ start, stores, migrate }: Service, file: string): readonly string[] {
+  const requirements = stores.flatMap(({ define }) => implementationOf(define()).live?.requires ?? []);
+  const missing = new Set(missingRequirements(requirements, file));
+  if (start.factory === 'node' && !existsSync(start.argv[0]!)) missing.add(start.argv[0]!);
+  for (const [program] of start.factory === 'command' ? [start.argv, ...migrate] : migrate)
+    if (!hasProgram(program!)) missing.add(`${program} (or activate the environment that has it)`);
+  return [...missing];
+}
+
+function howToRun({ start, stores, migrate }: Service, file: string, platform: Platform): readonly string[] {
+  const commandStores = stores.filter(({ name }) => name !== 'postgres' && name !== 'redis');
+  const hasCommands = start.factory === 'command' || migrate.length > 0 || commandStores.length > 0;
+  if (platform.name === 'win32' && (hasCommands || stores.length > 0))
+    return ["This test's programs and stores do not run on Windows; use WSL 2."];
+  const linuxOnly = commandStores.find(({ name }) => name !== 'mariadb');
+  if (platform.name !== 'linux' && linuxOnly !== undefined)
+    return [`This test cannot run here, because ${linuxOnly.name} needs Linux; use Docker, for example.`];
+
+  let obstacle: string | undefined;
+  if (platform.name !== 'linux' && stores.length > 0) obstacle = 'real stores are simulated only on Linux';
+  else if (hasCommands) obstacle = platform.whyNoHosts();
+  return obstacle === undefined
+    ? ['Run the test:', `  npx capcheck run ${file} --seeds 1..5`]
+    : [`Run the test with real processes, because ${obstacle}:`, `  npx capcheck live ${file}`];
 }

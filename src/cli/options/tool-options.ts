@@ -1,14 +1,20 @@
 // The flags that only one or two of the smaller commands have.
+import { UsageError } from '../../support/usage-error.ts';
 import { parseCount } from './arguments.ts';
-import { count, inGroup, type Table, text, toggle, value } from './option.ts';
+import { count, inGroup, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_PORT = 65_535;
 const MAX_DEVIATIONS = 4;
 const MAX_RANGE_SEEDS = 100_000;
 
 export interface ToolFlags {
+  readonly start: string;
   readonly port: number;
+  readonly stores: string;
   readonly path: string;
+  readonly schema: string;
+  readonly migrate: readonly string[];
+  readonly env: readonly (readonly [name: string, value: string])[];
   readonly compare: string;
   readonly doctor: boolean;
   readonly goOverlay: string;
@@ -25,8 +31,25 @@ export interface ToolFlags {
 }
 
 export const TOOL_OPTIONS: Table<ToolFlags> = {
+  start: text('--start <command>', 'the command line that starts the service'),
   port: count('--port <n>', 'the port on which the service listens; also passed to it as $PORT', MAX_PORT),
-  path: text('--path <path>', 'a path to request; best one that uses the database'),
+  stores: text(
+    '--stores <names>',
+    'a comma-separated list of postgres, mariadb, mongodb, redis, nats and kafka; or none',
+  ),
+  path: value('--path <path>', 'a GET route that returns 2xx, ideally after querying the stores', (flag, given) => {
+    if (!given.startsWith('/')) throw new UsageError(`${flag} must begin with a slash, as in /health; got "${given}".`);
+    return given;
+  }),
+  schema: text('--schema <path>', 'an SQL file, or a folder of SQL migrations, that creates the tables'),
+  migrate: repeated(text('--migrate <command>', 'a command line to run before the first start; can be repeated')),
+  env: repeated(
+    value('--env <name=value>', 'an environment variable for the service; can be repeated', (flag, given) => {
+      const match = /^([a-z_]\w*)=(.*)$/is.exec(given);
+      if (match === null) throw new UsageError(`${flag} must have the form NAME=VALUE; got "${given}".`);
+      return [match[1]!, match[2]!] as const;
+    }),
+  ),
   compare: text('--compare <dir>', 'compare with the results in another directory, on the index page'),
   doctor: toggle('--doctor', 'list the variants, and show how to install missing prerequisites'),
   goOverlay: text(

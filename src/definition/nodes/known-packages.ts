@@ -14,7 +14,16 @@ export const PURE_REPLACEMENTS: Readonly<Record<string, string>> = {
 };
 
 /** Common native add-ons without such a package. */
-export const OTHER_ADD_ONS: readonly string[] = ['argon2', '@node-rs/argon2', 'sharp', 'canvas', 're2', 'pg-native'];
+export const OTHER_ADD_ONS: readonly string[] = [
+  'argon2',
+  '@node-rs/argon2',
+  'sharp',
+  'canvas',
+  're2',
+  'pg-native',
+  'sqlite3',
+  'better-sqlite3',
+];
 
 export interface OtherStore {
   readonly name: string;
