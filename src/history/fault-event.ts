@@ -22,7 +22,5 @@ export function faultEventOf({ f, value }: Operation): FaultEvent | undefined {
 
 /** The grudge in the value of a `start-partition`: for each node, the nodes from which it receives nothing. */
 export function recordedGrudge(value: unknown): unknown {
-  // Histories of version 0.2 name the field `deaf`.
-  const { grudge, deaf } = Object(value) as Readonly<Record<string, unknown>>;
-  return grudge ?? deaf;
+  return (Object(value) as Readonly<Record<string, unknown>>)['grudge'];
 }

@@ -1,14 +1,3 @@
-/** Former names that do not resemble the current ones. */
-const RENAMED: ReadonlyMap<string, string> = new Map([
-  ['setUp', 'afterReady'],
-  ['contract', 'faultModel'],
-  ['pastContract', 'outsideFaultModel'],
-  ['--past-contract', '--outside-fault-model'],
-  ['program', 'maelstromNode'],
-  ['del', 'http.delete'],
-  ['workloadNamed', 'workloads.named'],
-]);
-
 /** Thrown for an unknown name. The message lists the known names and suggests the closest one. */
 export class UnknownNameError extends Error {
   readonly what: string;
@@ -16,8 +5,7 @@ export class UnknownNameError extends Error {
   readonly known: readonly string[];
 
   constructor(what: string, given: string, known: readonly string[]) {
-    const nearest =
-      known.find((name) => name === RENAMED.get(given) || name.endsWith(`.${given}`)) ?? nearestName(given, known);
+    const nearest = known.find((name) => name.endsWith(`.${given}`)) ?? nearestName(given, known);
     const hint = nearest === undefined ? '' : ` Did you mean "${nearest}"?`;
     super(`unknown ${what} "${given}".${hint} Available: ${known.join(', ') || 'none'}.`);
     this.name = 'UnknownNameError';

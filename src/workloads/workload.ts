@@ -57,8 +57,6 @@ export interface AtomicOperations extends Accepted {
   readonly queues: readonly JobQueue[];
   readonly reset?: AtomicOperation;
   readonly repairMillis?: number;
-  /** Set if it uses an option of an earlier version. It is refused when it runs, so the other tests of its file still work. */
-  readonly whyOutdated?: string;
 }
 
 /** Computes the inputs of one run. All clients share it. */

@@ -4,7 +4,6 @@ import type { Runner, System } from '../../definition/systems/system.ts';
 import { describeTest, SERVER_OBSERVATIONS } from '../../definition/tests/describe-test.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
-import { InvalidTestError } from '../../support/module-error.ts';
 import { type RunCopy, runCopies } from './copies.ts';
 
 /** The system of an atomicity test. Its plans have neither operations nor faults, since a run derives its experiments. */
@@ -28,11 +27,7 @@ export function atomicSystem(
         mayBlock: runner.replay === 'exact',
         runsExperiments: true,
       },
-      run(plan, options) {
-        const { whyOutdated } = test.workload.atomic!;
-        if (whyOutdated !== undefined) throw new InvalidTestError(`workloads.atomic(): ${whyOutdated}.`);
-        return runCopies(test, plan, options, runner.run);
-      },
+      run: (plan, options) => runCopies(test, plan, options, runner.run),
       supports: () => 'the only faults of an atomicity test are its interruptions, which `--faults none` turns off',
     },
   });

@@ -2,7 +2,6 @@ import { crc32 } from 'node:zlib';
 import type { ValidateFunction } from 'ajv';
 import { compileSchema } from '../../support/schemas.ts';
 import type { Shard } from '../../support/shard.ts';
-import { upgradeResultsLine } from '../cases/former-names.ts';
 import type { BrokenRun, RunOutcome, SeedResult } from '../engine/run-batch.ts';
 import type { Campaign } from './campaign.ts';
 
@@ -62,7 +61,7 @@ let compiled: ValidateFunction<ResultsLine> | undefined;
 export function parseResultsLine(text: string): ResultsLine | { readonly problem: string } {
   let content: unknown;
   try {
-    content = upgradeResultsLine(JSON.parse(text));
+    content = JSON.parse(text);
   } catch {
     return { problem: 'invalid JSON' };
   }

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { CaseError } from '../cases/case-file.ts';
-import { upgradeResultsLine } from '../cases/former-names.ts';
 import type { RunResult } from '../plans/run-result.ts';
 import { RunNumbers } from './campaign.ts';
 import { type ResultsLine, validateResultsLine } from './results-line.ts';
@@ -51,7 +50,7 @@ export function readResults(path: string): StoredResults {
 function parseLine(path: string, line: string, number: number): StoredLine {
   let parsed: unknown;
   try {
-    parsed = upgradeResultsLine(JSON.parse(line));
+    parsed = JSON.parse(line);
   } catch {
     throw new CaseError(path, `line ${number} is not valid JSON; expected the result of a run.`);
   }

@@ -9,7 +9,6 @@ import { presetNamed, systemNamed, variantNamed } from '../../definition/systems
 import { whyUnsupportedCluster } from '../../definition/systems/supported-cluster.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { show } from '../../history/history-error.ts';
-import { isFields } from '../../history/text/values.ts';
 import { behaviorOf, FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { whyInvalid } from '../../nemesis/invalid-faults.ts';
@@ -23,7 +22,6 @@ import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import type { Signature } from '../shrink/signature.ts';
 import { codeVersion } from './code-version.ts';
 import { environmentOf } from './environment.ts';
-import { upgradePlan } from './former-names.ts';
 
 /** The verdict on one guarantee when the case was written. */
 export interface CaseGuarantee {
@@ -175,15 +173,7 @@ export class CaseError extends Error {
 
 let compiled: ValidateFunction<CaseFile> | undefined;
 
-/** The same case with the current names of fields. That does not count as an edit of its plan. */
-function upgradeCase(content: unknown): unknown {
-  if (!isFields(content) || content['plan'] === undefined) return content;
-  const plan = upgradePlan(content['plan']);
-  return { ...content, plan, ...(content['planHash'] === hashOf(content['plan']) && { planHash: hashOf(plan) }) };
-}
-
-function validateSchema(path: string, given: unknown): CaseFile {
-  const content = upgradeCase(given);
+function validateSchema(path: string, content: unknown): CaseFile {
   compiled ??= compileSchema<CaseFile>('case', 'scenario');
   if (!compiled(content)) throw new CaseError(path, describe(content, compiled.errors?.[0]));
   return content;

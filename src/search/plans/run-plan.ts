@@ -43,13 +43,7 @@ function start(system: System, plan: Plan, options: RunOptions): RunOutput | Pro
   requireSupportedCluster(system, plan);
   const problem = whyInvalid(plan.faults, system.upgrade);
   if (problem !== undefined) throw new UsageError(problem);
-  return runnerOf(system).run(withDuration(plan, system), { ...options, system });
-}
-
-/** Plans of version 1.0.0-rc.1 postponed the heal by `warmUpMicros`. */
-function withDuration(plan: Plan & { readonly warmUpMicros?: number }, { phases }: System): Plan {
-  const { warmUpMicros, durationMicros = phases.healMicros } = plan;
-  return warmUpMicros === undefined ? plan : { ...plan, durationMicros: durationMicros + warmUpMicros };
+  return runnerOf(system).run(plan, { ...options, system });
 }
 
 /** Like `runPlan`, for a runner that returns no promise. @throws as `simulate` */

@@ -59,8 +59,7 @@ export function atomic<Name extends string, Setup = Untyped>(
   if (names.length === 0 || Array.isArray(operations))
     throw invalid(`it needs operations by name, as in { pay: () => api.post('/pay') }`);
   for (const name of names) if (typeof operations[name] !== 'function') throw invalid(`"${name}" must be a function`);
-  const { compare, ...current } = options as typeof options & { readonly compare?: unknown };
-  checkOptionNames('atomic()', current, ['accept', 'queues', 'readers', 'reset', 'repairMillis', 'untestedTimers']);
+  checkOptionNames('atomic()', options, ['accept', 'queues', 'readers', 'reset', 'repairMillis', 'untestedTimers']);
   const { accept = [], queues = [], readers = [], untestedTimers = [], reset, repairMillis } = options;
   if (!Array.isArray(options.untestedTimers ?? []) || !untestedTimers.every((table) => typeof table === 'string'))
     throw invalid('"untestedTimers" must be a list of tables');
@@ -87,7 +86,6 @@ export function atomic<Name extends string, Setup = Untyped>(
       queues: queues.map((queue, i) => completeQueue(`queues[${i}] of workloads.atomic()`, queue)),
       ...(reset && { reset }),
       ...(repairMillis && { repairMillis }),
-      ...(compare !== undefined && { whyOutdated: 'every table is compared now; remove "compare"' }),
     },
     generator() {
       throw invalid('it can only be the workload of a defineTest() with node() or command()');

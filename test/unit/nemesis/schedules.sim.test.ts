@@ -132,14 +132,6 @@ describe('an idle period', () => {
     expect(starts.at(-1)).toBe(busy.at(-1)!.invoke.time / 1_000 + idleMicros);
   });
 
-  test('may be given as the warm-up of an earlier version', () => {
-    const plan = { ...drawPlan(system, { seed: 1, preset: 'none' }), warmUpMicros: 30 * SECOND };
-    const heal = simulate(system, plan)
-      .history.nemesis()
-      .find(({ f }) => f === 'heal');
-    expect(heal?.time).toBe(40 * SECOND * 1_000);
-  });
-
   test.each([true, false])('is removed if a failure does not need it (onlyRemoves: %s)', async (onlyRemoves) => {
     const plan = drawPlan(system, { seed: 1, preset: 'crash+idle', operations: 20 });
     const signature = signatureOf(simulatePlan(system, plan).result.claimResult, system, null)!;

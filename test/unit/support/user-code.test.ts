@@ -7,7 +7,6 @@ import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 test.each([
   ['post', 'http.post'],
   ['set as elements', 'workloads.set'],
-  ['program', 'maelstromNode'],
   ['invariat', 'invariant'],
 ])('an import of %s is refused before it is used', async (name, suggestion) => {
   const path = join(temporaryFolder(), 'test.ts');
