@@ -4,7 +4,7 @@ import { locate, type Location } from '../../../src/hosts/node/platform/fs/looku
 import { NodeDisk } from '../../../src/hosts/node/platform/fs/node-disk.ts';
 import { type FileSystemName, SECTOR_BYTES } from '../../../src/simulation/files/disk-files.ts';
 import { Directory, type File, type Inode } from '../../../src/simulation/files/inode.ts';
-import type { Range } from '../../../src/simulation/files/unsynced-writes.ts';
+import type { Range } from '../../../src/simulation/files/file-changes.ts';
 import type { Volume, VolumeBase } from '../../../src/simulation/files/volume.ts';
 import { Host } from '../../../src/simulation/host.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';

@@ -1,7 +1,7 @@
 // The messages between capcheck and a session of the supervisor. `c/messages.h` has the same list. Each comment names
 // the id, the values and the bytes. Addresses are IPv4 as numbers, and each string ends with NUL. A range is three
 // doubles (from, to, the file's size before the call), and then the replaced parts: two doubles (offset, length) and bytes.
-import type { ContentChange, Extent } from '../../simulation/files/unsynced-writes.ts';
+import type { ContentChange, Extent } from '../../simulation/files/file-changes.ts';
 
 const TYPES = [
   'configure', // whether to report paths; values: CPU milliseconds of a step, whether to interrupt, whether to report stops

@@ -7,7 +7,9 @@ import type { Host } from '../host.ts';
 import { damageFile, type DataFile } from './damage.ts';
 import { assertRule, type DamageKind, type DiskFile, type DiskFiles, PAGE_BYTES, SYNC } from './disk-files.ts';
 import { entriesOf, type Entry, type NameChange, type UnsyncedName, UnsyncedNames } from './unsynced-names.ts';
-import { type ContentChange, type Fate, type Range, UnsyncedWrites } from './unsynced-writes.ts';
+import type { ContentChange, Range } from './file-changes.ts';
+import type { Fate } from './rollback.ts';
+import { UnsyncedWrites } from './unsynced-writes.ts';
 
 /** The default of vm.dirty_expire_centisecs. */
 const WRITE_BACK_MICROS = 30_000_000;

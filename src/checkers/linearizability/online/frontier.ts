@@ -17,6 +17,8 @@ interface Configuration {
 
 const NO_CALLS: Calls = [];
 
+const MAX_STATE_ITEMS = 500;
+
 /** Comparing two configurations costs about this share of a step of the spec. */
 const COMPARISON_STEPS = 1 / 16;
 
@@ -165,6 +167,15 @@ export class Frontier {
     this.budget -= others.length * COMPARISON_STEPS;
     return others.some((other) => dominates(other, configuration));
   }
+}
+
+/** Each step of a frontier copies the state, so a state with many items is left to the offline checker. */
+export function isTooLarge(state: unknown): boolean {
+  if (typeof state !== 'object' || state === null) return false;
+  const sizeOf = (value: unknown): number =>
+    Array.isArray(value) ? value.length : value instanceof Map || value instanceof Set ? value.size : 1;
+  const fields: unknown[] = Array.isArray(state) ? [] : Object.values(state);
+  return fields.reduce<number>((sum, field) => sum + sizeOf(field), sizeOf(state)) > MAX_STATE_ITEMS;
 }
 
 function dominates(a: Configuration, b: Configuration): boolean {

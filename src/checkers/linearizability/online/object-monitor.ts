@@ -1,297 +1,265 @@
 import { showKey } from '../../core/describe.ts';
 import type { Verdict, Violated } from '../../core/verdict.ts';
-import { budgetsOf } from '../budgets.ts';
-import { keyed, statesAfter } from '../states.ts';
-import { checkSuffix, unexplainedViolation } from './check-suffix.ts';
+import { CallWindow } from './call-window.ts';
+import { unexplainedViolation } from './check-suffix.ts';
 import { type CallClass, CrashedCalls } from './crashed-calls.ts';
-import { Frontier } from './frontier.ts';
+import { Frontier, isTooLarge } from './frontier.ts';
 import type { ObjectRules } from './object-rules.ts';
+import { OverlapCounter } from './overlap-counter.ts';
+import type { QuietObject } from './quiet-object.ts';
 import type { RecentCalls } from './recent-calls.ts';
-import { type Cut, isInert, returnOf, type TrackedCall } from './tracked-call.ts';
+import { isInert, returnOf, type TrackedCall } from './tracked-call.ts';
 
-/** The steps that a frontier earns with each call, and the most that it can save up. */
+/** The frontier's budget: the steps that it starts with, earns with each call, and can save up. */
+const INITIAL_STEPS = 20_000;
 const STEPS_PER_CALL = 400;
 const MAX_SAVED_STEPS = 200_000;
-const INITIAL_STEPS = 20_000;
 
-/** Each step copies the state, so larger ones are left to the offline checker. */
-const MAX_STATE_ITEMS = 500;
-
-/** The budget for each call of an offline check before the end of the history. */
+/** The offline checker's budget per call, while the history is still growing. */
 const INTERIM_STEPS_PER_CALL = 1_000;
 
-/** A backlog of this size is checked automatically, and again each time that it has doubled. */
+/** The backlog is checked when it reaches this size, and again whenever it doubles. */
 const MIN_BACKLOG = 64;
 
-/** An object that takes this many calls without a cut is reported. */
+/** After this many calls without a cut, the user is warned about memory. */
 const MAX_CALLS_WITHOUT_CUT = 10_000;
 
 const NO_CLASSES: readonly CallClass[] = [];
 
+/** A call's invocation or return. Only calls with a known result have a return. */
 interface Event {
   readonly call: TrackedCall;
   readonly isReturn: boolean;
 }
 
-/** All that remains of an object while its state is certain and none of its calls can still take effect. */
-export interface QuietObject extends Cut {
-  readonly unknownWrites: number;
-}
-
-/** The data that all objects of a history share. */
+/** The data that all objects in a history share. */
 interface SharedData {
   readonly rules: ObjectRules;
   readonly recent: RecentCalls;
-  /** See `Exercise`. */
   readonly counts: { concurrentPairs: number };
 }
 
 /**
- * Checks one object of a history while its calls arrive.
+ * Checks one object for linearizability while its calls arrive, and forgets old calls as soon as that is safe.
  *
- * The frontier takes an event only when the outcomes of all earlier invocations are known, so it never has to revise a
- * step. `check` lets a copy of it run ahead, with the open calls as calls of unknown outcome. Whenever the frontier is
- * determined, that is a cut, and the calls before it can be released.
+ * Events pass through a queue into the `Frontier`, which tracks every way to linearize the calls so far. If no way is
+ * left, there is a violation. If exactly one is left, the monitor records a `Cut`: the state at that point stands in for
+ * all earlier calls, so the `CallWindow` can release them.
  *
- * The offline checker explains violations, from the calls since a cut. It also takes over from a frontier that exceeds
- * its budget; the object then keeps all calls since its last cut.
+ * For example, with a register that starts at 0:
+ *
+ * | index | event              | what the monitor does                                                       |
+ * | ----- | ------------------ | --------------------------------------------------------------------------- |
+ * | 0     | A invokes write(1) | Queues it. The write may yet fail, so the frontier can't take it.           |
+ * | 1     | B invokes read     | Queues it.                                                                  |
+ * | 2     | B returns 1        | Queues it, because A is still open at the head of the queue.                |
+ * | 3     | A returns          | Drains the queue. Only "A, then B" fits, so it cuts here and releases both. |
+ *
+ * Had B returned 7, no outcome of A could explain it. `check` finds such violations without waiting for A.
+ *
+ * Invariants:
+ * 1. The frontier takes events in history order, and takes an invocation only after that call has completed. It
+ *    therefore never has to undo a step. `check` speculates about open calls, but only on a copy.
+ * 2. A call is released only when its `until` shows that it can't take effect after the latest cut.
+ * 3. By invariant 2, the offline checker can always take over from the latest cut. So it is safe to drop a frontier that
+ *    becomes too expensive. There are no more cuts after that, and all further calls stay in memory.
+ * 4. A violation is final: it is reported only if no outcome of the open calls could explain it.
  */
 export class ObjectMonitor {
   violation: Violated | undefined;
   readonly #rules: ObjectRules;
-  readonly #shared: SharedData;
+  readonly #counts: SharedData['counts'];
   readonly #key: unknown;
+  readonly #window: CallWindow;
+  readonly #overlaps: OverlapCounter;
+  /** The oldest open invocation, and all events after it. */
+  readonly #queue: Event[] = [];
+  /** Undefined once the offline checker has taken over. */
   #frontier: Frontier | undefined;
+  /** The updates with an unknown outcome that may still take effect; undefined if there are none. */
   #crashed: CrashedCalls | undefined;
-  /** The calls that matter after the cut `#base`, in the order of their invocations. */
-  #calls: TrackedCall[] = [];
-  /** The events from the earliest open invocation on. */
-  readonly #events: Event[] = [];
-  #base: Cut;
-  #latest: Cut;
-  #callsSinceCut = 0;
-  /** The backlog that is checked automatically, and the number of calls at which some are released. */
-  #nextCheck = MIN_BACKLOG;
-  #nextRelease = 0;
-  #activeReads = 0;
-  #activeUpdates: number;
+  #nextCheckSize = MIN_BACKLOG;
 
-  constructor(shared: SharedData, key: unknown, quiet: QuietObject) {
-    this.#rules = shared.rules;
-    this.#shared = shared;
+  constructor({ rules, recent, counts }: SharedData, key: unknown, quiet: QuietObject) {
+    this.#rules = rules;
+    this.#counts = counts;
     this.#key = key;
-    this.#base = this.#latest = quiet;
-    this.#activeUpdates = quiet.unknownWrites;
-    if (!isLarge(quiet.state)) this.#frontier = new Frontier(shared.rules.observingSpec, quiet.state, INITIAL_STEPS);
+    this.#window = new CallWindow(rules, recent, key, quiet);
+    this.#overlaps = new OverlapCounter(rules.spec, quiet.unknownWrites);
+    if (!isTooLarge(quiet.state)) this.#frontier = new Frontier(rules.observingSpec, quiet.state, INITIAL_STEPS);
   }
 
-  /** The number of events that the frontier has not checked. */
+  /** How much is still unchecked: the queued events or, without a frontier, all calls in the window. */
   get backlog(): number {
-    return this.#frontier === undefined ? this.#calls.length : this.#events.length;
+    return this.#frontier === undefined ? this.#window.size : this.#queue.length;
   }
 
-  /** The object in its smallest form; undefined while it keeps any call. */
+  /** Returns a summary that can replace this monitor, or undefined if some calls are still needed. */
   quiet(): QuietObject | undefined {
-    if (this.#calls.length > 0) return undefined;
-    const { index, state } = this.#latest;
-    return { index, state, unknownWrites: this.#activeUpdates };
+    if (this.#window.size > 0) return undefined;
+    const { index, state } = this.#window.latestCut;
+    return { index, state, unknownWrites: this.#overlaps.activeUpdates };
+  }
+
+  openCalls(): readonly TrackedCall[] {
+    return this.#queue.flatMap(({ call }) => (call.status === 'open' ? [call] : []));
   }
 
   invoke(call: TrackedCall): void {
-    this.#calls.push(call);
-    this.#callsSinceCut++;
-    this.#events.push({ call, isReturn: false });
-    // The offline checker splits such a call into several.
+    this.#window.add(call);
+    this.#queue.push({ call, isReturn: false });
+    // Such a call stands for several of the spec's operations, and only the offline checker can split it.
     if (!this.#rules.spec.operations.includes(call.f)) this.#frontier = undefined;
   }
 
-  /** Takes a call that is no longer open. */
+  /** Handles a call that has returned, failed or crashed. The caller has already updated its status. */
   complete(call: TrackedCall): void {
-    if (call.known) this.#events.push({ call, isReturn: true });
-    this.#settle();
+    if (call.known) this.#queue.push({ call, isReturn: true });
+    this.#drainQueue();
     if (this.violation !== undefined) return;
-    // Crashed calls stay, so with them a release takes longer.
-    if (this.#calls.length >= this.#nextRelease || (this.#base !== this.#latest && this.#crashed === undefined))
-      this.#release();
+    this.#window.releaseIfDue(this.#crashed !== undefined);
     const { backlog } = this;
-    if (backlog < MIN_BACKLOG) this.#nextCheck = MIN_BACKLOG;
-    else if (backlog >= this.#nextCheck) {
-      this.#nextCheck = 2 * backlog;
+    if (backlog < MIN_BACKLOG) this.#nextCheckSize = MIN_BACKLOG;
+    else if (backlog >= this.#nextCheckSize) {
+      this.#nextCheckSize = 2 * backlog;
       this.check();
     }
   }
 
-  /** Looks for a violation in the backlog. */
+  /** Looks for a violation in the backlog, assuming that each open call may or may not take effect. */
   check(): void {
     if (this.violation !== undefined) return;
-    // A return after this index may be explained by the result of a call that is still open.
-    const unpredictable = this.#events.find(({ call }) => call.status === 'open' && !this.#rules.isPredictable(call));
-    const horizon = unpredictable?.call.invocation.invoke.index ?? Infinity;
-    if (this.#frontier !== undefined && this.#runAhead(this.#frontier.copy(), horizon)) return;
-    const steps = Math.min(this.#stepBudget, INITIAL_STEPS + INTERIM_STEPS_PER_CALL * this.#calls.length);
-    const verdict = this.#checkFrom(this.#latest, steps);
-    if (verdict.verdict === 'violated' && (verdict.anomalies[0].occurrences?.[0] ?? Number.MAX_VALUE) < horizon)
-      this.violation = this.#explained(verdict);
+    const horizon = this.#horizon();
+    if (this.#frontier !== undefined && this.#speculate(this.#frontier.copy(), horizon) === 'decided') return;
+    const window = this.#window;
+    const steps = Math.min(window.stepBudget, INITIAL_STEPS + INTERIM_STEPS_PER_CALL * window.size);
+    const verdict = window.checkOffline(steps);
+    if (verdict.verdict !== 'violated') return;
+    // A violation without a position counts only if the horizon is infinite.
+    const position = verdict.anomalies[0].occurrences?.[0] ?? Number.MAX_VALUE;
+    if (position < horizon) this.violation = window.explainViolation(verdict) ?? verdict;
   }
 
-  /** The calls that have not completed. */
-  openCalls(): readonly TrackedCall[] {
-    return this.#events.flatMap(({ call }) => (call.status === 'open' ? [call] : []));
-  }
-
-  /** Decides the backlog once no call is open. Returns undefined if there is none. */
+  /** Returns the final verdict once no call is open, or undefined if the frontier has already accepted every call. */
   end(steps: number): Verdict | undefined {
     if (this.violation !== undefined || this.backlog === 0) return this.violation;
-    const verdict = this.#checkFrom(this.#latest, steps);
-    return verdict.verdict === 'violated' ? this.#explained(verdict) : verdict;
+    const verdict = this.#window.checkOffline(steps);
+    return verdict.verdict === 'violated' ? (this.#window.explainViolation(verdict) ?? verdict) : verdict;
   }
 
-  /** The reason why the object cannot release its calls; undefined if it usually can. */
+  /** Returns a warning if this object's calls are piling up in memory. */
   whyGrowing(): string | undefined {
-    if (this.#frontier !== undefined && this.#callsSinceCut < MAX_CALLS_WITHOUT_CUT) return undefined;
-    const reason =
-      this.#frontier === undefined
-        ? 'they have too many possible orders, or too large a state, to be summarized'
-        : this.#events.length >= MAX_CALLS_WITHOUT_CUT
-          ? `operation ${this.#events[0]!.call.invocation.invoke.index} has not completed`
-          : this.#rules.canStartIn(this.#frontier.state)
-            ? 'no state since then is certain'
-            : 'the object has not returned to its initial state';
+    const { callsSinceCut, latestCut } = this.#window;
+    if (this.#frontier !== undefined && callsSinceCut < MAX_CALLS_WITHOUT_CUT) return undefined;
     const object = this.#key === undefined ? '' : ` on key ${showKey(this.#key)}`;
-    return `all operations${object} from operation ${this.#latest.index + 1} on stay in memory, because ${reason}`;
+    return `all operations${object} from operation ${latestCut.index + 1} on stay in memory, because ${this.#whyNoCut()}`;
   }
 
-  get #stepBudget(): number {
-    return budgetsOf({ length: 2 * this.#calls.length }, this.#rules.options).stepBudget;
+  #whyNoCut(): string {
+    if (this.#frontier === undefined)
+      return 'they have too many possible orders, or too large a state, to be summarized';
+    if (this.#queue.length >= MAX_CALLS_WITHOUT_CUT)
+      return `operation ${this.#queue[0]!.call.invocation.invoke.index} has not completed`;
+    if (!this.#rules.canStartIn(this.#frontier.state)) return 'the object has not returned to its initial state';
+    return 'no state since then is certain';
   }
 
-  #release(): void {
-    const kept: TrackedCall[] = [];
-    for (const call of this.#calls)
-      if (call.until <= this.#latest.index || (call.until < Infinity && isInert(call)))
-        this.#shared.recent.add(call, this.#base);
-      else kept.push(call);
-    this.#calls = kept;
-    this.#base = this.#latest;
-    this.#nextRelease = 2 * kept.length;
-  }
-
-  #settle(): void {
-    const events = this.#events;
+  /** Processes the queued events up to the first open invocation (invariant 1). */
+  #drainQueue(): void {
     let count = 0;
-    for (; count < events.length && this.violation === undefined; count++) {
-      const { call, isReturn } = events[count]!;
-      if (call.status === 'open') break;
-      this.#countOverlaps(call, isReturn);
-      if (isReturn) this.#takeReturn(call);
-      else this.#takeInvocation(call);
+    for (const { call, isReturn } of this.#queue) {
+      if (call.status === 'open' || this.violation !== undefined) break;
+      if (isReturn) this.#processReturn(call);
+      else this.#processInvocation(call);
+      count++;
     }
-    if (count === events.length) events.length = 0;
-    else if (count > 0) events.splice(0, count);
+    if (count === this.#queue.length) this.#queue.length = 0;
+    else if (count > 0) this.#queue.splice(0, count);
   }
 
-  #countOverlaps({ invocation: { outcome }, isRead }: TrackedCall, isReturn: boolean): void {
-    if (outcome === 'fail') return;
-    const isUpdateAmongReads = !isRead && (this.#rules.spec.readOnly?.length ?? 0) > 0;
-    if (!isReturn) this.#shared.counts.concurrentPairs += isUpdateAmongReads ? this.#activeReads : this.#activeUpdates;
-    if (!isRead) this.#activeUpdates += isReturn ? -1 : 1;
-    else if (outcome === 'ok') this.#activeReads += isReturn ? -1 : 1;
-  }
-
-  #takeInvocation(call: TrackedCall): void {
+  #processInvocation(call: TrackedCall): void {
+    this.#counts.concurrentPairs += this.#overlaps.invoke(call);
     const frontier = this.#frontier;
     if (frontier === undefined) return;
     frontier.budget = Math.min(frontier.budget + STEPS_PER_CALL, MAX_SAVED_STEPS);
     if (call.known) frontier.invoke(call);
     else if (isInert(call)) call.until = call.invocation.invoke.index;
-    else (this.#crashed ??= new CrashedCalls(this.#rules.registerValues)).add(call);
+    else {
+      this.#crashed ??= new CrashedCalls(this.#rules.registerValues);
+      this.#crashed.add(call);
+    }
   }
 
-  #takeReturn(call: TrackedCall): void {
+  #processReturn(call: TrackedCall): void {
+    this.#overlaps.complete(call);
     const frontier = this.#frontier;
     if (frontier === undefined) return;
-    frontier.complete(call, this.#crashed?.neededBy(frontier.pending) ?? NO_CLASSES);
-    if (frontier.budget >= 0 && frontier.isEmpty) return this.#report(call);
-    if (frontier.budget < 0 || isLarge(frontier.state)) {
+    const result = this.#linearize(frontier, call);
+    if (result === 'impossible') return this.#reportViolation(call);
+    if (result === 'over-budget' || isTooLarge(frontier.state)) {
+      // The offline checker takes over (invariant 3).
       this.#frontier = this.#crashed = undefined;
       return;
     }
     const index = returnOf(call);
     call.until = Math.min(call.until, index);
-    for (const spent of frontier.takeSpentCrashed()) {
-      spent.until = index;
-      this.#crashed!.delete(spent);
+    this.#retireCrashedCalls(frontier, index);
+    if (frontier.isDetermined && this.#rules.canStartIn(frontier.state)) this.#cut(frontier, index);
+  }
+
+  /** Advances a frontier past a call's return. A frontier that is over budget is incomplete, so it proves nothing. */
+  #linearize(frontier: Frontier, call: TrackedCall): 'possible' | 'impossible' | 'over-budget' {
+    frontier.complete(call, this.#crashed?.neededBy(frontier.pending) ?? NO_CLASSES);
+    if (frontier.budget < 0) return 'over-budget';
+    return frontier.isEmpty ? 'impossible' : 'possible';
+  }
+
+  /** A crashed call takes effect at most once, so it is finished when every linearization has used it. */
+  #retireCrashedCalls(frontier: Frontier, index: number): void {
+    for (const call of frontier.takeSpentCrashed()) {
+      call.until = index;
+      this.#crashed!.delete(call);
     }
     if (this.#crashed?.isEmpty === true) this.#crashed = undefined;
-    if (!frontier.isDetermined || !this.#rules.canStartIn(frontier.state)) return;
-    this.#latest = { index, state: frontier.state };
-    this.#callsSinceCut = 0;
-    for (const pending of frontier.pending)
-      if (!frontier.isDue(pending)) pending.until = Math.min(pending.until, index);
   }
 
-  /** Checks the events before an index with a copy of the frontier. Returns false if its budget does not suffice. */
-  #runAhead(frontier: Frontier, horizon: number): boolean {
-    for (const { call, isReturn } of this.#events) {
-      if (!isReturn) {
+  #cut(frontier: Frontier, index: number): void {
+    this.#window.cutAt({ index, state: frontier.state });
+    // A call can take effect before the cut and return after it. The offline checker must not apply it a second time.
+    for (const call of frontier.pending) if (!frontier.isDue(call)) call.until = Math.min(call.until, index);
+  }
+
+  /**
+   * The history index at which speculation must stop (invariant 4). Some calls have effects that can't be known without
+   * their result: an open `acquire` may yet return the token that makes a later call legal.
+   */
+  #horizon(): number {
+    const unpredictable = this.#queue.find(({ call }) => call.status === 'open' && !this.#rules.isPredictable(call));
+    return unpredictable?.call.invocation.invoke.index ?? Infinity;
+  }
+
+  /** Feeds the queued events before the horizon to a copy of the frontier, and reports any violation. */
+  #speculate(copy: Frontier, horizon: number): 'decided' | 'over-budget' {
+    for (const { call, isReturn } of this.#queue) {
+      if (isReturn) {
+        const result = this.#linearize(copy, call);
+        if (result === 'over-budget') return result;
+        if (result === 'impossible') {
+          this.#reportViolation(call);
+          break;
+        }
+      } else {
         if (call.invocation.invoke.index >= horizon) break;
-        frontier.budget += STEPS_PER_CALL;
-        if (call.known || (!isInert(call) && this.#isWellFormed(call))) frontier.invoke(call);
-        continue;
+        copy.budget += STEPS_PER_CALL;
+        if (call.known || (!isInert(call) && this.#rules.isWellFormed(call))) copy.invoke(call);
       }
-      frontier.complete(call, this.#crashed?.neededBy(frontier.pending) ?? NO_CLASSES);
-      if (frontier.budget < 0) return false;
-      if (!frontier.isEmpty) continue;
-      this.#report(call);
-      break;
     }
-    return true;
+    return 'decided';
   }
 
-  /** A malformed call can only fail; any other outcome is an error in the history. */
-  #isWellFormed({ f, argument }: TrackedCall): boolean {
-    return this.#rules.spec.shapes?.[f]?.argument?.fits(argument) !== false;
+  /** The frontier knows only which return was impossible, so the offline checker supplies the explanation. */
+  #reportViolation(call: TrackedCall): void {
+    this.violation =
+      this.#window.explainViolation() ?? unexplainedViolation(this.#key, call, this.#rules.observingSpec);
   }
-
-  #report(call: TrackedCall): void {
-    this.violation = this.#explained(undefined) ?? unexplainedViolation(this.#key, call, this.#rules.observingSpec);
-  }
-
-  /** The best explanation of a violation, which is the one with the most calls. */
-  #explained<Known extends Violated | undefined>(known: Known): Violated | Known {
-    const { cut = this.#base, calls } = this.#shared.recent.on(this.#calls[0]!.object);
-    if (known !== undefined && cut === this.#latest) return known;
-    const verdict = this.#checkFrom(cut, this.#stepBudget, calls);
-    if (verdict.verdict === 'violated') return verdict;
-    if (verdict.verdict === 'unknown') return known;
-    throw new Error(`the online and offline checks of linearizability disagree on key ${showKey(this.#key)}`);
-  }
-
-  #checkFrom(cut: Cut, steps: number, released: readonly TrackedCall[] = []): Verdict {
-    const calls = this.#calls.filter((call) => call.status !== 'open' || this.#isWellFormed(call));
-    return checkSuffix(this.#rules, this.#key, cut, [...released, ...calls], steps);
-  }
-}
-
-/**
- * The object after a completed call that overlapped no other one, as most calls in a history with many keys do.
- * Undefined unless the call leaves it quiet.
- */
-export function afterLoneCall(rules: ObjectRules, object: QuietObject, call: TrackedCall): QuietObject | undefined {
-  if (isInert(call)) return object;
-  const spec = rules.observingSpec;
-  if (!call.known || !spec.operations.includes(call.f)) return undefined;
-  const next = statesAfter(spec, keyed(spec, object.state), call).map(({ state }) => state);
-  if (next.length !== 1 || !rules.canStartIn(next[0]) || isLarge(next[0])) return undefined;
-  call.until = returnOf(call);
-  return { index: call.until, state: next[0], unknownWrites: object.unknownWrites };
-}
-
-/** Whether a state has many items, counting those of its fields. */
-function isLarge(state: unknown): boolean {
-  if (typeof state !== 'object' || state === null) return false;
-  const sizeOf = (value: unknown): number =>
-    Array.isArray(value) ? value.length : value instanceof Map || value instanceof Set ? value.size : 1;
-  const fields: unknown[] = Array.isArray(state) ? [] : Object.values(state);
-  return fields.reduce<number>((sum, field) => sum + sizeOf(field), sizeOf(state)) > MAX_STATE_ITEMS;
 }

@@ -25,6 +25,8 @@ export interface ObjectRules {
   canStartIn(state: unknown): boolean;
   /** Whether every effect that an open call can still have is also possible for a call of unknown outcome. */
   isPredictable(call: TrackedCall): boolean;
+  /** Whether the call's argument is valid. If not, the call can only fail, so it is ignored while it is open. */
+  isWellFormed(call: TrackedCall): boolean;
 }
 
 /** @throws HistoryError for an invalid initial state; UnknownNameError for an unknown condition */
@@ -49,6 +51,7 @@ export function objectRules(options: OnlineOptions): ObjectRules {
     rejections,
     registerValues: spec === specOf('register') || spec === specOf('cas-register') ? spec.values : undefined,
     canStartIn: (state) => !needsInitial || sameValue(state, initial),
+    isWellFormed: ({ f, argument }) => spec.shapes?.[f]?.argument?.fits(argument) !== false,
     isPredictable: ({ f, isRead }) =>
       isTrusted && (coversAllResults || isRead || spec.returnsNothing?.includes(f) === true),
   };

@@ -5,7 +5,7 @@ import type { BootedMachine } from '../../../hosts/node/process/machine.ts';
 import type { DataFile } from '../../../simulation/files/damage.ts';
 import type { DiskFile } from '../../../simulation/files/disk-files.ts';
 import { PageCache } from '../../../simulation/files/page-cache.ts';
-import { restoreContents } from '../../../simulation/files/unsynced-writes.ts';
+import { restoreContents } from '../../../simulation/files/file-changes.ts';
 import type { Image } from '../../../support/folder-image.ts';
 import { readDataFiles } from './data-files.ts';
 import { isBytecode } from './host-changes.ts';

@@ -4,7 +4,7 @@ import { assertRule, type DiskFile, PAGE_BYTES, pagesOf } from '../../../../simu
 import { Directory, File, type Inode } from '../../../../simulation/files/inode.ts';
 import { PageCache, type Sync } from '../../../../simulation/files/page-cache.ts';
 import type { Entry } from '../../../../simulation/files/unsynced-names.ts';
-import type { Range } from '../../../../simulation/files/unsynced-writes.ts';
+import type { Range } from '../../../../simulation/files/file-changes.ts';
 import { type Place, Volume, type VolumeStorage } from '../../../../simulation/files/volume.ts';
 import { currentProcess, type Hardware } from '../../process/context.ts';
 import { Errno } from './errors.ts';

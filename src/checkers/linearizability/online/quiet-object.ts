@@ -1,0 +1,25 @@
+// In a history with many keys, most objects are idle and most calls overlap no other. Neither needs an `ObjectMonitor`.
+import { keyed, statesAfter } from '../states.ts';
+import { isTooLarge } from './frontier.ts';
+import type { ObjectRules } from './object-rules.ts';
+import { type Cut, isInert, returnOf, type TrackedCall } from './tracked-call.ts';
+
+/** All that is stored for an object while its state is certain and none of its calls can still take effect. */
+export interface QuietObject extends Cut {
+  /** The number of its updates that crashed. `OverlapCounter` treats them as running for ever. */
+  readonly unknownWrites: number;
+}
+
+/**
+ * Applies a completed call that overlapped no other. Returns undefined if the object needs a monitor instead, for
+ * example because the call's result is wrong or leaves several states possible.
+ */
+export function afterLoneCall(rules: ObjectRules, object: QuietObject, call: TrackedCall): QuietObject | undefined {
+  if (isInert(call)) return object;
+  const spec = rules.observingSpec;
+  if (!call.known || !spec.operations.includes(call.f)) return undefined;
+  const next = statesAfter(spec, keyed(spec, object.state), call).map(({ state }) => state);
+  if (next.length !== 1 || !rules.canStartIn(next[0]) || isTooLarge(next[0])) return undefined;
+  call.until = returnOf(call);
+  return { index: call.until, state: next[0], unknownWrites: object.unknownWrites };
+}
