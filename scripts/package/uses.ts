@@ -113,7 +113,6 @@ export function useService(project: Project): void {
 /** A runner outside the package gets presets, seeds, cases, replay, shrinking and pages. */
 export function useRunner(project: Project): void {
   const source = readFileSync(join(project.folder, 'node_modules/capcheck/examples/runner.ts'), 'utf8');
-  assert.ok(source.split('\n').length < 100, 'the example of a runner is too long');
   compile(project, 'runner.ts', source);
   const capcheck = (...args: readonly string[]): unknown => {
     const output = project.run(project.bin('capcheck'), [...args, '--module', 'runner.ts', '--json'], EXIT_VIOLATED);

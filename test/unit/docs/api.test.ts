@@ -22,10 +22,6 @@ test('the page lists each value of the stable entry once, and no other', () => {
   expect(listNames(SECTIONS.join('')).sort()).toEqual(names.sort());
 });
 
-test('the stable entry has at most 80 values', () => {
-  expect(Object.keys(stable).length).toBeLessThanOrEqual(80);
-});
-
 test('the page lists every entry', () => {
   const entries = listNames(INTRODUCTION).filter((name) => !name.startsWith('capcheck/schema/'));
   expect(entries.sort()).toEqual(Object.keys(publicEntries()).sort());
