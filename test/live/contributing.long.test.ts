@@ -38,7 +38,7 @@ function applyDiff(text: string, diff: string): string {
 
 test.for(['checker', 'store'])('the example of a %s leads to passing tests', (subject, { skip }) => {
   skip(subject === 'store' && !existsSync('/usr/bin/memcached'), 'needs memcached');
-  const section = SECTIONS.find((text) => text.startsWith(`Example: add a ${subject}`))!;
+  const section = SECTIONS.find((text) => text.split('\n')[0]!.endsWith(`: add a ${subject}`))!;
   const cwd = copyCheckout();
   for (const [, language, name, content] of section.matchAll(/^```(ts|diff)\n\S+ (\S+)\n(.*?)^```$/gms)) {
     const path = join(cwd, name!);
