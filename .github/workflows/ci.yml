@@ -16,12 +16,28 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
+env:
+  MODE: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && '--full' || '' }}
+
 jobs:
-  ci:
+  list:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
-    env:
-      FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "steps=$(.ci/run ${{ env.MODE }} --list | jq --raw-input --null-input --compact-output '[inputs]')" >> "$GITHUB_OUTPUT"
+
+  ci:
+    name: ${{ matrix.step }}
+    needs: list
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        step: ${{ fromJSON(needs.list.outputs.steps) }}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -31,15 +47,18 @@ jobs:
           cache: npm
       - name: Allow the user namespaces in which real stores run
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
-      - if: env.FULL == 'false'
-        run: .ci/run
-      - if: env.FULL == 'true'
+      - if: env.MODE == '--full'
         uses: actions/cache@v4
         with:
           path: ~/.cache/capcheck-ci
           key: servers-${{ hashFiles('.ci/install', '.ci/java/**', 'examples/*/requirements.txt') }}
-      - if: env.FULL == 'true'
-        run: .ci/run --full
+      - run: .ci/run ${{ env.MODE }} --only ${{ matrix.step }}
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: results-${{ matrix.step }}
+          path: .ci/results
+          include-hidden-files: true
 
   macos:
     runs-on: macos-14

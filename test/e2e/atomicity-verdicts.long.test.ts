@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { GUARDS } from '../../bench/atomicity/guards.ts';
 import { runVariant, serverOf } from '../helpers/run-variant.ts';
+import { simulateVariant } from '../helpers/simulate-variant.ts';
 
 const COUNTER = 'test/fixtures/services/atomicity/counter.ts';
 const SERVICES = 'bench/atomicity/services/tests.ts';
@@ -18,15 +19,15 @@ test.for([
   ['sweeper', HOLDS],
   ['idle-sweeper', /submit interrupted.*exit 1/s],
 ] as const)('a counter: %s', async ([variant, expected], context) => {
-  expect(await runVariant(context, COUNTER, variant)).toMatch(expected);
+  expect(await simulateVariant(context, COUNTER, variant)).toMatch(expected);
 });
 
 test.for([1, 2, 3, 4, 5, 6])('random shards give no false alarm with seed %d', async (seed, context) => {
-  expect(await runVariant(context, COUNTER, 'shards', { seed })).toMatch(/exit [02]$/);
+  expect(await simulateVariant(context, COUNTER, 'shards', { seed })).toMatch(/exit [02]$/);
 });
 
 test('a counter: a store that is not compared is named', async (context) => {
-  expect(await runVariant(context, COUNTER, 'other-store', { needs: ['nats-server'] })).toContain(
+  expect(await simulateVariant(context, COUNTER, 'other-store', { needs: ['nats-server'] })).toContain(
     'not tested: the data of bus',
   );
 });
@@ -74,7 +75,7 @@ test.for([
   ['redis-waiting', 6],
 ] as const)('the service %s holds', async ([variant, seed], context) => {
   const options = { seed, needs: [serverOf(variant)], env: { CAPCHECK_REDIS: 'server' } };
-  expect(await runVariant(context, SERVICES, variant, options)).toMatch(HOLDS);
+  expect(await simulateVariant(context, SERVICES, variant, options)).toMatch(HOLDS);
 });
 
 // With seed 5, the worker has its lock while the data is saved.
@@ -84,10 +85,10 @@ test.for([
   ['redis-locking', 5],
 ] as const)('a worker with the calls of requests: %s holds with seed %d', async ([variant, seed], context) => {
   const env = { OPERATIONS: 'withdraw,book,addToCart', CAPCHECK_REDIS: 'server' };
-  expect(await runVariant(context, SERVICES, variant, { seed, needs: [serverOf(variant)], env })).toMatch(HOLDS);
+  expect(await simulateVariant(context, SERVICES, variant, { seed, needs: [serverOf(variant)], env })).toMatch(HOLDS);
 });
 
 test.for(GUARDS)('without the guard $name', async ({ name, variant, operations }, context) => {
   const options = { needs: [serverOf(variant)], env: { WITHOUT: name, OPERATIONS: operations } };
-  expect(await runVariant(context, SERVICES, variant, options)).toMatch(VIOLATED);
+  expect(await simulateVariant(context, SERVICES, variant, options)).toMatch(VIOLATED);
 });

@@ -1,6 +1,7 @@
 // The service of test/fixtures/services/queues. Its environment selects the job queue.
 import { expect, type TestContext } from 'vitest';
 import { runVariant, serverOf } from './run-variant.ts';
+import { simulateVariant } from './simulate-variant.ts';
 
 type Command = 'run' | 'live';
 
@@ -14,7 +15,9 @@ export function runOnQueue(
   command: Command = 'run',
 ): Promise<string> {
   const needs = [serverOf('postgres'), serverOf('redis'), ...(IN_PYTHON.has(env['QUEUE']!) ? ['celery'] : [])];
-  return runVariant(context, 'test/fixtures/services/queues/twins.ts', variant, { command, needs, env });
+  const file = 'test/fixtures/services/queues/twins.ts';
+  if (command === 'run') return simulateVariant(context, file, variant, { needs, env });
+  return runVariant(context, file, variant, { command, needs, env });
 }
 
 export async function expectQueueTwins(context: TestContext, env: NodeJS.ProcessEnv, command?: Command): Promise<void> {

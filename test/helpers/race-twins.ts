@@ -1,6 +1,7 @@
 // The services of test/fixtures/services/races. Each has a variant with one race, and a correct twin.
 import { expect, type TestContext } from 'vitest';
 import { runVariant, serverOf } from './run-variant.ts';
+import { simulateVariant } from './simulate-variant.ts';
 
 /** For each service, a part of the headline that its bug must give. */
 export const TWINS: Readonly<Record<string, string>> = {
@@ -101,8 +102,11 @@ const EXITS: Readonly<Record<string, RegExp>> = {
 export async function expectTwins(context: TestContext, name: string, command: 'run' | 'live' = 'run'): Promise<void> {
   const needs = [serverOf('postgres'), serverOf('redis')];
   const file = `test/fixtures/services/races/${name}.ts`;
+  const options = { needs, env: { CAPCHECK_REDIS: 'server' } };
   const run = (variant: string) =>
-    runVariant(context, file, variant, { command, needs, env: { CAPCHECK_REDIS: 'server' } });
+    command === 'run'
+      ? simulateVariant(context, file, variant, options)
+      : runVariant(context, file, variant, { ...options, command });
   const buggy = await run('buggy');
   expect(buggy).toContain(TWINS[name]);
   expect(buggy).toMatch(EXITS[`${name}/buggy`] ?? /exit 1$/);

@@ -6,7 +6,7 @@ import { hasProgram } from '../../src/support/machine.ts';
 import { runBuiltCli } from './run-built-cli.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
-interface Options {
+export interface VariantOptions {
   readonly command?: 'run' | 'live';
   readonly seed?: number;
   readonly flags?: readonly string[];
@@ -24,15 +24,21 @@ export function serverOf(variant: string): string {
       : 'mariadbd';
 }
 
-/** Runs one seed of a test file, whose path is relative to the repository. Returns its output, and then `exit CODE`. */
-export async function runVariant(
-  { skip, signal, onTestFinished }: TestContext,
-  file: string,
-  variant: string,
-  { command = 'run', seed = 1, flags = [], env = {}, needs = [] }: Options = {},
-): Promise<string> {
+/** Skips a test unless the command can run these programs on this machine. */
+export function requirePrograms({ skip }: TestContext, needs: readonly string[], command: 'run' | 'live'): void {
   skip(!needs.every((name) => hasProgram(name)), `requires ${needs.join(', ')}`);
   if (needs.length > 0 && command === 'run') skip(whyNoHosts() !== undefined, whyNoHosts());
+}
+
+/** Runs one seed of a test file, whose path is relative to the repository. Returns its output, and then `exit CODE`. */
+export async function runVariant(
+  context: TestContext,
+  file: string,
+  variant: string,
+  { command = 'run', seed = 1, flags = [], env = {}, needs = [] }: VariantOptions = {},
+): Promise<string> {
+  requirePrograms(context, needs, command);
+  const { signal, onTestFinished } = context;
   const path = fileURLToPath(new URL(`../../${file}`, import.meta.url));
   const args = [command, path, '--variant', variant, '--seed', String(seed), '--no-shrink', ...flags];
   const { code, out, err } = await runBuiltCli(args, { cwd: temporaryFolder(onTestFinished), env, signal });

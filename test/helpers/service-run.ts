@@ -41,7 +41,8 @@ export interface ServiceRun {
   readonly limits: readonly string[];
 }
 
-function outsidePromiseJob<T>(action: () => T): Promise<T> {
+/** The simulator can drain promises only from a callback of the event loop itself. */
+export function outsidePromiseJob<T>(action: () => T): Promise<T> {
   return new Promise((resolve, reject: (reason: Error) => void) => {
     setImmediate(() => {
       try {

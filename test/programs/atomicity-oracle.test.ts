@@ -1,21 +1,22 @@
-// Compares the verdicts of the built command with an independent interpreter.
+// Compares the verdicts of atomicity tests with an independent interpreter.
 import { expect, test, type TestContext } from 'vitest';
 import { generateService } from '../helpers/atomicity-oracle/generate.ts';
 import { decide } from '../helpers/atomicity-oracle/interpreter.ts';
 import { QUEUES, type Routine, type Service, type Step, type Table } from '../helpers/atomicity-oracle/service.ts';
-import { runVariant, serverOf } from '../helpers/run-variant.ts';
+import { serverOf } from '../helpers/run-variant.ts';
 import { IS_FULL, scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
+import { simulateVariant } from '../helpers/simulate-variant.ts';
 
 const FILE = 'test/fixtures/services/generated/test.ts';
 
 async function expectSameVerdict(context: TestContext, service: Service): Promise<void> {
   const verdict = decide(service);
   const SERVICE = JSON.stringify(service);
-  const output = await runVariant(context, FILE, 'generated', {
+  const output = await simulateVariant(context, FILE, 'generated', {
     needs: [serverOf('postgres'), serverOf('redis')],
     env: { SERVICE, CAPCHECK_REDIS: 'server' },
-    flags: ['--faults', 'none'],
+    faults: 'none',
   });
   const command = `SERVICE='${SERVICE}' CAPCHECK_REDIS=server npx capcheck run ${FILE} --variant generated --seed 1 --faults none`;
   const message = `The interpreter's verdict is "${verdict}" for this service:\n${command}\n\n${output}`;

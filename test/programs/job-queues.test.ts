@@ -1,7 +1,7 @@
 import { expect, test, type TestContext } from 'vitest';
 import { KNOWN_QUEUES } from '../../src/workloads/job-queues/known-queues.ts';
 import { expectQueueTwins, runOnQueue } from '../helpers/queue-twins.ts';
-import { IS_FULL } from '../helpers/scale.ts';
+import { fullOnly, IS_FULL } from '../helpers/scale.ts';
 
 const ALL = KNOWN_QUEUES.map(({ name }) => name);
 
@@ -23,14 +23,11 @@ test.for(IS_FULL ? ALL : ['bee-queue'])('a repeated or lost job of %s is found',
   if (!QUEUE.startsWith('bull')) expect(output).toContain('remind interrupted: partial write in jobs:');
 });
 
-test.runIf(IS_FULL).for(['bullmq', 'pg-boss', 'rq'])(
-  '%s is recognized under another prefix',
-  async (QUEUE, context) => {
-    expect(await runOnQueue(context, 'correct', { QUEUE, QUEUE_PREFIX: 'shop' })).toMatch(/exit 0$/);
-  },
-);
+test.for(fullOnly(['bullmq', 'pg-boss', 'rq']))('%s is recognized under another prefix', async (QUEUE, context) => {
+  expect(await runOnQueue(context, 'correct', { QUEUE, QUEUE_PREFIX: 'shop' })).toMatch(/exit 0$/);
+});
 
-test.runIf(IS_FULL).for(['dramatiq', 'huey'])('the printed declaration of %s can be pasted', async (QUEUE, context) => {
+test.for(fullOnly(['dramatiq', 'huey']))('the printed declaration of %s can be pasted', async (QUEUE, context) => {
   // Dramatiq's acknowledgements disturb the correct twin only with some seeds.
   const output = await runOnQueue(context, QUEUE === 'dramatiq' ? 'buggy' : 'correct', { QUEUE });
   expect(output).toMatch(/looks like a job queue.*exit [12]$/s);

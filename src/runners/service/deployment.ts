@@ -60,13 +60,15 @@ export async function deploy(origin: TestOrigin, { onEvent, onStep }: Watcher): 
   const redactor = secrets && new Redactor(secrets);
   const watcher: Watcher = { onEvent, onStep: (step) => onStep(redactor?.redact(step) ?? step) };
   const nodes = new Map<string, PreparedNode>();
-  process.on('exit', () => {
+  const close = (): void => {
+    process.off('exit', close);
     for (const node of nodes.values()) node.close?.();
-  });
+  };
+  process.on('exit', close);
   const supervised = prepareSupervised(test);
   for (const [role, definition] of Object.entries(test.nodes))
     nodes.set(role, (await definition.prepare?.({ role, directory: dirname(test.file) })) ?? supervised.get(role)!);
-  return new Deployment({ test, nodes, supervised, watcher, sharedModules: await loadSharedModules(test) });
+  return new Deployment({ test, nodes, supervised, watcher, close, sharedModules: await loadSharedModules(test) });
 }
 
 function withSupervisedProcesses(test: ServiceTest): ServiceTest {
@@ -86,16 +88,19 @@ export class Deployment {
   readonly supervised: ReadonlyMap<string, SupervisedHosts>;
   readonly sharedModules: Readonly<Record<string, unknown>>;
   readonly watcher: Watcher;
+  /** Removes the nodes' temporary files. This also happens when the thread exits. */
+  readonly close: () => void;
   readonly #possibleWorkers: readonly string[];
   /** That of the latest simulation. */
   output: LastOutput = new LastOutput();
 
-  constructor(parts: Pick<Deployment, 'test' | 'nodes' | 'supervised' | 'sharedModules' | 'watcher'>) {
+  constructor(parts: Pick<Deployment, 'test' | 'nodes' | 'supervised' | 'sharedModules' | 'watcher' | 'close'>) {
     this.test = parts.test;
     this.nodes = parts.nodes;
     this.supervised = parts.supervised;
     this.sharedModules = parts.sharedModules;
     this.watcher = parts.watcher;
+    this.close = parts.close;
     this.#possibleWorkers = possibleWorkersOf(parts.test);
   }
 

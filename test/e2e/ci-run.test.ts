@@ -1,0 +1,44 @@
+// Runs .ci/run in a small repository whose steps only log their names.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const STEPS = `
+setup_steps=(setup)
+real_time_steps=(live)
+computing_steps=(lint types format)
+other_steps=(e2e)
+perform() { echo "performed $1"; [ "$1" != "$BROKEN" ]; }
+`;
+
+function repository() {
+  const cwd = temporaryFolder();
+  for (const file of ['.ci/run', '.ci/summarize.mjs', '.gitignore']) cpSync(file, join(cwd, file));
+  writeFileSync(join(cwd, '.ci/steps'), STEPS);
+  execFileSync('git', ['init', '--quiet'], { cwd });
+  const run = (args: readonly string[], BROKEN = '') => {
+    const { status, stdout } = spawnSync('.ci/run', args, { cwd, env: { ...process.env, BROKEN }, encoding: 'utf8' });
+    return { status, performed: stdout.match(/(?<=^performed ).*/gm)?.sort() ?? [] };
+  };
+  return { run, timingOf: (step: string) => readFileSync(join(cwd, `.ci/results/default/${step}.timing`), 'utf8') };
+}
+
+test.for(['test', 'live', 'types', 'e2e'])('a failure of %s fails the run, and --failed repeats only it', (step) => {
+  const { run, timingOf } = repository();
+  expect(run([], step)).toEqual({ status: 1, performed: ['e2e', 'format', 'lint', 'live', 'setup', 'test', 'types'] });
+  expect(timingOf(step)).toMatch(/FAILED +\d+ s/);
+  expect(run(['--failed'])).toEqual({ status: 0, performed: ['setup', step].sort() });
+  expect(timingOf('lint')).toMatch(/ok +\d+ s/);
+});
+
+test('--failed also runs the selected steps that never started', () => {
+  const { run } = repository();
+  expect(run(['--only', 'lint,e2e'], 'setup')).toEqual({ status: 1, performed: ['setup'] });
+  expect(run(['--failed'])).toEqual({ status: 0, performed: ['e2e', 'lint', 'setup'] });
+});
+
+test.for(['--only lnt', '--only', '--failed', '--only lint --failed', '--ful'])('%s does not pass', (args) => {
+  expect(repository().run(args.split(' '))).toEqual({ status: 2, performed: [] });
+});
