@@ -3,7 +3,7 @@
 // Run: npx tsx scripts/cases/marks.ts [--write]
 import { readFileSync, writeFileSync } from 'node:fs';
 import { countBests, countMarks, missedMarks } from '../../src/search/campaign/mark-counts.ts';
-import { measureVariety, type Variety } from '../../src/search/plans/variety.ts';
+import { measureVariety, type Variety } from './variety.ts';
 import { drawPlan, simulate, SYSTEMS } from '../../test/helpers/bundled.ts';
 
 /** A system runs further seeds only while one of its marks is missing. */

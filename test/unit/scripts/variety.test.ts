@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { measureVariety } from '../../../../src/search/plans/variety.ts';
-import { Recording } from '../../../helpers/recording.ts';
+import { measureVariety } from '../../../scripts/cases/variety.ts';
+import { Recording } from '../../helpers/recording.ts';
 
 test('shapes, keys, the hottest key, contention and unknown outcomes of a run', () => {
   const recording = new Recording()

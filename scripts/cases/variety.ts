@@ -1,4 +1,4 @@
-import type { History, Invocation } from '../../history/history.ts';
+import type { History, Invocation } from '../../src/history/history.ts';
 
 /** Statistics of a run's workload. Shares are fractions of all client operations. */
 export interface Variety {
