@@ -8,8 +8,7 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 const STEPS = `
 setup_steps=(setup)
 real_time_steps=(live)
-computing_steps=(lint types format)
-other_steps=(e2e)
+other_steps=(lint types format e2e)
 perform() { echo "performed $1"; [ "$1" != "$BROKEN" ]; }
 `;
 

@@ -1,11 +1,14 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { expectQueueTwins } from '../helpers/queue-twins.ts';
 import { expectTwins } from '../helpers/race-twins.ts';
 import { runVariant, serverOf } from '../helpers/run-variant.ts';
 
 const SERVICES = 'bench/atomicity/services/tests.ts';
 
-test.for(['postgres-polling', 'postgres-waiting', 'mariadb-polling', 'redis-polling', 'redis-waiting'])(
+// These runs spend most of their time waiting for pollers and timeouts.
+vi.setConfig({ maxConcurrency: 3 });
+
+test.concurrent.for(['postgres-polling', 'postgres-waiting', 'mariadb-polling', 'redis-polling', 'redis-waiting'])(
   'the service %s holds',
   async (variant, context) => {
     const output = await runVariant(context, SERVICES, variant, { command: 'live', needs: [serverOf(variant)] });
@@ -13,10 +16,10 @@ test.for(['postgres-polling', 'postgres-waiting', 'mariadb-polling', 'redis-poll
   },
 );
 
-test('a missing lock is found on MariaDB, beside a busy worker', async (context) => {
+test.concurrent('a missing lock is found on MariaDB, beside a busy worker', async (context) => {
   const env = { WITHOUT: 'wallet-lock', OPERATIONS: 'withdraw' };
   const output = await runVariant(context, SERVICES, 'mariadb-polling', { command: 'live', needs: ['mariadbd'], env });
-  expect(output).toMatch(/withdraw \+ withdraw in wallets.*exit 1$/s);
+  expect(output).toMatch(/withdraw \+ withdraw: lost update in wallets.*exit 1$/s);
 });
 
 /** The simulation runs all twins. These cover what works differently in real time: locks, jobs, interruptions and clocks. */
@@ -38,8 +41,8 @@ const TWINS = [
   'unique-500',
 ];
 
-test.for(TWINS)('%s is found, and its correct twin is not', (name, context) => expectTwins(context, name, 'live'));
+test.concurrent.for(TWINS)('%s is found, and its correct twin is not', (name, context) => expectTwins(context, name, 'live'));
 
-test.for(['bee-queue', 'celery', 'rq'])('the jobs of %s are raced', (queue, context) =>
+test.concurrent.for(['bee-queue', 'celery', 'rq'])('the jobs of %s are raced', (queue, context) =>
   expectQueueTwins(context, { QUEUE: queue }, 'live'),
 );
