@@ -21,7 +21,7 @@ export async function guardExitCode(
   process.on('exit', (code) => {
     if (isFinished || code > exitCodeOf('unknown')) return;
     terminal.err(
-      `capcheck: the code under test or a checker called process.exit(${code}) before the command had finished${code === 0 ? ', or waits for a promise that never settles' : ''}.\n`,
+      `capcheck: the code under test or a checker called process.exit(${code}) before the command finished${code === 0 ? ', or is waiting for a promise that never settles' : ''}.\n`,
     );
     process.exitCode = EXIT_INTERNAL;
   });

@@ -11,7 +11,7 @@ import { PROGRAM_OPTIONS } from './options/test-options.ts';
 
 const MAELSTROM_NAMES: readonly OptionName[] = ['bin', ...optionNames(PROGRAM_OPTIONS)];
 const MAELSTROM_NOTE =
-  'With --bin PATH, it also takes the experimental options of a program; see `capcheck maelstrom --help`.';
+  'With --bin PATH, it also accepts the experimental options for Maelstrom programs; see `capcheck maelstrom --help`.';
 
 /** Adds the argument, the options and the help of a definition to a command. */
 export function describeCommand(command: Command, definition: CommandDefinition): Command {

@@ -13,7 +13,7 @@ interface CommandEntry {
 const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
   'Test a system:': {
     init: {
-      summary: 'write a first test of a service',
+      summary: 'write a starter test for your service',
       load: async () => (await import('./commands/init.ts')).INIT,
     },
     run: {
@@ -35,14 +35,17 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
   },
   'Run with other defaults:': {
     live: {
-      summary: 'real servers on this machine, one seed',
+      summary: 'test real servers on this machine (one seed)',
       load: async () => (await import('./commands/run-as.ts')).LIVE,
     },
     maelstrom: {
-      summary: "a program that speaks Maelstrom's protocol, one seed",
+      summary: 'test a Maelstrom-protocol program (one seed)',
       load: async () => (await import('./commands/run-as.ts')).MAELSTROM,
     },
-    campaign: { summary: 'many seeds, resumable', load: async () => (await import('./commands/run-as.ts')).CAMPAIGN },
+    campaign: {
+      summary: 'run many seeds, with resumable results',
+      load: async () => (await import('./commands/run-as.ts')).CAMPAIGN,
+    },
   },
   'Search at scale:': {
     merge: { summary: 'merge the shards of a campaign', load: async () => (await import('./commands/merge.ts')).MERGE },
@@ -81,7 +84,7 @@ Exit codes: 0 holds, 1 violated, 2 unknown or vacuous, 130 interrupted,
             254 bad usage or input, 255 internal error (including a nondeterministic run)
 
 Examples:
-  capcheck init                                         write a first test of the service in this folder
+  capcheck init                                         write a starter test for the service in this folder
   capcheck run ./shop.ts --faults partition,crash       simulate your test, with seeds 1..30
   capcheck live ./shop.ts --faults partition,crash      run the same test with real processes
   capcheck maelstrom -w lin-kv --bin ./my-node          test a program that speaks Maelstrom's protocol

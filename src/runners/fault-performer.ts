@@ -13,7 +13,7 @@ const CALL_MILLIS = 30_000;
 const RETRY_MILLIS = 250;
 
 /** The note for a fault that would have overlapped with a slow `start` or `stop`. */
-export const LEFT_OUT = 'A fault was left out, since the previous one had not ended; raise faultMillis.';
+export const LEFT_OUT = 'A fault was skipped because the previous one had not ended; raise faultMillis.';
 
 const sleep = (millis: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, millis));
 
@@ -109,7 +109,8 @@ class Injection {
     if (this.#isDue) return this.#note(LEFT_OUT);
     this.#record(`start-${kind}`, this.#host);
     const { value, problem } = await this.#start();
-    if (problem !== undefined) this.#note(`A fault ${name} does not count, since ${problem}.`);
+    if (problem !== undefined)
+      this.#note(`An attempt to inject the "${name}" fault was not counted, because ${problem}.`);
     if (problem === undefined) await this.#due;
     if (value !== false) await this.#stop(value);
     for (const host of this.#killed) await this.#restart(host);
@@ -171,7 +172,7 @@ class Injection {
       const untouchable = whyUntouchable(test, roleOf(test, host.name));
       if (untouchable !== undefined) throw new ServiceError(`${untouchable}.`);
       if (needsCommand && !isSupervised(test.nodes[roleOf(test, host.name)]!))
-        throw new ServiceError(`${host.name} does not run as a command, so it can neither be wiped nor have a mode.`);
+        throw new ServiceError(`${host.name} does not run as a command, so it cannot be wiped or given a mode.`);
       return host.name;
     };
     return {

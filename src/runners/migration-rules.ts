@@ -3,7 +3,7 @@ import { migratingRolesOf } from '../definition/nodes/migrations.ts';
 import { startOrderOf } from '../definition/nodes/role-life.ts';
 import { isDependency, type Test } from '../definition/tests/test.ts';
 
-export const WAITING_FOR_MIGRATIONS = 'waiting for the migrations of another run of this test';
+export const WAITING_FOR_MIGRATIONS = 'waiting for another run of this test to finish its migrations';
 
 /** The roles that start before the migrations. */
 export function rolesBeforeMigrations(test: Test): readonly string[] {

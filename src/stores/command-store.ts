@@ -72,7 +72,9 @@ export function needsCommand(name: string, options: StoreOptions & { readonly en
   const { count = 1, settings = {}, engine } = options;
   const isNeeded = count > 1 || Object.keys(settings).length > 0;
   if (isNeeded && engine === 'embedded')
-    throw new TypeError(`${name}(): the engine "embedded" has neither settings nor a count above 1; remove "engine".`);
+    throw new TypeError(
+      `${name}(): the "embedded" engine does not support settings or a count above 1; remove "engine".`,
+    );
   return isNeeded;
 }
 

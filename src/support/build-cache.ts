@@ -28,7 +28,7 @@ export function cacheFolder(): string {
     throw new ModuleError(`the cache ${folder} belongs to another user. Set XDG_CACHE_HOME to a folder of your own.`);
   if ((mode & (constants.S_IWGRP | constants.S_IWOTH)) !== 0)
     throw new ModuleError(
-      `other users can write to the cache ${folder}. Remove it, and capcheck creates a private one.`,
+      `other users can write to the cache ${folder}. Remove it, and capcheck will create a private one.`,
     );
   if ((mode & (constants.S_IRWXG | constants.S_IRWXO)) !== 0) chmodSync(folder, PRIVATE_MODE);
   return folder;

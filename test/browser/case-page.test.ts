@@ -184,7 +184,7 @@ describe.skipIf(!HAS_CHROMIUM)(`samples in a browser (skipped where there is no 
     const page = await visit(ORDER);
     const section = page.locator('section[aria-labelledby=linearization]');
     expect(await section.locator('svg.linearization .point').count()).toBeGreaterThan(0);
-    expect(await section.innerText()).toMatch(/no value|nothing is left|can’t follow|can follow/i);
+    expect(await section.innerText()).toMatch(/no value|nothing is left|can’t follow|can come next/i);
   });
 
   test('the command is copied', async () => {

@@ -39,7 +39,7 @@ describe('capcheck run', () => {
     expect(out).toMatch(/^dynamo\S+ \(AP\): 4 of 4 runs failed .*\n +bounded-siblings violated in 4 runs\n/);
     expect(out).toMatch(/; no fault was required, but .*\.\n +sibling-explosion: c\d's read of register-[xy]/);
     expect(out).not.toContain('availability:');
-    expect(existsSync(join(cwd, /^page: (.*)$/m.exec(out)![1]!))).toBe(true);
+    expect(existsSync(join(cwd, /^report: (.*)$/m.exec(out)![1]!))).toBe(true);
     const cases = readdirSync(join(cwd, 'found/cases'));
     const reproduced = cases
       .filter((name) => name.endsWith('.shrunk.json'))

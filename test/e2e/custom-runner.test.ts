@@ -84,7 +84,7 @@ test('--resume refuses results if a change that the code version misses gives ot
   expect(await run('--seeds 1..2 --resume', { READ: '1' })).toMatchObject({ code: 0 });
   expect(await run('--seeds 1..2 --resume', { READ: '2' })).toMatchObject({
     code: 254,
-    err: expect.stringContaining('is out of date: seed 1 of store now gives another run'),
+    err: expect.stringContaining('is out of date: seed 1 of store now produces a different run'),
   });
 });
 

@@ -45,7 +45,7 @@ test('a failing mission test leads to its page, and its command follows the sour
   replaceLookUp("const found = isCompleting ? yield* this.lookUp(argument) : { status: 'absent' };");
   const { output } = await run(MISSION);
   const [, headline] = /^stripe under everything, seed \d+:\n {2}(.*)\n.* violated, /m.exec(output) ?? [];
-  const [, page] = /^page: (.*)$/m.exec(output) ?? [];
+  const [, page] = /^report: (.*)$/m.exec(output) ?? [];
   expect(page, output).toBeDefined();
   expect(readFileSync(join(cwd, page!), 'utf8')).toContain(headline);
   const [reproduce] = commandsIn(output);

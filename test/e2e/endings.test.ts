@@ -35,7 +35,7 @@ test('explain reports a violation without its page', async () => {
   ];
   expect(await runBuiltCli(args, { cwd })).toMatchObject({
     code: 1,
-    out: expect.stringContaining('page: not written'),
+    out: expect.stringContaining('report: not written'),
   });
 });
 

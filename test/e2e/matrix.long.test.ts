@@ -90,7 +90,7 @@ describe.each(RUNNERS)('$runner', ({ runner, file, mode }) => {
     expect(shrunk.after.faults).toBeGreaterThan(0);
     expect(read(shrunk.page!)).toContain('Process killed');
 
-    const page = /^page: (.*)$/m.exec(out)![1]!;
+    const page = /^report: (.*)$/m.exec(out)![1]!;
     for (const path of [page, 'out/index.html']) rmSync(join(cwd, path));
     await capcheck(0, 'report', 'out', '--module', module);
     expect(read('out/index.html')).toContain(GUARANTEE.replace('-', ' '));

@@ -39,7 +39,7 @@ test('clients see the variables of the command, and a replay names those that di
     cwd,
     env: { ...env, FORM: 'safe', UNREAD: '2' },
   });
-  expect(err).toMatch(/variables that differ .*: FORM\./);
+  expect(err).toMatch(/variables that have changed .*: FORM\./);
 });
 
 test('a file that defines another test at its second load is refused', async () => {

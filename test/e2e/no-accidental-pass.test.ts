@@ -66,7 +66,7 @@ test.each(['run', ...fullOnly(['campaign'])])(
 );
 
 test.each([
-  ['exits', 'process.exit(0)', 'called process.exit(0) before the command had finished'],
+  ['exits', 'process.exit(0)', 'called process.exit(0) before the command finished'],
   ...fullOnly([
     ['misspells its verdict', "({ verdict: 'violation', exercised: {} })", 'the check of guarantee own returned'],
   ]),

@@ -124,7 +124,7 @@ test('a history with integers beyond 2^53 has a page', async () => {
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'big.jsonl'), lines.join(''));
   const args = ['check', 'big.jsonl', '--spec', 'register', '--independent', '--out', 'kept'];
-  expect(await runInShell('"$@"', args, cwd)).toMatchObject({ code: 1, err: expect.stringContaining('page: ') });
+  expect(await runInShell('"$@"', args, cwd)).toMatchObject({ code: 1, err: expect.stringContaining('report: ') });
 });
 
 test('a file name cannot inject terminal or GitHub commands', async () => {

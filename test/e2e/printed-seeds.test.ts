@@ -26,7 +26,7 @@ test('replay prints the cause first, and writes a page whose command gives the s
   const cwd = temporaryFolder();
   const { code, out } = await type(cwd, `replay ${BUG} --seed 1`);
   expect(code).toBe(1);
-  const page = readFileSync(join(cwd, /^page: (.*)$/m.exec(out)![1]!), 'utf8');
+  const page = readFileSync(join(cwd, /^report: (.*)$/m.exec(out)![1]!), 'utf8');
   expect(page).toContain(`>${out.split('\n')[1]!.trim()}</h1>`);
   expect(page).toContain('id="space-time"');
   expect(out).not.toContain('availability:');

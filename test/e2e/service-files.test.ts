@@ -55,7 +55,7 @@ test('random power losses find a missing sync between two blocking writes, and t
   const args = ['run', './test.mjs', '--seeds', '1..8', '--no-shrink', '--workers', '1'];
   const { out } = await runBuiltCli(args, { cwd });
   expect(out).toContain('api created data before the first operation');
-  const page = readFileSync(join(cwd, /^page: (.*)/m.exec(out)![1]!), 'utf8');
+  const page = readFileSync(join(cwd, /^report: (.*)/m.exec(out)![1]!), 'utf8');
   expect(page).toContain('<code>data: write of 1 byte at 0</code>');
   expect(page).toMatch(/<td>write of 1 byte at 5\d\d<.td><td>[^<]*no sync came between them: write of 1 byte at 0/);
   expect((await runBuiltCli([...args, '--variant', 'safe'], { cwd })).code).toBe(0);
@@ -115,7 +115,7 @@ test.each([
         client: () => ({ add: async (n) => void (await http.get('http://api/' + n)), read: () => http.get('http://api/') }) });`,
   });
   const { out } = await runBuiltCli(['run', './test.mjs', '--seeds', '1..8', '--bail', '--workers', '1'], { cwd });
-  const page = readFileSync(join(cwd, /^page: (.*)/m.exec(out)![1]!), 'utf8');
+  const page = readFileSync(join(cwd, /^report: (.*)/m.exec(out)![1]!), 'utf8');
   const section = /<h2 id="lost-writes">.*?<.section>/s.exec(page)![0];
   expect(section).toMatch(decisive);
   expect(section).not.toMatch(/diary|notes/);

@@ -43,6 +43,6 @@ test('every report of a violation names the substitute, and advises the real ser
   expect(await outputOf('replay', caseFile)).toMatch(advice);
   const shrunk = await outputOf('shrink', caseFile, '--max-runs', '1', '--workers', '1');
   expect(shrunk).toMatch(advice);
-  const page = readFileSync(resolve(cwd, /^page: (.*)/m.exec(shrunk)![1]!), 'utf8');
+  const page = readFileSync(resolve(cwd, /^report: (.*)/m.exec(shrunk)![1]!), 'utf8');
   expect(/<header>.*?<\/header>/s.exec(page)?.[0]).toMatch(advice);
 });

@@ -38,7 +38,7 @@ test('a service that does not recover is shown with what it waits for, also on t
   const { code, out } = await runBuiltCli(['run', STUCK, '--no-shrink', '--seeds', '1..2', '--workers', '1'], { cwd });
   const waits = /api waits for cache: .*BLPOP lock 0.* connections\. Clients wait for api: .*GET \/job/;
   expect([code, out]).toEqual([1, expect.stringMatching(waits)]);
-  const page = readFileSync(join(cwd, /^page: (.*)$/m.exec(out)![1]!), 'utf8');
+  const page = readFileSync(join(cwd, /^report: (.*)$/m.exec(out)![1]!), 'utf8');
   expect(page.replaceAll(/<script.*?<\/script>/gs, '')).toMatch(waits);
   expect(page).toContain('The process ends after SIGTERM, with code 143.');
 });

@@ -78,7 +78,7 @@ describe('capcheck shrink', () => {
 
   test('a case that passes, or fails differently, is invalid input', async () => {
     const { code, err } = await runBuiltCli(['shrink', CASE, '--guarantee', 'lease-disjointness'], { cwd });
-    expect([code, err]).toEqual([254, `capcheck: ${CASE} violates only guarantees other than lease-disjointness.\n`]);
+    expect([code, err]).toEqual([254, `capcheck: ${CASE} violates other guarantees, but not lease-disjointness.\n`]);
     const system = await runBuiltCli(['shrink', 'spanner'], { cwd });
     expect([system.code, system.err]).toEqual([
       254,

@@ -59,7 +59,7 @@ describe('capcheck tour', () => {
   });
 
   test('finds a bug in every system, and writes its page, which the index links', () => {
-    const pages = [...toured.out.matchAll(/ {2}([\w-]+) --variant .*\n.*\n +page: reports\/(case-\1-.*\.html)/g)];
+    const pages = [...toured.out.matchAll(/ {2}([\w-]+) --variant .*\n.*\n +report: reports\/(case-\1-.*\.html)/g)];
     expect(new Set(pages.map(([, system]) => system))).toEqual(new Set(SYSTEMS.map(({ name }) => name)));
     const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
     for (const [, , page = ''] of pages) {
@@ -72,7 +72,7 @@ describe('capcheck tour', () => {
   test('describes the cause of each failure, in the same words on the console, on its page and in a replay', async () => {
     const found = [
       ...toured.out.matchAll(
-        /Found with seed \d+: (.*)\n +page: reports\/case-(.*)\.html\n +reproduce: npx capcheck (.*)/g,
+        /Found with seed \d+: (.*)\n +report: reports\/case-(.*)\.html\n +reproduce: npx capcheck (.*)/g,
       ),
     ];
     expect(found).toHaveLength(toured.out.match(/ --variant /g)!.length);
@@ -80,7 +80,7 @@ describe('capcheck tour', () => {
       const { plan, shrunk } = readCase(join(cwd, `reports/cases/${name}.json`));
       expect(shrunk?.end).toBe('minimal');
       expect(headline).toMatch(
-        plan.faults.length === 0 ? /; no fault was required, but the run exaggerates .*\.$/ : /; triggered by .*\.$/,
+        plan.faults.length === 0 ? /; no fault was required, but the model exaggerates .*\.$/ : /; triggered by .*\.$/,
       );
       expect(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8').includes(`>${headline}</h1>`)).toBe(true);
       expect((await runCliIn(cwd, command.split(' '))).out).toContain(headline);

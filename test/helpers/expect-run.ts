@@ -55,5 +55,5 @@ function reportRun(plan: Plan, caseFile: string): readonly string[] {
   const system = systemNamed(plan.system);
   const failure = { ...simulatePlan(plan, { trace: true }), caseFile };
   const anomaly = isViolated(failure.result) ? [describeFailure(failure, system)] : [];
-  return [...anomaly, `page: ${writeCasePage(caseFile, failure, system)}`];
+  return [...anomaly, `report: ${writeCasePage(caseFile, failure, system)}`];
 }

@@ -8,7 +8,7 @@ import { BUILT_MAIN } from './campaign/built-process.ts';
 
 /** A command ends with its line, its HTML element, its attribute or its code span, or at a comment. */
 const COMMAND = /npx capcheck (?:'[^'\n]*'|[^\n<"`#'])+/g;
-const PATH_LINE = /(?<=^(?:page|report|case|history|history and logs|results): ).*/gm;
+const PATH_LINE = /(?<=^(?:report|overview|case|history|history and logs|results): ).*/gm;
 const ENTITIES: Readonly<Record<string, string>> = {
   '&quot;': '"',
   '&apos;': "'",

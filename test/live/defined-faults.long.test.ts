@@ -40,7 +40,7 @@ test('a fault that never ends keeps later ones from overlapping, and the verdict
   requireHosts(context, 'python3');
   const { code, text } = await perform(context, 'run', 'members', '--variant replaced --faults endless,crash');
   expect(text).toContain('the fault endless on n did not end');
-  expect(text).toContain('A fault was left out');
+  expect(text).toContain('A fault was skipped');
   expect(code, text).toBe(2);
 });
 

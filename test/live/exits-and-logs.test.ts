@@ -89,7 +89,7 @@ test('a server that dies at every request is a violation, which shrinks and repl
   expect(out).toContain('shrunk to 0 faults and 1 operation,');
   expect(out).toContain('expectedExits: [{ code: 1, output: /the table is full/ }]');
   expect(code).toBe(1);
-  expect(readFileSync(/page: (.*)/.exec(out)![1]!, 'utf8')).toContain('<code class="diff">Error: the table is full');
+  expect(readFileSync(/report: (.*)/.exec(out)![1]!, 'utf8')).toContain('<code class="diff">Error: the table is full');
   expect((await runCliHere(.../npx capcheck (replay .*)/.exec(out)![1]!.split(' '))).code).toBe(1);
 });
 

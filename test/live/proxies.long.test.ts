@@ -5,7 +5,7 @@ import { besideNeighbours } from '../helpers/live/neighbours.ts';
 test.for([
   ['fixed-port', [], /saw KeyError;/],
   ['fixed-port', [8000], /api exited 3 times.*Address already in use.*--port 8000 or PORT/s],
-  ['hard-coded-name', [6379], /api exited 3 times.*only Node programs resolve the names of hosts/s],
+  ['hard-coded-name', [6379], /api exited 3 times.*only Node programs can resolve host names/s],
   ['hard-coded-alias', [80, 443], /saw KeyError;/],
   ['hard-coded-alias', [8000], /api: port 8000 is in use by another process/],
   ['migrated', [3306], /saw KeyError;/],
@@ -18,7 +18,7 @@ test.for([
 
 test('a connection to a foreign store stops the run before its setup', async (context) => {
   const output = await besideNeighbours(context, 'hard-coded-store', [6379]);
-  expect(output).toContain('api has connected to 127.0.0.1:6379, which is not a store of this test');
+  expect(output).toContain("api connected to 127.0.0.1:6379, which is not one of this test's stores");
 });
 
 test.for([

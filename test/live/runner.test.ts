@@ -219,7 +219,7 @@ describe('the evidence survives', () => {
 
   test('a server that does not restart', async (context) => {
     const { ending, history } = await run(context, 'starts-once', { faults: [['crash', ['api']]] });
-    const message = expect.stringMatching(/^api exited 3 times in a row, last with code 3.*corrupt state$/s);
+    const message = expect.stringMatching(/^api exited 3 times in a row, most recently with code 3.*corrupt state$/s);
     expect(ending).toEqual({ type: 'not-recovered', host: 'api', message });
     expect(history.observations('exit')[0]).toMatchObject({ process: 'api', value: { code: 3 } });
   });
@@ -235,8 +235,8 @@ describe('the evidence survives', () => {
 });
 
 test.for([
-  ['missing-program', /^api exited 3 times in a row, last with code 127.*no-such-program: not found/s],
-  ['half-migrated', /last with code 2\. It first exited with code 1.*: Error: no collation/],
+  ['missing-program', /^api exited 3 times in a row, most recently with code 127.*no-such-program: not found/s],
+  ['half-migrated', /most recently with code 2\. It first exited with code 1.*: Error: no collation/],
   ['typo', /does not work even without faults: note threw TypeError: .*hots is not a function at .*probe\.ts/],
 ] as const)('the variant %s fails to start', async ([variant, message], context) => {
   const { ending } = await run(context, variant);

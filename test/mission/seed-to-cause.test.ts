@@ -39,6 +39,6 @@ test('from a seed to its cause, each command printed by the one before', async (
   const again = await runBuiltCli(['replay', 'found case.shrunk.json'], { cwd });
   expect(again.out).toContain("\nexplain: npx capcheck explain 'found case.shrunk.json'\n");
   expect((await runBuiltCli(['report', '.', '--out', 'pages'], { cwd })).code).toBe(0);
-  const [, page = ''] = /^page: (.*)$/m.exec(printed[2]!) ?? [];
+  const [, page = ''] = /^report: (.*)$/m.exec(printed[2]!) ?? [];
   expect(readFileSync(resolve(cwd, page), 'utf8')).toContain('total-availability');
 });

@@ -66,5 +66,5 @@ test.for(['run', 'live'])('Ctrl-C keeps what %s has found', async (command, { sk
   });
   const [out] = await Promise.all([text(child.stdout), once(child, 'close')]);
   expect(progress).not.toContain('injecting faults');
-  expect(out, progress).toMatch(/^1\. \[lost or repeated\].*page: /s);
+  expect(out, progress).toMatch(/^1\. \[lost or repeated\].*report: /s);
 });

@@ -33,7 +33,7 @@ describe.skipIf(!hasRealPostgres())('a forum with four defects', { timeout: 300_
     expect([merged.code, findingsIn(merged.out)]).toEqual([0, findingsIn(whole.out)]);
     expect(merged.out + merged.err).not.toContain('failed');
     expect(JSON.parse(read('atomic.baseline.json'))).toHaveProperty('accept.length', 4);
-    expect((await cli('merge shards --out again')).err).toContain('was run with another baseline');
+    expect((await cli('merge shards --out again')).err).toContain('was run with a different baseline');
 
     const touched = await cli(
       'run --faults none --touching tag --shard 1/1 --reporter console --reporter junit=run.xml',
@@ -47,7 +47,7 @@ describe.skipIf(!hasRealPostgres())('a forum with four defects', { timeout: 300_
     ]);
 
     write('server.mjs', read('server.mjs').replace(' FOR UPDATE', ''));
-    expect((await cli('merge reports --out stale')).err).toContain('another version of the test');
+    expect((await cli('merge reports --out stale')).err).toContain('a different version of the test');
     const broken = await cli(
       'live --faults none --touching raise --workers 2 --reporter console --reporter junit=run.xml',
     );

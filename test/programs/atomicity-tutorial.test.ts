@@ -39,7 +39,7 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
     read('server.mjs')
       .split('\n')
       .findIndex((text) => text.includes('UPDATE courses')) + 1;
-  const page = read(/^page: (.*)/m.exec(run.out)![1]!)
+  const page = read(/^report: (.*)/m.exec(run.out)![1]!)
     .replaceAll(/<[^>]*>/g, '')
     .replaceAll('&quot;', '"');
   expectInOrder(page, [

@@ -18,7 +18,7 @@ describe('commands', () => {
 
   test.for([
     ['broken', /n\b.* exited .*with code 1\..*\n *the log is damaged/],
-    ['failing-after-ready', /"afterReady" of n failed: no table/],
+    ['failing-after-ready', /"afterReady" hook of n failed: no table/],
     ['with-child', /child_process.execFileSync cannot be simulated/],
     ...fullOnly([
       ['never-ready', /n is not ready after 120 s: "ready" returns false/],
@@ -72,7 +72,7 @@ describe('commands', () => {
 
   test('the result names the error of a leader hook', async () => {
     const { text } = await runScript(MEMBERS, 'leaderless', { ...CRASH, target: 'primaries' });
-    expect(text).toContain('"leader" of n threw Error: no quorum');
+    expect(text).toContain('"leader" hook of n threw Error: no quorum');
   });
 
   test('a defined fault wipes a host, and one that fails does not count', async () => {

@@ -40,7 +40,7 @@ describe('under the supervisor', () => {
     expect(out).toContain('messages: 2.00 per operation');
     expect(out).toContain('Engine: supervisor.');
     expect(err).toMatch(/\d n0 \| the last words\n/);
-    const saved = /^its history and logs: (.*)$/m.exec(out)![1]!;
+    const saved = /^last run's history and logs: (.*)$/m.exec(out)![1]!;
     const read = (file: string): string => readFileSync(join(folder, saved, file), 'utf8');
     expect(JSON.parse(read('case.json'))).toMatchObject({ verdict: 'holds', plan: { options: { timeLimit: '2' } } });
     expect(read('case.json')).not.toContain('echo.sh');
@@ -96,7 +96,7 @@ describe('under the supervisor', () => {
     const campaign = 'campaign --bin ./echo.sh -w echo --node-count 1 --time-limit 2 --seeds 1..3 --resume';
     expect((await capcheck(campaign)).out).toContain('maelstrom-echo: holds (3 runs');
     writeFileSync(join(folder, 'echo.sh'), '\n', { flag: 'a' });
-    expect(await capcheck(campaign)).toMatchObject({ code: 254, err: expect.stringContaining('another program') });
+    expect(await capcheck(campaign)).toMatchObject({ code: 254, err: expect.stringContaining('a different program') });
   });
 
   test('a test file can have its own messages, and a program for each role', async (context) => {

@@ -63,7 +63,7 @@ test('a program with real randomness keeps its violation, and determinism names 
 });
 
 test('an error of prepare names the role', () => {
-  const stderr = expect.stringMatching(/"prepare" of api threw .*no licence file/);
+  const stderr = expect.stringMatching(/"prepare" hook of api threw .*no licence file/);
   expect(execute([...RUN, '--variant=failing'])).toMatchObject({ status: 254, stderr });
 });
 

@@ -33,7 +33,7 @@ export async function explainCase(opened: OpenedCase, options: ExplainOptions, t
   const failure = isExact(system) ? await loadFailureCase(opened) : undefined;
   if (failure === undefined || !canExplain(system, failure.run))
     throw new UsageError(
-      `${path} is not an exact run of a model, a service or a program, which \`explain\` needs; use \`replay\` and \`shrink\`.`,
+      `\`explain\` needs an exactly replayable run of a model, a service or a program, and ${path} is not one; use \`replay\` and \`shrink\` instead.`,
     );
   const signature = chooseFailure(opened, failure, options.guarantee);
   const prober = chooseProber(catalog, system, options);
@@ -63,7 +63,7 @@ export async function explainCase(opened: OpenedCase, options: ExplainOptions, t
     writeCasePage(file, reported, system),
   );
   const headline = [failureHeadline(reported, system), ...noteLines(reported.result.claimResult.caveats)].join('\n');
-  const words = `${headline}\n${formatExplanation(explanation, caseViewOf(reported, system))}explanation: ${file}\npage: ${page ?? 'not written'}\n`;
+  const words = `${headline}\n${formatExplanation(explanation, caseViewOf(reported, system))}explanation: ${file}\nreport: ${page ?? 'not written'}\n`;
   terminal.out(options.json === true ? text : words);
   return exitCodeOf(reported.result.claimResult.verdict);
 }

@@ -91,7 +91,7 @@ async function replayExactly(
   const divergence = findDivergence(expected, shown.run);
   const past = plan.outsideFaultModel === null ? '' : " This run is outside the system's fault model.";
   const same = divergence === undefined ? 'identical to the previous run' : 'different from the previous run';
-  const twice = recording ? '' : ' With no recorded run to compare, the plan was run twice.';
+  const twice = recording ? '' : ' There was no recording to compare with, so the plan was run twice.';
   const conclusion = `${same}: ${events} events, digest ${digest}.${twice}${past}`;
   const replayed = { runs: [shown.result], shown, isSame: divergence === undefined, conclusion };
   if (divergence === undefined) return replayed;

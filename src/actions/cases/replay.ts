@@ -84,7 +84,7 @@ export async function replayAndReport(
       ...(options.verbose === true ? ['', formatScore('all verdicts:', score, system)] : notesOf(score)),
       ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
       replayed.conclusion,
-      `page: ${page ?? 'not written'}`,
+      `report: ${page ?? 'not written'}`,
       ...suggestNext(subject, shown, page === undefined ? givenCase : caseFile),
     ];
     terminal.out(`${lines.join('\n')}\n`);

@@ -19,7 +19,7 @@ export async function showExperiments(opened: OpenedCase, terminal: Terminal): P
   const failure = await loadFailureCase(opened);
   const { run, result } = failure;
   const analysis = analysisOf(system.claim.guarantees, run.history);
-  if (result.claimResult.verdict !== 'violated') throw new UsageError(`${path} violates nothing.`);
+  if (result.claimResult.verdict !== 'violated') throw new UsageError(`${path} does not violate any guarantee.`);
   if (!analysis?.causes.length)
     throw new UsageError(`${path} has no race to shrink or explain; "capcheck replay" shows how its server dies.`);
   const lines = analysis.causes.flatMap(([finding], i) => [
@@ -28,6 +28,6 @@ export async function showExperiments(opened: OpenedCase, terminal: Terminal): P
     '',
   ]);
   const page = await keepingViolation(result.claimResult.verdict, terminal, () => writeCasePage(path, failure, system));
-  terminal.out(`${lines.map(printable).join('\n')}\npage: ${page ?? 'not written'}\n`);
+  terminal.out(`${lines.map(printable).join('\n')}\nreport: ${page ?? 'not written'}\n`);
   return exitCodeOf(result.claimResult.verdict);
 }

@@ -59,10 +59,10 @@ export async function shrinkAndReport(opened: OpenedCase, options: ShrinkOptions
     if (terminal.signal.aborted) return EXIT_INTERRUPTED;
     if (isExact(system) && !capabilitiesOf(system).mayDiverge)
       throw new UsageError(
-        `${path} also shows a ${signature.kind} without the bug of ${String(recorded.plan.variant)}, so that bug is not what breaks ${signature.guarantee}.`,
+        `${path} also shows a ${signature.kind} without the injected bug ${String(recorded.plan.variant)}, so that bug is not what breaks ${signature.guarantee}.`,
       );
     const advice = isExact(system)
-      ? 'runs of one plan differ, and `capcheck determinism` shows where'
+      ? 'the same plan produces different runs, and `capcheck determinism` shows where they diverge'
       : 'raise --attempts or --max-time, unless the bug is fixed';
     terminal.err(`capcheck: ${path} did not violate ${signature.guarantee} again; ${advice}.\n`);
     return EXIT_INCOMPLETE;
@@ -139,7 +139,7 @@ function formatShrunk(document: ShrinkDocument): string {
     ...scenario.map((sentence) => `  ${sentence}`),
     ...noteLines(document.caveats),
     '',
-    `page: ${document.page ?? 'not written'}`,
+    `report: ${document.page ?? 'not written'}`,
     `case: ${document.caseFile}`,
     `history: ${document.historyFile}`,
     `reproduce: ${document.reproduce}`,

@@ -167,7 +167,7 @@ export async function checkFiles(
   const verdict = verdictOnAll(results.map((result) => result.verdict));
   if (options.json === true) terminal.out(`${stringifyDocument({ verdict, results })}\n`);
   else terminal.out(texts.join(''));
-  for (const page of pages) terminal.err(`page: ${page}\n`);
+  for (const page of pages) terminal.err(`report: ${page}\n`);
   for (const error of unwritten) reportUnwritten(verdict, terminal, error);
   return results[0]?.stopped?.reason === 'interrupt' ? EXIT_INTERRUPTED : exitCodeOf(verdict);
 

@@ -84,7 +84,7 @@ export async function checkOnline(
   input.signal = terminal.signal;
   input.onPause = () =>
     input.isHeadIncomplete
-      ? run.note(`waiting for ${input.minHeadLines} lines, to infer the unit of their times; or set --time-unit`)
+      ? run.note(`waiting for ${input.minHeadLines} lines to infer the time unit; set --time-unit to skip this`)
       : run.checkAll();
   try {
     await readOperations(file, check.read, (operation, line, hasRealTime) => {
@@ -134,7 +134,9 @@ class OnlineRun {
   /** @throws ViolationFound */
   checkAll(): void {
     if (this.#recent.total === 0 || !this.#recent.hasRealTime)
-      return this.note('no invocation has arrived; a format without separate ones is checked at the end of the input');
+      return this.note(
+        'no invocation has arrived yet; formats without separate invocations are checked at the end of the input',
+      );
     this.#feed();
     if (this.#hasViolation()) throw new ViolationFound();
     for (const [{ name, online }] of this.#monitors)
@@ -211,7 +213,7 @@ class OnlineRun {
 
   #noteWarnings(): void {
     for (const [, { warning }] of this.#monitors)
-      if (warning !== undefined) this.note(`${warning}; a check of the saved file needs less memory`);
+      if (warning !== undefined) this.note(`${warning}; checking the saved file needs less memory`);
   }
 
   note(text: string): void {

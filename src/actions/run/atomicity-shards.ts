@@ -67,10 +67,10 @@ export function readShards(paths: readonly string[]): readonly SavedShard[] {
   const files = [...new Map(lists.flat().map((path) => [resolve(path), path])).values()];
   const empty = paths.find((_, i) => lists[i]!.length === 0);
   if (files.length > 0 && empty !== undefined)
-    throw new UsageError(`${empty} has no file such as ${basename(files[0]!)}.`);
+    throw new UsageError(`${empty} contains no shard results; expected a file such as ${basename(files[0]!)}.`);
   const shards = files.map((path): SavedShard => {
     const content = Object(readJson(path, 'the results of a shard')) as ShardFile;
-    if (content.format !== FORMAT) throw new UsageError(`${path} does not have the results of a shard.`);
+    if (content.format !== FORMAT) throw new UsageError(`${path} does not contain shard results.`);
     return { ...content, path, run: parseRun(content.run) };
   });
   return shards.sort((a, b) => a.run.plan.shard!.index - b.run.plan.shard!.index);
@@ -90,7 +90,7 @@ export async function mergeShards(
   const { plan } = shards[0]!.run;
   const system = catalog.systems.find(({ name }) => name === plan.system);
   if (system === undefined)
-    throw new UsageError(`the shards belong to the test ${plan.system}; name its file with --module.`);
+    throw new UsageError(`the shards belong to the test ${plan.system}; pass the test file with --module.`);
   for (const shard of shards) checkShard(shard, shards, system);
   const { of } = plan.shard!;
   const missing = Array.from({ length: of }, (_, i) => i + 1).filter(
@@ -119,10 +119,10 @@ function checkShard(shard: SavedShard, all: readonly SavedShard[], system: Syste
   if (twin !== undefined) throw new UsageError(`${path} and ${twin.path} are the same shard; remove one.`);
   if (shard.codeVersion !== codeVersion(system))
     throw new UsageError(
-      `${path} comes from another version of the test or of capcheck; merge it in the same checkout.`,
+      `${path} comes from a different version of the test or of capcheck; merge it in the checkout that produced it.`,
     );
   if (shard.baselineHash !== hashBaseline(system))
-    throw new UsageError(`${path} was run with another baseline; run the shard again.`);
+    throw new UsageError(`${path} was run with a different baseline; run the shard again.`);
 }
 
 function hashBaseline({ claim }: System): string {

@@ -29,7 +29,7 @@ export function findModules(
   changes: Pick<TestModule, 'isLive' | 'overrides' | 'options'>,
 ): readonly Module[] {
   // A catalog takes a URL for bundled code.
-  if (file?.startsWith('file:')) throw new UsageError(`expected the path of a file, not the URL ${file}.`);
+  if (file?.startsWith('file:')) throw new UsageError(`expected a file path, not the URL ${file}.`);
   // Loading the bundled systems takes longer than a run, and a command that names only a file cannot mean them.
   if (file && given.length > 0 && given.every(isSourceFile)) return [{ ...changes, file }];
   if (file) return [bundled.href, { ...changes, file }];

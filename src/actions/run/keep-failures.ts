@@ -190,7 +190,7 @@ async function recoverCase(
       return { ...saved, shown };
     }
   }
-  if (isSlow) terminal.err(`tracing seed ${result.seed} for its page\n`);
+  if (isSlow) terminal.err(`tracing seed ${result.seed} for the failure report\n`);
   const confirmed = await keep(await confirmFailure(system, first, { trace: true }));
   // A run that cannot be replayed has got another name.
   if (saved !== undefined && saved.caseFile !== confirmed.caseFile) removeRun(saved.caseFile);

@@ -87,9 +87,9 @@ export async function performRuns(
         : await bullmqEngine(url, head.codeVersion, note);
     return { ...finished, ended: await runWithProgress(results, engine, limits, terminal) };
   }
-  if (queue !== 'local') throw new UsageError('--queue cannot be used for runs that are saved or take real time.');
+  if (queue !== 'local') throw new UsageError('--queue cannot be used for saved or real-time runs.');
   if (isRealTime && !isAtomic && workers !== 1)
-    throw new UsageError('--workers must be 1, since runs in real time never overlap.');
+    throw new UsageError('--workers must be 1, because real-time runs cannot run in parallel.');
   prepareDirectory(directory);
   const { signal } = terminal;
   // A handler of Ctrl-C would have to wait for the end of a blocked run.

@@ -81,7 +81,7 @@ export async function regenerateReport(
   };
   prepareDirectory(out);
   const { index } = await writeReport(out, [...systems.values()], results, failures, measured);
-  terminal.out(`report: ${index}\n`);
+  terminal.out(`overview: ${index}\n`);
   if (damaged.length === 0) return 0;
   terminal.err(`capcheck: the report omits ${damaged.join(', ')}.\n`);
   return EXIT_USAGE;

@@ -34,12 +34,12 @@ export async function updateBaseline(
   const others = reporters.filter(({ name, file }) => name !== 'console' || file !== undefined);
   const { summary } = await finish(finished, others, terminal);
   if (others.length < reporters.length)
-    terminal.out([...listCauses(summary.failures), `page: ${summary.lastRun?.page ?? 'not written'}\n`].join('\n'));
+    terminal.out([...listCauses(summary.failures), `report: ${summary.lastRun?.page ?? 'not written'}\n`].join('\n'));
   const [before, after] = [byFinding(analysis.baseline.entries), byFinding(baseline.entries)];
   const kept = [...after.keys()].filter((name) => before.has(name)).length;
   const changes = `${after.size - kept} new, ${before.size - kept} removed`;
   terminal.err(
-    `baseline: ${relative('.', baseline.file)} accepts ${countOf(after.size, 'finding')} (${changes}). Check it in.\n`,
+    `baseline: ${relative('.', baseline.file)} accepts ${countOf(after.size, 'finding')} (${changes}). Commit this file.\n`,
   );
   return { summary, code: exitCodeOf('holds') };
 }

@@ -51,10 +51,10 @@ export function describeSystems(catalog: Catalog, summary: CampaignSummary): str
   const scored = summary.systems.map(({ system, score }) => ({ system: systemNamed(catalog.systems, system), score }));
   const name = scored[0]?.system.name ?? 'SYSTEM';
   const next = [
-    ['Next:', commandLine(catalog, ['list']), '# systems, presets and incidents'],
-    ['', commandLine(catalog, ['replay', name, '--seed', '25']), '# one run and its page'],
-    ['', commandLine(catalog, ['run', name, '--seeds', '1..10']), '# every preset of faults'],
-    ['', 'npx capcheck run examples/lock/lock.ts', '# in a checkout: a real Node service'],
+    ['Next:', commandLine(catalog, ['list']), '# list the systems and faults'],
+    ['', commandLine(catalog, ['replay', name, '--seed', '25']), '# write a report for one run'],
+    ['', commandLine(catalog, ['run', name, '--seeds', '1..10']), '# try every fault preset'],
+    ['', 'npx capcheck run examples/lock/lock.ts', '# a real service (in a checkout)'],
   ];
   const paragraphs = [
     describeChoices(scored),
@@ -81,11 +81,11 @@ function describeChoices(scored: readonly Scored[]): readonly string[] {
   });
   if (rows.length === 0) return [];
   return [
-    'In a partition, a CP system refuses the requests that need a majority; an AP system answers, possibly with outdated data. ' +
-      'A choice is stated in the case study of a system, or inferred from its design.',
+    'When a partition splits the network, a system must choose between consistency and availability (the CAP theorem). A CP system stays consistent by refusing requests that cannot reach a majority of its servers. An AP system stays available, but may return stale data.\n\n' +
+      'Each choice below is either "stated" in the case study that the model follows, or "inferred" from its design. The verdict "holds" means that no run violated the choice.',
     '',
     ...formatTable(
-      [['system', 'company', 'CAP choice', 'verdict', 'requests that the choice covers'], ...rows],
+      [['system', 'company', 'CAP choice', 'verdict', 'what happened to the affected requests'], ...rows],
       '  ',
       CHOICES_WIDTH,
     ),
@@ -111,7 +111,7 @@ function describeCosts(catalog: Catalog, { settings }: CampaignSummary): readonl
     return `  ${name} (${claim.cap}) accepted ${observed} of ${countOf(of, 'write')} on the minority side.`;
   };
   return [
-    'What does each choice cost? In the long partition:',
+    'What does each choice cost? During a long partition that cut off a minority of the servers:',
     accepted(cp, refusing),
     accepted(ap, answering),
     ...costOfAnswers(ap, answering, undisturbed).map((line) => `    ${line}`),
@@ -127,7 +127,7 @@ function costOfAnswers({ claim }: System, split: Score, undisturbed: Score): rea
   });
   return costs.length === 0
     ? ['Its clients saw no more anomalies than without the partition.']
-    : ['In return, its clients saw:', ...costs];
+    : ['The price is that its clients saw:', ...costs];
 }
 
 function describeProperties(scored: readonly Scored[]): readonly string[] {
@@ -146,7 +146,7 @@ function describeProperties(scored: readonly Scored[]): readonly string[] {
   const titles = ['system', ...PROPERTIES.map(({ title }) => title)];
   const head = [-3, -2, -1].map((word) => titles.map((title) => title.split(/ |(?<=-)/).at(word) ?? ''));
   return [
-    'The checks; a dash marks a property that a system does not claim:',
+    'Results by property (a dash means that the system does not claim the property):',
     '',
     ...formatTable([...head, ...rows], ' '),
     ...scopes,
@@ -158,6 +158,6 @@ function conclude({ failures, finished, report, verdict }: CampaignSummary): rea
   return [
     `${outcome} ${countOf(finished, 'run')} without injected bugs.`,
     ...failures.map(({ signature, reproduce }) => `${signature.system} violated ${signature.guarantee}: ${reproduce}`),
-    ...(report === null ? [] : [`Open the report: ${report}`]),
+    ...(report === null ? [] : [`Open the overview in a browser: ${report}`]),
   ];
 }

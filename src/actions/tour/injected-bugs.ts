@@ -47,7 +47,7 @@ export async function findInjectedBugs(
     const page = writeReportPage(directory, failure, system);
     const lines = [
       `Found with seed ${failure.result.seed}: ${failureHeadline(failure, system)}`,
-      `page: ${page}`,
+      `report: ${page}`,
       `reproduce: ${caseCommand(system, 'replay', failure.caseFile)}`,
       ...askPorcupine(system, variant, failure, page.replace(/\.html$/, '.porcupine.html')),
     ];

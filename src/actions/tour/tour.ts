@@ -32,8 +32,8 @@ export async function tour(catalog: Catalog, options: TourOptions, terminal: Ter
   // Both parts share their threads, since compiling the systems again would cost as much as a part.
   const engine = localEngine(catalog, workers, Infinity);
   terminal.out(
-    `capcheck simulates ${countOf(catalog.defaults.length, 'system')} under faults, and checks ${CHECKS}.\n` +
-      'Do the checks catch bugs? Each bug below is injected on purpose, found in random runs, and shrunk to a small case.\n',
+    `capcheck tests distributed systems. This tour simulates small models of ${countOf(catalog.defaults.length, 'system')}, injects faults such as crashes and network partitions, and checks what the clients see for ${CHECKS}.\n\n` +
+      'Part 1: do the checks catch bugs?\nEach "variant" below is a model with one deliberate bug. capcheck tries random runs until a check fails, and then shrinks the failing run to a small example. Every run is generated from a seed, so you can reproduce it exactly.\n',
   );
   const injected = await findInjectedBugs(catalog.defaults, directory, { engine, workers }, terminal);
   if (terminal.signal.aborted) {
@@ -41,7 +41,9 @@ export async function tour(catalog: Catalog, options: TourOptions, terminal: Ter
     terminal.err('capcheck: interrupted.\n');
     return EXIT_INTERRUPTED;
   }
-  terminal.out('\nWithout those bugs, do the systems pass, in a long partition and under a mix of all faults?\n\n');
+  terminal.out(
+    '\nPart 2: do the systems pass without those bugs?\nThe correct models now face a long network partition, and a random mix of all the faults that they claim to tolerate.\n\n',
+  );
   const results = new MemoryResults(composeHead(catalog, settings, seeds));
   const ended = await runWithProgress(results, engine, {}, terminal);
   const reported = { systems: catalog.systems, results, ended, directory, isReportWanted: true, injected };

@@ -68,7 +68,7 @@ export async function chooseCheck(
   if (sole?.linearizability === undefined) {
     const stray = (['workers', 'checker'] as const).find((flag) => flags[flag] !== undefined);
     if (stray === undefined) return check;
-    throw new UsageError(`--${stray} does not apply to ${subject.name}, only to checks of linearizability.`);
+    throw new UsageError(`--${stray} does not apply to ${subject.name}, only to linearizability checks.`);
   }
   const { spec } = sole.linearizability;
   return {
@@ -122,7 +122,7 @@ async function chooseSubject(flags: CheckOptions, load: LoadCatalog, loadSpec: C
     return { name: '--claim', options: [], create: () => systemNamed(systems, claim).claim };
   }
   if ((flags.progress ?? flags.requireSuccess ?? flags.maxRecovery) !== undefined)
-    return { name: 'a check of progress alone', options: ['fs'], create: () => ({ guarantees: [], operations: {} }) };
+    return { name: 'a progress-only check', options: ['fs'], create: () => ({ guarantees: [], operations: {} }) };
   throw new UsageError(
     'missing check: expected one of --spec NAME, --isolation LEVEL, --workload NAME or --claim SYSTEM.',
   );

@@ -40,7 +40,7 @@ export async function prepareJob(
   const onAssumedTimeUnit = ({ unit, isConventional }: AssumedTimeUnit): void => {
     // Nanoseconds are only the fallback here, and with a wrong unit no lease would ever expire.
     if (unit === 'ns' && !isConventional && (options.ttl ?? '0') !== '0')
-      throw new UsageError(`${file}: the unit of the times is unclear, and --ttl depends on it; set --time-unit.`);
+      throw new UsageError(`${file}: cannot infer the time unit, which --ttl depends on; set --time-unit.`);
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
   };
   const fields = new Set<string>();

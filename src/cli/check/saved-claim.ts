@@ -21,8 +21,8 @@ export async function inferSavedClaim(
   const run = existsSync(runFile) ? (JSON.parse(readFileSync(runFile, 'utf8')) as Partial<Run>) : {};
   if (recorded.digest === undefined || run.ending !== undefined)
     throw new UsageError(
-      `${caseFile}: the run ended early, so a guarantee that needs its final operations could fail falsely. ` +
-        'Name a check that does not need them, with --workload, --spec or --isolation.',
+      `${caseFile}: the run ended early, so guarantees that need the final operations could report false violations. ` +
+        'Use --workload, --spec or --isolation to choose a check that does not need final operations.',
     );
   return { options: { claim: system.name }, assumption: `--claim ${system.name}, from case.json`, catalog };
 }

@@ -8,7 +8,7 @@ import type { CommandDefinition } from '../command.ts';
 
 export const BOUNDARY: CommandDefinition<'seeds' | 'ops'> = {
   description:
-    'Runs each system within its fault model, then outside it with each fault that its claim lists, and counts the runs ' +
+    'Runs each system within its fault model, and then with each fault that it is known not to tolerate, and counts the runs ' +
     'that violate each guarantee. Exits with 0 if every guarantee holds within the fault model and the listed guarantees ' +
     'break outside it, otherwise with 1.',
   argument: ['[system...]', 'system names (default: all)'],

@@ -15,10 +15,10 @@ import { refuseFlags } from '../options/table.ts';
 export const CHECK: CommandDefinition = {
   description:
     "Checks histories recorded by capcheck or other tools (JSON lines, JSON, EDN, Jepsen logs) against a workload's " +
-    "guarantees, a sequential specification, an isolation level, or a system's claim. With --out, writes a page for each.",
+    "guarantees, a sequential specification, an isolation level, or a system's claim. With --out, writes an HTML report for each history.",
   argument: [
     '<file...>',
-    'history files, or directories of capcheck, Jepsen or Maelstrom runs or of etcd robustness reports; .gz files are ' +
+    'history files, or directories that contain a capcheck, Jepsen or Maelstrom run or an etcd robustness report; .gz files are ' +
       'decompressed, and - is standard input, which is checked as it arrives',
   ],
   options: ['workload', ...optionNames(CHECK_OPTIONS), 'workers', 'out', 'json', 'module'],
@@ -26,7 +26,7 @@ export const CHECK: CommandDefinition = {
     'capcheck check run.jsonl --workload lin-kv',
     'capcheck check run.jsonl --spec register           is it linearizable?',
     'capcheck check store/latest --isolation serializable --workload list-append',
-    'capcheck check run.jsonl --claim SYSTEM --out pages',
+    'capcheck check run.jsonl --claim SYSTEM --out reports',
   ],
   run({ args: files, flags, given, load, terminal }) {
     const options = given as CheckOptions;

@@ -14,8 +14,8 @@ export const DETERMINISM: CommandDefinition<'seeds'> = {
     'Runs each plan in two fresh processes that differ in time zone, locale, V8 seeds and plan order, and compares ' +
     'digests of all events. A difference is an internal error (exit 255); the first differing event is shown with its ' +
     "context in both processes. The default faults are a test's own, or the preset `everything`. Simulated commands " +
-    'are also compared at every system call, and the second process interrupts them at random real times.',
-  argument: ['[system...]', 'the path of a test file, or names of systems or stores (default: all systems)'],
+    'are also compared at every system call, and the second process interrupts them at random moments.',
+  argument: ['[system...]', 'a test file, or system or store names (default: all systems)'],
   options: [...optionNames(SEED_OPTIONS), ...optionNames(PLAN_OPTIONS), 'nodeBinary', 'json', ...TEST_NAMES],
   defaults: { seeds: '1..20' },
   slowDefaults: { seeds: '1..4' },

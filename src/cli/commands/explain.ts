@@ -10,7 +10,7 @@ export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
     'Finds the faults, operations and conditions that a failure requires by rerunning the case without each one. Also ' +
     'shows the step at which the failure became likely, the messages that led to the wrong response, and how the ' +
     'nearest passing run differs. Requires an exact simulation, and works best on a case minimized by `capcheck shrink`.',
-  argument: ['<case>', 'path of a case file'],
+  argument: ['<case>', 'path to a case file'],
   options: ['guarantee', 'futures', 'rerunSteps', 'explanation', 'workers', 'json', 'module', 'bin'],
   defaults: { futures: String(DEFAULT_LIKELIHOOD.futures), rerunSteps: String(DEFAULT_LIKELIHOOD.steps) },
   slowDefaults: { futures: '4', rerunSteps: '6' },

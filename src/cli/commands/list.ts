@@ -17,8 +17,8 @@ import type { CommandDefinition } from '../command.ts';
 
 export const LIST: CommandDefinition = {
   description:
-    'Lists the available systems, faults and incidents. For a named system, shows its guarantees, the faults it ' +
-    'tolerates and its variants; for a preset, a schedule, a kind of fault or an incident, shows what it does. ' +
+    'Lists the available systems, faults and incidents. Pass a system name to see its guarantees, the faults it ' +
+    'tolerates and its variants. Pass the name of a preset, schedule, fault or incident to see what it does. ' +
     `It also describes these real stores: ${[...SIMULATED_STORES.keys()].join(', ')}.`,
   argument: ['[system...]', 'show details of these systems, stores, test files, faults or incidents'],
   options: ['json', 'module'],

@@ -11,7 +11,7 @@ import { refuseFlags, TEST_NAMES } from '../options/table.ts';
 
 export const MERGE: CommandDefinition = {
   description:
-    'Merges the results of one campaign in run order into --out, and prints a summary. Duplicate runs count once. If ' +
+    "Merges a campaign's results into --out, in run order, and prints a summary. Duplicate runs count once. If " +
     'runs are missing and no violation was found, exits with 2; `capcheck campaign --resume` performs the missing runs. ' +
     'The shards of an atomicity test are merged into one run, with one list of findings and one report.',
   argument: ['<results...>', 'results files, or the --out directories of the shards'],
@@ -27,10 +27,10 @@ async function merge({ args, flags, given, load, terminal }: CommandInput): Prom
   if (shards.length > 0) {
     const { path, run } = shards[0]!;
     const differing = TEST_NAMES.filter((name) => name !== 'module' && given[name] !== run.plan.options?.[name]);
-    refuseFlags(given, differing, 'differs from the flags that the shards have recorded; leave it out');
+    refuseFlags(given, differing, 'differs from the flags that the shards were run with; leave it out');
     const finished = await mergeShards(await load({ path, plan: run.plan }), shards, flags.out, terminal);
     return (await (flags.updateBaseline ? updateBaseline : finish)(finished, reporters, terminal)).code;
   }
-  refuseFlags(given, ['updateBaseline'], 'requires the shards of an atomicity test');
+  refuseFlags(given, ['updateBaseline'], 'applies only when merging the shards of an atomicity test');
   return mergeCampaign(await load(), args, { out: flags.out, shrink: flags.shrink !== false, reporters }, terminal);
 }

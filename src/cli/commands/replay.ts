@@ -18,13 +18,13 @@ import { PROGRAM_OPTIONS, TEST_OPTIONS } from '../options/test-options.ts';
 
 export const REPLAY: CommandDefinition<'attempts' | 'out'> = {
   description:
-    'Replays a case or a seed, prints what it violated, and writes its page to --out; with --json, only if --out is given. ' +
-    'The default faults of a seed are those of its variant or test, or else the preset `everything`. ' +
-    'Compares every event with the recording; a seed, or a case without digests, is run twice. If ' +
-    'the runs diverge, reports where, and which programs, files or variables have changed. For a model with the same ' +
-    'code and plan, that is an internal error (exit 255). A run in real time cannot be repeated exactly: its plan is run in ' +
-    'several attempts, which are saved in --out, and the failing ones are counted.',
-  argument: ['<case|system>', 'path of a case file, or a system name or test file with --seed'],
+    'Replays a case or a seed, prints the violated guarantees, and writes an HTML report to --out (with --json, only if you pass --out). ' +
+    "By default, a seed runs with the variant's or test's own faults, or else with the preset `everything`. " +
+    'Every event is compared with the recording. A seed, or a case without digests, is run twice instead. If ' +
+    'the runs diverge, capcheck reports where, and which programs, files or variables changed. If a model diverges with the same ' +
+    'code and plan, that is an internal error (exit 255). A real-time run cannot be repeated exactly, so capcheck runs its plan ' +
+    'several times, saves the attempts in --out, and counts how many fail.',
+  argument: ['<case|system>', 'path to a case file; with --seed, a system name or a test file'],
   options: [
     'case',
     'history',
@@ -53,12 +53,13 @@ async function replay(input: CommandInput<'attempts' | 'out'>): Promise<number> 
   const subject = await (flags.seed === undefined ? fromCase(input) : fromSeed(input, flags.seed));
   const { system } = subject;
   const { usesKernelNetwork } = capabilitiesOf(system);
-  if (isExact(system)) refuseFlags(given, ['attempts'], 'applies only to runs in real time');
+  if (isExact(system)) refuseFlags(given, ['attempts'], 'applies only to real-time runs');
   else {
     refuseFlags(given, ['inspect'], 'applies only to exact replays');
     if (!usesKernelNetwork) refuseFlags(given, ['trace'], 'applies only to simulated runs');
   }
-  if (flags.json === true) refuseFlags(given, ['verbose'], 'does not apply to --json, which has all statistics');
+  if (flags.json === true)
+    refuseFlags(given, ['verbose'], 'does not apply to --json, which already includes all statistics');
   const pages = flags.json === true && given.out === undefined ? undefined : join(flags.out, REPLAYS_FOLDER);
   return replayAndReport(subject, { ...flags, pages }, terminal);
 }
@@ -82,7 +83,8 @@ async function fromSeed({ args, flags, load }: CommandInput, seed: number): Prom
   const settings = chooseSettings(catalog, args, flags);
   const setting = settings.length === 1 ? settings[0] : settings.find(({ preset }) => preset === 'everything');
   const names = [...new Set(settings.map(({ system }) => system))];
-  if (names.length > 1) throw new UsageError(`a seed is replayed on one system; name one of ${names.join(', ')}.`);
+  if (names.length > 1)
+    throw new UsageError(`replaying a seed requires a single system; choose one of ${names.join(', ')}.`);
   if (setting === undefined)
     throw new UsageError('replaying a seed requires --faults (see `capcheck list`) or --outside-fault-model.');
   const system = systemNamed(catalog.systems, setting.system);

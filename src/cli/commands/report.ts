@@ -8,7 +8,7 @@ import { TEST_NAMES } from '../options/table.ts';
 export const REPORT: CommandDefinition = {
   description:
     `Reads ${RESULTS_FILE} or ${CAMPAIGN_FILE} and the cases under DIR, replays each exact case with tracing, and ` +
-    'writes an index plus one page per system and per case, to --out or DIR. DIR may also contain only case files.',
+    'writes an HTML overview, plus a report for each system and each case, to --out or DIR. A DIR that contains only case files also works.',
   argument: ['<dir>', 'output directory of `capcheck run --out DIR`, or a directory of case files'],
   options: ['out', 'compare', ...TEST_NAMES],
   examples: ['capcheck report reports --compare last-week'],

@@ -15,7 +15,7 @@ import { run, RUN, RUN_NAMES } from './run.ts';
 
 export const CAMPAIGN: CommandDefinition<'seeds' | 'resumable'> = {
   description:
-    'Like `run`, with many seeds, and each result written to disk at once. An interrupted campaign loses only the runs ' +
+    'Like `run`, but uses many seeds and saves each result to disk immediately. An interrupted campaign loses only the runs ' +
     'in progress; continue it with --resume.',
   argument: RUN.argument!,
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS)],
@@ -31,9 +31,9 @@ const SIMULATION_NAMES: readonly OptionName[] = ['bin', 'ops', 'queue', 'logNetS
 
 export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
   description:
-    'Like `run`, with the nodes of a test as local processes, until the first violation. Cuts links and pauses or kills ' +
+    "Like `run`, but starts the test's nodes as real local processes, and stops at the first violation. Cuts network links and pauses or kills " +
     'processes; faults may overlap. Requires neither root nor containers.',
-  argument: ['[system]', `the path of a test file, or a bundled store: ${STORE_NAMES.join(', ')}`],
+  argument: ['[system]', `a test file, or a bundled store: ${STORE_NAMES.join(', ')}`],
   options: [...RUN_NAMES.filter((name) => !SIMULATION_NAMES.includes(name)), 'updateBaseline', 'doctor', 'goOverlay'],
   defaults: { seeds: '1', live: true, bail: '1' },
   examples: [
@@ -60,7 +60,7 @@ async function describeMachine(source: string | undefined, terminal: Terminal): 
 
 export const MAELSTROM: CommandDefinition<'seeds'> = {
   description:
-    "Like `run --bin`, with one seed: runs a program that speaks Maelstrom's protocol as the nodes of a cluster. Accepts " +
+    'Like `run --bin`, but with one seed. Starts a cluster in which every node runs your Maelstrom-protocol program. Accepts ' +
     'the flags of `maelstrom test`. Go programs, and all programs on Linux x86-64, run in virtual time, so that a failure ' +
     'can be replayed exactly; others run in real time.',
   argument: ['[test]', 'the word `test`, as in Maelstrom; optional'],
@@ -78,7 +78,7 @@ export const MAELSTROM: CommandDefinition<'seeds'> = {
       '--leave-db-running',
       '--logging-json',
     ],
-    reason: 'all nodes are local, and end with the run',
+    reason: 'all nodes run locally and stop when the run ends',
   },
   examples: [
     'capcheck maelstrom -w lin-kv --bin ./my-node --node-count 3 --time-limit 20 --nemesis partition',
@@ -92,14 +92,19 @@ export const MAELSTROM: CommandDefinition<'seeds'> = {
       terminal,
     } = input;
     if (subcommand === 'serve')
-      throw new UsageError('`serve` is not needed: open the page that a test prints in a browser.');
+      throw new UsageError(
+        '`serve` is not needed: each test prints the path to an HTML report, which you can open in a browser.',
+      );
     if (subcommand !== 'test')
-      throw new UsageError(`unexpected argument "${subcommand}": expected "test". Arguments of the program follow --.`);
+      throw new UsageError(
+        `unexpected argument "${subcommand}": expected "test". Put the program's arguments after --.`,
+      );
     if (flags.bin === undefined)
       throw new UsageError('--bin is required, as in: capcheck maelstrom -w echo --bin ./my-node.');
     const code = await run({ ...input, args: [] });
     const { first, last } = chooseSeeds(input);
-    if (code === 0 && first === last) terminal.err('This was one seed. To search for rare bugs, add --seeds 1..100.\n');
+    if (code === 0 && first === last)
+      terminal.err('Only one seed was run. To search for rare bugs, add --seeds 1..100.\n');
     return code;
   },
 };

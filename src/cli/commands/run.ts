@@ -39,15 +39,15 @@ const LOG_NAMES: readonly OptionName[] = ['logStderr', 'logNetSend', 'logNetRecv
 export const RUN: CommandDefinition<'seeds'> = {
   description:
     'Runs each test or system (default: all reference systems) with each seed under faults, and checks every history. ' +
-    `For each kind of failure, saves the shortest run as a case in --out or ${DEFAULT_DIRECTORY}, shrinks it within ` +
-    'a budget if it replays exactly, writes its page, and prints a command that reproduces it.',
-  argument: ['[system...]', 'the path of a test file, or names of systems or stores (see `capcheck list`)'],
+    `For each kind of failure, saves the shortest run as a case file in --out (default: ${DEFAULT_DIRECTORY}), writes a failure report, ` +
+    'and prints a command that reproduces the failure. Cases that replay exactly are also shrunk, within a budget.',
+  argument: ['[system...]', 'a test file, or system or store names (see `capcheck list`)'],
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS), 'maxFaults', 'updateBaseline'],
   defaults: { seeds: `1..${DEFAULT_SEEDS}` },
   slowDefaults: { seeds: `1..${DEFAULT_SLOW_SEEDS}` },
   examples: [
     'capcheck run ./shop.ts --seeds 1..300              test your own services',
-    'capcheck run ./shop.ts --variant read-committed    another export of the file',
+    'capcheck run ./shop.ts --variant read-committed    run a named export of the file',
     'capcheck run etcd --variant serializable           a real cluster in virtual time',
     'capcheck run SYSTEM --faults partition,crash',
     'capcheck run SYSTEM --faults split-brain --variant NAME',
@@ -98,7 +98,7 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
       refuseFlags(
         given,
         ['logNetSend', 'logNetRecv'],
-        'does not apply to an atomicity test, whose page shows its calls',
+        'does not apply to an atomicity test; its report already shows the calls',
       );
     const [system] = systemsOf(catalog, results.head.settings);
     if (!capabilitiesOf(system!).runsExperiments || results.numbers.total > 1 || flags.queue !== undefined)

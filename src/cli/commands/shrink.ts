@@ -14,9 +14,9 @@ export const SHRINK: CommandDefinition<Defaulted> = {
   description:
     'Removes faults, operations, clients and servers from a failing case and simplifies the rest, as long as it still ' +
     'violates the same guarantee with the same kind of anomaly. The smallest case so far is always on disk, next to ' +
-    'CASE with .shrunk in its name; after Ctrl-C, run the same command to resume. If runs take real time, it only ' +
-    'removes faults and operations, gives each plan several attempts, saves them in --out, and stops after 10 minutes.',
-  argument: ['<case>', 'path of a case file'],
+    'CASE with .shrunk in its name. After Ctrl-C, run the same command to resume. For real-time runs, it only ' +
+    'removes faults and operations, tries each plan several times, saves the attempts in --out, and stops after 10 minutes.',
+  argument: ['<case>', 'path to a case file'],
   options: ['guarantee', 'case', 'maxRuns', 'maxTime', 'attempts', 'workers', 'out', 'json', 'module', 'bin'],
   defaults: { maxRuns: String(DEFAULT_BUDGET), attempts: '3', out: DEFAULT_DIRECTORY },
   slowDefaults: { maxRuns: '100' },
@@ -37,7 +37,8 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
     return showExperiments(opened, terminal);
   }
   const { system } = opened;
-  if (isExact(system)) refuseFlags(given, ['attempts', 'out'], 'applies only to runs in real time');
-  else if (flags.workers !== 1) refuseFlags(given, ['workers'], 'must be 1, since runs in real time never overlap');
+  if (isExact(system)) refuseFlags(given, ['attempts', 'out'], 'applies only to real-time runs');
+  else if (flags.workers !== 1)
+    refuseFlags(given, ['workers'], 'must be 1, because real-time runs cannot run in parallel');
   return shrinkAndReport(opened, forSystems(input, [system]).flags, terminal);
 }

@@ -7,8 +7,8 @@ import type { CommandDefinition } from '../command.ts';
 /** The command that `npm start` runs. */
 export const TOUR: CommandDefinition<'out' | 'seeds'> = {
   description:
-    `Shows the checks of ${CHECKS}. First they find injected bugs, which are shrunk and get a page each. ` +
-    'Then the correct systems are checked for these properties, their other guarantees and their CAP choice.',
+    `Demonstrates the checks for ${CHECKS}. First, it finds deliberately injected bugs, shrinks each failure and writes a report for it. ` +
+    'Then it checks the correct systems for the same properties, their other guarantees and their CAP choice.',
   options: ['out', 'seeds', 'workers', 'module'],
   defaults: { out: DEFAULT_DIRECTORY, seeds: '1..7' },
   examples: ['capcheck tour --out first-look'],

@@ -10,7 +10,7 @@ import { TEST_NAMES } from '../options/table.ts';
 export const WORKER: CommandDefinition = {
   description:
     'Processes jobs from campaigns started with the same --queue, until stopped with Ctrl-C. A worker takes only jobs ' +
-    'of its own code version.',
+    'that match its own code version.',
   options: ['queue', 'workers', ...TEST_NAMES],
   examples: ['capcheck worker --queue redis://127.0.0.1:6379'],
   run: work,

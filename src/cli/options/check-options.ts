@@ -62,7 +62,7 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   initial: value(
     '--initial <json>',
     'with --spec: override the initial state; with --workload bank: the opening balances; with rw-register, ' +
-      'key-value, session guarantees and --max-staleness: the initial value of all keys, or an object of values by key',
+      'key-value, session guarantees and --max-staleness: the initial value of all keys, or an object that maps keys to values',
     parseJson,
   ),
   independent: toggle(
@@ -72,30 +72,30 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   rejection: repeated(
     text(
       '--rejection <error=condition>',
-      "with --spec: check a failed operation's error as an observation of the state: not-found=absent, 409=present, 412=mismatch (default for lin-kv and versioned-key-value: their standard errors)",
+      "with --spec: treat a failed operation's error as an observation of the state: not-found=absent, 409=present, 412=mismatch (default for lin-kv and versioned-key-value: their standard errors)",
     ),
   ),
   ignoreErrors: toggle(
     '--ignore-errors',
-    'with --spec: do not check any error as an observation, not even the default ones',
+    'with --spec: never treat errors as observations, not even the standard errors',
   ),
   only: repeated(text('--only <f>', 'with --spec or --workload: check only operations with this name (repeatable)')),
   memory: value(
     '--memory <mib>',
-    'memory limit in MiB for all searches together (default: 640 with --spec, 1024 with --isolation)',
+    'total memory limit for all searches, in MiB (default: 640 with --spec, 1024 with --isolation)',
     (flag, given) => parseCount(flag, given, MAX_MEBIBYTES) * 2 ** 20,
   ),
   steps: value(
     '--steps <n>',
     'with --spec: maximum number of search steps (default: 40 million, plus 40 per operation); with --isolation: ' +
-      'of edges and reads to visit (default: 500 million, about 20 s)',
+      'maximum number of edges and reads to visit (default: 500 million, about 20 s)',
     (flag, given) => parseCount(flag, given, MAX_STEPS),
   ),
   trustHints: toggle(
     '--trust-hints',
     'with a custom --spec: rely on its hints (footprint, key …) instead of confirming the verdict without them',
   ),
-  checker: text('--checker <name>', 'with --spec: porcupine, to cross-check with an independent implementation'),
+  checker: text('--checker <name>', 'with --spec: pass porcupine to cross-check with an independent implementation'),
   visualize: text('--visualize <file>', "with --checker porcupine: write Porcupine's visualization of the result"),
   isolation: text(
     '--isolation <level>',
@@ -121,29 +121,41 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
     '--cache',
     'with session guarantees or --max-staleness: entries may be evicted, so misses are not checked',
   ),
-  total: value('--total <n>', 'with --workload bank: the sum of all balances (default: assumed from reads)', parseJson),
+  total: value(
+    '--total <n>',
+    'with --workload bank: the sum of all balances (default: inferred from reads)',
+    parseJson,
+  ),
   negativeBalances: toggle('--negative-balances', 'with --workload bank: accounts may be overdrawn'),
   atLeastOnce: toggle('--at-least-once', 'with --workload queue or stream: an item may be delivered more than once'),
   unordered: toggle('--unordered', 'with --workload convergence: lists are sets, so their order does not matter'),
-  max: count('--max <n>', 'with --workload limit: the successes that each key allows (default: 1)', MAX_LIMIT),
-  permits: count('--permits <n>', 'with --workload semaphore: the number of holders at a time (default: 1)', MAX_LIMIT),
+  max: count(
+    '--max <n>',
+    'with --workload limit: maximum number of successful operations per key (default: 1)',
+    MAX_LIMIT,
+  ),
+  permits: count(
+    '--permits <n>',
+    'with --workload semaphore: maximum number of concurrent holders (default: 1)',
+    MAX_LIMIT,
+  ),
   tolerance: value(
     '--tolerance <time>',
-    'with --workload semaphore: the running time for which a holder may outlast its permit (default: 300ms)',
+    'with --workload semaphore: how long a holder may keep running after it loses its permit (default: 300ms)',
     parseDuration,
   ),
   ttl: value(
     '--ttl <time>',
-    'with --workload leased-lock: the least duration of a lease (10s); 0 checks only fencing tokens and renewals',
+    'with --workload leased-lock: minimum lease duration, such as 10s; 0 checks only fencing tokens and renewals',
     (flag, given) => (given === '0' ? 0 : parseDuration(flag, given)),
   ),
   reentry: text(
     '--reentry <mode>',
-    'with --workload leased-lock: what an acquire by the holder does: renew (the default), keep, count or refuse',
+    'with --workload leased-lock: what happens when the holder acquires the lock again: renew (the default), keep, count or refuse',
   ),
   settle: value(
     '--settle <time>',
-    'with --workload convergence: reads are final from this time (5s) after the last update and fault (default: those marked final?)',
+    'with --workload convergence: treat reads as final once this much time, such as 5s, has passed since the last update and fault (default: only reads marked "final?")',
     (flag, given) => parseDuration(flag, given) * MICROS_PER_MILLI,
   ),
   progress: toggle(
@@ -152,16 +164,16 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   ),
   requireSuccess: text(
     '--require-success <scope>',
-    'require each kind of operation to succeed at least once: overall; under-faults, also under a fault; each-fault, also some operation under every fault',
+    'overall: each kind of operation must succeed at least once; under-faults: each kind must also succeed during a fault; each-fault: in addition, some operation must succeed during every fault',
   ),
   maxRecovery: text(
     '--max-recovery <time>',
-    'require operations to succeed again within this time (5s) after each fault',
+    'require operations to succeed again within this time after each fault, such as 5s',
   ),
   expectedError: repeated(
     text(
       '--expected-error <error>',
-      'an error with which a healthy system rejects requests, so that it counts as recovery (repeatable)',
+      'an error that a healthy system also returns, and that therefore counts as recovery (repeatable)',
     ),
   ),
   dot: text('--dot <file>', 'with --isolation: write the most significant cycle as a Graphviz graph'),
@@ -169,7 +181,7 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   format: text('--format <name>', `one of ${FORMATS.join(', ')} (default: detected from the content)`),
   timeUnit: text(
     '--time-unit <unit>',
-    `unit of numeric times: ${TIME_UNITS.join(', ')} (default: inferred from the first times)`,
+    `unit of numeric timestamps: ${TIME_UNITS.join(', ')} (default: inferred from the first timestamps)`,
   ),
   map: repeated(
     text(
@@ -178,21 +190,21 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
     ),
   ),
   rename: repeated(
-    text('--rename <words>', 'rename types and operations to synonyms, as FROM=TO: call=invoke,return=ok,put=write'),
+    text('--rename <words>', 'rename entry types and operations, as FROM=TO: call=invoke,return=ok,put=write'),
   ),
   renumber: toggle(
     '--no-renumber',
-    'reject a file in which a client continues after info, or indices have gaps, instead of renumbering it',
+    'reject the file, instead of renumbering it, if its indices have gaps or a client continues after an info result',
   ),
-  sort: toggle('--sort', 'sort the operations by time, for a file of several concatenated logs'),
+  sort: toggle('--sort', 'sort the operations by time; use this for concatenated logs'),
   follow: toggle(
     '--follow',
-    'check a file while it is written, like a pipe, until the first violation, Ctrl-C, --pid or --idle-timeout (see docs/how-to/online.md)',
+    'check a file as it grows, until the first violation, Ctrl-C, --pid or --idle-timeout (see docs/how-to/online.md)',
   ),
-  pid: text('--pid <pid>', 'with --follow: the history ends when this process has exited'),
+  pid: text('--pid <pid>', 'with --follow: stop when this process exits'),
   idleTimeout: text(
     '--idle-timeout <time>',
-    'with --follow: the history ends when the file has not grown for this time (30s)',
+    'with --follow: stop when the file has not grown for this long, such as 30s',
   ),
 };
 

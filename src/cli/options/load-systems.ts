@@ -49,7 +49,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
   const [module, other] = new Set([...code.names.filter(isSourceFile), ...(option === undefined ? [] : [option])]);
   if (other !== undefined) throw new UsageError(`only one file can be loaded, but found ${module} and ${other}.`);
   if (bin !== undefined && module !== undefined)
-    throw new UsageError(`--bin and ${module} both name a system; remove one.`);
+    throw new UsageError(`--bin and ${module} both specify a system; remove one.`);
   const store = module !== undefined && SIMULATED_STORES.has(module) ? [module] : [];
   const file = store.length > 0 ? undefined : (module ?? process.env['CAPCHECK_MODULE']);
   const modulesOfCase = (path: string, plan: Plan): readonly Module[] => {

@@ -27,14 +27,14 @@ export async function openCase(
   const catalog = await load({ path, plan: content.plan }).finally(() => {
     const names = changedVariables(content.environment ?? {}).join(', ');
     if (names !== '')
-      terminal.err(`capcheck: the test reads variables that differ since ${path} was recorded: ${names}.\n`);
+      terminal.err(`capcheck: the test reads variables that have changed since ${path} was recorded: ${names}.\n`);
   });
   const recorded = validateCase(catalog.systems, path, content);
   const system = systemNamed(catalog.systems, recorded.plan.system);
   const { codeHash } = system;
   const hashes = Object.values(recorded.engines ?? {}).map((engine) => engine.split(' ').at(-1));
   if (codeHash !== undefined && hashes.length > 0 && hashes.join() !== codeHash)
-    terminal.err(`capcheck: the program is not the build with which ${path} was recorded, so the run may differ.\n`);
+    terminal.err(`capcheck: ${path} was recorded with a different build of the program, so the run may differ.\n`);
   if (recorded.isUnreplayable !== true) return { path, catalog, system, recorded };
   terminal.err(`capcheck: ${fileBeside(path, 'history.jsonl')} is a real history, but cannot be replayed exactly.\n`);
   return { path, catalog, system: { ...system, runner: { ...runnerOf(system), replay: 'repeat' } }, recorded };

@@ -16,19 +16,19 @@ const MAX_RUNS = 1_000_000;
 export type PlanFlags = Required<PlanOptions>;
 
 export const PLAN_OPTIONS: Table<PlanFlags> = inGroup('Plans:', {
-  variant: text('--variant <name>', 'a named export of the test file, or an injected bug of the system'),
+  variant: text('--variant <name>', "a named export of the test file, or one of the system's injected bugs"),
   faults: value(
     '--nemesis, --faults <names>',
-    "a preset, or kinds of faults separated by commas, such as partition,crash; also a schedule, such as write-storm,idle (see `capcheck list`; default: the test's or the variant's, none with --bin, otherwise each supported preset)",
+    "a preset, a comma-separated list of faults such as partition,crash, or a schedule such as write-storm,idle (see `capcheck list`; default: the test's or variant's own faults, none with --bin, otherwise every supported preset)",
     (_, given) => faultListName(given),
   ),
   scenario: text(
     '--scenario <name|file>',
-    'a script of faults instead of random ones: an incident from `capcheck list`, a JSON file, or its text',
+    'inject scripted faults instead of random ones: an incident from `capcheck list`, a JSON file, or inline JSON',
   ),
   ops: count(
     '--ops <count>',
-    'number of operations planned during faults; blocked clients perform fewer',
+    'number of operations to plan for the fault phase; clients that get blocked perform fewer',
     MAX_OPERATIONS,
   ),
   outsideFaultModel: optional(
@@ -49,7 +49,7 @@ export interface SeedFlags {
 export const SEED_OPTIONS: Table<SeedFlags> = inGroup('Plans:', {
   seed: value('--seed <n>', 'a single seed', parseSeed),
   seeds: value('--seeds <a..b>', 'inclusive range of seeds', parseSeeds),
-  testCount: count('--test-count <n>', 'number of seeds, from --seed or 1 on', MAX_SEEDS),
+  testCount: count('--test-count <n>', 'number of seeds, starting at --seed or 1', MAX_SEEDS),
 });
 
 /** Flags that control a search. Durations are in milliseconds. */
@@ -80,11 +80,11 @@ export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Search:', {
   ),
   bail: optional(count('--bail [n]', 'stop after this many failing runs (1 if no number is given)', MAX_RUNS), 1),
   shrink: toggle('--no-shrink', 'report failing runs as they were found, without shrinking them'),
-  resumable: toggle('--resumable', 'write each result to campaign.jsonl in --out at once'),
+  resumable: toggle('--resumable', 'save each result immediately to campaign.jsonl in --out'),
   resume: toggle('--resume', 'like --resumable, but continue from the results in --out, if any'),
   shard: value(
     '--shard <i/n>',
-    'perform only the i-th of n parts of the runs, or of an atomicity test, and save it in --out; combine the parts with `capcheck merge`',
+    'split the runs (or an atomicity test) into n shards, run only shard i, and save it in --out; combine the shards with `capcheck merge`',
     parseShard,
   ),
   canary: text(
@@ -105,7 +105,7 @@ export interface OutputFlags {
 }
 
 export const OUTPUT_OPTIONS: Table<OutputFlags> = inGroup('Output:', {
-  out: text('--out <dir>', 'directory for cases, pages and other results'),
+  out: text('--out <dir>', 'directory for cases, reports and other results'),
   reporter: repeated(
     text(
       '--reporter <name[=file]>',
@@ -128,9 +128,9 @@ export interface SavingFlags {
 export const SAVING_OPTIONS: Table<SavingFlags> = inGroup('Output:', {
   save: toggle(
     '--save',
-    'save the case, history and logs of each failed run and the last passed one, on one thread; implied by --live and by --bin with one seed',
+    'save the case, history and logs of every failing run and the last passing run (uses one thread); implied by --live, and by --bin with one seed',
   ),
-  open: toggle('--open', 'like --save, and open the page of the last run in a browser'),
+  open: toggle('--open', "like --save, but also open the last run's report in a browser"),
   logStderr: toggle('--log-stderr', "for one seed: print the nodes' output"),
   logNetSend: toggle('--log-net-send', 'for one simulated seed: print each message when it is sent'),
   logNetRecv: toggle('--log-net-recv', 'for one simulated seed: print each message when it is received'),
@@ -159,10 +159,10 @@ export const CASE_OPTIONS: Table<CaseFlags> = {
   ),
   inspect: value(
     '--inspect <ms>',
-    'wait for a debugger, and stop before the first event at or after this time, in milliseconds as on the page',
+    'wait for a debugger, and stop before the first event at or after this time (in milliseconds, as shown in the report)',
     parseInstant,
   ),
-  attempts: count('--attempts <n>', 'maximum number of runs of one plan; an exact replay needs only one', 1_000),
+  attempts: count('--attempts <n>', 'maximum number of attempts per plan; an exact replay needs only one', 1_000),
   maxRuns: count('--max-runs <n>', 'maximum number of plans to try', MAX_RUNS),
   futures: count('--futures <n>', 'number of reruns after each step, each with new random choices', 10_000),
   rerunSteps: count('--rerun-steps <n>', 'maximum number of steps to rerun from', 1_000),

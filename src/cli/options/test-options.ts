@@ -17,7 +17,7 @@ export const CODE_OPTIONS: Table<CodeFlags> = inGroup('Test:', {
   module: text('--module <file>', 'a JavaScript or TypeScript file that exports tests or systems, or a bundled store'),
   bin: text(
     '--bin <path>',
-    "a program that speaks Maelstrom's protocol: an executable, a script, a .wasm file or the folder of a Go package; its arguments follow --",
+    "a program that speaks Maelstrom's protocol: an executable, a script, a .wasm file or a Go package folder; put its arguments after --",
   ),
 });
 
@@ -39,17 +39,17 @@ export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
   live: toggle('--live', 'run the nodes as real processes, in real time'),
   timeLimit: value(
     '--time-limit <time>',
-    "duration of the operations and faults in each run, such as 30s or 30 (default: the test's; 60s with --bin)",
+    'how long each run performs operations and injects faults, such as 30s or 30 (default: set by the test; 60s with --bin)',
     (flag, given) => parseDuration(flag, withSeconds(given)),
   ),
   recovery: value(
     '--recovery <time>',
-    "time between the end of the faults and the final operations (default: the test's, usually 10s)",
+    'time between the end of the faults and the final operations (default: set by the test, usually 10s)',
     (flag, given) => parseDurationOrZero(flag, withSeconds(given)),
   ),
   clients: value(
     '--concurrency, --clients <n>',
-    "number of clients; 3n is three for each node (default: the test's)",
+    'number of clients; 3n means three per node (default: set by the test)',
     parseClients,
   ),
   pace: value(
@@ -59,20 +59,20 @@ export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
   ),
   archiveData: toggle(
     '--archive-data',
-    "with --live: after a violation, save the hosts' disks as data.tar.gz, with all their secrets",
+    "with --live: after a violation, save the hosts' disks as data.tar.gz; secrets are not redacted",
   ),
   proxies: toggle(
     '--proxies',
-    'with --live: connect hosts by loopback proxies even if network namespaces are available',
+    'with --live: connect hosts through loopback proxies even if network namespaces are available',
   ),
-  select: text('--select <operations>', 'test only these operations of an atomicity test, separated by commas'),
+  select: text('--select <operations>', 'in an atomicity test, test only these operations (comma-separated)'),
   touching: text(
     '--touching <operations>',
-    'race only these operations of an atomicity test, and their jobs, with all others; separated by commas',
+    'in an atomicity test, run only the races that involve these operations or their jobs (comma-separated)',
   ),
   exhaustive: toggle(
     '--exhaustive',
-    'skip no race of an atomicity test; with `run` and a small model, run every schedule (default: --node-count 3 --ops 2)',
+    'in an atomicity test, try every race; with `run` and a small model, run every schedule (default: --node-count 3 --ops 2)',
   ),
 });
 
@@ -88,7 +88,7 @@ function parseDurationOrZero(flag: string, given: string): number {
 function parseClients(flag: string, given: string): string {
   if (/^[1-9]\d*n?$/.test(given) && Number.parseInt(given, 10) <= MAX_CLIENTS) return given;
   throw new UsageError(
-    `invalid ${flag} "${given}": expected a number of clients up to ${MAX_CLIENTS}, or a number for each node such as 2n.`,
+    `invalid ${flag} "${given}": expected a number of clients up to ${MAX_CLIENTS}, or a number per node, such as 2n.`,
   );
 }
 
@@ -108,22 +108,22 @@ export const PROGRAM_OPTIONS: Table<ProgramFlags> = inGroup('With --bin, as in M
   ),
   nodeCount: count(
     '--node-count <n>',
-    'number of nodes; a program has the ids n0, n1, … (default: five, n1 to n5)',
+    'number of nodes; with --bin, they are named n0, n1, … (default: five nodes, n1 to n5)',
     MAX_NODES,
   ),
-  node: repeated(text('-n, --node <id>', 'id of a node (repeatable)')),
-  nodes: text('--nodes <ids>', 'ids of the nodes, separated by commas'),
-  nodesFile: text('--nodes-file <file>', 'file with the id of one node on each line'),
-  rate: text('--rate <n>', 'operations per second, of all clients together (default: 5)'),
-  latency: text('--latency <ms>', 'mean latency of messages, except those of clients (default: 0)'),
+  node: repeated(text('-n, --node <id>', 'a node id (repeatable)')),
+  nodes: text('--nodes <ids>', 'comma-separated node ids'),
+  nodesFile: text('--nodes-file <file>', 'file with one node id per line'),
+  rate: text('--rate <n>', 'total operations per second across all clients (default: 5)'),
+  latency: text('--latency <ms>', 'mean message latency; does not apply to client messages (default: 0)'),
   latencyDist: text('--latency-dist <name>', 'constant, uniform or exponential (default: constant)'),
   nemesisInterval: text(
     '--nemesis-interval <seconds>',
-    'mean duration of a fault, and of the time until the next (default: 10, at most half the time limit)',
+    'mean duration of a fault, and of the gap between faults (default: 10, at most half the time limit)',
   ),
   burst: text(
     '--burst <ms>',
-    'maximum time for which a request waits, to reach its node together with other input (default: 20)',
+    'how long a request may be held back so that it reaches its node together with other input (default: 20)',
   ),
   topology: text('--topology <name>', 'for broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default: grid)'),
   consistencyModels: text(
@@ -135,7 +135,7 @@ export const PROGRAM_OPTIONS: Table<ProgramFlags> = inGroup('With --bin, as in M
   maxTxnLength: text('--max-txn-length <n>', 'for transactions: maximum number of steps (default: 4)'),
   maxWritesPerKey: text(
     '--max-writes-per-key <n>',
-    'for lin-kv, transactions and kafka: writes after which a key is retired (default: 16)',
+    'for lin-kv, transactions and kafka: retire a key after this many writes (default: 16)',
   ),
   engine: text('--engine <name>', 'wasi, supervisor or real-time (default: the first that can run the program)'),
 });

@@ -50,14 +50,17 @@ export const TOOL_OPTIONS: Table<ToolFlags> = {
       return [match[1]!, match[2]!] as const;
     }),
   ),
-  compare: text('--compare <dir>', 'compare with the results in another directory, on the index page'),
+  compare: text('--compare <dir>', 'add a comparison with the results in this directory to the overview'),
   doctor: toggle('--doctor', 'list the variants, and show how to install missing prerequisites'),
   goOverlay: text(
     '--go-overlay <dir>',
     'write the overlay files that give a Go server an adjustable clock (`go build -overlay`), and print their path',
   ),
   ...inGroup('Test:', {
-    updateBaseline: toggle('--update-baseline', "accept today's findings of an atomicity test, in a file beside it"),
+    updateBaseline: toggle(
+      '--update-baseline',
+      "accept an atomicity test's current findings, and save them in a baseline file next to the test",
+    ),
   }),
   ...inGroup('Search:', {
     maxFaults: value(
@@ -73,8 +76,8 @@ export const TOOL_OPTIONS: Table<ToolFlags> = {
   markdown: text('--markdown <file>', 'write the tables as a Markdown page'),
   ranges: count('--ranges <n>', 'number of seed ranges in which each variant must be detected', 1_000),
   rangeSize: count('--range-size <n>', 'number of seeds in a range', MAX_RANGE_SEEDS),
-  sample: count('--sample <n>', 'number of seeds of each variant on which its detections are counted', MAX_RANGE_SEEDS),
+  sample: count('--sample <n>', "number of seeds used to measure each variant's detection rate", MAX_RANGE_SEEDS),
   clean: count('--clean <n>', 'number of seeds for the correct system under each preset', MAX_RANGE_SEEDS),
-  blackBox: toggle('--no-black-box', 'do not search a second time with the black-box guarantees alone'),
+  blackBox: toggle('--no-black-box', 'skip the second search, which uses only black-box guarantees'),
   cases: text('--cases <dir>', 'save every shrunk case in this directory, and replay each in a separate process'),
 };

@@ -74,7 +74,7 @@ export class ClientContract {
   callOf(functions: Functions, f: string, value: unknown): () => unknown {
     const name = functionNameOf(f);
     if (typeof functions[name] !== 'function')
-      throw this.invalid(`"client" returns no function ${name} for the operation "${f}".`);
+      throw this.invalid(`the object returned by "client" has no function ${name} for the operation "${f}".`);
     this.#writesBeforeCall = this.#sockets.writes;
     return () => functions[name]!(structuredClone(value));
   }

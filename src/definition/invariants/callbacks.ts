@@ -26,9 +26,9 @@ export class Callbacks {
       const result = callback(...args);
       if (isPromise(result)) {
         result.catch(() => undefined);
-        this.lostResult = `a callback of ${method} returned a promise; a check must be synchronous`;
+        this.lostResult = `the ${method} callback returned a promise; a check must be synchronous`;
       } else if (method === 'forEach' && result === false)
-        this.lostResult = 'a callback of forEach returned false, which forEach ignores; use every() or a for loop';
+        this.lostResult = 'the forEach callback returned false, which forEach ignores; use every() or a for loop';
       if (isPredicate && this.predicates.get(name) !== true)
         this.predicates.set(name, result !== undefined || this.undefinedReads > before);
       return result;

@@ -164,7 +164,7 @@ export class Reading {
 
   #setup(): unknown {
     const entry = this.#history.nemesis().find(({ f }) => f === 'setup');
-    if (entry === undefined) throw new Error((this.missing = 'the run has no result of "setup"'));
+    if (entry === undefined) throw new Error((this.missing = 'the run has no "setup" result'));
     return structuredClone(entry.value);
   }
 

@@ -242,6 +242,9 @@ function findDoubt(
   );
   const operations = `${countOf((excuse ?? all).length, 'operation')} of unknown outcome`;
   return excuse === undefined
-    ? { isExcuse: false, text: `It left out ${operations}; if they matter, use ${advice}.` }
-    : { isExcuse: true, text: `violated, unless ${operations} took effect; use ${advice} for what may have happened` };
+    ? { isExcuse: false, text: `The check ignored ${operations}; if they matter, use ${advice}.` }
+    : {
+        isExcuse: true,
+        text: `violated, unless ${operations} took effect; use ${advice} to include operations that may have happened`,
+      };
 }

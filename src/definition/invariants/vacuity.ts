@@ -75,5 +75,5 @@ function whyUntested({ hasDecided, sources, audit, answer, optional }: Pass): st
     return `called every() only on empty lists; ${allow(first.name || 'rows')}`;
   return hasDecided
     ? undefined
-    : 'returned nothing, and made no assertion of node:assert; return its condition, or end it with "return true"';
+    : 'returned nothing, and made no node:assert assertion; return the condition, or end the check with "return true"';
 }

@@ -11,16 +11,16 @@ export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
     difference: 'they switch only at system calls, so a race between two plain memory accesses stays hidden',
   },
   'mapped-writes': {
-    feature: 'mprotect to make the mapping of a file writable',
-    difference: 'writes through it survive a power loss, so a missing msync stays hidden',
+    feature: 'mprotect to make a file mapping writable',
+    difference: 'writes through the mapping survive a power loss, so a missing msync stays hidden',
   },
   'mapped-file-times': {
     feature: 'the status of a file that has a writable mapping',
-    difference: 'a write through the mapping may change the times of the file only at the next msync',
+    difference: "a write through the mapping may not update the file's timestamps until the next msync",
   },
   'real-files': {
     feature: 'files in a Maelstrom node',
-    difference: 'they have real times, and a crash loses none of their unsynced writes',
+    difference: 'their timestamps use the real clock, and a crash never loses their unsynced writes',
   },
   'read-only': {
     feature: 'a path outside its own disk for writing',
@@ -33,12 +33,12 @@ export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
     fails: true,
   },
   'cpu-timer': {
-    feature: 'a timer of CPU time',
+    feature: 'a CPU-time timer',
     difference: 'computing takes no time, so the timer does not measure it',
   },
   'cancel-on-set': {
     feature: 'TFD_TIMER_CANCEL_ON_SET',
-    difference: 'a jump of the clock does not cancel the timer',
+    difference: 'a clock jump does not cancel the timer',
   },
   'memory-use': {
     feature: 'the memory statistics of a process',
@@ -50,7 +50,7 @@ export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
     difference: 'the call fails with EINVAL, after which most runtimes copy the data themselves',
   },
   'proc-tables': {
-    feature: 'an uncommon file of /proc, such as a table of sockets, locks or I/O',
+    feature: 'an uncommon /proc file, such as the socket, lock or I/O tables',
     difference: 'the file is empty',
   },
   pseudoterminal: unsupported('a pseudoterminal'),

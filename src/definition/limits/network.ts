@@ -8,9 +8,12 @@ export const NETWORK_LIMITS: Readonly<Record<string, Limit>> = {
   },
   backlog: {
     feature: 'a listening socket with more waiting connections than its backlog',
-    difference: 'further connections succeed at once, whereas Linux lets them wait',
+    difference: 'additional connections succeed immediately, whereas Linux makes them wait',
   },
-  linger: { feature: 'SO_LINGER with data in the send buffer', difference: 'close does not wait for its delivery' },
+  linger: {
+    feature: 'SO_LINGER with data in the send buffer',
+    difference: 'close does not wait for the data to be delivered',
+  },
   'local-user-timeout': {
     feature: 'TCP_USER_TIMEOUT with a full peer on the same host',
     difference: 'that connection never times out',
@@ -35,10 +38,10 @@ export const NETWORK_LIMITS: Readonly<Record<string, Limit>> = {
     difference: 'the call waits without a timeout',
   },
   ipv6: unsupported('IPv6 beyond its own host'),
-  multicast: { feature: 'multicast or broadcast', difference: 'such datagrams reach no other host' },
+  multicast: { feature: 'multicast or broadcast', difference: 'these datagrams never reach other hosts' },
   'udp-shared-port': { feature: 'SO_REUSEPORT with UDP', difference: 'one socket gets all datagrams for the port' },
   'udp-cork': unsupported('UDP_CORK, or MSG_MORE with UDP'),
-  'packet-timestamps': unsupported('the timestamps of packets'),
+  'packet-timestamps': unsupported('packet timestamps'),
   'raw-socket': unsupported('a raw or ICMP socket'),
   tls: {
     feature: 'TLS in a Node service',
@@ -50,7 +53,7 @@ export const NETWORK_LIMITS: Readonly<Record<string, Limit>> = {
   },
   'name-servers': {
     feature: 'dns.setServers',
-    difference: 'only the hosts of the test have names, and no server is asked',
+    difference: "only the test's host names resolve, and no DNS server is queried",
   },
   'no-network': { feature: 'the network', difference: 'a Maelstrom node has none, so the call fails', fails: true },
 };

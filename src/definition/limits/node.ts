@@ -7,7 +7,7 @@ export const NODE_LIMITS: Readonly<Record<string, Limit>> = {
   },
   'node-idle': {
     feature: 'no timer, socket or server that keeps its process alive',
-    difference: 'the process stays idle, where Node exits',
+    difference: 'the process stays idle, whereas real Node would exit',
   },
   'node-options': {
     feature: 'the variable NODE_OPTIONS',
@@ -27,10 +27,10 @@ export const NODE_LIMITS: Readonly<Record<string, Limit>> = {
   },
   'node-openssl-random': {
     feature: 'ECDSA, DSA, random RSA padding or Diffie-Hellman keys',
-    difference: 'their bytes come from the real random numbers of OpenSSL, so a replay can differ',
+    difference: "their bytes come from OpenSSL's real random number generator, so a replay can differ",
   },
   'node-time-zone': {
-    feature: 'a value of TZ that is not the name of a time zone',
+    feature: 'a TZ value that is not a time zone name',
     difference: 'local time is UTC',
   },
   'node-permissions': {

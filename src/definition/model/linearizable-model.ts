@@ -109,7 +109,7 @@ export function linearizableModel<State extends object, Calls = UntypedCalls, Se
     check(history) {
       if (typeof initial !== 'function') return decide(history, initial, operations);
       const setup = history.nemesis().find(({ f }) => f === 'setup');
-      if (setup === undefined) return { verdict: 'unknown', exercised: {}, reason: 'the run has no result of "setup"' };
+      if (setup === undefined) return { verdict: 'unknown', exercised: {}, reason: 'the run has no "setup" result' };
       return decide(
         history,
         computeInitial(() => initial(structuredClone(setup.value) as Setup)),
@@ -158,7 +158,7 @@ function decide(history: History, initial: unknown, operations: Transitions): Ve
     return verdictOf(
       [],
       verdict.exercised,
-      `the model returned undefined for each ${unchecked}, so no result of it was checked; to accept any, return its third argument`,
+      `the model returned undefined for each ${unchecked}, so its results were never checked; to accept any result, return the function's third argument`,
     );
   if (verdict.verdict !== 'violated' || errors.size === 0) return verdict;
   const forgiving = (forgiven: readonly string[]): Verdict =>

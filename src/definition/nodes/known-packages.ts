@@ -49,5 +49,5 @@ export const OTHER_STORES: readonly OtherStore[] = [
 
 /** A sentence about how a test gets the store. */
 export function adviseOnStore({ name, factory }: OtherStore): string {
-  return `${name} needs a node ${factory ?? 'command'}() in the test, and the service needs that node's host name in env.`;
+  return `${name} needs a ${factory ?? 'command'}() node in the test, and the service needs that node's host name in env.`;
 }

@@ -110,7 +110,9 @@ export function nodeProcess(
     [entry, upgrade ?? entry].map((path) => {
       const file = resolve(directory, path);
       if (existsSync(file)) return realpathSync(file);
-      throw new ServiceError(`${who}: file not found: ${file}. The path of ${callee}() is relative to the test file.`);
+      throw new ServiceError(
+        `${who}: file not found: ${file}. The path passed to ${callee}() is relative to the test file.`,
+      );
     });
   const server = serverOptionsOf(`${callee}("${entry}")`, options);
   const envWith = (data: string): typeof env => (server.logFiles.length === 0 ? env : { CAPCHECK_DATA: data, ...env });

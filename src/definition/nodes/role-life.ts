@@ -37,12 +37,13 @@ export function leadingRoleOf({ nodes, targets }: Pick<Test, 'nodes' | 'targets'
 export function describeExits(count: number, code: number): string {
   const advice =
     code === 0 ? '; a server must stay in the foreground, and a one-shot command belongs in "migrate"' : '';
-  return `exited ${count} times in a row, last with code ${code}${advice}`;
+  return `exited ${count} times in a row, most recently with code ${code}${advice}`;
 }
 
 /** Why a host whose `ready` has thrown is not ready. @throws ServiceError if no later call can succeed */
 export function describeReadyError(role: string, error: unknown): string {
-  if (error instanceof ReferenceError) throw new ServiceError(`"ready" of ${role} threw ${describeError(error)}`);
+  if (error instanceof ReferenceError)
+    throw new ServiceError(`the "ready" hook of ${role} threw ${describeError(error)}`);
   // The message of a failed `fetch` says nothing without its cause.
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : '';
   return `"ready" threw ${describeError(error)}${String(error).includes(cause) ? '' : ` (${cause})`}`;
@@ -51,7 +52,7 @@ export function describeReadyError(role: string, error: unknown): string {
 /** @param output the last output of the role's hosts */
 export function hookFailure(role: string, hook: string, error: unknown, output: string): ServiceError {
   const problem = error instanceof Error && !isClientBug(error) ? error.message : describeError(error);
-  const message = `"${hook}" of ${role} failed: ${problem}${output && `\n${output.trimStart()}`}`;
+  const message = `the "${hook}" hook of ${role} failed: ${problem}${output && `\n${output.trimStart()}`}`;
   return new ServiceError(message, { cause: error });
 }
 

@@ -28,6 +28,6 @@ export function possibleWorkersOf(test: Test): readonly string[] {
 /** Why a host without `ready` is not ready. @param where restricts the ports that count */
 export function describeNotListening(mayBeWorker: boolean, where = ''): string {
   return mayBeWorker
-    ? 'it neither listens on a TCP port, nor has connected to another node and become idle; if it never does, set "ready"'
-    : `it listens on no TCP port${where}; for a program that never does, set "ready"`;
+    ? 'it is not listening on a TCP port, and has not connected to another node and become idle; if that is expected, set "ready"'
+    : `it is not listening on any TCP port${where}; if that is expected, set "ready"`;
 }

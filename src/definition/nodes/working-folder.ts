@@ -19,5 +19,5 @@ export function workingFolder(cwd: string, directory: string): string {
   if (cwd === 'test') return directory;
   const path = resolve(directory, cwd);
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return path;
-  throw new ServiceError(`folder not found: ${path}. The option cwd is relative to the test file.`);
+  throw new ServiceError(`folder not found: ${path}. The cwd option is relative to the test file.`);
 }

@@ -22,12 +22,14 @@ export function checkSecrets(secrets: Secrets | false = false): void {
   checkOptionNames('secrets', secrets, ['names', 'values']);
   const { names = [], values = [] } = secrets;
   if (!Array.isArray(names) || names.some((name) => typeof name !== 'string' || !/^[\w-]+$/.test(name)))
-    throw new TypeError(`"secrets.names" must be a list of names without a table, such as ['iban'].`);
+    throw new TypeError(`"secrets.names" must be a list of names without a table prefix, such as ['iban'].`);
   const reserved = secrets.names?.find((name) => RESERVED_NAMES.includes(normalizeName(name)));
   if (reserved !== undefined)
     throw new TypeError(
-      `"secrets.names" cannot have "${reserved}", which is a field of histories; use "secrets.values".`,
+      `"secrets.names" cannot include "${reserved}", because the history format uses that field; use "secrets.values".`,
     );
   if (!Array.isArray(values) || values.some((value) => typeof value !== 'string' || value.length < MIN_SECRET_LENGTH))
-    throw new TypeError(`"secrets.values" must be a list of texts with at least ${MIN_SECRET_LENGTH} characters each.`);
+    throw new TypeError(
+      `"secrets.values" must be a list of strings with at least ${MIN_SECRET_LENGTH} characters each.`,
+    );
 }

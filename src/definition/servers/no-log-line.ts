@@ -67,7 +67,7 @@ function check(history: History, id: number): Verdict {
   const exercised = { hosts: searches.size };
   const [reason] =
     searches.size === 0
-      ? ['the run that recorded this history searched no log for this pattern']
+      ? ['the run that recorded this history did not search the logs for this pattern']
       : [...searches.values()].flatMap(({ gaps }) => gaps);
   return anomalies.length > 0 || reason === undefined
     ? verdictOf(anomalies, exercised)

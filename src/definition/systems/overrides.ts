@@ -82,7 +82,7 @@ function findProblem(override: Override): string | undefined {
   const hasStatics = Reflect.ownKeys(override).some((key) => !['length', 'name', 'prototype'].includes(String(key)));
   if (hasStatics || UNREFLECTED_MEMBER.test(String(override)) || initializesInstances(override, base))
     return `only methods and accessors of ${base.name} can be replaced, not fields, private members, static members or the constructor`;
-  return members.length === 0 ? `it replaces nothing of ${base.name}` : undefined;
+  return members.length === 0 ? `it does not override any method of ${base.name}` : undefined;
 }
 
 /**

@@ -40,7 +40,7 @@ export function defineFault<Started>(options: FaultOptions<Started>): DefinedFau
   const { name, targets = 'leader', repeatMillis, timeoutMillis, start, stop } = options;
   const invalid = (problem: string): Error => new TypeError(`fault "${name}": ${problem}.`);
   if (typeof name !== 'string' || !NAME.test(name))
-    throw invalid('"name" must have lowercase letters, digits and hyphens, and not begin with "custom-"');
+    throw invalid('"name" must contain only lowercase letters, digits and hyphens, and must not begin with "custom-"');
   const taken = [
     ...FAULT_NAMES,
     ...SCHEDULE_NAMES,

@@ -162,7 +162,7 @@ function checkNodes(definition: TestContent): void {
   const roles = Object.keys(Object(nodes));
   if (roles.length === 0)
     throw new TypeError(
-      `"nodes" must have a role, as in { api: node('./server.js') }. capcheck must start the service itself, to see its traffic. Only its database may already run, as in postgres({ url }).`,
+      `"nodes" must have at least one role, as in { api: node('./server.js') }. capcheck has to start the service itself in order to see its traffic. Only the database may already be running, as in postgres({ url }).`,
     );
   for (const role of roles) {
     if (!HOST_NAME.test(role))
@@ -175,7 +175,7 @@ function checkNodes(definition: TestContent): void {
   const other = hasPrograms(definition) ? roles.find((role) => nodes[role]!.program === undefined) : undefined;
   if (other !== undefined)
     throw new TypeError(
-      `"nodes.${other}" cannot share a test with maelstromNode(), since programs have no TCP network.`,
+      `"nodes.${other}" cannot share a test with maelstromNode(), because Maelstrom programs have no TCP network.`,
     );
   const hosts = allHosts(definition);
   const taken = hosts.find((host, i) => hosts.indexOf(host) < i || /^(c\d+|clients|nemesis|localhost)$/.test(host));
@@ -193,7 +193,7 @@ function checkNodes(definition: TestContent): void {
     throw new TypeError(`"nodes.${spared}" has an upgrade, which would never be deployed: add the role to "targets".`);
   const volatile = targets.find((role) => nodes[role]!.isVolatile === true);
   if (volatile !== undefined)
-    throw new TypeError(`"targets" cannot have ${volatile}: a crash would lose state that the real service keeps.`);
+    throw new TypeError(`"targets" cannot include ${volatile}: a crash would lose state that the real service keeps.`);
 }
 
 function checkAliases(definition: TestContent): void {
@@ -222,7 +222,7 @@ function checkGuarantees(definition: TestContent): void {
   if (repeated !== undefined) throw new TypeError(`two guarantees are named "${repeated}"; rename one.`);
   finalQueriesOf(definition);
   for (const { roles = [] } of logPatternsOf(definition)) {
-    if (hasPrograms(definition)) throw new TypeError('noLogLine() does not apply to tests of maelstromNode().');
+    if (hasPrograms(definition)) throw new TypeError('noLogLine() does not apply to maelstromNode() tests.');
     for (const role of roles) requireKnown('role', role, Object.keys(definition.nodes));
   }
 }
@@ -241,16 +241,16 @@ function checkFaults(definition: TestContent): void {
   const { nodes, faults = [] } = definition;
   if (!Array.isArray(faults) || faults.some((one) => typeof one !== 'string' && one?.format !== 'capcheck-fault/1'))
     throw new TypeError(
-      `"faults" must be a list, such as ['partition', 'crash'], of names and results of defineFault().`,
+      `"faults" must be a list of fault names or defineFault() results, such as ['partition', 'crash'].`,
     );
   const own = ownFaultsOf(definition);
   for (const [i, { name, targets = [] }] of own.entries()) {
-    if (hasPrograms(definition)) throw new TypeError('defineFault() does not apply to tests of maelstromNode().');
+    if (hasPrograms(definition)) throw new TypeError('defineFault() does not apply to maelstromNode() tests.');
     if (own.findIndex((other) => other.name === name) < i)
       throw new TypeError(`two faults are named "${name}"; rename one.`);
     if (targets !== 'leader') for (const role of targets) requireKnown('role', role, Object.keys(nodes));
     else if (Object.values(nodes).every(({ live }) => live?.leader === undefined))
-      throw new TypeError(`the fault ${name} aims at the leader, but no role has the hook "leader".`);
+      throw new TypeError(`the fault ${name} targets the leader, but no role has a "leader" hook.`);
   }
   const names = faultNamesOf(definition);
   const { kinds } = resolveFaults(names, {
@@ -293,7 +293,8 @@ function checkServiceOptions(definition: TestContent): void {
     requireKnown('live option', option, [...Object.keys(LIVE_MINIMA), 'links', 'proxies', 'machines']);
   checkMachines(definition);
   checkNumbers(live, LIVE_MINIMA, 'live.');
-  if (live.links?.length === 0) throw new TypeError(`"live.links" must have a link, as in [['clients', 'api']].`);
+  if (live.links?.length === 0)
+    throw new TypeError(`"live.links" must have at least one link, as in [['clients', 'api']].`);
   for (const [from, to] of live.links ?? []) {
     requireKnown('role', from, [CLIENTS, ...Object.keys(nodes)]);
     requireKnown('role', to, Object.keys(nodes));
@@ -310,7 +311,7 @@ function checkNumbers(options: object, minima: Readonly<Record<string, number>>,
 
 function refuseOptions(definition: TestContent, options: readonly string[], relation: string): void {
   const given = options.find((option) => option in definition);
-  if (given !== undefined) throw new TypeError(`"${given}" ${relation} tests of maelstromNode(); remove it.`);
+  if (given !== undefined) throw new TypeError(`"${given}" ${relation} maelstromNode() tests; remove it.`);
 }
 
 function requireKnown(what: string, name: string, known: readonly string[]): void {

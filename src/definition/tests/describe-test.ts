@@ -23,7 +23,7 @@ export type TestBasics = Required<
 /** The operations of a run, unless its test or a costly boot decides. */
 export const TEST_OPERATIONS = 120;
 const NO_GUARANTEES =
-  'no result is checked, since the test has no "guarantees"; add some, or an empty list to check only recovery';
+  'results are not checked, because the test has no "guarantees"; add some, or pass an empty list to check only recovery';
 
 /** The wording of the observations that the runners of services record. */
 export const SERVER_OBSERVATIONS: NonNullable<Workload['observations']> = {

@@ -27,7 +27,7 @@ export function withArrayMembers(file: string, exports: Exports): Exports {
     const invalid = (problem: string): Error => new ModuleError(`${file}: the export "${exportName}" ${problem}.`);
     if (tests.length === 0) throw invalid('is an empty array; add a test, or do not export it');
     for (const [i, test] of tests.entries()) {
-      if (Array.isArray(test)) throw invalid(`has another array at index ${i}; use flatMap()`);
+      if (Array.isArray(test)) throw invalid(`has a nested array at index ${i}; use flatMap()`);
       if (!isDefinedTest(test)) throw invalid(`has a value at index ${i} that is not the result of defineTest()`);
       if (tests.indexOf(test) < i) throw invalid(`has the same test twice, at index ${tests.indexOf(test)} and ${i}`);
       if (Object.values(all).includes(test)) continue;

@@ -116,5 +116,5 @@ export function hasCluster(test: Pick<Test, 'nodes'>): boolean {
 
 /** Why no fault can hit the process or the disk of a role; undefined if one can. */
 export function whyUntouchable({ nodes }: Pick<Test, 'nodes'>, role: string): string | undefined {
-  return nodes[role]!.live?.server && `${role} has a "url", and only network faults can hit a server that already runs`;
+  return nodes[role]!.live?.server && `${role} has a "url", and an existing server supports only network faults`;
 }

@@ -104,7 +104,9 @@ function startServer(): NonNullable<typeof server> {
   const channel = new Channel(to!.write, from!.read);
   if (child.pid !== undefined) return { pid: child.pid, channel };
   channel.close();
-  throw new SupervisorError(`cannot execute ${path}. Set XDG_CACHE_HOME to a folder that allows it.`);
+  throw new SupervisorError(
+    `cannot execute ${path}. Set XDG_CACHE_HOME to a folder from which programs can be executed.`,
+  );
 }
 
 /**

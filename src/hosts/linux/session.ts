@@ -130,7 +130,7 @@ export class Session {
       if (report.type === 'internal-error') {
         this.close();
         throw new InternalError(
-          `internal error in the supervisor, which is a bug of capcheck: ${report.bytes.toString()}`,
+          `internal error in the supervisor, which is a bug in capcheck: ${report.bytes.toString()}`,
         );
       }
       if (report.type === 'path') this.#onPath!(report.bytes.toString(), report.id === 1);

@@ -107,7 +107,7 @@ export function describeClientView(
   const list = (effects: readonly FaultEffect[]): string =>
     listText(effects.map(({ count, kind }) => countOfFaults(count, kind)));
   const unnoticed = faultEffects.filter(({ effect }) => effect === 'none');
-  const remark = unnoticed.length === 0 ? '' : ` (without effect on errors or latency: ${list(unnoticed)})`;
+  const remark = unnoticed.length === 0 ? '' : ` (no effect on errors or latency: ${list(unnoticed)})`;
   return [
     ...[...groupBy(errorsWithoutFaults, ({ f }) => f)].map(
       ([f, errors]) => `${f} failed without any fault: ${errorsText(errors)}`,

@@ -47,7 +47,7 @@ export function reportOnConsole(
     ...(failures.length === 0 ? [...scorecards, ...explainVacuous(systems)] : [...overview, '', ...details]),
     ...summary.unexpected,
     ...(canary === null ? [] : [describeCanary(canary)]),
-    ...(report === null ? [] : [`report: ${report}`]),
+    ...(report === null ? [] : [`overview: ${report}`]),
     ...describeLastRun(summary),
   ];
   return lines.map((line) => `${line}\n`).join('');
@@ -63,7 +63,7 @@ export function listCauses(failures: readonly KeptGroup[]): readonly string[] {
 /** A verdict that is vacuous as a whole has its own note. */
 function explainVacuous(systems: readonly SystemScore[]): readonly string[] {
   return systems.some(({ score }) => score.verdict === 'holds' && score.guarantees.some(({ runs }) => runs.vacuous > 0))
-    ? ['A run is vacuous for a guarantee that it did not test, for example because it had no partition.']
+    ? ['"vacuous" means that a run never tested the guarantee, for example because no partition occurred.']
     : [];
 }
 
@@ -73,7 +73,7 @@ function describeLastRun({ lastRun, failures }: CampaignSummary): readonly strin
   const { page, directory } = lastRun;
   return failures.some(({ caseFile }) => caseFile !== null && dirname(caseFile) === directory)
     ? [`history and logs: ${directory}`]
-    : [`page of the last run: ${page}`, `its history and logs: ${directory}`];
+    : [`last run's report: ${page}`, `last run's history and logs: ${directory}`];
 }
 
 type Subject = Pick<SystemScore, 'system' | 'variant' | 'outsideFaultModel'>;
@@ -147,7 +147,7 @@ function describeExamples(
       ]),
       ...(report === null || group.hasPage === false || group.fastest === examples[i + 1]?.fastest
         ? []
-        : [`page: ${join(dirname(report), casePageName(group.fastest))}`]),
+        : [`report: ${join(dirname(report), casePageName(group.fastest))}`]),
       '',
     ]),
     ...notes,

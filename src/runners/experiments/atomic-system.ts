@@ -28,7 +28,7 @@ export function atomicSystem(
         runsExperiments: true,
       },
       run: (plan, options) => runCopies(test, plan, options, runner.run),
-      supports: () => 'the only faults of an atomicity test are its interruptions, which `--faults none` turns off',
+      supports: () => 'an atomicity test injects only its own interruptions, which `--faults none` turns off',
     },
   });
   return { ...system, drawOperations: () => [] };

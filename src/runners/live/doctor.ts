@@ -103,7 +103,7 @@ export function usesProxies(test: Settings): boolean {
 export function whyNotLive(kind: FaultKind, test: Settings): string | undefined {
   if (isCustomKind(kind)) return undefined;
   if (needsDefinition(kind)) return NOT_DEFINED;
-  if (!LIVE_KINDS.some((known) => known === kind)) return 'only the simulation has it';
+  if (!LIVE_KINDS.some((known) => known === kind)) return 'available only in the simulation';
   if (kind === 'fail-over' && Object.values(test.nodes).every(({ live }) => live?.promote === undefined))
     return 'no role has "promote"';
   return test.live.machines === undefined ? whyNotHere(kind, test) : whyNotRemote(kind, test.live.machines);
@@ -128,7 +128,7 @@ function whyNotHere(kind: FaultKind, test: Settings): string | undefined {
   const [untouchable] = Object.keys(test.nodes).flatMap((role) => whyUntouchable(test, role) ?? []);
   if ((kind === 'read-only' || kind === 'terminated-session') && stores.length === 0 && untouchable) return untouchable;
   if (kind === 'read-only' && stores.some(({ live }) => live?.demote === undefined))
-    return 'requires stores without replicas; use fail-over or crash for those';
+    return 'requires stores without replicas; for replicated stores, use fail-over or crash';
   if (kind === 'power-loss' && (rights() !== 'root' || !existsSync('/dev/loop-control')))
     return 'requires root and loop devices';
   if (

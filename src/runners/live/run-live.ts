@@ -84,7 +84,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
         driver.once('ended', ({ ending }: { ending?: Ending }) => done(ending)),
       ),
       closed.then((how): Ending => {
-        const message = `the process of the clients ended unexpectedly (${how}).${evidence.lastOutputOf(CLIENTS)}`;
+        const message = `the client process ended unexpectedly (${how}).${evidence.lastOutputOf(CLIENTS)}`;
         return { type: 'failed', message };
       }),
     ]);

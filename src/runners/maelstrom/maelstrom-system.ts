@@ -93,7 +93,7 @@ function chooseWorkload(
 ): ProgramWorkload {
   if (typeof workload === 'string') {
     if (messages === undefined) return workloadOf(options, label);
-    throw new ModuleError(`the workload ${workload} has Maelstrom's messages; remove "messages".`);
+    throw new ModuleError(`the workload ${workload} uses Maelstrom's standard messages; remove "messages".`);
   }
   const operations = Object.keys(workload.operations);
   const unknown = Object.keys(messages ?? {}).find((f) => !operations.includes(f));
@@ -101,7 +101,7 @@ function chooseWorkload(
   const missing = operations.find((f) => typeof messages?.[f]?.request !== 'function');
   if (missing !== undefined)
     throw new ModuleError(
-      `"messages" needs each operation, as in '${missing}': { request: (value) => ({ type: '${missing}', value }) }.`,
+      `"messages" needs an entry for each operation, as in '${missing}': { request: (value) => ({ type: '${missing}', value }) }.`,
     );
   refuseUnreadOptions(options, ['availability'], label);
   return programWorkload({ workload, sessions: singleRequests(messages!), availability: options.availability });
@@ -166,8 +166,8 @@ function whyEngineIgnores(programs: readonly OpenedProgram[], kind: FaultKind): 
   const { group, family = '' } = definitionOf(kind);
   const needsDisk = DISK_KINDS.includes(kind) || kind.includes('disk') || family.startsWith('disk');
   for (const { engine } of programs) {
-    if (group === 'clock' && engine.name === 'real-time') return `the engine ${engine.name} uses the machine's clock`;
-    if (needsDisk && engine.name !== 'wasi') return `the engine ${engine.name} simulates no disk`;
+    if (group === 'clock' && engine.name === 'real-time') return `the ${engine.name} engine uses the machine's clock`;
+    if (needsDisk && engine.name !== 'wasi') return `the ${engine.name} engine does not simulate a disk`;
   }
   return undefined;
 }

@@ -166,7 +166,7 @@ export class Cluster {
     if (node === undefined) return notes;
     return [
       ...notes,
-      `${node.name} created ${node.disk.files!.sparedName} before the first operation, and did not sync its folder. The simulation keeps such a name; a real power loss soon after a first start may not.`,
+      `${node.name} created ${node.disk.files!.sparedName} before the first operation, and did not sync its folder. The simulation keeps this directory entry, but a real power loss soon after the first start could lose it.`,
     ];
   }
 

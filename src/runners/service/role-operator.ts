@@ -326,8 +326,8 @@ export class RoleOperator implements Operator {
       throw hookFailure(role, 'leader', new UnknownNameError('host', name, hosts), '');
     this.#cluster.leader = name;
     if (name !== undefined || this.#test.nodes[role]!.live?.leader === undefined) return;
-    const problem = outcome.status === 'rejected' ? `threw ${String(outcome.reason)}` : 'named no host';
-    const caveat = `A fault could not aim at the leader, since "leader" of ${role} ${problem}.`;
+    const problem = outcome.status === 'rejected' ? `threw ${String(outcome.reason)}` : 'returned no host';
+    const caveat = `A fault could not target the leader, because the "leader" hook of ${role} ${problem}.`;
     this.#simulation.recorder.observe('nemesis', 'caveats', [caveat]);
   }
 

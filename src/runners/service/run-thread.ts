@@ -25,7 +25,7 @@ import { waitForReply } from './watchdog.ts';
 /** Large enough that most objects of a run die young. */
 const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
 const NO_PROGRESS =
-  'the run makes no progress: it is in an endless loop, is blocked, or has run out of memory. ' +
+  'the run is making no progress: it is in an endless loop, is blocked, or has run out of memory. ' +
   'If it only needs more time, raise CAPCHECK_MAX_STEP_SECONDS.';
 const POLL_MILLIS = 50;
 /** The time that an interrupted thread has to finish its trial. */

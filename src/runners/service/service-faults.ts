@@ -95,5 +95,5 @@ function whyImmune(kind: FaultKind, node: NodeImplementation): string | undefine
     return node.supervised?.front && node.count === 1
       ? undefined
       : 'in the simulation, it requires a single postgres(), or a single redis() without settings';
-  return kind === 'snapshot-rollback' ? 'the disks of simulated commands have no snapshots' : undefined;
+  return kind === 'snapshot-rollback' ? 'simulated commands do not support disk snapshots' : undefined;
 }

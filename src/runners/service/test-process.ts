@@ -80,7 +80,7 @@ export function spawnTestProcess(
       if (REDIRECTING_VARIABLE.test(name) && !used.has(name)) Reflect.deleteProperty(variables, name);
     const exported = withArrayMembers(test.file, exports as Record<string, unknown>)[test.exportName];
     if (!isDefinedTest(exported))
-      throw contract.invalid(`the file lacked the test ${test.name} when a simulated process loaded it again`);
+      throw contract.invalid(`the file did not define the test ${test.name} when a simulated process loaded it again`);
     const content = contentOf(exported);
     const [first, second] = [test, completeTest(content, test)].map(
       ({ name, nodes }) => `${name} (${Object.keys(nodes).join(', ')})`,

@@ -59,7 +59,7 @@ export function checkColdStart(test: ServiceTest): void {
   const [migrating] = migratingRolesOf(test);
   if (migrating !== undefined)
     throw new ModuleError(
-      `the preset "startup" cannot be used, since "migrate" of ${migrating} runs before any fault.`,
+      `the preset "startup" cannot be used, since the migrations of ${migrating} run before any fault.`,
     );
   if (ownFaultsOf(test).length > 0)
     throw new ModuleError('the preset "startup" cannot be used in a test with defineFault().');

@@ -97,7 +97,7 @@ const ATOMICITY_FLAGS: readonly string[] = ['select', 'touching', 'exhaustive'];
 function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void {
   const { name, options, source, turns } = system;
   if (source?.options['live'] === true && !capabilitiesOf(system).isLive)
-    throw new UsageError(`${name} has no live form: only tests of node(), command() and stores have one.`);
+    throw new UsageError(`${name} cannot run live: only tests that use node(), command() and stores can.`);
   const atomic = ATOMICITY_FLAGS.find((flag) => source?.options[flag] !== undefined);
   if (atomic !== undefined && !capabilitiesOf(system).runsExperiments)
     throw new UsageError(`${flagOf(atomic)} applies to atomicity tests, not to ${name}.`);
@@ -105,11 +105,11 @@ function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void
   for (const operation of [...(selected ?? []), ...touched]) {
     parseName('operation', operation, Object.keys(system.claim.operations));
     if (selected?.includes(operation) === false)
-      throw new UsageError(`--touching names ${operation}, which --select leaves out.`);
+      throw new UsageError(`--touching includes ${operation}, which --select leaves out.`);
   }
   const unread = Object.keys(source?.options ?? {}).find((flag) => flag !== 'live');
   if (unread !== undefined && options === undefined)
-    throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);
+    throw new UsageError(`${flagOf(unread)} applies only to defineTest() and --bin tests, not to ${name}.`);
   const [inapplicable] = Object.entries({ ...source?.options, ops, scenario }).filter(
     ([flag, value]) => value !== undefined && !['live', 'proxies', 'archiveData', ...ATOMICITY_FLAGS].includes(flag),
   );
@@ -156,7 +156,7 @@ function whyRefused(system: System, faults: string): Error | undefined {
     if (presetsOf(system).some(({ name }) => name === preset.name))
       return isSupported(system, preset)
         ? undefined
-        : new UsageError(`${system.name} can have no fault of the preset "${faults}".`);
+        : new UsageError(`${system.name} supports none of the faults in the preset "${faults}".`);
     const kind = preset.kinds.find((one) => whyUnsupported(system, one) !== undefined);
     return kind && new UsageError(`cannot inject ${kind}: ${whyUnsupported(system, kind)}.`);
   } catch (error) {

@@ -31,7 +31,7 @@ export function composeHead(
 function findCanary({ defaults, variants: exported }: Catalog, given: string, settings: readonly Setting[]): Setting {
   if (exported.has(given))
     throw new UsageError(
-      `--canary needs an injected bug, which names the guarantee that it breaks; run the export with --variant ${given}.`,
+      `--canary needs an injected bug that declares which guarantee it breaks; to run this export, use --variant ${given}.`,
     );
   const candidates = defaults.flatMap(({ name: system, variants }) =>
     variants.map(({ name, preset }) => ({ system, name, preset })),

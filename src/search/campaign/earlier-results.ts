@@ -35,7 +35,7 @@ export function ofThisCode(catalog: Catalog, file: ResultsFile): ResultsFile {
   file.close();
   if (withoutTestIdentity(file.head.codeVersion) === withoutTestIdentity(version))
     throw new UsageError(
-      `${file.path} has results of another program or test. Repeat the flags that defined or changed that campaign's test, such as --bin or --time-limit; if the program has changed, start again with a different --out.`,
+      `${file.path} has results from a different program or test. Pass the same test flags as in the original campaign, such as --bin or --time-limit. If the program has changed, start again with a different --out.`,
     );
   throw new UsageError(
     `${file.path} has results from code version ${file.head.codeVersion}, but this is ${version}, so runs may differ. Start again with a different --out.`,
@@ -64,7 +64,7 @@ export async function confirmResults({ systems }: Catalog, file: ResultsFile): P
       unconfirmed.add(system);
     else if (digest !== result.digest)
       throw new UsageError(
-        `${file.path} is out of date: seed ${result.seed} of ${system.name} now gives another run. Start again with a different --out.`,
+        `${file.path} is out of date: seed ${result.seed} of ${system.name} now produces a different run. Start again with a different --out.`,
       );
   }
 }

@@ -277,7 +277,7 @@ function rejectOtherCampaign(first: ResultsFile, part: ResultsFile): void {
   if (part.head.codeVersion !== first.head.codeVersion)
     throw new ResultsFileError(
       part.path,
-      `its results are from code version ${part.head.codeVersion}, but those of ${first.path} are from ${first.head.codeVersion}; they cannot be merged.`,
+      `its results are from code version ${part.head.codeVersion}, but the results in ${first.path} are from ${first.head.codeVersion}; they cannot be merged.`,
     );
   if (campaignText(part) !== campaignText(first))
     throw new ResultsFileError(part.path, `it belongs to a different campaign than ${first.path}.`);

@@ -190,7 +190,7 @@ export function validateCase(systems: readonly System[], path: string, given: un
   if (plan.runner !== undefined && !systems.some(({ name }) => name === plan.system)) {
     const how =
       plan.options?.['workload'] === undefined ? 'its file with --module FILE' : 'its program with --bin PATH';
-    throw new CaseError(path, `this is a case of the test "${plan.system}"; name ${how}.`);
+    throw new CaseError(path, `this case belongs to the test "${plan.system}"; pass ${how}.`);
   }
   const { variant } = plan;
   // An unknown system in a case is rarely a typo; a module is probably missing.
@@ -204,7 +204,10 @@ export function validateCase(systems: readonly System[], path: string, given: un
   lookUp(path, 'preset', () => presetNamed(system, plan.preset));
   const runner = runnerOf(system);
   if (plan.runner !== undefined && plan.runner !== runner.name)
-    throw new CaseError(path, `this is a case of the runner ${plan.runner}, but ${system.name} has another one.`);
+    throw new CaseError(
+      path,
+      `this case was recorded with the runner ${plan.runner}, but ${system.name} uses a different runner.`,
+    );
   for (const { kind } of plan.faults) {
     lookUp(path, 'faults', () => behaviorOf(kind, system.faults));
     const support = runner.supports(kind);

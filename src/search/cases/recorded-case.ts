@@ -36,7 +36,7 @@ export async function runCase(opened: Omit<OpenedCase, 'catalog'>, options: Simu
   const how = runnerOf(opened.system).advice?.engine;
   throw new CaseError(
     path,
-    `${other.role} was recorded with ${other.before}, but is now ${other.now}, on which the same plan gives another run. ` +
+    `${other.role} was recorded with ${other.before}, but is now ${other.now}, so the same plan would produce a different run. ` +
       `Select the recorded engine${how === undefined ? '' : ` (${how})`}, or delete the field "engines" to run the plan anyway.`,
   );
 }
@@ -123,7 +123,7 @@ export function chooseFailure(
     : recordedSignatures(recorded).find(({ guarantee }) => guarantee === (wanted ?? guarantee));
   if (signature !== undefined) return signature;
   throw new UsageError(
-    `${path} violates ${requested === undefined ? 'nothing' : `only guarantees other than ${requested}`}.`,
+    `${path} ${requested === undefined ? 'does not violate any guarantee' : `violates other guarantees, but not ${requested}`}.`,
   );
 }
 

@@ -162,7 +162,7 @@ function withoutPriorities({
   ...plan
 }: Plan): readonly (Pick<ConditionNecessity, 'name' | 'without'> & { readonly plan: Plan })[] {
   if (priorities === undefined) return [];
-  return [{ name: 'link priorities', without: 'no link is served before another', plan }];
+  return [{ name: 'link priorities', without: 'no link has priority over another', plan }];
 }
 
 /** A sufficient set of faults: removes each fault that the failure doesn't need, beginning with the last. */

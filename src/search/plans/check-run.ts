@@ -166,7 +166,7 @@ function failedRecovery(host: string): Guarantee {
       const anomaly = {
         kind: 'no-recovery',
         headline: sentence`${cite.node(host)} did not recover from the faults.`,
-        ...sentence`${cite.node(host)} was not ready again after all faults had ended.${exited}`,
+        ...sentence`${cite.node(host)} did not become ready again after all faults ended.${exited}`,
       };
       return { verdict: 'violated', exercised: {}, anomalies: [anomaly] };
     },

@@ -22,7 +22,7 @@ import { SCHEDULE_NAMES } from '../../nemesis/schedules/catalogue.ts';
 import type { CheckedRun } from './check-run.ts';
 
 export const NO_FAULT = 'none of the requested faults occurred';
-const NO_TARGET = 'no server is a possible target (in a test file, a store is one only if `targets` names it)';
+const NO_TARGET = 'no server is a possible target (in a test file, a store must be listed in `targets`)';
 const NO_PRIMARY = 'no server was a primary (`isPrimary`), so the first server was hit instead';
 const NO_UPGRADE = {
   kind: 'rolling-upgrade',
@@ -94,7 +94,8 @@ function whyMissed(fault: Fault, { plan, misses }: Run): string | undefined {
   const miss = misses?.find((one) => one.fault === fault.id);
   // For a preset, `primaries` is only one way to choose a target.
   if (isScenario && miss?.lackedPrimary === true) return NO_PRIMARY;
-  if (isScenario && 'amount' in fault && fault.amount === 0) return 'its drawn amount is 0; set `amount` in `with`';
+  if (isScenario && 'amount' in fault && fault.amount === 0)
+    return 'its randomly chosen amount is 0; set `amount` in `with`';
   return miss?.reason;
 }
 
@@ -109,7 +110,7 @@ function whyUnplanned(kind: FaultKind, system: System, { topology, preset }: Pla
   if (kind === 'partition' && cuts.length === 0 && !shapes.some((shape) => canCutLinks(shape, topology)))
     return whyNoCut(topology);
   if (system.turns !== undefined) return 'the time limit is too short for one fault of each kind';
-  return 'not drawn; run more seeds, or make faults more frequent';
+  return 'never chosen at random; run more seeds, or make faults more frequent';
 }
 
 function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
@@ -117,10 +118,11 @@ function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
   const recorded = history.nemesis().find(({ f }) => f === 'skipped')?.value;
   if (isFields(recorded) && kind in recorded) return String(recorded[kind]);
   const starts = history.nemesis().flatMap(({ f, value }) => (f === `start-${kind}` && isFields(value) ? [value] : []));
-  if (starts.length === 0 && isCallFault(kind)) return 'it met no call of SQL, Redis or HTTP between servers';
+  if (starts.length === 0 && isCallFault(kind))
+    return 'there was no SQL, Redis or HTTP call between servers for it to hit';
   const isLate = plan.faults.every((one) => one.kind !== kind || one.atMicros >= (plan.durationMicros ?? 0));
   if (starts.length === 0)
-    return run.isSimulated && isLate ? 'planned after the end of the faults' : 'the history has no start of it';
+    return run.isSimulated && isLate ? 'planned after the end of the faults' : 'the history does not show it starting';
   const { group, takesEffect } = definitionOf(kind);
   if (group !== 'waiting' && starts.every(({ targets }) => Array.isArray(targets) && targets.length === 0))
     return 'it found no server to hit when it began';

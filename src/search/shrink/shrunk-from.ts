@@ -59,7 +59,7 @@ export function shrunkFrom(original: Plan, found: Shrunk, signature: Signature):
 export function adviseOnFileSystem(shrunk: ShrunkFrom | undefined): readonly string[] {
   return shrunk?.needsPosix
     ? [
-        "This failure needs the loss of a name that ext4 would have kept, and disappears with fileSystem: 'ordered'. Sync the folder, or set that option if you rely on ext4.",
+        "This failure depends on losing a directory entry that ext4 would have kept, and disappears with fileSystem: 'ordered'. Sync the folder, or set that option if you rely on ext4.",
       ]
     : [];
 }

@@ -25,6 +25,6 @@ export async function traceShrunk(
 ): Promise<ShrunkRun | undefined> {
   const checked = await runPlan(system, found.plan, { trace: true });
   if (findAnomaly(checked.result.claimResult, signature) === undefined) return undefined;
-  const confirmed = checked.run.digest === found.digest ? checked : markUnreplayable(checked, 'had another digest');
+  const confirmed = checked.run.digest === found.digest ? checked : markUnreplayable(checked, 'had a different digest');
   return { ...confirmed, shrunk: shrunkFrom(original, found, signature) };
 }

@@ -56,5 +56,5 @@ export function pagesOf(from: number, to: number): readonly number[] {
 
 /** Ends the run with an internal error if the disk breaks its own rules. Otherwise the program would be blamed. */
 export function assertRule(holds: boolean, rule: string): void {
-  if (!holds) throw new InternalError(`the simulated disk broke a rule, which is a bug of capcheck: ${rule}`);
+  if (!holds) throw new InternalError(`the simulated disk broke a rule, which is a bug in capcheck: ${rule}`);
 }

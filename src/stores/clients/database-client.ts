@@ -43,7 +43,7 @@ export function hostChoice(
   others: readonly string[] = [],
 ): NonNullable<ConnectionOptions['host']> {
   const callee = `clients.${name}()`;
-  if (typeof role !== 'string') throw new TypeError(`${callee} takes the name of a role first, such as 'db'.`);
+  if (typeof role !== 'string') throw new TypeError(`${callee} takes a role name as its first argument, such as 'db'.`);
   checkOptionNames(callee, options, ['host', 'port', ...others]);
   const { port = 1, host = ({ home }) => home(role) } = options;
   if (!Number.isInteger(port) || port < 1 || port >= 2 ** 16)

@@ -69,7 +69,9 @@ export function sqlLists(dialect: Dialect, role: string, options: SqlListOptions
   const level = parseName(`level of clients.${name}()`, options.level ?? 'serializable', LEVELS);
   // Databases mean different things by the weaker levels of SQL.
   if (level !== 'serializable' && options.isolation === undefined)
-    throw new TypeError(`clients.${name}(): say what "${level}" promises, as in isolation: 'snapshot-isolation'.`);
+    throw new TypeError(
+      `clients.${name}(): specify which isolation level "${level}" guarantees, as in isolation: 'snapshot-isolation'.`,
+    );
   const append = `insert into lists values (?, ?) ${dialect.onConflict} elements = ${dialect.appended}`;
   return {
     setup: creatingTable(dialect, role, options, 'lists (id int primary key, elements text not null)'),

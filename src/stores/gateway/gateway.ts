@@ -19,9 +19,9 @@ export interface Gateway {
 export class RefusedRequest extends Error {
   override readonly name = 'RefusedRequest';
 
-  constructor(request: string, reason: string = 'could change the server outside the database of the test') {
+  constructor(request: string, reason: string = 'could change the server outside the test database') {
     super(
-      `"${abbreviate(request, MAX_LINE_LENGTH)}" was not sent, since it ${reason}. Remove it, or "url"; see docs/how-to/running-database.md.`,
+      `"${abbreviate(request, MAX_LINE_LENGTH)}" was not sent, since it ${reason}. Remove either this request or the "url" option; see docs/how-to/running-database.md.`,
     );
   }
 }

@@ -48,7 +48,9 @@ export function runningStore(
   const server = { store, address: addressOf(options.url!, form) };
   const other = Object.keys(options).find((name) => name !== 'url' && name !== 'schema');
   if (other !== undefined)
-    throw new TypeError(`${store}(): "${other}" does not apply to a server that already runs; remove it, or "url".`);
+    throw new TypeError(
+      `${store}(): "${other}" does not apply to an existing server; remove either "${other}" or "url".`,
+    );
   return defineNode({
     ...parts,
     count: 1,
@@ -57,7 +59,9 @@ export function runningStore(
     live: { ...hooks, server, storePort: port, processes: () => [], ready: () => true },
     prepare: ({ role }) =>
       Promise.reject(
-        new NotSimulatedError(`${role}: a server that already runs cannot be simulated. Remove "url" to simulate one.`),
+        new NotSimulatedError(
+          `${role}: an existing server cannot be simulated. Remove "url" to use a simulated server.`,
+        ),
       ),
   });
 }

@@ -48,7 +48,7 @@ export function confine(sql: string, { database, aliases, others }: DatabaseName
       if (/^information_schema$/i.test(name) || (isQuery && CATALOGUES.test(name))) return false;
       return others.has(name.toLowerCase()) && namesDatabase(tokens, i);
     });
-    if (foreign !== undefined) throw new RefusedRequest(nameOf(tokens), `names the database ${foreign}`);
+    if (foreign !== undefined) throw new RefusedRequest(nameOf(tokens), `refers to the database ${foreign}`);
   }
   return result;
 }

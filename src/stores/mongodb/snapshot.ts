@@ -139,6 +139,8 @@ async function describeChangedIndexes(saved: ReadonlyMap<string, Saved>): Promis
   const gaps: string[] = [];
   for (const [namespace, { collection, indexes }] of saved)
     if (uniqueIn(await collection.indexes()) !== uniqueIn(indexes))
-      gaps.push(`the unique indexes of ${namespace} changed during the experiments; let "setup" cause their creation`);
+      gaps.push(
+        `the unique indexes of ${namespace} changed during the experiments; make sure that they are created during "setup"`,
+      );
   return gaps;
 }

@@ -60,7 +60,7 @@ function* execute({ path, content, isDump }: SqlFile, statement: Statement, isSi
   if (isDump && /^(\\connect|(CREATE|DROP) DATABASE|CREATE ROLE postgres)\b/.test(sql))
     throw errorIn(path, lineAfter(''), `a postgres() node has one database; ${PLAIN_DUMP}`);
   if (sql.startsWith('\\'))
-    throw errorIn(path, lineAfter(''), `${sql.split(' ')[0]} is a command of psql; use SQL, or run psql in "migrate"`);
+    throw errorIn(path, lineAfter(''), `${sql.split(' ')[0]} is a psql command; use SQL, or run psql in "migrate"`);
 
   let error = yield statement;
   for (let role; isDump && (role = /^role "(.*)" does not exist$/.exec(error?.message ?? '')?.[1]) !== undefined;)

@@ -136,7 +136,7 @@ function connect(server: LockstepServer): Query {
     const reply = Buffer.concat(output.splice(0));
     const rows = rowsOf(reply);
     if (messageReader()(reply).at(-1)?.type === 'Z') return rows;
-    throw new ServiceError('a statement of the schema waits for time, as pg_sleep does');
+    throw new ServiceError('a statement in the schema sleeps, for example with pg_sleep');
   };
   // `pauses.c` spares the sessions with this name.
   ask(serialize.startup({ user: POSTGRES, application_name: 'capcheck-internal' }));

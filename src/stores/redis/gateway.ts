@@ -59,7 +59,7 @@ async function claim(server: Link, database: string): Promise<void> {
     .split('\n')
     .filter((line) => line.includes(` db=${database} `) && !line.includes(name))
     .some((line) => line.includes(' name=capcheck_') || !WATCHES.test(line));
-  const advice = 'end the URL with the number of an empty and unused one, as in redis://localhost/9';
+  const advice = 'end the URL with the number of an empty, unused database, as in redis://localhost/9';
   if ((await call(server, 'DBSIZE')) !== '0') throw new Error(`its database ${database} is not empty; ${advice}`);
   if (isUsed) throw new Error(`another client uses its database ${database}; ${advice}`);
 }

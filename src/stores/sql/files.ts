@@ -81,7 +81,7 @@ function decompress(path: string): Buffer {
 
 function refuseArchive(path: string): never {
   const command = `pg_restore --file dump.sql ${relative(process.cwd(), path)}`;
-  throw errorIn(path, undefined, `this is an archive of pg_dump; convert it to SQL with: ${command}`);
+  throw errorIn(path, undefined, `this is a pg_dump archive; convert it to SQL with: ${command}`);
 }
 
 export function errorIn(path: string, line: number | undefined, problem: string): ServiceError {

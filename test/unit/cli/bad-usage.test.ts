@@ -57,7 +57,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['run', 'synod', '--rate', '3'], '--rate requires --bin; a test file has its own settings.'],
     [
       ['run', 'synod', '--time-limit', '10'],
-      '--time-limit applies only to the tests of defineTest and --bin, not to synod.',
+      '--time-limit applies only to defineTest() and --bin tests, not to synod.',
     ],
     [['run', '--reporter', 'html'], 'unknown reporter "html". Available: console, json, junit, github.'],
     [
@@ -85,7 +85,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['replay', 'dynamo'], 'replaying dynamo requires a seed, as in: capcheck replay dynamo --seed 1.'],
     [
       ['replay', 'dynamo', '--seed', '1', '--json', '--verbose'],
-      '--verbose does not apply to --json, which has all statistics.',
+      '--verbose does not apply to --json, which already includes all statistics.',
     ],
     [['replay', 'no.json', '--variant', 'x'], '--variant requires --seed; a case file has its own plan.'],
     [['replay', 'no.json', '--scenario', 'x'], '--scenario requires --seed; a case file has its own plan.'],
@@ -134,7 +134,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
       ['--checker', 'porcupine'],
     ].map((flags): [string[], string] => [
       ['check', 'h.jsonl', '--workload', 'long-fork', ...flags],
-      `${flags[0]} does not apply to workload long-fork, only to checks of linearizability.`,
+      `${flags[0]} does not apply to workload long-fork, only to linearizability checks.`,
     ]),
     ...[
       ['--initial', '1'],

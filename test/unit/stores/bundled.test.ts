@@ -44,7 +44,7 @@ describe.each(STORE_NAMES)('%s', (store) => {
 });
 
 test.each([
-  [{ level: 'repeatable read' }, /say what "repeatable read" promises/],
+  [{ level: 'repeatable read' }, /specify which isolation level "repeatable read" guarantees/],
   [{ level: 'snapshot' }, /unknown level/],
   [{ isolation: 'serialisable' }, /serialisable/],
   [{ prot: 1 }, /Did you mean "port"/],

@@ -167,6 +167,6 @@ function methodsOf(perform: (request: HttpRequest) => Promise<unknown>): HttpMet
 
 function joinUrl(base: string, path: string): string {
   if (/^https?:\/\//i.test(path))
-    throw new TypeError(`a client of http.client() takes a path, such as '/orders', not the URL ${path}`);
+    throw new TypeError(`a client created by http.client() takes a path, such as '/orders', not the URL ${path}`);
   return path === '' || path.startsWith('?') ? base + path : `${base.replace(/\/$/, '')}/${path.replace(/^\//, '')}`;
 }

@@ -35,7 +35,7 @@ const MAX_REDIRECTS = 20;
 export async function send(request: HttpRequest, jar: CookieJar): Promise<unknown> {
   let { method, refusals } = request;
   const invalid = Object.keys(refusals ?? {}).find((key) => !/^(\d{3}|\/[^?#]*)$/.test(key));
-  if (invalid !== undefined) throw new TypeError(`invalid key "${invalid}" of refusals: expected a status or a path`);
+  if (invalid !== undefined) throw new TypeError(`invalid key "${invalid}" in refusals: expected a status or a path`);
   let { body, headers } = encodeBody(request.body, mergeHeaders(request.headers));
   let url = parseUrl(request.url);
   const { hostname } = url;
@@ -83,7 +83,7 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
 
 function parseUrl(url: string): URL {
   if (/^https?:/i.test(url) && URL.canParse(url)) return new URL(url);
-  throw new TypeError(`invalid URL "${url}": expected one such as http://api:3000/orders`);
+  throw new TypeError(`invalid URL "${url}": expected a URL such as http://api:3000/orders`);
 }
 
 /** A cookie in the headers replaces a stored one of its name. */

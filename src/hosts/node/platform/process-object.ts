@@ -98,7 +98,7 @@ export function createProcessObject(process: ProcessContext): object {
       process,
       'process',
       ['dlopen'],
-      'Give node() a JavaScript or WebAssembly module in its option replace; for Prisma, use a driver adapter',
+      'Use the "replace" option of node() to substitute a JavaScript or WebAssembly module; for Prisma, use a driver adapter',
     ),
   };
   const own = Object.create(realProcess, Object.getOwnPropertyDescriptors(fields)) as NodeJS.Process;

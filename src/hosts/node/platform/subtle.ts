@@ -4,7 +4,8 @@ import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { outside, type ProcessContext } from '../process/context.ts';
 import { type AnyFunction, refusals, withPromise } from './patch.ts';
 
-export const KEY_ADVICE = 'OpenSSL has its own random numbers. Pass a fixed key in a file or in the environment';
+export const KEY_ADVICE =
+  'OpenSSL uses its own random number generator. Pass a fixed key in a file or in the environment';
 const ADVICE = `Use the synchronous functions of node:crypto, or ${USE_COMMAND}`;
 const SIGNATURES = ['HMAC', 'RSASSA-PKCS1-V1_5', 'RSA-PSS', 'ECDSA', 'ED25519', 'ED448'];
 

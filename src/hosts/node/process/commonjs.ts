@@ -143,7 +143,7 @@ export function createModuleClass(
       // Packages catch this error to fall back to JavaScript, so it fails the run only if it is uncaught.
       '.node'(_: Module, file: string) {
         throw new NotSimulatedError(
-          `a native add-on cannot be simulated: ${file}. Use the option replace, or ${USE_COMMAND}.`,
+          `a native add-on cannot be simulated: ${file}. Use the "replace" option, or ${USE_COMMAND}.`,
         );
       },
     }),
@@ -193,7 +193,8 @@ export function createModuleClass(
     },
   };
   Object.assign(Module.prototype as object, methods);
-  const advice = 'TypeScript, its paths and ESM load without hooks, and node() has the option replace';
+  const advice =
+    'TypeScript, path aliases and ESM work without hooks. To swap out a module, use the "replace" option of node()';
   const refused = refusals(process, 'module', ['register', 'registerHooks'], advice);
   const exports = copyModule(RealModule, { ...statics, ...refused, Module });
   return Object.defineProperties(Module, Object.getOwnPropertyDescriptors(exports));

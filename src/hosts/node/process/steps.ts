@@ -48,7 +48,7 @@ function check(): void {
     process.abort(
       `endless loop: one event took more than ${maxSteps} steps. ` +
         'Time stands still during an event, so code that waits must use a timer' +
-        (entry === undefined ? '' : '. If the work is finite, raise the option maxSteps of its node'),
+        (entry === undefined ? '' : '. If the work is finite, raise the node\'s "maxSteps" option'),
     );
   resetSteps(reserve + remaining);
   process.machine.noteLimit('node-computation');

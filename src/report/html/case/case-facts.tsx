@@ -155,7 +155,7 @@ export function FaultList({ view }: { readonly view: CaseView }): VNode | null {
           view.failure?.run.isSimulated !== false &&
           (!capabilitiesOf(view.system ?? {}).hasReliableClientLinks
             ? 'A partition cuts off a client together with its local server.'
-            : 'Faults do not affect the links of clients and services.')}
+            : 'Faults do not affect client and service links.')}
       </p>
     </section>
   );

@@ -14,7 +14,7 @@ const MAX_EVENTS = 4;
 /** The columns of an insert after its fourth, if they would leave no room for the values. */
 const MANY_COLUMNS = /^(INSERT INTO \S+ ?\((?:\w+, ?){4})[^()]{40,}?[)…] ?(?=VALUES)/i;
 const CAPTION =
-  'Calls are assigned by timing: each was sent on the arrival of a message of its operation, or led to its reply.';
+  "Calls are matched to operations by timing: each call was sent when one of the operation's messages arrived, or led to the operation's reply.";
 
 interface Row {
   readonly nanos: number;
@@ -56,7 +56,7 @@ function Table({ view, columns, isWhole }: Props & { readonly isWhole: boolean }
   );
   const rows = [...callRows, ...eventRows({ view, columns })].sort((a, b) => a.nanos - b.nanos);
   return (
-    <ScrollTable caption={isWhole ? 'The calls in the order of sending' : CAPTION} class="calls">
+    <ScrollTable caption={isWhole ? 'Calls, in the order they were sent' : CAPTION} class="calls">
       <thead>
         <tr>
           <th scope="col" class="time">
@@ -149,7 +149,7 @@ function CallCell({ call, isWhole }: { readonly call: SentCall; readonly isWhole
         </code>
       )}
       {isReplyLost && <span class="fate">this reply was lost</span>}
-      {message.isGuessed && <span class="fate">by time only: sent during this operation</span>}
+      {message.isGuessed && <span class="fate">a guess based on timing: sent during this operation</span>}
     </div>
   );
 }

@@ -159,7 +159,7 @@ function LikelihoodPlot({ view, explanation: { likelihood, jump } }: LikelihoodP
       <PlotFrame
         view={view}
         title="Probability of the failure"
-        summary={`share of reruns that fail when all random choices after a step are redrawn: ${shareText(first.showing, first.futures)} from the beginning, ${shareText(last.showing, last.futures)} from the last step.${reported}`}
+        summary={`share of reruns that fail when the run continues from a step with new random choices: ${shareText(first.showing, first.futures)} from the beginning, ${shareText(last.showing, last.futures)} from the last step.${reported}`}
         x={x}
         y={y}
         marks={[0, 0.5, 1]}

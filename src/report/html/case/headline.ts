@@ -1,6 +1,6 @@
 import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
-import { countOf, listText, words } from '../../../history/text/plain-text.ts';
+import { listText, words } from '../../../history/text/plain-text.ts';
 import { exaggerationsOf } from '../exaggerations.tsx';
 import { nounsOfFault } from '../faults.ts';
 import type { SystemFacts } from '../report-view.ts';
@@ -58,5 +58,5 @@ function causeText(failure: ReportedFailure, system: SystemFacts | undefined): s
   const exaggerated = exaggerationsOf(system, plan);
   if (exaggerated.length === 0) return 'no fault was required';
   const drawn = exaggerated.filter((one) => one.appliesTo !== undefined).map(({ setting }) => `the ${setting}`);
-  return `no fault was required, but the run exaggerates ${listText(drawn) || countOf(exaggerated.length, 'setting')}`;
+  return `no fault was required, but the model exaggerates ${listText(drawn) || 'some settings'} to make rare bugs easier to hit`;
 }

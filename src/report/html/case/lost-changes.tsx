@@ -13,15 +13,15 @@ export function LostChangesSection({ view }: { readonly view: CaseView }): VNode
   const decisive = new Set(shrunk?.decisive);
   const all = lostChangesOf(view.history).toSorted((a, b) => Number(decisive.has(b.id)) - Number(decisive.has(a.id)));
   if (all.length === 0) return null;
-  const omitted = all.length > MAX_ROWS ? `: the first ${MAX_ROWS} of ${all.length}; the history has all` : '';
+  const omitted = all.length > MAX_ROWS ? `: the first ${MAX_ROWS} of ${all.length}; see the history for the rest` : '';
   return (
     <section aria-labelledby="lost-writes">
       <h2 id="lost-writes">Lost writes</h2>
-      {decisive.size > 0 && <p>The failure disappears if a change that is marked as decisive survives.</p>}
+      {decisive.size > 0 && <p>The failure disappears if any change marked as decisive survives.</p>}
       {adviseOnFileSystem(shrunk).map((advice) => (
         <p key={advice}>{advice}</p>
       ))}
-      <ScrollTable caption={`Changes of files that were not durable${omitted}`}>
+      <ScrollTable caption={`File changes that were not durable${omitted}`}>
         <thead>
           <tr>
             {['time (ms)', 'host', 'file or folder', 'lost', 'why'].map((name) => (

@@ -44,5 +44,5 @@ export function scenarioText(view: CaseView): readonly string[] {
     .map(({ line, sentence }, i) => `${i + 1}. ${instantText(line.time)}  ${sentence}`);
   return listed.length === total
     ? listed
-    : [...listed, `The page shows ${countOf(total - listed.length, 'more event')}.`];
+    : [...listed, `The report shows ${countOf(total - listed.length, 'more event')}.`];
 }

@@ -74,7 +74,7 @@ const SAMPLES = [
   { class: 'lost', d: 'M2 4L18 9M14 5L22 13M22 5L14 13', meaning: 'lost' },
   { class: 'delayed', d: 'M2 2L30 16', meaning: 'delayed' },
   { class: 'doubled', d: 'M2 4L30 12', meaning: 'duplicated' },
-  { class: 'mark', d: 'M16 3L22 9L16 15L10 9Z', meaning: 'an observation or annotation of a node' },
+  { class: 'mark', d: 'M16 3L22 9L16 15L10 9Z', meaning: "a node's observation or annotation" },
   { class: 'leadership', d: 'M13 1H20V17H13Z', meaning: 'leadership of a group' },
   { class: 'leadership contested', d: 'M13 1H20V17H13Z', meaning: 'overlapping leadership' },
   { class: 'belief', d: 'M13 2H19M16 2V16M13 16H19', meaning: 'clock uncertainty interval' },
@@ -89,9 +89,10 @@ export function SpaceTime({ view: { trace } }: { readonly view: CaseView }): VNo
       <section aria-labelledby="space-time">
         <h2 id="space-time">Messages between nodes</h2>
         <p class="quiet">
-          The time range of the timeline, with one column per node and time running downwards. Messages of the pinned
-          operation are highlighted or, if none is pinned, those of the operations behind the violation (of all, in a
-          small run of services). The blue edge marks where time is stretched to show individual messages.
+          This diagram covers the same time range as the timeline, with one column per node and time running downwards.
+          It highlights the pinned operation's messages. If nothing is pinned, it highlights the operations behind the
+          violation (or all operations, in a small service run). The blue edge marks where time is stretched to show
+          individual messages.
         </p>
         <div id="space-time-place" class="picture" />
         <ul class="legend">

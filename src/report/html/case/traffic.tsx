@@ -57,7 +57,7 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   const caption = [
     isComplete
       ? 'All requests and responses'
-      : `The ${messages.length === MAX_MESSAGES ? 'first ' : ''}messages of the cited operations, of ${countOf(all.length, 'message')} (a shrunk case shows all)`,
+      : `The ${messages.length === MAX_MESSAGES ? 'first ' : ''}messages of the cited operations, out of ${countOf(all.length, 'message')} (shrink the case to see them all)`,
     output.length > MAX_OUTPUT_LINES
       ? `${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output, ${letters.size > 0 ? 'up to the violation' : 'up to the end'}`
       : 'the output of each process',
@@ -163,13 +163,13 @@ function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: re
   );
   const lines = countOf(all.length, 'line');
   const summary =
-    output.length === all.length ? `All ${lines}` : `${output.length} of ${lines}; the folder "logs" has all`;
+    output.length === all.length ? `All ${lines}` : `${output.length} of ${lines}; see the "logs" folder for the rest`;
   return (
     <section aria-labelledby="traffic">
       <h2 id="traffic">Server output</h2>
       {near.length < rows.length ? (
         <>
-          {table(near, cited.length > 0 ? 'Around the operations of the violation' : 'The last lines')}
+          {table(near, cited.length > 0 ? 'Around the operations behind the violation' : 'The last lines')}
           <details>
             <summary>{summary}</summary>
             {table(rows, 'Output, faults and cited operations')}

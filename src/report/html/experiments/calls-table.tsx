@@ -18,16 +18,16 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
     return transactionsOf(actor, steps.slice(0, at + 1)).some((transaction) => later.has(transaction));
   };
   const caption = [
-    'The calls, in the order of execution.',
+    'Calls, in execution order.',
     calls.some(({ transaction }) => transaction !== undefined)
       ? 'A bar marks a transaction.'
       : calls.some(({ isBatched }) => isBatched)
-        ? 'Statements that are sent together are one transaction.'
-        : 'None is in a transaction.',
+        ? 'Statements that are sent together form one transaction.'
+        : 'None of the calls is in a transaction.',
     ...(experiment.steps.some(({ overlaps }) => overlaps)
       ? ['The held calls were released together, and overlapped in their store.']
       : []),
-    ...(diagnosis.calls.length > 0 ? ['Those in a frame prove the anomaly.'] : []),
+    ...(diagnosis.calls.length > 0 ? ['The outlined calls prove the anomaly.'] : []),
   ];
   return (
     <ScrollTable caption={caption.join(' ')} class="calls">

@@ -106,7 +106,7 @@ function Cause({
       </p>
       <Snippet title="As Markdown, for a bug report" text={findingAsMarkdown(finding)} />
       <Snippet
-        title='If it is harmless: entries for "accept" (or run with --update-baseline)'
+        title='If this is harmless, add these entries to "accept" (or run with --update-baseline)'
         text={entries.join('\n')}
       />
       <p class="reproduce">

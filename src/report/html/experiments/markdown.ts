@@ -25,7 +25,7 @@ export function findingAsMarkdown(finding: Finding): string {
     isRace
       ? 'Let them overlap so that their calls run in this order, for example with a breakpoint before the held call:'
       : loses
-        ? 'Close the connection of the service at the marked call:'
+        ? "Close the service's connection at the marked call:"
         : 'The calls then run in this order:',
     fenced(callLines(finding)),
     '### Expected',

@@ -38,7 +38,7 @@ export function RowsTable({ finding }: { readonly finding: Finding }): VNode {
   const omitted = lines.size > MAX_LINES ? ` The history has ${lines.size - MAX_LINES} more.` : '';
   return (
     <ScrollTable
-      caption={`The rows and replies that differ. Generated values have placeholders.${omitted}`}
+      caption={`The rows and replies that differ. Generated values are shown as placeholders.${omitted}`}
       class="states"
     >
       <thead>

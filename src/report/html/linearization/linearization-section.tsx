@@ -35,7 +35,8 @@ export function LinearizationSection({ view, violation }: SectionProps): VNode {
       {orders.map((order, i) => (
         <details key={i} class="order" open={i === 0}>
           <summary>
-            Attempt {i + 1}: {countOf(order.steps.length, 'operation')} can be linearized, then none can follow
+            Attempt {i + 1}: {countOf(order.steps.length, 'operation')} can be linearized, but no operation can come
+            next
           </summary>
           <OrderPicture core={core} order={order} textOf={textOf} />
           <OrderSteps about={about} order={order} textOf={textOf} />
@@ -111,7 +112,7 @@ function Prefixes({ about, core, prefixes, textOf }: PrefixesProps): VNode {
 function beforeText(about: string, before: Prefix | undefined): string {
   return before === undefined
     ? ': no order leads here'
-    : `: before, ${about} could only be ${statesText(before.states)}`;
+    : `: before this, ${about} could only be ${statesText(before.states)}`;
 }
 
 /** Operations that were pending when another one returned. */

@@ -12,12 +12,12 @@ export function CostSection({ view }: { readonly view: ReportView }): VNode | nu
   const hasSplit = costs.some(({ total }) => total.minorityOperations > 0);
   return (
     <section aria-labelledby="availability">
-      <h2 id="availability">{hasSplit ? 'Availability against anomalies' : 'Availability'}</h2>
+      <h2 id="availability">{hasSplit ? 'Availability versus anomalies' : 'Availability'}</h2>
       {hasSplit && (
         <p class="quiet">
-          These numbers count all requests, also those outside the scope of its choice: a CP system may buffer writes,
-          answer reads of the past, or answer until its leader's lease expires, and an AP system may need a majority
-          within one region.
+          These numbers count all requests, including those that the CAP choice does not cover. A CP system may buffer
+          writes, serve historical reads, or keep answering until its leader's lease expires. An AP system may need a
+          majority within one region.
         </p>
       )}
       <table class="cost stacked">
@@ -49,11 +49,11 @@ export function CostSection({ view }: { readonly view: ReportView }): VNode | nu
         </tbody>
       </table>
       <p class="quiet">
-        A rejection that the system declares, such as a failed precondition, counts as an answer.
+        An expected rejection, such as a failed precondition, counts as an answer.
         {hasSplit &&
           ' A client is cut off if its side of a partition lacks a majority of the voters for the whole request. ' +
             'Anomalies are documented trade-offs, counted in the runs that cut off a client. ' +
-            'Recovery is the time until such a client is served again after the partition, and includes any later faults.'}
+            'Recovery is the time from the end of the partition until a cut-off client is served again, including any delay from later faults.'}
       </p>
     </section>
   );

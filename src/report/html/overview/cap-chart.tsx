@@ -20,8 +20,9 @@ export function CapChart({ costs }: { readonly costs: readonly SystemCost[] }): 
     <section aria-labelledby="availability">
       <h2 id="availability">The cost of each choice</h2>
       <p class="quiet">
-        The chart counts all writes, also those outside the scope of a choice: a CP system may buffer them, and an AP
-        system may need a majority within one region. Its anomalies are documented trade-offs, such as stale reads.
+        The chart counts all writes, including those that the CAP choice does not cover: a CP system may buffer them,
+        and an AP system may need a majority within one region. The anomalies shown are documented trade-offs, such as
+        stale reads.
       </p>
       <figure class="cap-chart">
         <Chart costs={costs} class="wide" width={920} height={400} />
@@ -63,7 +64,7 @@ function Chart({ costs, class: name, width, height }: ChartProps): VNode {
       class={name}
       viewBox={`0 0 ${width} ${height}`}
       role="img"
-      aria-label="Writes answered while cut off, against anomalies, for each system. The systems' pages have the numbers."
+      aria-label="Writes answered while cut off versus anomalies, for each system. See each system's page for the numbers."
     >
       <text class="axis" x={0} y={14}>
         ↑ anomalies per 1,000 answered requests

@@ -112,7 +112,7 @@ function CaseLinks({ cases, facts }: Pick<Expected, 'cases' | 'facts'>): VNode {
           </a>
         </li>
       ))}
-      {cases.length > MAX_LINKS && <li class="quiet">{countOf(cases.length - MAX_LINKS, 'more page')}</li>}
+      {cases.length > MAX_LINKS && <li class="quiet">{countOf(cases.length - MAX_LINKS, 'more report')}</li>}
     </ul>
   );
 }

@@ -62,11 +62,11 @@ function GroupOfFailures({ view, group }: { readonly view: ReportView; readonly 
       <CaseLinks view={view} links={links.slice(0, SHOWN)} />
       {rest.length > 0 && (
         <details>
-          <summary>{countOf(rest.length, 'more page')}</summary>
+          <summary>{countOf(rest.length, 'more report')}</summary>
           <CaseLinks view={view} links={rest} />
         </details>
       )}
-      {runs > links.length && <p class="quiet">{countOf(runs - links.length, 'more failing run')} without a page.</p>}
+      {runs > links.length && <p class="quiet">{countOf(runs - links.length, 'more failing run')} without a report.</p>}
     </div>
   );
 }

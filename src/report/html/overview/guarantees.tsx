@@ -25,8 +25,8 @@ export function Guarantees({ view }: { readonly view: ReportView }): VNode {
     <section aria-labelledby="guarantees">
       <h2 id="guarantees">Guarantees</h2>
       <p class="quiet">
-        A run is vacuous for a guarantee that it did not test. Black-box checks use only what clients saw; white-box
-        checks also use the records of servers.
+        A guarantee is vacuous in a run that never tested it. Black-box checks use only what clients saw. White-box
+        checks also use what servers recorded.
       </p>
       <ScrollTable caption="Verdicts over all runs of the correct system within its fault model" class="stacked">
         <thead>
@@ -124,7 +124,9 @@ function NeverFailed({ score: { calls = [] } }: { readonly score: Score }): VNod
       <summary>
         {never.length} of {countOf(calls.length, 'distinct call')} never failed
       </summary>
-      <p class="quiet">No run with the fault lost-call lost their request or reply. More seeds may reach them.</p>
+      <p class="quiet">
+        The lost-call fault never dropped the request or reply of these calls. Running more seeds may cover them.
+      </p>
       <ul>
         {never.map(({ from, to, call, count }, i) => (
           <li key={i}>

@@ -17,7 +17,7 @@ export function RecallTable({ recall }: { readonly recall: RecallSummary }): VNo
     <section aria-labelledby="recall">
       <h2 id="recall">Recall</h2>
       <p class="quiet">
-        Each injected bug was searched for in {countOf(effort.ranges, 'range')} of at most{' '}
+        capcheck searched for each injected bug in {countOf(effort.ranges, 'range')} of at most{' '}
         {countOf(effort.seeds, 'seed')}, with code version {codeVersion}.{' '}
         {lost.length === 0
           ? 'Every bug was found in every range.'

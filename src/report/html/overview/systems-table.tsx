@@ -16,12 +16,12 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
   const hasChoices = systems.some(({ claim }) => claim.cap !== undefined);
   const hasProperties = systems.some(({ claim }) => claim.guarantees.some(({ property }) => property !== undefined));
   const properties = hasProperties ? PROPERTIES : [];
-  const caption = 'Runs without injected bugs, within the fault model. A verdict leads to its evidence';
+  const caption = 'Runs without injected bugs, within the fault model. Click a verdict to see its evidence';
   const hasBugs = properties.some((property) => caughtBy(view, property).some(isInjected));
   return (
     <section id="systems">
       <ScrollTable
-        caption={hasBugs ? `${caption}, and “injected bug” to an anomaly that the check caught.` : `${caption}.`}
+        caption={hasBugs ? `${caption}, or “injected bug” to see an anomaly that the check caught.` : `${caption}.`}
         class="systems stacked"
       >
         <thead>
@@ -70,8 +70,9 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
       </ScrollTable>
       {systems.some(({ original }) => original !== undefined) && (
         <p class="quiet">
-          These are small models, not the companies' products; their pages list the settings that they exaggerate. A CAP
-          choice is stated if the case study that a model follows names it, and otherwise inferred from the design.
+          These are small models, not the companies' products. Each model's page lists the settings that it exaggerates.
+          A CAP choice is “stated” if it appears in the case study that the model follows, and otherwise “inferred” from
+          the design.
         </p>
       )}
     </section>

@@ -33,7 +33,7 @@ export function formatExplanation(explanation: Explanation, view: CaseView): str
       ? ['', 'Too many operations to test individually. Shrink the case first.']
       : []),
     ...section(
-      'Probability of the failure when all random choices after a step are redrawn',
+      'Probability of the failure when the run continues from a step with new random choices',
       likelihoodText(explanation, view),
     ),
     ...section(

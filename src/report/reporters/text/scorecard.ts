@@ -41,7 +41,7 @@ export function formatScore(heading: string, score: Score, system?: System): str
     ...tradeoffs,
     ...statisticsOf(score),
     ...(hasClients ? [`  availability: ${describeCost(score.availabilityCost)}`] : []),
-    ...(hasScope ? [`  scope of its choice: ${claim.scope}`] : []),
+    ...(hasScope ? [`  scope of its CAP choice: ${claim.scope}`] : []),
     ...notesOf(score),
     '',
   ].join('\n');

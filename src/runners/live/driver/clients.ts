@@ -244,7 +244,7 @@ class Client {
         const { type, reason } = await this.perform(operation, timeoutMillis, true);
         if (isAnswer(type, test.workload.operations[f]!)) break;
         if (attempt >= MAX_INVALID_ATTEMPTS && !warmUp.hasAnswered(f) && isInvalidRequest(reason))
-          throw this.#contract.invalid(`${f} never succeeded, and last threw ${describeError(reason)}`);
+          throw this.#contract.invalid(`${f} never succeeded; the last attempt threw ${describeError(reason)}`);
         if (attempt === FINAL_ATTEMPTS) return;
         await pauseAfter(attempt);
       }

@@ -264,7 +264,7 @@ export class Cluster {
       if (isAtomic(this.test) && this.#readyStores.get(name) === host.groups.join()) return undefined;
       // A remote machine may already run such a store. The hook would reach that one, and clients would write to it.
       if (this.#machines.has(name) && this.test.nodes[role]!.isStore && !(await this.network.isListening(name)))
-        return 'it does not listen';
+        return 'it is not listening';
       if (live.ready !== undefined) {
         const context = this.hostContextOf(name);
         const isReady = await within(PROBE_MILLIS, Promise.resolve(live.ready(context)));

@@ -74,7 +74,7 @@ export class Journal {
         show: (line) => this.output(host, 'stdout', line),
       });
       const onTruncated = (): void =>
-        this.caveat(`${host} truncated a log file; lines from the last moment before that may be missing.`);
+        this.caveat(`${host} truncated a log file; lines written just before that may be missing.`);
       const files = watcher.files.map((name) => new LogFile(name, placeOf(host), watcher, onTruncated));
       this.#logs.set(host, { watcher, files });
       await Promise.all(files.map((file) => file.start()));

@@ -49,9 +49,9 @@ export class WarmUp {
     if (this.#bug !== undefined) return [this.#bug];
     if (this.#unanswered.size === 0 && 2 * errors().length > this.#recent.length)
       return [
-        `${errors().length} of the last ${this.#recent.length} operations failed, last with "${errors().at(-1)}"`,
+        `${errors().length} of the last ${this.#recent.length} operations failed, most recently with "${errors().at(-1)}"`,
       ];
-    return [...this.#unanswered].map(([f, error]) => `${f} never succeeded, and last ended with "${error}"`);
+    return [...this.#unanswered].map(([f, error]) => `${f} never succeeded; the last attempt ended with "${error}"`);
   }
 
   #remember(error: string | undefined): void {

@@ -1,14 +1,14 @@
 export const PORT_ADVICE =
-  'With proxies, hosts share the ports of this machine. Name the port in the arguments or in "env", as in --port 8000 or PORT, so that each host gets a free one. See docs/reference/proxies.md.';
+  'With proxies, all hosts share this machine\'s ports. Specify the port in the arguments or in "env", as in --port 8000 or PORT, so that capcheck can give each host a free port. See docs/reference/proxies.md.';
 
 export const ADDRESS_ADVICE =
-  'With proxies, only Node programs resolve the names of hosts. Give others each address in "env" or as an argument: a URL, or a host with its port, such as DB_HOST and DB_PORT. See docs/reference/proxies.md.';
+  'With proxies, only Node programs can resolve host names. For other programs, pass each address in "env" or as an argument: either a URL, or a host and port such as DB_HOST and DB_PORT. See docs/reference/proxies.md.';
 
 export const SERVER_ADVICE =
-  "To use a database server that already runs, add a node such as db: postgres({ url }), mariadb({ url }) or redis({ url }), and give the service the node's name as its host. See docs/how-to/running-database.md.";
+  "To use an existing database server, add a node such as db: postgres({ url }), mariadb({ url }) or redis({ url }), and give the service the node's name as its host. See docs/how-to/running-database.md.";
 
 export function describeForeign(host: string, address: string): string {
-  return `${host} is kept from connecting to ${address}, which is not a part of the test. ${SERVER_ADVICE}`;
+  return `${host} was blocked from connecting to ${address}, which is not part of the test. ${SERVER_ADVICE}`;
 }
 
 const PORT_IN_USE = /already in use|connection in use|EADDRINUSE/i;

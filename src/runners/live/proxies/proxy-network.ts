@@ -281,7 +281,7 @@ export class ProxyNetwork implements Network {
     const { node, ports } = this.#member(host);
     if (node.isStore === true || this.#named.has(address) || ports.endpointOf(port)?.port === port) return;
     throw new ServiceError(
-      `${host} has connected to ${address}:${port}, which is not a store of this test, so the run was stopped. ${ADDRESS_ADVICE} ${SERVER_ADVICE}`,
+      `${host} connected to ${address}:${port}, which is not one of this test's stores, so the run was stopped. ${ADDRESS_ADVICE} ${SERVER_ADVICE}`,
     );
   }
 
@@ -331,7 +331,9 @@ export class ProxyNetwork implements Network {
     const isOpen = listenNow(this.#createProxy(to, port, ownerOf), to.address, port);
     // Another process has the port, and the standbys of the store would connect to that process.
     if (!isOpen && to.front !== undefined && needsOwnAddress(to.node))
-      throw new ServiceError(`${to.name} needs port ${port}, on which another process listens for all addresses.`);
+      throw new ServiceError(
+        `${to.name} needs port ${port}, but another process is listening on that port on all interfaces.`,
+      );
   }
 
   #createProxy(to: Member, port: number, findSender: (socket: Socket) => string): Server {

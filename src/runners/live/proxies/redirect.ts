@@ -61,7 +61,7 @@ export function redirectConnections(routing: Routing): void {
 
   function foreign(destination: string): object {
     routing.onForeign?.(destination);
-    return refused(`${destination} (not a part of the test; use the name of a node as the host)`);
+    return refused(`${destination} (not part of the test; use a node's name as the host)`);
   }
 
   function destinationOf({ host, port: given, path }: Options): object {

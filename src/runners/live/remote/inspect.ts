@@ -52,7 +52,7 @@ export function missingOnMachine(test: Test, host: string): readonly string[] {
   return probe(machine, [
     ...programs,
     ['! command -v unshare || unshare --pid --fork --mount-proc true', `the right to create namespaces (${root})`],
-    ['! command -v nft || nft list tables', 'access to nftables (it takes root, and a kernel with nf_tables)'],
+    ['! command -v nft || nft list tables', 'access to nftables (requires root, and a kernel with nf_tables)'],
     [
       `! command -v ip || ip -o address show to ${machine.address} | grep .`,
       `a network interface with the address ${machine.address} (check that "address" and "via" name the same machine)`,
@@ -83,7 +83,7 @@ function probe({ via }: MachineSettings, probes: readonly Probe[]): readonly str
     const problem =
       stderr?.trim() ||
       error?.message ||
-      'it must pass its input on, as "docker exec -i" does, and must not use a terminal';
+      'it must forward standard input, as "docker exec -i" does, and must not use a terminal';
     const lacks = stdout?.includes(`${END}\n`)
       ? probes.filter((_, i) => stdout.includes(`capcheck-lacks-${i}\n`)).map(([, lack]) => lack)
       : [`a shell from "${via.join(' ')} sh" (${problem})`];

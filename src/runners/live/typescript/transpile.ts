@@ -14,7 +14,7 @@ export function transpile(file: string, source: string): Transpiled {
   const transpilation = transpilationOf(file, source);
   if (transpilation === undefined)
     throw new Error(
-      `${file} belongs to another TypeScript project than the main module. Point node() at the build output.`,
+      `${file} and the main module belong to different TypeScript projects. Point node() at the build output.`,
     );
   const entry = cacheEntry(file, 'transpiled', [OWN_CODE, String(isModuleFile(file)), ...transpilation.inputs]);
   return cached(entry, () => transpilation.run());

@@ -18,9 +18,9 @@ const INTERPRETERS: Readonly<Record<string, readonly string[]>> = {
 
 /** For source files, which cannot run as they are. */
 const BUILD_ADVICE: Readonly<Record<string, string>> = {
-  '.rs': 'Build it with cargo or rustc, and name the executable',
-  '.java': 'Build it, and name the .jar file or a script that starts it',
-  '.c': 'Compile it, and name the executable',
+  '.rs': 'Build it with cargo or rustc, and pass the executable',
+  '.java': 'Build it, and pass the .jar file or a script that starts it',
+  '.c': 'Compile it, and pass the executable',
 };
 
 function isExecutable(path: string): boolean {
@@ -75,7 +75,7 @@ export function resolveCommand({ path, args }: ProgramSpec, content: Buffer): Pr
     const interpreter = findExecutable(name);
     if (interpreter === undefined)
       throw new ProgramFailure(
-        `${path} needs ${name}, which is not installed. Install it, or name another interpreter in a first line such as "#!/usr/bin/env python3".`,
+        `${path} needs ${name}, which is not installed. Install it, or choose another interpreter with a shebang line such as "#!/usr/bin/env python3".`,
       );
     return { path: skipPythonLauncher(interpreter), args: [...options, path, ...args] };
   }

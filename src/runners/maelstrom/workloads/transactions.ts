@@ -44,7 +44,7 @@ function whyIsolated({ invocations }: History): string | undefined {
   };
   return invocations.some(({ outcome, completion }) => outcome === 'ok' && readsOthers(completion!.value as Step[]))
     ? undefined
-    : 'no transaction read a write of another one';
+    : "no transaction read another transaction's write";
 }
 
 /** The reply must repeat the request, with the results of its reads: checkers take the writes from the completion. */

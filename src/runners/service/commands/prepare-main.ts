@@ -21,7 +21,7 @@ for (const role of roles) {
   try {
     await test.nodes[role]!.live!.prepare!(roleContext(test, role));
   } catch (error) {
-    console.error(`"prepare" of ${role} threw ${describeError(error)}`);
+    console.error(`the "prepare" hook of ${role} threw ${describeError(error)}`);
     process.exit(1);
   }
 }

@@ -64,7 +64,7 @@ export class SocketBridge {
     // The stack redirects https to a fake's plain server, which works only for the clients of a simulated Node.
     if (connection.remotePort !== to.port)
       throw new NotSimulatedError(
-        `${this.#machine.host.name}: a command cannot reach the fake ${connection.peer} by https; give it an http URL.`,
+        `${this.#machine.host.name}: a command cannot reach the fake ${connection.peer} over https; give it an http URL.`,
       );
   }
 

@@ -46,9 +46,7 @@ function config(call: Call): CommandExecutionResult {
   if (subcommand.toLowerCase() !== 'set') return withSubcommands(call);
   if (setting.toLowerCase() !== 'notify-keyspace-events') return call.refuse(`CONFIG SET ${setting}`);
   if (/^[KExe]*$/.test(rest.join(' '))) return call.proceed();
-  return call.refuse(
-    `notify-keyspace-events "${rest.join(' ')}", which has other events than those of expired keys ("Ex"),`,
-  );
+  return call.refuse(`notify-keyspace-events "${rest.join(' ')}", which includes events other than key expiry ("Ex"),`);
 }
 
 function unsupported({ name, refuse }: Call): never {

@@ -59,7 +59,7 @@ test('an assumed total appears on the console, in JSON and on the page', async (
   const run = (...flags: string[]) => checkContent('h.jsonl', EARLY_LOSS, '--workload', 'bank', ...flags);
   const { out, err } = await run('--out', temporaryFolder());
   expect(out).toMatch(/assumed: the total is 95.*--total/);
-  expect(readFileSync(/page: (.*)/.exec(err)![1]!, 'utf8')).toContain('Assumed: the total is 95');
+  expect(readFileSync(/report: (.*)/.exec(err)![1]!, 'utf8')).toContain('Assumed: the total is 95');
   expect((await run('--json')).out).toMatch(/"assumed":\s*\[\s*"the total is 95/);
   expect((await run('--total', '100')).code).toBe(1);
 });

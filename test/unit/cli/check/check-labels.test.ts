@@ -18,7 +18,7 @@ async function check(events: readonly Event[], isTimed: boolean, ...argv: readon
   const streamed = await runCliHere('check', file, ...argv);
   const { out, err } = await runCliHere('check', file, ...argv, '--out', folder);
   expect(out).toBe(streamed.out);
-  const html = readFileSync(/^page: (.*)$/m.exec(err)?.[1] ?? '', 'utf8');
+  const html = readFileSync(/^report: (.*)$/m.exec(err)?.[1] ?? '', 'utf8');
   return { out, html, opening: textOf(between(html, '<h1', '<section aria-labelledby="timeline"')) };
 }
 

@@ -19,7 +19,7 @@ async function pageOf(
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, history.operations.map((operation) => `${JSON.stringify(operation)}\n`).join(''));
   const { code, err } = await runCliHere('check', file, ...argv, '--out', join(folder, 'pages'));
-  const [, page = ''] = /^page: (.*)$/m.exec(err) ?? [];
+  const [, page = ''] = /^report: (.*)$/m.exec(err) ?? [];
   return { html: readFileSync(page, 'utf8'), code, file: basename(page) };
 }
 
@@ -104,6 +104,6 @@ describe('capcheck check --out', () => {
     const files = ['one', 'two'].map((name) => join(folder, `${name}.jsonl`));
     for (const file of files) writeFileSync(file, `${JSON.stringify(FRESH.operations[0])}\n`);
     const { err } = await runCliHere('check', ...files, '--spec', 'register', '--out', folder);
-    expect(new Set(err.match(/^page: .*$/gm)).size).toBe(2);
+    expect(new Set(err.match(/^report: .*$/gm)).size).toBe(2);
   });
 });

@@ -17,7 +17,7 @@ test('explain describes what is required and what is not, and writes a document'
   expect(titles).toEqual([
     'Required (the run passes without it):',
     'Not required (the run still fails without it):',
-    'Probability of the failure when all random choices after a step are redrawn:',
+    'Probability of the failure when the run continues from a step with new random choices:',
     'Causal chain:',
     'Nearest passing run:',
   ]);

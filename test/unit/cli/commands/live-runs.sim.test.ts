@@ -72,10 +72,10 @@ describe('a pass', () => {
     const { faultEffects, skippedFaults } = results[0]!;
     expect(skippedFaults).toEqual([
       { kind: faultEffects![0]!.kind === 'crash' ? 'pause' : 'crash', reason: expect.stringContaining('too short') },
-      { kind: 'lying-fsync', reason: 'only the simulation has it' },
+      { kind: 'lying-fsync', reason: 'available only in the simulation' },
     ]);
     for (const text of [out, ...[`${FIRST}/case.html`, 'junit', 'github'].map(read)])
-      expect(text).toContain('only the simulation has it');
+      expect(text).toContain('available only in the simulation');
   });
 });
 
@@ -101,7 +101,7 @@ describe('evidence', () => {
     expect([verdict, code]).toEqual([expected, exit]);
     expect(out + err).toContain(message);
     expect(out).toContain(`history and logs: ${join(folder, FIRST)}\n`);
-    expect(out).toMatch(/^page.*\.html$/m);
+    expect(out).toMatch(/^(last run's )?report: .*\.html$/m);
     expect(read(`${FIRST}/history.jsonl`).includes('"add"')).toBe(server.startError === undefined);
     expect(read(`${FIRST}/case.html`)).toMatch(/Server output.*listening/s);
     expect(readCaseFile(join(folder, FIRST, 'case.json')).plan.faults).toHaveLength(2);

@@ -38,7 +38,7 @@ test.each([
 test.each([
   [['--variant', 'two-node'], 'unknown variant "two-node". Did you mean "two-nodes"?'],
   [['--variant', 'uninstalled'], 'tally/uninstalled requires no-such-server (make it).'],
-  [['--faults', 'crash,reordering'], 'cannot inject reordering: only the simulation has it'],
+  [['--faults', 'crash,reordering'], 'cannot inject reordering: available only in the simulation'],
   [['--workers', '2'], '--workers must be 1'],
   [['--faults', 'fail-over'], 'cannot inject fail-over'],
   [['--faults', 'crash', '--scenario', 'a.json'], '--faults and --scenario are mutually exclusive'],
@@ -85,18 +85,18 @@ test.each(['replay', 'shrink'])('%s never loads a file that a case names', async
     'evil.js',
     `import { writeFileSync } from 'node:fs'; writeFileSync(${JSON.stringify(marker)}, '');`,
   );
-  await expectRejection([command, caseWith({ system })], 'name its file with --module FILE');
+  await expectRejection([command, caseWith({ system })], 'pass its file with --module FILE');
   expect(existsSync(marker)).toBe(false);
 });
 
 test.each<[string, Partial<Plan>, readonly string[], string]>([
-  ['replay', { system: 'other' }, [], 'this is a case of the test "other"'],
+  ['replay', { system: 'other' }, [], 'this case belongs to the test "other"'],
   ['replay', { system: 'tally/two-nodes' }, [], 'the plan has the nodes api, but the test has api1, api2.'],
   ['replay', { seed: -1 }, [], 'field "plan.seed"'],
   ['replay', {}, ['--inspect', '1'], '--inspect applies only to exact replays.'],
   ['replay', {}, ['--trace', 'trace.jsonl'], '--trace applies only to'],
   ['shrink', {}, ['--workers', '2'], '--workers must be 1'],
-  ['shrink', {}, [], 'violates nothing'],
+  ['shrink', {}, [], 'does not violate any guarantee'],
   ['shrink', {}, ['--guarantee', 'nothing'], 'unknown tally guarantee "nothing"'],
 ])('%s rejects a live case with %j %j', (command, changes, flags, message) =>
   expectRejection([command, caseWith(changes), '--module', fileWith('tally.ts', TEST), ...flags], message),

@@ -29,7 +29,7 @@ test("a list with one unsupported kind is refused with the runner's reason", () 
 
 test('a preset is refused only if none of its kinds is supported; otherwise its plans have only those', () => {
   expect(() => chooseSettings(CRASHING, [], { faults: 'split-brain' })).toThrow(
-    'saves-late can have no fault of the preset "split-brain".',
+    'saves-late supports none of the faults in the preset "split-brain".',
   );
   expect(chooseSettings(CRASHING, [], { faults: 'everything' })).toMatchObject([{ preset: 'everything' }]);
   const faults = [1, 2, 3, 4, 5].flatMap((seed) => drawPlan(runnerExample, { seed, preset: 'everything' }).faults);

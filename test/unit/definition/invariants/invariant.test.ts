@@ -88,7 +88,7 @@ test('a violation cites the operation at which the check stopped', () => {
 
 test('a violation names the operations of unknown outcome that the check left out', () => {
   const message = messageOf(decide(noLoss, [add(1), timedOut('add', 2), list()]));
-  expect(message).toContain("left out 1 operation of unknown outcome; if they matter, use possible('add')");
+  expect(message).toContain("ignored 1 operation of unknown outcome; if they matter, use possible('add')");
 });
 
 test('a failed assertion shows its line and its values', () => {

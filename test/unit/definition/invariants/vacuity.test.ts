@@ -122,7 +122,7 @@ test.each<[string, () => unknown]>([
   ['a promise', () => Promise.resolve()],
 ])('returning %s to forEach is an error, even if the check returns true', (result, visit) => {
   expect(() => score(({ ok }) => (ok('open').map(Boolean).forEach(visit), true), [[]])).toThrow(
-    `forEach returned ${result}`,
+    `forEach callback returned ${result}`,
   );
 });
 

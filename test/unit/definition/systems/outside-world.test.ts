@@ -16,7 +16,7 @@ const sql = { guarantees: [named('a', { sql: 'SELECT 1' })] };
 
 test.each<[string, Partial<TestDefinition>]>([
   ['Only a test with one library() can omit it', { nodes: { a: lib, b: lib } }],
-  ['"targets" cannot have stripe', { targets: ['stripe'] }],
+  ['"targets" cannot include stripe', { targets: ['stripe'] }],
   ['must be a list of host names', { nodes: { lib, fake: node('a.js', { aliases: ['https://a.com'] }) } }],
   ['its count must be 1', { nodes: { lib, fake: node('a.js', { aliases: ['a.com'], count: 2 }) } }],
   ['would never be deployed', { nodes: { lib, fake: node('a.js', { aliases: ['a.com'], upgrade: 'b.js' }) } }],

@@ -85,7 +85,7 @@ test('the correct code returns after an error', () => {
 test.each<[string, readonly Override[]]>([
   ['changes nothing', []],
   ['expected a subclass', [Log]],
-  ['replaces nothing of Log', [Journal]],
+  ['does not override any method of Log', [Journal]],
   [
     'unknown method or accessor Log.apend',
     [

@@ -48,5 +48,5 @@ it('traces file operations without changing the run', async () => {
 
 it('names the store of a well-known port on which nothing listens', async () => {
   const { wrongPorts } = await runPrograms({ 'app.cjs': `require('net').connect(27017).on('error', () => {})` });
-  expect(wrongPorts).toEqual([expect.stringMatching(/MongoDB needs a node mongodb\(\).*host name/)]);
+  expect(wrongPorts).toEqual([expect.stringMatching(/MongoDB needs a mongodb\(\) node.*host name/)]);
 });

@@ -13,7 +13,7 @@ test('a passing campaign prints only its scorecard', () => {
       liveness                holds in 2 runs    80 final operations
       availability: 362 of 400 operations answered, 28 refused, 10 unknown; 0 of 30 writes and 0 of 10 reads answered in a minority partition; cut-off clients were served again within 420 ms
 
-    A run is vacuous for a guarantee that it did not test, for example because it had no partition.
+    "vacuous" means that a run never tested the guarantee, for example because no partition occurred.
     "
   `);
 });
@@ -34,10 +34,10 @@ test('a failing campaign prints a summary and one run of each system, and counts
     '  Frequent.',
     '  stale-order: frequent',
     'reproduce: npx capcheck replay out/cases/spanner-everything-7.json',
-    'page: out/case-spanner-everything-7.html',
+    'report: out/case-spanner-everything-7.html',
     '',
     'Add --verbose for 2 more kinds of failure and all verdicts.',
-    'report: out/index.html',
+    'overview: out/index.html',
     '',
   ]);
 });
@@ -87,7 +87,7 @@ test("groups the failures of one run, and shows a detected canary and the report
       external-consistency violated, stale-order in 3 runs (the shrunk case needs no fault): transaction 7 <after> "8" & before 9, 100%
     reproduce: npx capcheck replay out/cases/spanner-everything-7.json
     canary spanner/no-commit-wait under everything: detected, external-consistency violated in 5 of 30 runs (out/cases/c.json).
-    report: out/index.html
+    overview: out/index.html
     "
   `);
 });

@@ -81,7 +81,7 @@ test('a scenario may name roles and the clients', () => {
   expect(scripted('partition', ['clients', 'api2']).map(aimOf)).toEqual([{ clients: ['api2'], api2: ['clients'] }]);
   expect(scripted('partition', ['clients']).map(aimOf)).toMatchObject([{ clients: ['db', 'api1', 'api2', 'api3'] }]);
   expect(() => scripted('pause', ['web'])).toThrow('unknown server "web"');
-  expect(() => scripted('lying-fsync', ['db'])).toThrow(/lying-fsync.*only the simulation has it/);
+  expect(() => scripted('lying-fsync', ['db'])).toThrow(/lying-fsync.*available only in the simulation/);
 });
 
 test.for([

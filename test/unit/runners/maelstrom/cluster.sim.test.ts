@@ -224,7 +224,7 @@ test('a case can be read again, but not without its program', () => {
   const { system, run } = fakeProgram(chatty, { nemesis: 'network,kill,clock' });
   const content: unknown = JSON.parse(JSON.stringify(caseOf({}, run())));
   expect(validateCase([system], 'case.json', content)).toEqual(content);
-  expect(() => validateCase([], 'case.json', content)).toThrow('name its file with --module FILE');
+  expect(() => validateCase([], 'case.json', content)).toThrow('pass its file with --module FILE');
 });
 
 test('the result says that real time cannot be replayed', () => {
@@ -234,7 +234,7 @@ test('the result says that real time cannot be replayed', () => {
 });
 
 test.each([
-  ['power-loss', 'supervisor', 'n0,n1', 'simulates no disk'],
+  ['power-loss', 'supervisor', 'n0,n1', 'does not simulate a disk'],
   ['clock-jump', 'real-time', 'n0,n1', "uses the machine's clock"],
   ['partition', 'wasi', 'n0', 'a single node has no links'],
 ] as const)('%s is refused under the engine %s with the nodes %s', async (fault, engine, nodes, reason) => {

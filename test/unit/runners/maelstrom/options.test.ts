@@ -54,10 +54,10 @@ describe('a test file', () => {
     [{ nemesis: ['kill'] }, 'unknown defineTest option "nemesis"'],
     [{ clients: 0 }, '"clients" must be an integer of at least 1'],
     [{ nodes: { ...VALID.nodes, api: node('./api.js') } }, '"nodes.api" cannot share a test with maelstromNode()'],
-    [{ workload: counter() }, '"messages" needs each operation'],
+    [{ workload: counter() }, '"messages" needs an entry for each operation'],
     [{ workload: counter(), messages: { ad: {} } }, 'Did you mean "add"?'],
     [{ messages: {} }, 'remove "messages"'],
-    [{ client: () => ({}) }, '"client" does not apply to tests of maelstromNode()'],
+    [{ client: () => ({}) }, '"client" does not apply to maelstromNode() tests'],
   ])('with %j is refused', (changes, message) => {
     expect(() => maelstromSystem(load(changes), flagOf)).toThrow(message);
   });

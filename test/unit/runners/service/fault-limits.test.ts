@@ -117,7 +117,7 @@ describe('a defined fault', () => {
     ['two faults are named', () => ({ faults: [flush(), flush()] })],
     ['is built in', () => ({ faults: [flush({ name: 'crash' })] })],
     ['unknown role "db"', () => ({ faults: [flush({ targets: ['db'] })] })],
-    ['no role has the hook', () => ({ ...services(1), faults: [flush({ targets: 'leader' })] })],
+    ['no role has a "leader" hook', () => ({ ...services(1), faults: [flush({ targets: 'leader' })] })],
   ])('is refused: %s', ([message, options]) => {
     expect(() => defineTest({ ...BASE, ...options() })).toThrow(message);
   });

@@ -50,7 +50,7 @@ test.each<[string, Completion]>([
 
 test.each([
   ['return { add() {}, reed() {} };', 'add', 'unknown client function "reed". Did you mean "read"?'],
-  ['return { add() {} };', 'read', '"client" returns no function read'],
+  ['return { add() {} };', 'read', 'the object returned by "client" has no function read'],
   ["return { add() { try { pick('apo'); } catch {} } };", 'add', 'unknown role "apo". Did you mean "api"?'],
   ['return { read() {} };', 'read', 'read returned undefined'],
   ['return { generate() {} };', 'generate', 'generate returned undefined'],

@@ -68,7 +68,7 @@ test('with faultMillis, a single server is partitioned from its clients', () => 
 test('snapshot-rollback never hits a command', () => {
   const fault = 'snapshot-rollback';
   const api = command(['server']);
-  expect(whyUnsupported(systemOf({ api }), fault)).toContain('no snapshots');
+  expect(whyUnsupported(systemOf({ api }), fault)).toContain('do not support disk snapshots');
   const mixed = systemOf({ api, worker: node('./worker.js') });
   expect(new Set(faultsOf(mixed, `${fault}+${fault}`).flatMap(aimOf))).toEqual(new Set(['worker']));
   expect(() => follow(mixed, { fault, target: { servers: ['api'] } })).toThrow(`cannot inject ${fault} into api`);

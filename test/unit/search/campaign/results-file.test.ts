@@ -231,7 +231,7 @@ describe('merged results', () => {
     const merged = join(folder, 'merged');
     const older = make('older', { ...HEAD, codeVersion: '0.9.0+code' }, []);
     expect(errorOf(() => mergeResults([one, older], merged))).toBe(
-      `ResultsFileError: ${folder}/older: its results are from code version 0.9.0+code, but those of ${folder}/one are from 1.0.0+code; they cannot be merged.`,
+      `ResultsFileError: ${folder}/older: its results are from code version 0.9.0+code, but the results in ${folder}/one are from 1.0.0+code; they cannot be merged.`,
     );
     const other = make('other', { ...HEAD, settings: [SPANNER] }, []);
     expect(errorOf(() => mergeResults([one, other], merged))).toBe(

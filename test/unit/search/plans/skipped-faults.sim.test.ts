@@ -126,7 +126,7 @@ test.each<[string, RegExp, Subject]>([
   ['partition', /a single server has no links/, service(['partition'], false, { count: 1 })],
   ['delay', /not in the fault model of register/, model(['delay'])],
   ['clock-jump', /machine's clock/, programByDefault('clock-jump', 'real-time', 'n0,n1')],
-  ['bit-rot', /no disk/, programByDefault('bit-rot', 'supervisor', 'n0,n1')],
+  ['bit-rot', /does not simulate a disk/, programByDefault('bit-rot', 'supervisor', 'n0,n1')],
   ['partition', /single node/, programByDefault('partition', 'wasi', 'n0')],
 ])('%s alone is skipped with the reason %s, and the runs are vacuous', (kind, reason, subject) => {
   const { score } = runAll(subject);

@@ -16,7 +16,7 @@ import { nameOperations } from './operations/names.ts';
 import type { Operations } from './steps.ts';
 import { TRANSFERS, withBufferFirst } from './transfers.ts';
 
-const ADVICE = 'Turn the feature off, or name a substitute for its module in the option replace of node()';
+const ADVICE = 'Turn the feature off, or swap out its module with the "replace" option of node()';
 /** The exports that never touch a disk. */
 const HARMLESS = /^(constants|Stats|Dirent|_toUnixTimestamp|[FRWX]_OK)$/;
 

@@ -59,6 +59,6 @@ test('lists the observations that the anomaly cites', () => {
 test('lists only the cited operations of a long run', () => {
   expect(textOfReads(60, [111])).toEqual([
     expect.stringMatching(/^1\. 0\.110 s .* read of x/),
-    'The page shows 59 more events.',
+    'The report shows 59 more events.',
   ]);
 });

@@ -53,7 +53,7 @@ function* forEach(iterator: Iterator<unknown> | AsyncIterator<unknown>, use: (it
 export function contentOperations(system: FileSystem, form: Form): Operations {
   function* readFile(file: unknown, given: unknown): Steps<Buffer | string> {
     const options = optionsOf(given);
-    if (options['buffer'] !== undefined) system.process.abort('the option buffer of fs.readFile cannot be simulated');
+    if (options['buffer'] !== undefined) system.process.abort('the "buffer" option of fs.readFile cannot be simulated');
     const signal = form === 'blocking' ? undefined : options.signal;
     yield* checkAborted(signal);
     const bytes = yield* system.using(fileOf(file), flagsOf(options['flag']), 0o666, function* (fd) {
