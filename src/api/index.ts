@@ -96,7 +96,13 @@ export * as workloads from './workloads.ts';
 export type { BankWorkloadOptions, LevelOptions, Transfer } from '../workloads/catalogue/anomalies.ts';
 export type { AtomicOptions } from '../workloads/catalogue/atomic.ts';
 export type { JobQueue, JobTable } from '../workloads/job-queues/job-queue.ts';
-export type { Accepted, AcceptedDifference, Baseline, Damage, KnownDifference } from '../checkers/atomicity/accept.ts';
+export type {
+  Accepted,
+  AcceptedDifference,
+  Baseline,
+  DifferenceKind,
+  KnownDifference,
+} from '../checkers/atomicity/accept.ts';
 export type { WorkloadOptions } from '../workloads/catalogue/catalogue.ts';
 export type { ConvergentOptions } from '../workloads/catalogue/convergent.ts';
 export type { LimitOptions, Take } from '../workloads/catalogue/limit.ts';

@@ -18,6 +18,8 @@ export interface FaultInterval {
   readonly toNanos: number;
   /** The value that the nemesis recorded. For capcheck's own faults, an object with targets, links and amounts. */
   readonly value: unknown;
+  /** Set on a crash if a custom fault wiped the host's disk before the restart. */
+  readonly isWiped?: true;
 }
 
 /** All faults of a run, numbered by their start. A fault without an end lasts until the last entry. */
@@ -33,6 +35,7 @@ interface OpenFault {
   readonly name: FaultName | undefined;
   value: unknown;
   stop?: Operation;
+  isWiped?: true;
 }
 
 /**
@@ -47,6 +50,7 @@ export function pairFaults(entries: readonly Operation[], endNanos: number): rea
   const open = new Map<string, OpenFault>();
   const faults: OpenFault[] = [];
   for (const entry of entries) {
+    if (entry.f === 'wipe') for (const fault of open.values()) if (isCrashOf(entry.value, fault)) fault.isWiped = true;
     const planned = idOf(entry.value) === undefined ? undefined : faultEventOf(entry);
     const name = planned === undefined ? names.get(entry.f) : undefined;
     const event = planned ?? (name && { ...name, key: name.kind });
@@ -65,10 +69,25 @@ export function pairFaults(entries: readonly Operation[], endNanos: number): rea
       open.delete(key);
     }
   }
-  return faults.map(({ start, stop, value, kind }, i) => {
+  return faults.map(({ start, stop, value, kind, isWiped }, i) => {
     const toNanos = stop?.time ?? endNanos;
-    return { number: i + 1, id: idOf(value), kind, start, stop, value, fromNanos: start.time, toNanos };
+    return {
+      number: i + 1,
+      id: idOf(value),
+      kind,
+      start,
+      stop,
+      value,
+      fromNanos: start.time,
+      toNanos,
+      ...(isWiped && { isWiped }),
+    };
   });
+}
+
+function isCrashOf(host: unknown, { kind, value }: OpenFault): boolean {
+  const { targets }: { readonly targets?: unknown } = value ?? {};
+  return kind === 'crash' && Array.isArray(targets) && targets.length === 1 && targets[0] === host;
 }
 
 /** The id of a fault in its plan, from the value of its entries; undefined for a fault of another tool. */

@@ -18,7 +18,7 @@ export interface Invocation {
 }
 
 export const NO_REAL_TIME =
-  'the history has no invocations, so it has no real-time order; check an isolation level that does not need one';
+  'the history has no invocations, so it has no real-time order. Choose an isolation level that does not depend on real time';
 
 /**
  * A recorded history, the only input of checkers. Operations are in the order of recording. That order, not `time`,

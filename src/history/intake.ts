@@ -63,7 +63,7 @@ export class Intake {
       operation.process = this.#renumbering.rename(process, codeOfType(type));
     } else if (this.renumber && type !== 'info' && !isNemesis(process))
       throw new HistoryError(
-        `process ${show(process)} completes (${type}) without an invocation; a client must have the same name or number in both, and other processes record the type info`,
+        `process ${show(process)} completes (${type}) without an invocation. A client must use the same name or number in its invocation and its completion. Other processes must use the type info`,
         { field: 'process' },
       );
     if (typeof operation.process === 'number') this.#inspectOtherFields(operation);
@@ -75,7 +75,7 @@ export class Intake {
   #inspectOtherFields(operation: Operation): void {
     const mark = operation['final?'] ?? false;
     if (typeof mark !== 'boolean')
-      throw new HistoryError(`${show(mark)} is not a mark; expected true or false`, { field: 'final?' });
+      throw new HistoryError(`${show(mark)} is not a boolean; expected true or false`, { field: 'final?' });
     if (this.#onOtherField === undefined) return;
     for (const name in operation) {
       if (!isExtraField(name) || COMMON_FIELDS.has(name) || (name === 'error' && operation.type !== 'ok')) continue;
@@ -317,7 +317,7 @@ function explain(record: Readonly<Record<string, unknown>>, name: string, noun: 
       : '';
   const others = found === undefined ? Object.keys(record).filter(isExtraField) : [];
   const advice =
-    others.length === 0 ? '' : `. The record has ${others.join(', ')}: name the fields with --map (\`names\`)`;
+    others.length === 0 ? '' : `. The record has ${others.join(', ')}: map the field names with --map (\`names\`)`;
   return new HistoryError(`${problem}; expected ${allowed}${size}${word}${advice}`, { field: name });
 }
 

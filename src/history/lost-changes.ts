@@ -48,5 +48,5 @@ export function describeSync({ sync, state, survivor, ageMicros }: LostChanges):
   }[state];
   return survivor === undefined
     ? cause
-    : `${cause} A later change survived, since no sync came between them: ${survivor}.`;
+    : `${cause} A later change survived because there was no sync between the two changes: ${survivor}.`;
 }

@@ -90,7 +90,9 @@ export function resolveFaults(names: readonly string[], vocabulary: FaultVocabul
     if (kind !== undefined) return kind;
     const presetNames = presets.map((preset) => preset.name);
     if (presetNames.includes(name))
-      throw new ModuleError(`"${name}" is a preset, which cannot be combined with other faults; list kinds instead.`);
+      throw new ModuleError(
+        `"${name}" is a preset, which cannot be combined with other faults. List individual fault kinds instead.`,
+      );
     const available = [...presetNames, ...FAULT_NAMES, ...customKinds.map(nameOfKind), ...SCHEDULE_NAMES];
     throw new UnknownNameError('fault', name, [...new Set(available)]);
   });

@@ -82,7 +82,7 @@ function drawStep(
   if (shape !== undefined && kind !== 'partition')
     throw inStep('shape', `only partitions have a shape; ${kind} does not.`);
   if (shape !== undefined && step.target !== undefined)
-    throw inStep('target', 'a shape chooses its own servers; give either "shape" or "target".');
+    throw inStep('target', 'a shape chooses its own servers; specify either "shape" or "target".');
   const scope: Scope = typeof target === 'string' ? target : 'all';
   const named = typeof target === 'string' ? undefined : serversAt(target, field, inStep);
   if (kind === 'partition' && hasClients(target, field)) {
@@ -105,7 +105,10 @@ function drawStep(
   if (isDiskDamage(kind) || (isOfTest && step.target !== undefined))
     return { ...drawn, targets: drawTargets(random, [scope], field.topology, field.targetsOf(kind)) } as Fault;
   if (scope === 'primaries' && drawn.targets !== 'primaries')
-    throw inStep('target', `${kind} cannot be aimed at the primaries; name servers, or use a scope such as node.`);
+    throw inStep(
+      'target',
+      `${kind} cannot target the primaries. List the servers by name, or use a scope such as node.`,
+    );
   return drawn;
 }
 
@@ -171,8 +174,7 @@ function withAmounts(fault: Fault, amounts: Readonly<Record<string, number>>, in
       throw inStep('with', `perMillion must be between 0 and ${MILLION}, not ${value}.`);
     // Kinds that have no use for `micros` draw it as 0.
     const isUnused = name === 'micros' && 'micros' in fault && fault.micros === 0;
-    if (value === 0 && !isUnused)
-      throw inStep('with', `${name} must not be 0; give another value, or remove the step.`);
+    if (value === 0 && !isUnused) throw inStep('with', `${name} must not be 0; use another value, or remove the step.`);
     if (name !== 'amount' && value < 0) throw inStep('with', `${name} must not be negative, but is ${value}.`);
   }
   return isCustom ? { ...fault, amounts: { ...fault.amounts, ...amounts } } : { ...fault, ...amounts };

@@ -4,7 +4,7 @@ import type { Upgrade } from './upgrade.ts';
 /** A sentence that says why one of these faults cannot be injected with its amounts; undefined if all can. */
 export function whyInvalid(faults: readonly Fault[], upgrade?: Upgrade): string | undefined {
   if (upgrade?.canRollBack !== true && faults.some((fault) => 'rollbackAfter' in fault))
-    return 'cannot roll back an upgrade: only a simulated system with `upgrade.canRollBack` can. Remove "rollbackAfter".';
+    return 'cannot roll back an upgrade: this requires a simulated system with `upgrade.canRollBack`. Remove "rollbackAfter".';
   return faults.map(whyInvalidAmounts).find((problem) => problem !== undefined);
 }
 

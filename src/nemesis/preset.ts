@@ -233,7 +233,7 @@ export const PRESETS: readonly Preset[] = BUILT_IN.map(definePreset);
 /** The preset that simulated tests of services have in addition. */
 export const STARTUP: Preset = definePreset({
   name: 'startup',
-  description: 'faults during the first start of the services, with their migrations',
+  description: 'faults while the services start for the first time and run their migrations',
   kinds: ['crash', 'power-loss', 'pause', 'partition', 'reset'],
   shapes: ['random-node', 'one-way'],
   schedule: 'cold-start',

@@ -148,6 +148,7 @@ export function narrateRuns(terminal: Terminal): Required<Pick<SaveOptions, 'onS
     onOperation(entry) {
       const event = entry.process === 'nemesis' ? faultEventOf(entry) : undefined;
       if (event?.isStart === true) print(faultText({ kind: event.kind, value: entry.value }, topology), entry.time);
+      if (entry.process === 'nemesis' && entry.f === 'wipe') print(`Disk wiped on ${String(entry.value)}.`, entry.time);
       if (entry.type === 'invoke') operations++;
       if (entry.time < dueNanos) return;
       dueNanos = entry.time + PROGRESS_NANOS;

@@ -1,5 +1,5 @@
 import type { SavedChanges } from '../history/lost-changes.ts';
-import type { Below, DiskFiles, FileSystemName } from './files/disk-files.ts';
+import type { RandomInt, DiskFiles, FileSystemName } from './files/disk-files.ts';
 import { Future } from './future.ts';
 import { mix } from './hash.ts';
 import { type KeyedRandom, purposeOf } from './keyed-random.ts';
@@ -207,7 +207,7 @@ export class Disk {
   }
 
   /** A sequence of random numbers that depends only on the seed and the label. */
-  drawsFor(label: number): Below {
+  drawsFor(label: number): RandomInt {
     let position = 0;
     return (bound) => this.#random.below(bound, label, UNSYNCED + position++);
   }

@@ -133,7 +133,10 @@ export class ComputedInputs implements Inputs {
     try {
       const text = compute();
       if (text === undefined) throw new Error('it returned undefined; return JSON data, or null');
-      if (text !== compute()) throw new Error('two calls returned different values; use only its id and random');
+      if (text !== compute())
+        throw new Error(
+          'two calls returned different values. The function must be deterministic, so use only the id and random that it receives',
+        );
       return { value: JSON.parse(text) as unknown };
     } catch (error) {
       if (error === NO_RESULT) return undefined;

@@ -73,7 +73,7 @@ export function withDeclaredOperations(workload: Workload, selection: Selection)
   return { ...workload, guarantees: workload.guarantees.map(restrict) };
 }
 
-const ORDER_OF_FILE = 'the operations ran one at a time in the order of the file, which has no invocations';
+const ORDER_OF_FILE = 'the operations ran one at a time in file order, because the file has no invocations';
 
 function describeExcluded(names: ReadonlySet<string>): readonly string[] {
   return [...names].map((f) => `the excluded operation ${f} changed nothing`);

@@ -14,7 +14,7 @@ export function unlessSkipped(
       const skipped = Object.keys(operations).find((f) => history.of(f).length === 0);
       return (
         skipped &&
-        `${skipped} never ran: it was not drawn, or its input needs an earlier result or a setup that did not exist`
+        `${skipped} never ran: it was never generated, or its input needs an earlier result or a setup that did not exist`
       );
     }),
   );

@@ -5,7 +5,7 @@ import { fullOnly } from '../helpers/scale.ts';
 const SERVICES = 'bench/atomicity/services/tests.ts';
 
 test.for([
-  ['cache', /atomicity +unknown.*addCached does not repeat.*"reset".*exit 2/s],
+  ['cache', /atomicity +unknown.*addCached is not repeatable.*"reset".*exit 2/s],
   ['dies', /api died by itself with code 1.*exit 1/s],
   ['cache-with-reset', /atomicity +holds.*exit 0/s],
   ['shared-connection', /^(?=.*addUnlocked in count)(?=.*renew in until)(?=.*extend in pass).*exit 1/s],

@@ -68,12 +68,12 @@ test.each(['run', ...fullOnly(['campaign'])])(
 test.each([
   ['exits', 'process.exit(0)', 'called process.exit(0) before the command finished'],
   ...fullOnly([
-    ['misspells its verdict', "({ verdict: 'violation', exercised: {} })", 'the check of guarantee own returned'],
+    ['misspells its verdict', "({ verdict: 'violation', exercised: {} })", 'the checker for guarantee own returned'],
   ]),
   [
     'holds with an anomaly',
     "({ verdict: 'holds', exercised: {}, anomalies: [{ kind: 'a' }] })",
-    'the check of guarantee own returned',
+    'the checker for guarantee own returned',
   ],
 ] as const)('a run whose checker %s does not pass', async (_, result, message) => {
   const guarantee = `{ name: 'own', promise: 'It holds.', evidence: 'black-box', anomalies: {}, check: () => ${result} }`;

@@ -115,5 +115,5 @@ test('a poll that skips an invented record is cited with the poll that returned 
     (record, i) => `${i + 1}: poll [['poll']] → [['poll',{'p':[[0,0],${record}[2,2]]}]]`,
   );
   const { out } = await checkContent('h.jsonl', jsonLinesOf(calls(...sends, ...polls)), '--workload', 'kafka');
-  expect(out).toMatch(/int-poll-skip: client 2's poll .* client 1's poll .* shows one at offset 1/);
+  expect(out).toMatch(/int-poll-skip: client 2's poll .* client 1's poll .* shows a record at offset 1/);
 });

@@ -8,10 +8,10 @@ import { type Experiment, operationsOf } from './experiment.ts';
  *
  * @experimental
  */
-export type Damage =
+export type DifferenceKind =
   'wrong-value' | 'missing-row' | 'extra-row' | 'error' | 'refusal' | 'success' | 'failure-with-effect';
 
-const DAMAGES: readonly Damage[] = [
+const DIFFERENCE_KINDS: readonly DifferenceKind[] = [
   'wrong-value',
   'missing-row',
   'extra-row',
@@ -33,7 +33,7 @@ export interface AcceptedDifference<Name extends string = string> {
   readonly table?: string;
   /** A column, or a field of one such as `body.total`. Missing and extra rows are then still reported. */
   readonly column?: string;
-  readonly damage?: Damage;
+  readonly damage?: DifferenceKind;
   /** Why it is accepted. */
   readonly reason: string;
 }
@@ -106,15 +106,15 @@ export function nameEntry({ operations, table, column, damage }: Omit<AcceptedDi
  */
 export function checkEntry(field: string, entry: AcceptedDifference): void {
   if (typeof entry !== 'object' || entry === null)
-    throw new TypeError(`${field} must be like { table: 'visits', reason: 'only statistics' }.`);
+    throw new TypeError(`${field} must be an object such as { table: 'visits', reason: 'only statistics' }.`);
   checkOptionNames(field, entry, ['operations', 'table', 'column', 'damage', 'reason']);
   const { operations, table, column, damage, reason } = entry;
-  if (!isText(reason)) throw new TypeError(`${field} needs a "reason", which says why the difference is accepted.`);
+  if (!isText(reason)) throw new TypeError(`${field} needs a "reason" that explains why the difference is accepted.`);
   if ((operations ?? table ?? column ?? damage) === undefined)
     throw new TypeError(`${field} needs "operations", "table", "column" or "damage".`);
   if (![table, column].every((name) => name === undefined || isText(name)))
-    throw new TypeError(`${field} must have one name in "table", and one in "column".`);
-  if (damage !== undefined) parseName('damage', damage, DAMAGES);
+    throw new TypeError(`${field}: "table" and "column" must each be a single name.`);
+  if (damage !== undefined) parseName('damage', damage, DIFFERENCE_KINDS);
   if (operations !== undefined && !(Array.isArray(operations) && [1, 2, 3].includes(operations.length)))
     throw new TypeError(`${field} must list two or three "operations" for a race, or one for an interruption.`);
 }

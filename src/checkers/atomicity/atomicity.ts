@@ -19,7 +19,8 @@ export function atomicity(accepted: Accepted): AtomicityGuarantee {
   const view = (history: History): TestAnalysis | undefined => analyze(history, accepted);
   return {
     name: 'atomicity',
-    promise: 'Concurrent and interrupted requests and jobs have the replies, rows and effects of one serial order.',
+    promise:
+      'Concurrent and interrupted requests and jobs produce the same replies, rows and effects as some serial order.',
     evidence: 'white-box',
     anomalies: ANOMALIES,
     isPrefixClosed: true,

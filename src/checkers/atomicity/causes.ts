@@ -5,7 +5,7 @@ import { combinationsIn } from './combinations.ts';
 import { type Difference, inData, isInTimestamp, rowOf, tablesOf } from './differences.ts';
 import { nameExperiment, operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
-import { HARMS } from './harm.ts';
+import { SEVERITIES } from './severity.ts';
 import type { Comparison } from './specification.ts';
 import { Suspects } from './suspects.ts';
 
@@ -77,7 +77,7 @@ export function mainDifferences({ trial, differences: all }: Comparison): readon
 /** Within a class of harm: data before replies, a known pattern before none, and races before the rarer interruptions. */
 function byRank(one: Finding, other: Finding): number {
   const ranks: readonly ((finding: Finding) => number | boolean)[] = [
-    ({ harm }) => HARMS.indexOf(harm),
+    ({ severity }) => SEVERITIES.indexOf(severity),
     ({ diagnosis }) => diagnosis.kind === 'wrong-reply',
     ({ differences }) => inData(differences).length === 0,
     ({ diagnosis }) => diagnosis.kind === 'not-atomic',

@@ -28,7 +28,7 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
     .filter((trial) => isComparable(trial) && specification.ordersOf(trial).length === 0)
     .map(
       ({ experiment }) =>
-        `${nameExperiment(experiment)} has no serial order, since its jobs share a connection; give each job its own connection`,
+        `${nameExperiment(experiment)} has no serial order because its jobs share a connection. Give each job its own connection`,
     );
   if (scope.isCase) return uncompared;
   const raced = new Set(compared.flatMap(({ trial }) => racedPairsOf(trial)));
@@ -85,7 +85,7 @@ export function describeIdleOperations({ scope, trials, specification }: Analysi
     if (bodies.some((body) => !isSameBody(body, bodies[0]!))) return [];
     const body = clipped(JSON.stringify(first.reply.body), MAX_TEXT_LENGTH);
     return [
-      `${name} never changed anything, so it was not tested. Its reply was ${body}; fix the request or, if it only reads, add it to "readers"`,
+      `${name} never changed anything, so it was not tested. Its reply was ${body}. Fix the request or, if it only reads, add it to "readers"`,
     ];
   });
 }
@@ -138,7 +138,7 @@ function describeActor(actor: FinishedActor, actors: readonly FinishedActor[]): 
 }
 
 function describePair([one, other]: readonly string[]): string {
-  return `${one} and ${other} use the same data, but could not be raced; make sure that each makes the same calls whenever it runs on the same data, and shorten any sleep of more than two seconds`;
+  return `${one} and ${other} use the same data, but could not be raced. Make sure that each always makes the same calls for the same data, and shorten any sleep of more than two seconds`;
 }
 
 /** The upkeep of a queue's own table conflicts with no operation. */
@@ -152,7 +152,7 @@ function describeRareJobs({ limits, trials, specification, untestedTimers = [] }
       .find((one) => one === '*' || (changed.includes(one) && !queues.includes(one)));
     if (table === undefined) return [];
     return [
-      `background work that writes ${table === '*' ? 'unknown tables' : table} ran too rarely to be raced (${clipped(job, MAX_TEXT_LENGTH)}); set "repairMillis" above its period or, if a request starts it, shorten its delay. To leave it untested, add '${table}' to "untestedTimers"`,
+      `background work that writes ${table === '*' ? 'unknown tables' : table} ran too rarely to be raced (${clipped(job, MAX_TEXT_LENGTH)}). Set "repairMillis" higher than the interval between its runs or, if a request triggers the work, shorten its delay. To leave it untested, add '${table}' to "untestedTimers"`,
     ];
   });
 }

@@ -1,4 +1,4 @@
-import { clipped, words } from '../../history/text/plain-text.ts';
+import { clipped, listText, words } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Anomaly } from '../core/verdict.ts';
@@ -39,7 +39,7 @@ export function anomaliesOf({ causes, copies }: TestAnalysis): readonly Anomaly[
 export function otherExperiments(findings: readonly Finding[]): readonly string[] {
   const [, ...others] = groupBy(findings, ({ trial }) => nameExperiment(trial.experiment));
   return others.map(([name, [one]]) =>
-    nameDamage(one!) === nameDamage(findings[0]!) ? name : `${name} (${nameDamage(one!)})`,
+    nameAnomaly(one!) === nameAnomaly(findings[0]!) ? name : `${name} (${nameAnomaly(one!)})`,
   );
 }
 
@@ -55,9 +55,9 @@ function nameCause({ trial, differences }: Comparison): string {
   return `${nameExperiment(trial.experiment)} in ${tablesOf(inData(differences)).join(', ') || 'the replies'}`;
 }
 
-/** One line without any data, such as `[lost or repeated] move + rename: lost update in feeds; both clients were told ok`. */
+/** One line without any data, such as `[lost or repeated] move + rename: lost update in feeds; both requests succeeded`. */
 export function summarize(finding: Finding): string {
-  return `[${finding.harm}] ${headlineOf(finding)}`;
+  return `[${finding.severity}] ${headlineOf(finding)}`;
 }
 
 export function headlineOf(finding: Finding): string {
@@ -66,10 +66,10 @@ export function headlineOf(finding: Finding): string {
 
 /** Such as `move + rename: lost update in feeds`. */
 export function nameFinding(finding: Finding): string {
-  return `${nameExperiment(finding.trial.experiment)}: ${nameDamage(finding)}`;
+  return `${nameExperiment(finding.trial.experiment)}: ${nameAnomaly(finding)}`;
 }
 
-function nameDamage(finding: Finding): string {
+function nameAnomaly(finding: Finding): string {
   const { diagnosis } = finding;
   const main = mainDifferences(finding);
   const alike = main.filter(({ damage }) => diagnosis.kind !== 'not-atomic' || damage === main[0]!.damage);
@@ -80,15 +80,19 @@ function nameDamage(finding: Finding): string {
 
 function describeReplies({ trial }: Comparison): string {
   const replies = repliesOf(trial);
-  const told = replies.map(nameOutcome);
-  if (trial.experiment.kind === 'interruption' || told.length === 1)
-    return `the client was told ${told.join(', then ')}`;
-  if (told.length > 2) return `the clients were told ${told.join(', ')}`;
-  if (told[0] === told[1]) return `both clients were told ${told[0]}`;
-  const [one, other] = replies.map(({ operation }) => operation);
-  return one === other
-    ? `the clients were told ${told.join(' and ')}`
-    : `${one} was told ${told[0]}, and ${other} ${told[1]}`;
+  const outcomes = replies.map(describeOutcome);
+  const named = replies.map(({ operation }, i) => `${operation} ${outcomes[i]}`);
+  if (replies.length === 1) return `the request ${outcomes[0]}`;
+  if (trial.experiment.kind === 'interruption') return named.join(', then ');
+  if (new Set(outcomes).size === 1) return `${replies.length === 2 ? 'both' : 'all'} requests ${outcomes[0]}`;
+  return replies.length === 2 && replies[0]!.operation === replies[1]!.operation
+    ? `one request ${outcomes[0]} and the other ${outcomes[1]}`
+    : listText(named);
+}
+
+function describeOutcome({ outcome, status }: Reply): string {
+  if (outcome !== 'ok' && status !== undefined) return `failed with ${status}`;
+  return { ok: 'succeeded', refused: 'got a refusal', error: 'failed', timeout: 'timed out' }[outcome];
 }
 
 /** `ok`, the status of a failure, or its kind. */
@@ -105,9 +109,9 @@ export function adviceOn({ trial, differences, diagnosis }: Finding): readonly s
       `If this is a cache, add { table: '${differences[0]!.table}', damage: 'missing-row', reason: 'a cache' } to "accept".`,
     );
   else if (trial.experiment.kind === 'interruption' && ['partial-write', 'not-atomic'].includes(diagnosis.kind))
-    advice.push('If background work repairs this later, set "repairMillis" to the time that it needs.');
+    advice.push('If background work repairs this later, set "repairMillis" to how long the repair takes.');
   if (diagnosis.kind === 'lost-write' && differences.some(({ table }) => isReplyTable(table)))
-    advice.push('If the body of the reply reports the failure, let the operation throw Refused.');
+    advice.push('If the response body reports the failure, make the operation throw Refused.');
   return advice;
 }
 
@@ -140,31 +144,32 @@ function describeRowDifference(
   if (damage === 'extra-row' && actual!.identity !== undefined)
     return sentence`${table} still has a deleted row (${describeRow(actual!)})`;
   if (damage === 'extra-row') return sentence`${table} has an extra row (${describeRow(actual!)})`;
-  if (damage === 'missing-row') return sentence`${table} lacks a row (${describeRow(expected!)})`;
+  if (damage === 'missing-row') return sentence`${table} is missing a row (${describeRow(expected!)})`;
   const reply = replyOf(actual);
   const twin = replyOf(expected);
   if (reply !== undefined && damage !== 'wrong-value') {
-    const usual = twin === undefined ? 'only when the two overlap' : `instead of ${nameOutcome(twin)}`;
+    const usual =
+      twin === undefined ? 'but only when the requests overlapped' : `but in serial order it ${describeOutcome(twin)}`;
     const message = reply.outcome === 'ok' ? '' : ` (${clipped(String(reply.body), MAX_ERROR_LENGTH)})`;
-    return sentence`${reply.operation} was told ${nameOutcome(reply)}${message} ${usual}`;
+    return sentence`${reply.operation} ${describeOutcome(reply)}${message}, ${usual}`;
   }
-  const values = own.map(
-    ({ column }) => `${column} ${contrast(valueOf(actual!, column!), valueOf(expected!, column!))}`,
-  );
+  const values = own.map(({ column }) => contrast(column!, actual!, expected!));
   const row =
     actual!.identity === undefined ? `a new row of ${table}` : `${table} (${describeRow(actual!, actual!.change.key)})`;
-  return sentence`${reply === undefined ? row : `the reply to ${reply.operation}`} has ${cite.list(values, MAX_COLUMNS)}`;
+  return sentence`in ${reply === undefined ? row : `the reply to ${reply.operation}`}, ${cite.list(values, MAX_COLUMNS)}`;
 }
 
 /** Long values are shown from just before their first difference. */
-function contrast(actual: string, expected: string): string {
+function contrast(column: string, actualRow: MaskedRow, expectedRow: MaskedRow): string {
+  const actual = valueOf(actualRow, column);
+  const expected = valueOf(expectedRow, column);
   let common = 0;
   while (common < actual.length && actual[common] === expected[common]) common++;
   const start = Math.max(actual.length, expected.length) > MAX_VALUE_LENGTH ? common - MAX_VALUE_LENGTH / 2 : 0;
   const shorten = (text: string): string => clipped(start > 0 ? `…${text.slice(start)}` : text, MAX_VALUE_LENGTH);
-  return actual === expected
-    ? `${shorten(actual)}, which other rows refer to`
-    : `${shorten(actual)} instead of ${shorten(expected)}`;
+  if (actual === expected) return `${column} is ${shorten(actual)} (other rows refer to this value)`;
+  const found = actualRow.has(column) ? shorten(actual) : 'missing';
+  return `${column} is ${found} (expected ${expectedRow.has(column) ? shorten(expected) : 'no value'})`;
 }
 
 /** Placeholders and empty columns say little, so they come last. */

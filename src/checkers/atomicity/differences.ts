@@ -1,5 +1,5 @@
 import { groupBy } from '../../support/group-by.ts';
-import type { Damage } from './accept.ts';
+import type { DifferenceKind } from './accept.ts';
 import { areAlike, isBlank, isTime } from './masks.ts';
 import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
 import { withReferences } from './references.ts';
@@ -9,7 +9,7 @@ export interface Difference {
   readonly table: string;
   /** Set for a `wrong-value`. */
   readonly column?: string;
-  readonly damage: Damage;
+  readonly damage: DifferenceKind;
   /** The row in each outcome; undefined if it does not exist there. */
   readonly actual: MaskedRow | undefined;
   readonly expected: MaskedRow | undefined;

@@ -5,7 +5,7 @@ import { groupBy } from '../../support/group-by.ts';
 import { classify, type Diagnosis } from './classify.ts';
 import { type Difference, placesOf, tablesOf } from './differences.ts';
 import { inOrder, isRequest } from './experiment.ts';
-import { type Harm, harmOf } from './harm.ts';
+import { type Severity, severityOf } from './severity.ts';
 import { isReplyTable } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
 import { repliesOf, type Trial } from './trial.ts';
@@ -18,7 +18,7 @@ export interface Finding extends Comparison {
   /** The serial runs with which it was compared. */
   readonly specification: Specification;
   readonly diagnosis: Diagnosis;
-  readonly harm: Harm;
+  readonly severity: Severity;
   /** The number of its trials with this difference, and of all. */
   readonly repeats: number;
   readonly attempts: number;
@@ -37,12 +37,12 @@ export function findingOf(all: readonly Comparison[], specification: Specificati
   if (alike.length < MIN_REPEATS || shown === undefined || isRandom(shown, specification)) return undefined;
   if (!specification.ordersOf(shown.trial).every((order) => specification.repeats(order))) return undefined;
   const diagnosis = classify(shown, specification);
-  const harm = harmOf(shown, diagnosis, specification);
+  const severity = severityOf(shown, diagnosis, specification);
   return {
     ...shown,
     specification,
     diagnosis,
-    harm,
+    severity,
     repeats: alike.length,
     attempts: all.filter((one) => isImmediate(one, all)).length,
   };

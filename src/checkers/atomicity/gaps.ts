@@ -12,9 +12,9 @@ import type { MaskedRow } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
 import { repliesOf, type Trial } from './trial.ts';
 
-const HIDDEN_STATE = 'If the service keeps state in memory, turn that off or clear it in "reset"';
+const HIDDEN_STATE = 'If the service keeps state in memory, disable that state or clear it in "reset"';
 const ONE_THREAD =
-  'the service handled one request at a time; give it more threads or connections, or a "count" of 2 and use pick()';
+  'the service handled one request at a time, so requests could not race. Give it more threads or connections, or set "count" to 2 and use pick()';
 
 /** A value that a serial order has changed or returned. */
 export interface Place {
@@ -49,7 +49,7 @@ function gapsIn(analysis: Analysis): readonly string[] {
     ...varying.map(({ order, table, column }) => `${nameExperiment(order)} ${describeVariation(`${table}.${column}`)}`),
     ...hidden.map(
       ({ order, table, column }) =>
-        `all that ${nameExperiment(order)} changes is generated, so a lost update would not show; return the data in its reply, or add ${table}.${column} to "accept"`,
+        `${nameExperiment(order)} writes only generated values, so a lost update would go unnoticed. Return the data in its reply, or add ${table}.${column} to "accept"`,
     ),
     ...describeUnconfirmed(analysis),
     ...describeIdleOperations(analysis),
@@ -80,7 +80,7 @@ function describeFailures({ scope, trials }: Analysis): readonly string[] {
   });
   const unanswered = [...trials.keys()]
     .filter((trial) => repliesOf(trial).some(({ outcome }) => outcome === 'timeout'))
-    .map(({ experiment }) => `${nameExperiment(experiment)}: a request had no reply within "timeoutMillis"`);
+    .map(({ experiment }) => `${nameExperiment(experiment)}: a request got no reply within "timeoutMillis"`);
   return [...failing, ...unanswered];
 }
 
@@ -93,7 +93,7 @@ function describeUnordered({ trials, specification }: Analysis): readonly string
     .filter((order) => order.actors.length === 1 && !order.repairMillis && !specification.repeats(order))
     .map(
       (order) =>
-        `${nameExperiment(order)} was not tested: its jobs share a connection, so they cannot run one at a time. Give each its own connection or, if they only keep a queue's records, declare those in "queues"`,
+        `${nameExperiment(order)} was not tested: its jobs share a connection, so they cannot run one at a time. Give each job its own connection or, if the jobs only do a queue's bookkeeping, declare the queue in "queues"`,
     );
 }
 
@@ -103,7 +103,8 @@ function describeKnownCase({ scope, compared, baseline }: Analysis): readonly st
     knownAmong(accepted.flatMap(partsOf), trial, baseline).size > 0;
   const names = (scope.isCase ? compared.filter(isKnown) : []).map(({ trial }) => nameExperiment(trial.experiment));
   return names.map(
-    (name) => `${name} is still not atomic, but the baseline accepts that; remove its entry to see the finding`,
+    (name) =>
+      `${name} is still not atomic, but the baseline accepts this finding. Remove its baseline entry to see the details`,
   );
 }
 
@@ -125,7 +126,9 @@ function describeUnconfirmed({ different, findings, specification }: Analysis): 
     if (again === undefined || reported.has(name)) return [];
     const places = placesOf(again.differences).join(', ');
     if (isRandom(again, specification)) return [`${name} ${describeVariation(places)}`];
-    return [`${name} differed from all serial orders in ${places}, but too rarely to confirm it; try another seed`];
+    return [
+      `${name} differed from all serial orders in ${places}, but too rarely to confirm a finding. Try another seed`,
+    ];
   });
 }
 
@@ -181,7 +184,7 @@ function placesIn(order: Experiment, rows: readonly MaskedRow[]): readonly Place
 }
 
 function describeVariation(places: string): string {
-  return `does not repeat: equal runs differ in ${places}. ${HIDDEN_STATE}; if a value is random or measured, add it to "accept"`;
+  return `is not repeatable: identical runs differ in ${places}. ${HIDDEN_STATE}. If a value is random or measured, add it to "accept"`;
 }
 
 function hasNoData(body: unknown): boolean {

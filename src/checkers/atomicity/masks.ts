@@ -5,7 +5,7 @@ import { distanceBetween, type Interval, isNow, nameTime, splitAtTimes, type Tim
 import { endOf, extentOf, isNumber, isUuid, type Token, tokenize } from './tokens.ts';
 import type { Trial } from './trial.ts';
 import { type Leaf, mapValue } from './values.ts';
-import { isDrawn, type PathVariation, type TokenKind, type Variation } from './variation.ts';
+import { isSequenceValue, type PathVariation, type TokenKind, type Variation } from './variation.ts';
 
 /** A few runs show only a part of the range in which a value varies. */
 const SPREAD_FACTOR = 10;
@@ -163,7 +163,7 @@ function recognize(
 ): Generated | undefined {
   if (constants.has(name)) return undefined;
   if (generated.has('number') && isNumber(text)) return { kind: 'number', value: text };
-  if (generated.has('id') && isDrawn(text, trial)) return { kind: 'id', value: `#${Number(text)}` };
+  if (generated.has('id') && isSequenceValue(text, trial)) return { kind: 'id', value: `#${Number(text)}` };
   if (generated.has('uuid') && isUuid(text)) return { kind: 'uuid', value: text.toLowerCase().replaceAll('-', '') };
   return generated.has('text') ? { kind: 'text', value: text } : undefined;
 }

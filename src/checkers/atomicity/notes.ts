@@ -19,7 +19,7 @@ export function notesOf(analysis: TestAnalysis): readonly string[] {
     ...suggestQueues(analysis),
     ...accept.map((entry) =>
       unused.includes(entry)
-        ? `the entry ${nameEntry(entry)} of "accept" matched nothing; remove it, or check its names`
+        ? `the "accept" entry (${nameEntry(entry)}) matched nothing. Remove it, or check its spelling`
         : `accepted ${nameEntry(entry)}: ${entry.reason}`,
     ),
     ...describeBaseline(analysis),
@@ -73,9 +73,9 @@ function describeUntested({ copies, untestedTimers = [] }: TestAnalysis): readon
     ...(hasInterruptions && !hasSlowCalls ? ['slow calls (use `capcheck run`, or add --exhaustive)'] : []),
     ...limits.flatMap(({ untested }) => untested),
     ...(skipped > 0 ? [`${countOf(skipped, 'schedule')} beyond the budget (add --exhaustive)`] : []),
-    ...(untestedTimers.length > 0 ? [`rare timers that write ${untestedTimers.join(', ')}`] : []),
-    ...(rare > 0 ? [`${countOf(rare, 'kind')} of rare background work`] : []),
-    'threads in memory, files, SQLite, and bugs that serial requests share',
+    ...(untestedTimers.length > 0 ? [`infrequent timers that write to ${untestedTimers.join(', ')}`] : []),
+    ...(rare > 0 ? [`${countOf(rare, 'kind')} of infrequent background work`] : []),
+    'in-memory races between threads, files, SQLite, and bugs that also occur without concurrency',
   ];
 }
 
@@ -86,7 +86,7 @@ function suggestQueues(analysis: TestAnalysis): readonly string[] {
     .filter(({ names, hasFinding }) => hasFinding || names.some((name) => gaps.includes(name)));
   return [...groupBy(queues, ({ names }) => names[0])].map(
     ([stem, [queue]]) =>
-      `${stem} looks like a job queue. If none of the following is your own data, add it to the options of workloads.atomic(): queues: [${queue!.declaration}]`,
+      `${stem} looks like a job queue. If the following declaration covers none of your own data, add it to the workloads.atomic() options: queues: [${queue!.declaration}]`,
   );
 }
 

@@ -19,6 +19,8 @@ export interface MaskedRow {
   readonly columns: readonly string[];
   /** The value of a column before the trial. */
   old(column: string): Cell;
+  /** Whether a column or JSON field exists after the trial. */
+  has(column: string): boolean;
   /** The values within a column after the trial, by field. The items of a list share their fields, as in `items.price`. */
   fieldsIn(column: string): ReadonlyMap<string, readonly Cell[]>;
   /** A value of this trial for reports. */
@@ -72,6 +74,10 @@ export function outcomeOf(options: MaskOptions): Outcome {
       cells,
       columns,
       old: (column) => cellOf(column, true),
+      has(column) {
+        const names = [...(this.cells?.has(column) ? after : before).keys()];
+        return names.some((name) => `${name}.`.startsWith(`${column}.`));
+      },
       fieldsIn(column) {
         const isOld = this.cells?.has(column) !== true;
         const leaves = leavesIn((isOld ? before : after).get(column), column, trial);

@@ -1,4 +1,4 @@
-import type { Damage } from './accept.ts';
+import type { DifferenceKind } from './accept.ts';
 import type { Difference } from './differences.ts';
 import type { MaskedRow, Outcome } from './outcome.ts';
 import type { Reply, Trial } from './trial.ts';
@@ -24,7 +24,7 @@ export function pairReplies(trial: Trial, own: Outcome, serial: Outcome): Paired
       paired.expected.push(expected!);
       continue;
     }
-    const damage = damageOf(reply, twin);
+    const damage = differenceKindOf(reply, twin);
     if (damage === undefined) continue;
     paired.differences.push({ table: actual.change.table, damage, actual, expected });
   }
@@ -32,7 +32,7 @@ export function pairReplies(trial: Trial, own: Outcome, serial: Outcome): Paired
 }
 
 /** @param twin undefined if the serial order lacks the request */
-function damageOf(reply: Reply, twin: Reply | undefined): Damage | undefined {
+function differenceKindOf(reply: Reply, twin: Reply | undefined): DifferenceKind | undefined {
   if (reply.outcome === 'ok') return 'success';
   if (twin?.outcome === 'ok') return 'failure-with-effect';
   if (reply.outcome === twin?.outcome && reply.status === twin.status) return undefined;

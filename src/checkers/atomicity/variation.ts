@@ -64,7 +64,7 @@ export class Variation {
   }
 }
 
-export function isDrawn(text: string, { drawn }: Pick<Trial, 'drawn'>): boolean {
+export function isSequenceValue(text: string, { drawn }: Pick<Trial, 'drawn'>): boolean {
   return /^\d+$/.test(text) && drawn.some(([first, last]) => first <= Number(text) && Number(text) <= last);
 }
 
@@ -111,7 +111,7 @@ function samplesOf(run: Trial, rows: readonly RowChange[]): Samples {
   );
   const ids = new Set(leaves.flatMap(({ text, isId }) => (isId ? [text] : [])));
   const kindOf = ({ text }: Token, whole: string): TokenKind => {
-    if (isDrawn(text, run)) return 'id';
+    if (isSequenceValue(text, run)) return 'id';
     if (!isNumber(whole)) return isUuid(text) ? 'uuid' : 'text';
     return ids.has(text) || LONG_INTEGER.test(text) ? 'number' : 'quantity';
   };

@@ -29,7 +29,10 @@ export function availabilityTarget(minFraction: number): Guarantee {
       const [first] = failed;
       if (first === undefined || answered / requests.length >= minFraction)
         return verdictOf([], exercised, requests.length === 0 ? 'no request reached a running node' : undefined);
-      const target = minFraction === 1 ? sentence`all must be` : sentence`the target is a fraction of ${minFraction}`;
+      const target =
+        minFraction === 1
+          ? sentence`every request must be answered`
+          : sentence`the target is a fraction of ${minFraction}`;
       const text = sentence`${answered} of ${cite.count(requests.length, 'request')} were answered, but ${target}. For example, ${first} ${cite.outcome(first)}.`;
       return verdictOf([{ kind: 'unavailable', ...text }], exercised);
     },

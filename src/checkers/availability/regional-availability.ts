@@ -14,7 +14,7 @@ import { isAnswered } from './answers.ts';
 export function regionalAvailability({ settleMicros }: { readonly settleMicros: number }): Guarantee {
   return {
     name: 'regional-availability',
-    promise: 'A healthy region serves every request of its clients, whatever happens to other regions.',
+    promise: 'A healthy region serves every request from its clients, whatever happens to other regions.',
     evidence: 'black-box',
     parameters: { settleMicros },
     anomalies: { 'region-refused': 'A request was not served, although its own region was healthy.' },
@@ -52,7 +52,7 @@ function check(history: History, settleMicros: number): Verdict {
     anomalies,
     exercised,
     exercised.duringOutageElsewhere === 0
-      ? 'no request reached a healthy region during an outage of another'
+      ? 'no request reached a healthy region while another region had an outage'
       : undefined,
   );
 }

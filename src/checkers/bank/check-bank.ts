@@ -44,7 +44,7 @@ const REFUTES: readonly (readonly [kind: string, levels: readonly IsolationLevel
   ['unexplained-balance', ['strong-snapshot-isolation']],
 ];
 
-const ADVICE = '(state them with --initial, option `initial`)';
+const ADVICE = '(set them with --initial, option `initial`)';
 const OPENING_READ = `a read before the first transfer shows the opening balances ${ADVICE}`;
 const NO_OPENING = `no transfer was lost or repeated, which is checked only with opening balances ${ADVICE}`;
 
@@ -110,9 +110,7 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
   const [, refuted] = REFUTES.find(([kind]) => findings.has(kind)) ?? ['', []];
   const share = `${balanced.length} of ${exercised.reads} reads`;
   return withAssumptions(workloadVerdict(requested, refuted, anomalies, exercised), [
-    ...(witnesses.length > 0
-      ? [`the total is ${total}, as in ${share} (state it with --total, option \`total\`)`]
-      : []),
+    ...(witnesses.length > 0 ? [`the total is ${total}, as in ${share} (set it with --total, option \`total\`)`] : []),
     ...(isReplayed && !options.opening ? [openingRead ? OPENING_READ : NO_OPENING] : []),
   ]);
 }
@@ -176,7 +174,7 @@ function describeUnexplained(
   const start = opening ? sentence`${citeRead(opening)} found ${opening.balances.get(account) ?? 0}, so ` : sentence``;
   const others =
     open.length === 0
-      ? sentence`no other transfer can have changed the account`
+      ? sentence`no other transfer could have changed the account`
       : sentence`no subset of the concurrent or indeterminate transfers (${cite.list(open.map(signed))}) explains the difference`;
   return sentence`${citeRead(read)} found ${found} in account ${account}, but ${start}the acknowledged transfers leave ${certain} (${signed(add(found, -certain))}), and ${others}`;
 }

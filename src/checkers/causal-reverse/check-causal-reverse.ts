@@ -79,9 +79,10 @@ function checkRead(
   const there = [...shown].filter((row) => row.outcome === 'ok' && row.completedAt < newest.invokedAt).length;
   if (there === due) return;
   const missing = acknowledged.slice(0, due).findLast((row) => !shown.has(row))!;
-  const total = due - there > 1 ? sentence`; it lacks ${cite.count(due - there, 'such row')}` : sentence``;
+  const total =
+    due - there > 1 ? sentence`; in total, it is missing ${cite.count(due - there, 'earlier row')}` : sentence``;
   findings.add('causal-reverse', () => ({
-    ...sentence`${citeRead(read)} returned ${cite.literal(newest.value)} but not ${cite.literal(missing.value)}, whose write was acknowledged${cite.entries(missing.cited)} before that of ${cite.literal(newest.value)} began${cite.entries(newest.invoke)}${total}`,
+    ...sentence`${citeRead(read)} returned ${cite.literal(newest.value)} but not ${cite.literal(missing.value)}, whose write was acknowledged${cite.entries(missing.cited)} before the write of ${cite.literal(newest.value)} began${cite.entries(newest.invoke)}${total}`,
     operations: [missing.cited.index, newest.invoke.index, read.completion.index],
   }));
 }

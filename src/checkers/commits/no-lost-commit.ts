@@ -156,7 +156,7 @@ function describeLostAppend(append: Append, { transaction: read }: ListRead): An
 
 function describeHalf(seen: Append, sight: ListRead, missed: Append, miss: ListRead): Anomaly {
   const saw = sentence`${sight.transaction} saw ${cite.value(seen.micro[2])} in ${cite.key(seen.micro[1])}`;
-  const lacks = sentence`${miss.transaction}, the last read of ${cite.key(missed.micro[1])}, lacks ${cite.value(missed.micro[2])}`;
+  const lacks = sentence`${miss.transaction}, the last read of ${cite.key(missed.micro[1])}, is missing ${cite.value(missed.micro[2])}`;
   return { kind: 'half-committed', ...sentence`${seen.transaction} took effect only in part: ${saw}, but ${lacks}.` };
 }
 

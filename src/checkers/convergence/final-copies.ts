@@ -80,7 +80,7 @@ export function findFinalReads(
   const assumed = [
     ...(untested.length > 0
       ? [
-          `not checked, for lack of two final reads after the last update: ${untested.length === 1 ? 'key' : 'keys'} ${keys}`,
+          `not checked because fewer than two final reads followed the last update: ${untested.length === 1 ? 'key' : 'keys'} ${keys}`,
         ]
       : []),
     ...(failed > 0 ? [`${countOf(failed, 'final read')} that did not succeed would have agreed`] : []),

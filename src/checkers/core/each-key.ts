@@ -144,7 +144,7 @@ function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): 
 function assumptionsOf(results: readonly KeyResult[]): readonly string[] {
   const all = results.flatMap((result) => {
     const { verdict } = result;
-    const texts = 'reason' in verdict ? [`not checked, since ${verdict.reason}`] : (verdict.assumed ?? []);
+    const texts = 'reason' in verdict ? [`not checked because ${verdict.reason}`] : (verdict.assumed ?? []);
     return texts.map((text) => ({ ...result, text }));
   });
   return [...groupBy(all, ({ text }) => text)].map(([text, alike]) => `${citeKeys(alike)}: ${text}`);

@@ -14,7 +14,7 @@ export function checkIncomplete(guarantee: Guarantee, history: History, cause: s
   }
   if (verdict?.verdict === 'unknown' && guarantee.isPrefixClosed === true)
     return { ...verdict, reason: `${cause}; ${verdict.reason}` };
-  const reason = `${cause}; no violation in the ${countOf(history.invocations.length, 'operation')} until then`;
+  const reason = `${cause}; no violation in the ${countOf(history.invocations.length, 'operation')} up to that point`;
   return { verdict: 'unknown', exercised: verdict?.exercised ?? {}, reason };
 }
 

@@ -27,7 +27,7 @@ export function counterBounds({ eventual = false }: { readonly eventual?: boolea
       'lost-addition': 'A counter was lower than its additions allow.',
       excess: 'A counter was higher than its additions allow.',
       'diverged-reads': 'Final reads of a counter returned different values.',
-      ...(eventual && { 'impossible-sum': 'A counter had a value that no combination of its additions gives.' }),
+      ...(eventual && { 'impossible-sum': 'A counter had a value that no combination of its additions produces.' }),
     },
     ...checkedOnline(
       `two sums${eventual ? ', the timed-out amounts, the last read of each process' : ''} and the operations since the oldest open one`,

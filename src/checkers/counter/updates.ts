@@ -40,7 +40,7 @@ export function updateShapes(amount: Shape): Readonly<Record<string, CallShape &
   const shapeOf = (f: string) => ({
     argument: f === 'add' ? amount : unsigned,
     result: {
-      expected: `nothing; an update that returns the new value is ${f}-and-get of the spec counter`,
+      expected: `nothing. If the update returns the new value, record it as ${f}-and-get and use the counter spec`,
       fits: () => true,
     },
     // A result of 1 may be a row count, but any other number is a sum that would go unchecked.

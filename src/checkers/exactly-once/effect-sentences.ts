@@ -165,7 +165,7 @@ function acknowledged(request: Request): Sentence {
 }
 
 function sourceOf({ by }: Sighting): Sentence {
-  return isInvocation(by) ? sentence`${by}` : sentence`the report of ${cite.node(by.process)}${cite.entries(by)}`;
+  return isInvocation(by) ? sentence`${by}` : sentence`the report from ${cite.node(by.process)}${cite.entries(by)}`;
 }
 
 function entriesOf(sightings: readonly Sighting[]): Sentence {

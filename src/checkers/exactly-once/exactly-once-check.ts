@@ -106,7 +106,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
         ? undefined
         : counts.acknowledged === 0
           ? 'no request was acknowledged'
-          : 'no acknowledged request was due; end the test by reading or draining everything';
+          : 'no acknowledged request had to be visible yet. End the test by reading or draining everything';
     const verdict = verdictOf(findings.all(), counts, absent ?? untested);
     const mayLag =
       findings.has('lost') && this.#options.deliveries === undefined && this.#complete === 'final' && !this.#hasMarks;

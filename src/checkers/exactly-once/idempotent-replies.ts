@@ -40,9 +40,9 @@ export function idempotentReplies(options: IdempotencyOptions): Guarantee {
       'Repeating a request under its idempotency key returns the same reply, and a different request under the same key is rejected.',
     evidence: 'black-box',
     anomalies: {
-      'differing-replies': 'Two successes under one idempotency key have different replies.',
+      'differing-replies': 'Two successful requests with the same idempotency key got different replies.',
       'refused-and-accepted': 'The same request was both rejected with a final error and carried out.',
-      'mismatch-accepted': 'A different request under a key that was already used was accepted.',
+      'mismatch-accepted': 'A request was accepted although a different request had already used its key.',
       'answer-unlike-request': 'A reply contradicts the parameters of its request.',
     },
     ...checkedOnline('every request with its reply, since a key can be repeated at any time', () =>
@@ -104,7 +104,7 @@ function compareAttempts(keys: Iterable<readonly Invocation[]>, finalErrors: rea
 function compareSuccesses(first: Invocation, other: Invocation, findings: Findings): void {
   if (parametersOf(other) !== parametersOf(first))
     findings.add('mismatch-accepted', () => {
-      return sentence`${first} and ${other} both succeeded, although they are different requests under one key.`;
+      return sentence`${first} and ${other} both succeeded, although they are different requests with the same key.`;
     });
   else if (!sameValue(resultOf(first).value, resultOf(other).value))
     findings.add('differing-replies', () => {

@@ -58,7 +58,7 @@ function asWrongOrder(transactions: Transactions, links: readonly Link[]): Sente
   if (links.every(({ label }) => label === WW))
     return sentence`The writes of transactions ${members} took effect in conflicting orders (dirty write).`;
   if (links.length === 2 && links.every(({ label }) => label === WR))
-    return sentence`Transactions ${members} each saw a write of the other (circular information flow).`;
+    return sentence`Transactions ${members} each saw a write from the other (circular information flow).`;
   return sentence`Transactions ${members} depend on each other's writes in a cycle (circular information flow).`;
 }
 

@@ -48,7 +48,8 @@ export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
       const operations: HistoryFile['operations'] = (visit) =>
         file.operations((operation) => {
           kind = refineKind(kind, operation);
-          if (kind !== undefined && kind !== 'rw-register') throw new IsolationError(`the history is of ${kind}`);
+          if (kind !== undefined && kind !== 'rw-register')
+            throw new IsolationError(`the history uses the ${kind} workload`);
           visit(operation);
         });
       try {

@@ -11,13 +11,14 @@ import { SERIALIZABILITY_ANOMALIES } from './strict-serializability.ts';
 /** The anomalies of all levels and kinds of transactions. */
 export const ISOLATION_ANOMALIES: Guarantee['anomalies'] = {
   ...SERIALIZABILITY_ANOMALIES,
-  G2: 'No serial order of the transactions exists, because several missed a row that another one wrote.',
+  G2: 'No serial order of the transactions exists, because several of them missed rows written by other transactions.',
   'causality-violation': 'A transaction saw a write, but not what its writer had seen or done before.',
-  'fractured-read': 'A transaction saw one write of another transaction and missed another.',
-  'non-monotonic-view': 'A transaction saw a write of another transaction, and later missed one of its writes.',
+  'fractured-read': "A transaction saw only some of another transaction's writes.",
+  'non-monotonic-view':
+    'A transaction saw a write from another transaction, but later missed a write from that same transaction.',
   'no-version-order': 'No order of the writes explains all reads.',
   'duplicate-rows': 'A query returned several rows with the same key.',
-  'unexpected-row': 'A query returned a row that does not match it.',
+  'unexpected-row': 'A query returned a row that does not match its conditions.',
 };
 
 /** {@link checkIsolation} as a guarantee that is named after the level. */

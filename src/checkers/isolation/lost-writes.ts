@@ -47,7 +47,7 @@ export class LostAppends {
     });
     const later = appends[position]!;
     const evidence = sentence`${ownerOf(transactions, read)} ${describeStep(transactions, read, position)}`;
-    return sentence`Transaction ${describeWrite(transactions, append)} was acknowledged and then lost: ${evidence}, which lacks it but includes the later append of ${cite.literal(transactions.opValue[later])}.`;
+    return sentence`Transaction ${describeWrite(transactions, append)} was acknowledged and then lost: ${evidence}, which omits that element but includes the later append of ${cite.literal(transactions.opValue[later])}.`;
   }
 
   #isLost(append: number): boolean {

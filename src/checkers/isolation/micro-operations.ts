@@ -41,7 +41,7 @@ export function microOperations(
   const isSteps =
     isSingle && isPair(invoke.value) ? hasSteps(value) : Array.isArray(value) && value.every(isMicroOperation);
   if (isSteps || (f === 'txn' && value === null)) {
-    if (key !== undefined) throw unexpectedKey(key, position, 'each step of a transaction names its own key');
+    if (key !== undefined) throw unexpectedKey(key, position, 'each step of a transaction specifies its own key');
     return (value ?? []) as readonly MicroOperation[];
   }
   if (f === 'txn' || hasSteps(invoke.value))
@@ -96,7 +96,7 @@ function singleOperation(
  */
 export function rejectInvalidSingle({ f, value }: Operation, workload: TransactionKind, position: number): void {
   if (workload === 'rw-register' && (f === 'inc' || f === 'delete'))
-    throw new HistoryError(`rw-register does not support ${f}; use the workload key-value`, {
+    throw new HistoryError(`rw-register does not support ${f}; use the key-value workload`, {
       operation: position,
       field: 'f',
     });
@@ -145,7 +145,7 @@ export function assertSameMicroOperations(
   const place = { operation, field: 'value' };
   if (requested.length !== done.length)
     throw new HistoryError(
-      `the completion has ${done.length} micro-operations, its invocation ${requested.length}`,
+      `the completion has ${done.length} micro-operations, but its invocation has ${requested.length}`,
       place,
     );
   for (let i = 0; i < done.length; i++) {

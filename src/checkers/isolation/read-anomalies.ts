@@ -55,7 +55,7 @@ export function describeAborted(transactions: Transactions, read: number, write:
   const { hasRealTime, invokedAt, completedAt, opTransaction } = transactions;
   if (hasRealTime && invokedAt[opTransaction[write]!]! > completedAt[opTransaction[read]!]!)
     return sentence`${introduceStep(transactions, read, focus)}, although ${introduceStep(transactions, write)} only later`;
-  return sentence`${introduceStep(transactions, read, focus)}, which shows a failed transaction: ${introduceStep(transactions, write)}`;
+  return sentence`${introduceStep(transactions, read, focus)}, which includes a write from a failed transaction: ${introduceStep(transactions, write)}`;
 }
 
 /** A read of a write that its own transaction made afterwards. */

@@ -9,11 +9,11 @@ const FINDINGS = {
   'duplicate-elements': 'A read returned a list with the same element more than once.',
   internal: "A read contradicts its own transaction's earlier reads or writes.",
   'internal-write-order': 'The appends of one transaction took effect in the wrong order, or only in part.',
-  G1a: 'A transaction read a write of a failed transaction.',
-  G1b: 'A transaction read an intermediate value of another one.',
+  G1a: 'A transaction read a value written by a failed transaction.',
+  G1b: "A transaction read another transaction's intermediate value.",
   'incompatible-order': 'Two reads disagree about the order in which elements were appended.',
   'cyclic-versions': 'The assumed order of the versions of a key has a cycle.',
-  'dirty-update': 'A transaction built on an update of a failed transaction.',
+  'dirty-update': 'A transaction built on an update from a failed transaction.',
   'lost-update': 'Two transactions read the same version of a key, and both updated it.',
   'future-read': 'A transaction read a value that it wrote only afterwards.',
 };
@@ -22,9 +22,11 @@ const FINDINGS = {
 const CYCLES = {
   G0: 'The order of writes has a cycle.',
   G1c: "Transactions depend on each other's writes in a cycle.",
-  'G-single': 'A transaction missed a write of a transaction that must precede it.',
-  'G-nonadjacent': 'No order of the transactions exists, because several missed a write of another one.',
-  'G2-item': 'No serial order of the transactions exists, because several missed a write of another one.',
+  'G-single': 'A transaction missed a write from a transaction that must precede it.',
+  'G-nonadjacent':
+    'No order of the transactions exists, because several of them missed writes from other transactions.',
+  'G2-item':
+    'No serial order of the transactions exists, because several of them missed writes from other transactions.',
 };
 
 export const SERIALIZABILITY_ANOMALIES: Guarantee['anomalies'] = {

@@ -89,7 +89,8 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
     const owner = namesOwners ? (named ?? lastOwners.get(process) ?? null) : `process ${process}`;
     lastOwners.set(process, owner);
     if (call.outcome === 'fail') return [];
-    if (owner === null && isGrant(call)) throw invalidValue(call.invoke, 'an owner, since other operations name one');
+    if (owner === null && isGrant(call))
+      throw invalidValue(call.invoke, 'an owner, because other operations specify an owner');
     if (tokens.has(owner) && !claimants.has(owner)) throw invalidValue(call.invoke, 'the owner, not its token');
     const deadline = call.outcome === 'ok' ? times.get(call.completion!)! : Infinity;
     return [
@@ -104,7 +105,9 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
     ),
   );
   const assumed = [
-    ...(sharesOwners ? ['processes with the same argument act for one owner; name a lock in the field "key"'] : []),
+    ...(sharesOwners
+      ? ['processes with the same argument act for one owner; to identify a lock, use the "key" field']
+      : []),
     ...(calls.some((call) => call.invoke.f === 'renew' && isInteger(resultOf(call)))
       ? [describeUncheckedResult('renew')]
       : []),

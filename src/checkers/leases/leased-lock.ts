@@ -53,14 +53,15 @@ function checkLeases(history: History, options: Options): Verdict {
   const dependsOnReentry =
     found?.kind === 'double-grant' &&
     search(requests.filter(isCertainOrRelease), { ...options, reentry: 'keep' }) === undefined;
-  const hint = 'no leases overlap if an acquire by the holder changes nothing; for such a lock, use --reentry keep';
+  const hint =
+    'no leases overlap if an acquire by the holder changes nothing. If your lock works that way, use --reentry keep';
   return withHints(withAssumptions(verdict, assumed), dependsOnReentry ? [hint] : []);
 }
 
 function whyVacuous(history: History, grants: readonly LeaseRequest[], hasDuration: boolean): string | undefined {
   const owners = new Set(grants.map(({ owner }) => owner));
   if (owners.size === 1 && new Set(grants.map(({ call }) => call.invoke.process)).size > 1)
-    return 'all grants went to one owner; if the argument names the lock instead, record it in the field "key"';
+    return 'all grants went to one owner. If the argument identifies the lock rather than the owner, record it in the "key" field';
   if (grants.filter(({ token }) => token !== undefined).length > 1) return undefined;
   const hasRefusal = history.of('acquire').some(({ outcome }) => outcome === 'fail');
   if (owners.size < (hasRefusal ? 1 : 2)) return 'no two owners competed for the lock';

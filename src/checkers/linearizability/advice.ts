@@ -38,7 +38,7 @@ export function refuseVersions(columns: Columns, spec: Spec): void {
   const position = versionedWrite(columns);
   if (position === undefined) return;
   throw new HistoryError(
-    `${show(columns.values[columns.value[position]!])} has a version, which the spec ${spec.name} would treat as part of the value; use the spec versioned-register`,
+    `${show(columns.values[columns.value[position]!])} has a version, which the spec ${spec.name} would treat as part of the value. Use the versioned-register spec`,
     { operation: position, field: 'value' },
   );
 }

@@ -16,7 +16,7 @@ export function linearizableRegions(operations: KeyOperations): Guarantee {
     name: 'linearizable-regions',
     property: { name: 'linearizability', of: 'keys within a region' },
     promise:
-      'Within a region, each consistent read, write, delete or conditional write of a key behaves as if it took effect at one instant between its call and its return; a write of another region takes effect at some later time, or never.',
+      'Within a region, each consistent read, write, delete or conditional write of a key behaves as if it took effect at one instant between its call and its return. A write from another region takes effect at some later time, or never.',
     evidence: 'black-box',
     isPrefixClosed: true,
     anomalies: REGISTER_ANOMALIES,

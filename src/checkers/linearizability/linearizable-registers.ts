@@ -13,7 +13,7 @@ export const REGISTER_ANOMALIES: Guarantee['anomalies'] = {
   'thin-air-read': 'A read returned a value that the register did not hold at any time during the read.',
   'aborted-read': 'A read returned the value of a write that had failed.',
   'future-read': 'A read returned a value before its write began.',
-  'lost-update': 'An update was overwritten by one that had not seen it.',
+  'lost-update': 'An update was overwritten by another update that had not seen it.',
   'non-linearizable': 'No order of the operations explains what they returned.',
 };
 

@@ -31,7 +31,7 @@ const ANOMALIES: Guarantee['anomalies'] = {
   'double-grant': 'Two clients held one lock at the same time.',
   'release-without-hold': 'A client released a lock that it did not hold.',
   'duplicate-token': 'Two leases had the same fencing token.',
-  'phantom-token': 'A fencing token was accepted that had never been issued.',
+  'phantom-token': 'A fencing token was accepted although it had never been issued.',
   'fenced-token-used': 'A fencing token was accepted after a higher one.',
   'impossible-rejection': 'A request was rejected for a reason that contradicts the other operations.',
   'duplicate-version': 'Two writes got the same version.',

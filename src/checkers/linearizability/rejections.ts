@@ -181,7 +181,7 @@ export function warnOfUnmatched(
   const warnings = Object.keys(rejections || {})
     .filter((error) => !rejected.includes(error))
     .map(
-      (error) => sentence`the error ${error} was not checked: no operation to which it applies failed with it${rest}`,
+      (error) => sentence`the error ${error} was not checked: no applicable operation failed with that error${rest}`,
     );
   return warnings.length === 0 ? {} : { warnings };
 }

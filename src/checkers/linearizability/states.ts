@@ -25,12 +25,12 @@ export class HintError extends SpecError {
 
   static notReadOnly(spec: Spec, { f }: Call): HintError {
     const hint = spec.readOnly?.includes(f) === true ? 'readOnly' : 'changesNothing';
-    return new HintError(spec, `step returned another state for ${f}, although \`${hint}\` rules that out.`);
+    return new HintError(spec, `step returned a different state for ${f}, although \`${hint}\` rules that out.`);
   }
 
   static contradiction(spec: Spec, finding: string): HintError {
     const advice =
-      'Check that step depends only on its arguments, and that hints such as `key` and `overwriting` are true.';
+      'Check that step depends only on its arguments, and that hints such as `key` and `overwriting` are correct.';
     return new HintError(spec, `${finding}. ${advice}`, false);
   }
 }

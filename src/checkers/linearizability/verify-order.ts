@@ -52,14 +52,14 @@ export function verifyOrder(
   let lastInvocation = -1;
   for (let i = 0; i < rows.length; i++) {
     const row = rows[i]!;
-    if (isPlaced[row] !== 0) throw invalid('has one call twice');
+    if (isPlaced[row] !== 0) throw invalid('contains the same call twice');
     if (calls.ret[row]! < lastInvocation) throw invalid('contradicts real time');
-    if (!isPossible(callAt(row), row)) throw invalid(`has a call of ${callAt(row).f} that step rejects`);
+    if (!isPossible(callAt(row), row)) throw invalid(`contains a call to ${callAt(row).f} that step rejects`);
     isPlaced[row] = 1;
     lastInvocation = Math.max(lastInvocation, calls.call[row]!);
   }
   for (let row = 0; row < calls.length; row++)
-    if (calls.ret[row] !== NEVER && isPlaced[row] === 0) throw invalid('lacks a completed call');
+    if (calls.ret[row] !== NEVER && isPlaced[row] === 0) throw invalid('omits a completed call');
 }
 
 /**

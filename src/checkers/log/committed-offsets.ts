@@ -26,7 +26,7 @@ export const COMMITTED_OFFSETS: Guarantee = {
   promise: 'A consumer that resumes at a committed offset skips no unprocessed record, and commits are not forgotten.',
   evidence: 'black-box',
   anomalies: {
-    'uncommitted-offset': 'The committed offset of a partition lay beyond a record that no consumer had committed.',
+    'uncommitted-offset': "A partition's committed offset was past a record that no consumer had committed.",
     'lost-commit': 'After recovery, the server had forgotten the latest commit of a partition.',
   },
   check(history) {
@@ -64,7 +64,7 @@ export const COMMITTED_OFFSETS: Guarantee = {
           findings.add('lost-commit', () => {
             const found =
               listed === undefined ? sentence`no committed offset` : sentence`the committed offset ${listed}`;
-            return sentence`${assign} found ${found} for ${cite.key(partition)} after recovery, although ${own.operation} of the same client had committed offset ${own.offset}.`;
+            return sentence`${assign} found ${found} for ${cite.key(partition)} after recovery, although ${own.operation} from the same client had committed offset ${own.offset}.`;
           });
       }
     }

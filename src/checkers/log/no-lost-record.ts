@@ -58,7 +58,7 @@ function checkNoLostRecord(log: Log): Verdict {
   if (verdict.verdict === 'violated' || tails.size === 0) return verdict;
   const tail = `${countOf(exercised.neverPolled, 'acknowledged record')} that no consumer ever polled`;
   if (finalPhaseStart(log.history) === undefined && triedFinalPolls(log, tails)) {
-    const reason = `the final polls ended before they reached ${tail} (Jepsen: unseen); loss and delay are indistinguishable here, so poll for longer`;
+    const reason = `the final polls ended before they reached ${tail} (Jepsen: unseen). Poll for longer to tell lost records from delayed ones`;
     return { verdict: 'unknown', exercised, reason };
   }
   return verdict.verdict === 'holds' ? { ...verdict, assumed: [`no loss among ${tail}`] } : verdict;

@@ -40,7 +40,7 @@ export const NO_PHANTOM_RECORD: LogGuarantee = {
   promise: 'Consumers read only records that a producer sent, and none whose send failed.',
   anomalies: {
     'phantom-record': 'A consumer read a record that no producer had sent.',
-    G1a: 'A consumer read a record of a failed send or transaction.',
+    G1a: 'A consumer read a record from a failed send or transaction.',
   },
   usesRetention: false,
   isPrefixClosed: true,

@@ -15,7 +15,7 @@ export const RECORD_ORDER: LogGuarantee = {
   anomalies: {
     'poll-skip': 'A consumer skipped records between two polls.',
     'nonmonotonic-poll': 'A consumer was moved back to records that it had already passed.',
-    'int-poll-skip': 'One poll skipped records between those that it returned.',
+    'int-poll-skip': 'A poll skipped records in the middle of the range that it returned.',
     'int-nonmonotonic-poll': 'One poll returned records in the wrong order.',
     'nonmonotonic-send': 'A record precedes one that the same producer had sent earlier.',
     'int-send-skip': 'The records of one batch are not adjacent in the log.',
@@ -184,13 +184,13 @@ class Walk {
       // The operation that reported the skipped record may be the wrong one.
       const skipped = (): Sentence => {
         const next = this.#places.get(partition)!.offsets[before.place + 1]!;
-        return sentence`${this.#log.partitions.get(partition)!.at.get(next)![0]!.operation} shows one at offset ${next}`;
+        return sentence`${this.#log.partitions.get(partition)!.at.get(next)![0]!.operation} shows a record at offset ${next}`;
       };
       if (before.operation === undefined)
         return sentence`${record} and skipped earlier records, although the consumer had started at the beginning: ${skipped()}.`;
       const source = before.operation === operation ? sentence`` : sentence` in ${before.operation}`;
       const problem = kind.endsWith('skip')
-        ? sentence`other records lie in between: ${skipped()}`
+        ? sentence`there are other records in between: ${skipped()}`
         : sentence`the offset must increase`;
       return withEvidence(
         sentence`${record} directly after offset ${before.offset}${source}, but ${problem}.`,

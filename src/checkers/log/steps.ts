@@ -54,7 +54,7 @@ export function stepsOf({ invoke, completion, outcome }: Invocation): LogSteps {
   // A dialect's transaction may decide what to send from what it polled.
   if (['send', 'poll', 'txn'].includes(invoke.f) && !isResultOf(requested, steps))
     throw new HistoryError(
-      `the result ${show(completion!.value)} of "${invoke.f}" does not have the steps of its invocation, ${show(invoke.value)}`,
+      `the result ${show(completion!.value)} of "${invoke.f}" does not match the steps of its invocation, ${show(invoke.value)}`,
       { operation: completion!.index, field: 'value' },
     );
   return { sends: steps.filter(isSend), polls: steps.flatMap((step) => (isSend(step) ? [] : step)) };

@@ -36,7 +36,7 @@ export function findCycle(
       why,
     );
     const reasons = cycle.map((call, i) => why(call, cycle[(i + 1) % cycle.length]!)!);
-    return sentence`These operations have no order: ${cite.join(reasons, '; and ')}.`;
+    return sentence`These operations have no valid order: ${cite.join(reasons, '; and ')}.`;
   }
   return undefined;
 }

@@ -75,7 +75,7 @@ export function splitByType(observations: readonly Observation[]): Record<'regul
   const texts = type === 'text' ? present.filter(({ value }) => typeof value === 'string') : [];
   const uneven = texts.find(({ value }) => (value as string).length !== (texts[0]!.value as string).length);
   if (uneven !== undefined)
-    throw invalidValue(resultOf(uneven.call), 'texts of equal length; record other values as numbers or tuples');
+    throw invalidValue(resultOf(uneven.call), 'strings of equal length; record other values as numbers or tuples');
   const isRegular = (one: Observation): boolean =>
     one.value === null || (type === 'text' ? typeof one.value === 'string' : typeOf(one) === type);
   return { regular: observations.filter(isRegular), stray: observations.filter((one) => !isRegular(one)) };

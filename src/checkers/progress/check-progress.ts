@@ -45,12 +45,12 @@ export function operationsSucceed(options: SuccessOptions = {}): ProgressGuarant
   const checkLog = (log: OutcomeLog): Verdict => checkSuccess(windowsOf(log, options), options);
   return {
     name: 'operations-succeed',
-    promise: `Each kind of operation succeeds at least once${(options.scope ?? 'overall') === 'overall' ? '' : ', also under faults'}.`,
+    promise: `Each kind of operation succeeds at least once${(options.scope ?? 'overall') === 'overall' ? '' : ', including during faults'}.`,
     evidence: 'black-box',
     assumesSingleFaults: (options.scope ?? 'overall') !== 'overall',
     anomalies: {
-      'never-succeeded': 'No operation of some kind succeeded.',
-      'never-succeeded-under-faults': 'No operation of some kind succeeded while a fault was active.',
+      'never-succeeded': 'One kind of operation never succeeded.',
+      'never-succeeded-under-faults': 'One kind of operation never succeeded while a fault was active.',
       'no-progress': 'No operation succeeded during a fault.',
     },
     check: (history) => checkLog(history.view(OutcomeLog.of)),
@@ -74,12 +74,12 @@ function checkSuccess(windows: Windows, { scope = 'overall' }: SuccessOptions): 
     if (total.ok === 0) report('never-succeeded', sentence`no ${f} succeeded`, attempts, total);
     else if (scope === 'overall' || counts.ok > 0) continue;
     else if (faulted.length === 0) untested.push(f);
-    else report('never-succeeded-under-faults', sentence`no ${f} succeeded under a fault`, faulted, counts);
+    else report('never-succeeded-under-faults', sentence`no ${f} succeeded during a fault`, faulted, counts);
   }
   for (const { fault, during } of scope === 'each-fault' ? windows.faults : []) {
     const counts = countOutcomes(during.attempts, () => during.last);
     if (counts.invoked > 0 && counts.ok === 0)
-      report('no-progress', sentence`no operation succeeded under ${citeFault(fault)}`, during.attempts, counts);
+      report('no-progress', sentence`no operation succeeded during ${citeFault(fault)}`, during.attempts, counts);
   }
   const exercised = {
     operations: countOutcomes(windows.attempts, () => Infinity).invoked,
@@ -88,10 +88,10 @@ function checkSuccess(windows: Windows, { scope = 'overall' }: SuccessOptions): 
   };
   if (kinds.length === 0) return verdictOf([], exercised, 'the history has no client operations');
   if (untested.length === kinds.length)
-    return verdictOf(anomalies, exercised, whyNoFault(windows) ?? 'no operation was invoked under a fault');
+    return verdictOf(anomalies, exercised, whyNoFault(windows) ?? 'no operation was invoked during a fault');
   const verdict = verdictOf(anomalies, exercised);
   // Final reads, for example, run only after the last fault.
-  const warnings = untested.map((f) => sentence`no ${f} was invoked under a fault`);
+  const warnings = untested.map((f) => sentence`no ${f} was invoked during a fault`);
   return warnings.length === 0 ? verdict : { ...verdict, warnings };
 }
 

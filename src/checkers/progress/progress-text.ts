@@ -32,9 +32,9 @@ export function progressNotes({ operations, faults }: Progress): readonly string
   return [
     ...(never.length > 0 ? [`never succeeded: ${kinds(never, 'total')}`] : []),
     ...(neverUnderFaults.length > 0
-      ? [`never succeeded under a fault: ${kinds(neverUnderFaults, 'underFaults')}`]
+      ? [`never succeeded during a fault: ${kinds(neverUnderFaults, 'underFaults')}`]
       : []),
-    ...(stalled.length > 0 ? [`no operation succeeded under ${named(stalled)}`] : []),
+    ...(stalled.length > 0 ? [`no operation succeeded during ${named(stalled)}`] : []),
     ...(lasting.length > 0 ? [`no recovery was observed after ${named(lasting)}`] : []),
   ];
 }
@@ -82,7 +82,7 @@ export function progressTables({ operations, faults }: Progress): readonly Progr
   ];
   return [
     { caption: 'Outcomes by operation', rows: byOperation },
-    ...(hasFaults ? [{ caption: 'Operations invoked under each fault, and the time to recover', rows: byFault }] : []),
+    ...(hasFaults ? [{ caption: 'Operations invoked during each fault, and the time to recover', rows: byFault }] : []),
   ];
 }
 

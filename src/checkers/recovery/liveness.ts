@@ -59,7 +59,11 @@ export function checkLiveness(history: History): Verdict {
   const exercised = { ...counts, remainingFaults, excused: overdue.length + failed.length - anomalies.length };
   if (final.every(({ outcome }) => outcome !== 'ok'))
     return verdictOf(anomalies, exercised, 'no request succeeded after the core had healed');
-  return verdictOf(anomalies, exercised, remainingFaults === 0 ? 'no fault outlasted the heal of the core' : undefined);
+  return verdictOf(
+    anomalies,
+    exercised,
+    remainingFaults === 0 ? 'no fault continued after the core had healed' : undefined,
+  );
 }
 
 function needsData(history: History, invocation: Invocation): boolean {

@@ -55,10 +55,10 @@ export function checkProbes(history: History): ProbeFindings {
 }
 
 function describeDoubt({ f, outcome, failures, error }: ProbeResult): string {
-  const problem = outcome === 'refused' ? 'was only refused' : `failed ${failures} times between its successes`;
+  const problem = outcome === 'refused' ? 'kept being refused' : `failed ${failures} times between its successes`;
   return (
-    `after the faults, ${f} ${problem}, last with "${error}". The service did not fully recover, unless that is a ` +
-    'regular answer: then throw Refused with a reason from the "rejections" of the operation'
+    `after the faults, ${f} ${problem}, most recently with "${error}". The service may not have fully recovered. If this is a ` +
+    'normal response, throw Refused with a reason from the operation\'s "rejections"'
   );
 }
 
@@ -88,7 +88,7 @@ function describeFailure(
 ): Anomaly {
   const where = host === undefined ? sentence`` : sentence` on ${cite.node(host)}`;
   const advice = worksElsewhere
-    ? sentence` It works elsewhere. If this host is a standby, the client must throw Refused or find the active one.`
+    ? sentence` The operation works elsewhere. If this host is a standby, the client must throw Refused or find the active host.`
     : describeLastSuccess(history, f);
   return {
     kind: 'no-recovery',

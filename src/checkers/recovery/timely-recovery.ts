@@ -58,7 +58,7 @@ export function timelyRecovery(options: RecoveryOptions): ProgressGuarantee {
 }
 
 const EXPECTED_ERROR_HINT =
-  'if a healthy system also gives these errors, declare them as `rejections` of the operation, or pass --expected-error';
+  "if a healthy system also returns these errors, add them to the operation's `rejections`, or pass --expected-error";
 
 function checkRecovery(windows: Windows, maxMicros: number): Verdict {
   const anomalies: Anomaly[] = [];
@@ -76,12 +76,12 @@ function checkRecovery(windows: Windows, maxMicros: number): Verdict {
     if (first - after.fromNanos <= maxMicros * NANOS_PER_MICRO) recoveries++;
     else
       warnings.push(
-        sentence`the recovery from ${citeFault(fault)} is undecided: clients were not trying at the deadline, or the next fault or the end of the history came first`,
+        sentence`the recovery from ${citeFault(fault)} is undecided: clients were not sending requests at the deadline, or the next fault or the end of the history came first`,
       );
   }
   const exercised = { faults: windows.faults.length, timelyRecoveries: recoveries };
   if (anomalies.length === 0 && doubts[0] !== undefined) {
-    const reason = `${doubts[0].message}; but a fail without an error may be an answer, so record its error, or declare \`rejections\` for the operation`;
+    const reason = `${doubts[0].message}. However, a fail without an error may be a valid response. Record the error, or declare \`rejections\` for the operation`;
     return { verdict: 'unknown', exercised, reason };
   }
   if (recoveries === 0 && anomalies.length === 0)
@@ -89,7 +89,7 @@ function checkRecovery(windows: Windows, maxMicros: number): Verdict {
       [],
       exercised,
       whyNoFault(windows) ??
-        'no fault was followed by a period without faults in which clients showed whether the system recovered in time',
+        'no fault was followed by a fault-free period with enough requests to check the recovery time',
     );
   const verdict = { ...verdictOf(anomalies, exercised), ...(warnings.length > 0 && { warnings }) };
   const cited = new Set(anomalies.flatMap(({ operations }) => operations));
@@ -125,7 +125,7 @@ function findLateness(
     return [...groupBy(attempts, ({ node, client }) => node ?? client).values()].flatMap((some) => {
       const { node, process } = some[0]!;
       return reportOutage(
-        node === undefined ? sentence`operation of ${cite.client(process)}` : sentence`operation on ${cite.node(node)}`,
+        node === undefined ? sentence`operation by ${cite.client(process)}` : sentence`operation on ${cite.node(node)}`,
         some,
       );
     });

@@ -119,7 +119,7 @@ function validate(history: History, bound: StalenessBound): void {
   } else if (typeof bound.micros !== 'function' && !(bound.micros >= 0))
     throw new RangeError(`invalid staleness bound: micros must be a non-negative number, got ${bound.micros}`);
   else if (history.invocations.length > 0 && !history.hasTimes)
-    throw new HistoryError('the history has no times; give the staleness bound in versions');
+    throw new HistoryError('the history has no times; specify the staleness bound in versions');
 }
 
 function describe(history: History, stale: StaleRead, { versioned = false }: VersionOptions): Sentence {

@@ -34,7 +34,7 @@ export function streamDelivery({ atLeastOnce = false }: { readonly atLeastOnce?:
       gap: 'A consumer skipped an item that another consumer received.',
       ...(!atLeastOnce && { duplicate: 'A consumer received an item again.' }),
       'divergent-order': 'Consumers disagree about the sequence of items.',
-      stalled: 'A consumer received nothing more, although the stream continues.',
+      stalled: 'A consumer stopped receiving items before the end of the stream.',
     },
     check: (history) => check(history, atLeastOnce),
   };
@@ -60,7 +60,7 @@ function check(history: History, atLeastOnce: boolean): Verdict {
   if (verdict.verdict === 'holds' && unread > 0)
     return {
       ...verdict,
-      assumed: [`no loss among ${countOf(unread, 'acknowledged item')} that no consumer had to receive`],
+      assumed: [`no loss among ${countOf(unread, 'acknowledged item')} that no consumer was required to receive`],
     };
   const hints = [
     ...(findings.has('failed') ? [HINT_ON_FAIL] : []),

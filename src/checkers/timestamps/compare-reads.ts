@@ -44,7 +44,7 @@ function report(
 
 function reportMissing(context: ReadContext, read: TimestampedRead, { value, by }: Version, focus?: number): void {
   const what = (): Sentence =>
-    sentence`which lacks the value ${cite.literal(value)} that ${introduce(by)} committed before that read's timestamp`;
+    sentence`which is missing the value ${cite.literal(value)} that ${introduce(by)} committed before that read's timestamp`;
   report(context, 'missing-commit', read, by, what, focus);
 }
 

@@ -11,8 +11,7 @@ export const EXTERNAL_CONSISTENCY: Omit<Guarantee, 'check'> = {
   anomalies: {
     'stale-read': 'A client read stale data after another client’s commit was acknowledged.',
     'missed-own-write': 'A client read stale data after its own commit was acknowledged.',
-    'stale-order':
-      'A transaction began after another had completed, but its timestamp does not place it after that one.',
+    'stale-order': 'A transaction began after another had completed, but their timestamps do not reflect that order.',
     'missing-commit': 'A read missed a write that was committed before the read timestamp.',
     'future-commit': 'A read saw a write that was not yet committed at the read timestamp.',
     'duplicate-timestamp': 'Two transactions on the same key committed at the same timestamp.',

@@ -29,7 +29,8 @@ export class TimestampedInput {
     const { process, type, f, value, key } = operation;
     const position = this.#position++;
     if (typeof process === 'string') return;
-    if (key !== undefined) throw unexpectedKey(key, position, 'checks by timestamps need values [key, value] or steps');
+    if (key !== undefined)
+      throw unexpectedKey(key, position, 'timestamp checks need values that are [key, value] pairs or lists of steps');
     if (type === 'invoke') return void this.#open.set(process, operation);
     const invoke = this.#open.get(process)!;
     this.#open.delete(process);

@@ -191,7 +191,7 @@ export class QueueCheck implements IncrementalCheck {
       [...this.#findings.all(), ...losses.all()],
       { enqueued, dequeued, ...surplus, left: unchecked, ...(this.#hasAcks && { settled, held }) },
       unchecked > 0 && end === undefined
-        ? `the queue was not drained, so the missing items may still be in it; end the test with a drain, or dequeue until the queue is empty${this.#end.hasMarks ? ', and mark that `final?`' : ''}`
+        ? `the queue was not drained, so the missing items may still be in it. End the test with a drain, or dequeue until the queue is empty${this.#end.hasMarks ? ', and mark that dequeue `final?`' : ''}`
         : dequeued === 0
           ? 'no item was dequeued'
           : undefined,
@@ -200,7 +200,7 @@ export class QueueCheck implements IncrementalCheck {
       unchecked > 0 &&
         `no loss among ${countOf(unchecked, 'acknowledged item')} enqueued after the last drain or taken by a dequeue of unknown outcome`,
       held > 0 &&
-        `no loss among ${countOf(held, 'dequeued item')} without an ack, which a consumer may still hold; to check that, drain after the redelivery timeout and mark the drain \`final?\``,
+        `no loss among ${countOf(held, 'dequeued item')} without an ack, which a consumer may still hold. To check these items, drain after the redelivery timeout and mark the drain \`final?\``,
     ].filter((text) => text !== false);
     if (verdict.verdict === 'holds' && assumed.length > 0) return { ...verdict, assumed };
     const hints = [

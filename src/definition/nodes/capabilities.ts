@@ -10,7 +10,7 @@ export interface Capabilities {
   /** The store generates numeric ids. It never resets them, and keeps them apart, so equal new ids mean the same row. */
   readonly sequences: {
     /** The ranges of values that were handed out between the last `restore` and the one before. */
-    drawn(): readonly (readonly [first: number, last: number])[];
+    issuedRanges(): readonly (readonly [first: number, last: number])[];
   };
   /** One call can block another. Without this, the scheduler waits for the reply to each call. */
   readonly locks: {

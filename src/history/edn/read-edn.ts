@@ -167,7 +167,7 @@ class EdnForms {
   #finish(): boolean {
     if (this.#opener === undefined || this.#closed) return false;
     const bracket = String.fromCharCode(this.#opener);
-    throw this.#parser.fail(`the file is truncated: "${bracket}" of line ${this.#openedOn} is not closed`);
+    throw this.#parser.fail(`the file is truncated: "${bracket}" on line ${this.#openedOn} is not closed`);
   }
 }
 

@@ -62,7 +62,7 @@ class Elements {
 
   finish(): void {
     if (this.#depth === 0 && (this.#finished || this.#isSeries)) return;
-    const open = this.#isSeries ? `the object of line ${this.#elementLine}` : 'the array';
+    const open = this.#isSeries ? `the object on line ${this.#elementLine}` : 'the array';
     throw new HistoryError(`the file is truncated: ${open} is not closed`, { line: this.line });
   }
 

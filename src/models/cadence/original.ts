@@ -10,7 +10,7 @@ export const ORIGINAL: Original = {
     {
       setting: 'history shards',
       value: '2 or 6',
-      reason: 'Workflows share shards, and each change of owner affects many.',
+      reason: 'Workflows share shards, and each change of owner affects many workflows.',
     },
     {
       setting: 'pings between busy hosts',
@@ -18,19 +18,19 @@ export const ORIGINAL: Original = {
       reason: 'Shards change owners within a short fault.',
     },
     {
-      setting: 'timeout of a task',
+      setting: 'task timeout',
       value: durationText(TASK_TIMEOUT_MICROS),
       reason: 'An activity is retried while its first attempt still runs.',
     },
     {
-      setting: 'unusual or missing answers of the payment provider',
+      setting: 'unusual or missing responses from the payment provider',
       value: `one in ${AWKWARD_ONE_IN}`,
       reason: 'Payments have unclear outcomes even without faults.',
     },
     {
       setting: 'timeout of impatient clients',
       value: durationText(SHORT_TIMEOUT_MICROS),
-      reason: 'Requests end within a partition, and show whether its minority refuses them.',
+      reason: 'Requests finish during a partition, which shows whether the minority side refuses them.',
     },
   ],
 };

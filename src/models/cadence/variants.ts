@@ -74,7 +74,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   {
     name: 'overdue-timers-wait',
     bug: 'A host that takes over a shard leaves overdue timers to a scan that runs five minutes later.',
-    anomaly: 'a timer fires minutes after the recovery',
+    anomaly: 'a timer fires minutes after recovery',
     guarantee: 'punctual-timers',
     preset: 'everything',
     overrides: [

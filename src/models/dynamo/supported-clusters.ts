@@ -31,9 +31,9 @@ export function supports({ topology: { servers }, settings }: Cluster): true | s
   if (servers.some(({ region }) => region !== servers[0]!.region) && config.replicaTimeoutMicros < ROUND_TRIP_MICROS)
     return `replicaTimeoutMicros must cover a round trip of ${ROUND_TRIP_MICROS} µs between regions`;
   if (config.tryTimeoutMicros < 3.5 * config.replicaTimeoutMicros)
-    return 'tryTimeoutMicros must be 3.5 times replicaTimeoutMicros or more, since a write may wait for an owner, a stand-in and the suspected servers';
+    return 'tryTimeoutMicros must be at least 3.5 times replicaTimeoutMicros, because a write may wait for an owner, a fallback server and the suspected servers';
   if (config.requestTimeoutMicros < 8 * config.tryTimeoutMicros)
-    return 'requestTimeoutMicros must cover eight times tryTimeoutMicros, since messages may be lost';
+    return 'requestTimeoutMicros must be at least eight times tryTimeoutMicros, because messages may be lost';
   if ((servers.length - 1) * Math.max(config.antiEntropyMicros, config.gossipMicros) > CLAIM.recoveryMicros)
     return `antiEntropyMicros and gossipMicros must let a server contact its ${servers.length - 1} peers within the recovery time of ${CLAIM.recoveryMicros} µs`;
   return true;

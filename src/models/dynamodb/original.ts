@@ -16,7 +16,7 @@ export const ORIGINAL: Original = {
   exaggerations: [
     {
       setting: 'clock difference between regions',
-      value: '30 ms or 2 s, in two of three runs',
+      value: '30 ms or 2 s, in two out of three runs',
       reason: 'A later write can have an earlier timestamp.',
       appliesTo: ({ settings }) => Number(settings['clockGapMicros']) > 0,
       without: { clockGapMicros: 0 },
@@ -24,15 +24,15 @@ export const ORIGINAL: Original = {
     {
       setting: 'resolution of timestamps',
       value: '500 ms, in half of the runs',
-      reason: 'Writes of different regions tie.',
+      reason: 'Writes from different regions get the same timestamp.',
       appliesTo: ({ settings }) => Number(settings['stampTickMicros']) > 1,
       without: { stampTickMicros: 1 },
     },
     {
-      setting: 'write limit of a partition',
+      setting: 'partition write limit',
       value: '2 to 500 per second',
       real: '1,000 per second',
-      reason: 'A few clients are throttled.',
+      reason: 'A few clients are enough to trigger throttling.',
     },
     {
       setting: 'load at which a partition splits',
@@ -63,17 +63,17 @@ export const ORIGINAL: Original = {
       reason: 'Replicas often catch up from a snapshot.',
     },
     {
-      setting: 'retry quota of the SDK',
+      setting: 'SDK retry quota',
       value: '40, in a quarter of the runs',
       real: '500',
-      reason: 'A run can use it up.',
+      reason: 'A single run can exhaust the quota.',
       appliesTo: ({ settings }) => settings['retryQuota'] === 40,
       without: { retryQuota: 500 },
     },
     {
-      setting: 'work of the control plane',
+      setting: 'control plane timings',
       value: `${durationText(LOOK_UP_MICROS)} for a look-up, a DNS plan every ${durationText(PLAN_MICROS)}, host leases of ${durationText(HOST_LEASE_MICROS)}`,
-      reason: 'A few clients overload it, and its outages fit into a run.',
+      reason: 'A few clients are enough to overload it, and its outages are short enough to fit in a run.',
     },
   ],
 };

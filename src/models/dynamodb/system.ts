@@ -25,7 +25,7 @@ import { DNS_RACE_2025 } from './incidents/dns-race-2025.ts';
 /** A global table of DynamoDB (Elhemali et al., "Amazon DynamoDB", USENIX ATC 2022). */
 export const DYNAMODB: DefinedSystem = defineSystem({
   name: 'dynamodb',
-  title: 'a global table: strong in a region, last writer wins across',
+  title: 'a global table: strong per region, last writer wins globally',
   original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,

@@ -294,7 +294,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   },
   {
     name: 'capacity-lent-twice',
-    bug: 'A hot partition borrows unused capacity, but the lenders keep it and use it, too.',
+    bug: 'A hot partition borrows unused capacity, but the other partitions can still use that capacity too.',
     anomaly: 'a table accepts more writes than its capacity',
     guarantee: 'enforced-capacity',
     preset: 'none',

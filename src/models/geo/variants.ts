@@ -80,8 +80,8 @@ export const VARIANTS: readonly VariantDefinition[] = [
   },
   {
     name: 'quarters-from-coordinates',
-    bug: "A driver's quarter is computed from the coordinates, but that of the tombstone from the cell, although a hexagon's children extend beyond its border.",
-    anomaly: 'drivers stay listed where they no longer are',
+    bug: "A driver's quarter is computed from the coordinates, but the tombstone's quarter is computed from the cell, although a hexagon's children extend beyond its border.",
+    anomaly: 'drivers stay listed in places that they have left',
     guarantee: 'location-agreement',
     preset: 'none',
     overrides: [

@@ -13,12 +13,12 @@ export const ORIGINAL: Original = {
       reason: 'Expiry coincides with confirmations and faults.',
     },
     {
-      setting: 'lease of a lock',
+      setting: 'lock lease',
       value: `${durationText(LOCK_LEASE_MICROS)}; ${durationText(SHORT_LOCK_LEASE_MICROS)} in a quarter of the runs`,
       reason: 'Shops lose locks without noticing, so that only fencing protects the stock.',
     },
     {
-      setting: 'stock of an item',
+      setting: 'stock per item',
       value: '8 to 20 units',
       reason: 'Items sell out within a run.',
     },
@@ -29,8 +29,8 @@ export const ORIGINAL: Original = {
     },
     {
       setting: 'timeout of impatient customers',
-      value: '250 ms, in two of three runs',
-      reason: 'Requests end within a partition, and show whether its minority refuses them.',
+      value: '250 ms, in two out of three runs',
+      reason: 'Requests finish during a partition, which shows whether the minority side refuses them.',
     },
   ],
 };

@@ -49,7 +49,7 @@ export const VARIANTS: readonly VariantDefinition<ExpiryConfig>[] = [
   {
     name: 'expiry-and-confirm-both-win',
     bug: 'A reservation that is about to expire can be confirmed and still have its units returned.',
-    anomaly: 'two ends: units are sold and returned',
+    anomaly: 'reservation ends twice: its units are both sold and returned',
     guarantee: 'reservation-life-cycle',
     preset: 'latency-monkey',
     overrides: [
@@ -139,7 +139,7 @@ export const VARIANTS: readonly VariantDefinition<ExpiryConfig>[] = [
   {
     name: 'scales-in-without-draining',
     bug: 'A shop that is scaled in refuses the orders that it is still executing.',
-    anomaly: 'phantom reservation: a refused order takes effect, so a customer who orders again has two',
+    anomaly: 'phantom reservation: a refused order takes effect, so a customer who orders again has two reservations',
     guarantee: 'no-lost-reservation',
     preset: 'latency-monkey',
     overrides: [

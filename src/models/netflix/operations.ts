@@ -42,7 +42,7 @@ export const VOCABULARY: Vocabulary = {
     'dependency-call': { describe: describeCall },
     registry: {
       describe: ({ expired }: { expired: readonly string[] }) =>
-        `has expired leases of ${listText(expired) || 'no instance'}`,
+        `has expired leases for ${listText(expired) || 'no instance'}`,
     },
   },
 };

@@ -7,10 +7,10 @@ export const ORIGINAL: Original = {
   choice: 'stated',
   exaggerations: [
     {
-      setting: 'window of a circuit breaker',
+      setting: 'circuit breaker window',
       value: '3 s, with at least 2 or 4 calls',
       real: '10 s, with at least 20 calls',
-      reason: 'A few devices open a breaker.',
+      reason: 'A few devices are enough to open a breaker.',
     },
     {
       setting: 'time for which a breaker stays open',
@@ -19,18 +19,18 @@ export const ORIGINAL: Original = {
       reason: 'Probes race with earlier calls.',
     },
     {
-      setting: 'timeout of a call',
+      setting: 'call timeout',
       value: durationText(INSTANCE_TRY_MICROS),
       real: '1 s',
       reason: 'A short delay counts as a failure.',
     },
     {
-      setting: 'capacity of a gateway',
+      setting: 'gateway capacity',
       value: 'as low as 130 ms of work per request, and 2 calls at once',
-      reason: 'A few devices make it shed load.',
+      reason: 'A few devices are enough to trigger load shedding.',
     },
     {
-      setting: 'lease in the registry',
+      setting: 'registry lease',
       value: durationText(LEASE_MICROS),
       real: '90 s by default',
       reason: 'Leases expire within a short fault.',

@@ -131,7 +131,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   {
     name: 'no-fallback',
     bug: 'A gateway fails the home page when it gets no recommendations.',
-    anomaly: 'the failure of an optional service is an outage',
+    anomaly: 'the failure of an optional service causes an outage',
     guarantee: 'total-availability',
     preset: 'core-heal',
     overrides: [

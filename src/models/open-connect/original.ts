@@ -10,15 +10,15 @@ export const ORIGINAL: Original = {
     {
       setting: 'length of a title',
       value: `${SEGMENTS} segments of ${durationText(SEGMENT_MICROS)}`,
-      reason: 'A run has many whole streams.',
+      reason: 'Many streams play to the end in each run.',
     },
     {
-      setting: 'buffer of a player',
+      setting: 'player buffer',
       value: durationText(BUFFER_MICROS),
       reason: 'A short fault causes rebuffering.',
     },
     {
-      setting: 'room of an appliance at a provider',
+      setting: "storage on a provider's appliance",
       value: `${EMBEDDED_TITLES} titles`,
       reason: 'Each new forecast can replace files.',
     },

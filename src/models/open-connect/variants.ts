@@ -65,7 +65,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   },
   {
     name: 'ignores-forecast',
-    bug: 'Appliances in providers get the first titles of the catalog, whatever the predicted demand.',
+    bug: 'Appliances hosted by providers get the first titles of the catalog, whatever the predicted demand.',
     anomaly: 'the most popular titles cross the links between providers',
     guarantee: 'sound-steering',
     overrides: [
@@ -107,7 +107,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   {
     name: 'fixed-bitrate',
     bug: 'A player always requests the highest bitrate on offer.',
-    anomaly: 'the picture freezes on a slow line',
+    anomaly: 'the picture freezes on a slow connection',
     guarantee: 'smooth-playback',
     overrides: [
       class extends Player {

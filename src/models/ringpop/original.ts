@@ -7,7 +7,7 @@ export const ORIGINAL: Original = {
   choice: 'inferred',
   exaggerations: [
     {
-      setting: 'timeouts of direct and indirect pings',
+      setting: 'direct and indirect ping timeouts',
       value: `${durationText(DEFAULT_CONFIG.pingTimeoutMicros)} and ${durationText(DEFAULT_CONFIG.pingRequestTimeoutMicros)}`,
       real: '1.5 s and 5 s',
       reason: 'A short fault raises suspicions.',
@@ -19,16 +19,16 @@ export const ORIGINAL: Original = {
       reason: 'A short partition splits the ring.',
     },
     {
-      setting: 'interval of the healer',
+      setting: 'healer interval',
       value: durationText(DEFAULT_CONFIG.healerMicros),
       real: '30 s',
       reason: 'Split rings merge within a run.',
     },
     {
-      setting: 'timeout of a forwarded request',
+      setting: 'forwarding timeout',
       value: durationText(DEFAULT_CONFIG.forwardTimeoutMicros),
       real: '3 s',
-      reason: 'Requests end within a partition.',
+      reason: 'Requests finish before a partition heals.',
     },
     {
       setting: 'time after which a silent driver is forgotten',

@@ -32,6 +32,6 @@ export function supports({ topology: { servers }, settings }: Cluster): true | s
   if (config.tryTimeoutMicros < config.forwardTries * (config.forwardTimeoutMicros + ROUND_TRIP_MICROS))
     return `tryTimeoutMicros must cover forwardTimeoutMicros and ${ROUND_TRIP_MICROS} µs for each of the forwardTries, or clients leave before a node answers for a silent owner`;
   if (config.requestTimeoutMicros < 8 * config.tryTimeoutMicros)
-    return 'requestTimeoutMicros must cover eight times tryTimeoutMicros, since messages may be lost';
+    return 'requestTimeoutMicros must be at least eight times tryTimeoutMicros, because messages may be lost';
   return true;
 }

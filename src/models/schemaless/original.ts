@@ -10,7 +10,7 @@ export const ORIGINAL: Original = {
       setting: 'shards',
       value: '4 or 8',
       real: '4,096',
-      reason: 'The few cells of a run share shards.',
+      reason: 'Cells share shards even though a run writes only a few.',
     },
     {
       setting: 'silence after which a leader is replaced',
@@ -25,7 +25,7 @@ export const ORIGINAL: Original = {
     {
       setting: 'timeout of impatient clients',
       value: durationText(IMPATIENT_TIMEOUT_MICROS),
-      reason: 'Requests end within a partition.',
+      reason: 'Requests finish before a partition heals.',
     },
   ],
 };

@@ -37,7 +37,8 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
   drawSettings: (random) => ({ shards: random.pick([4, 8]) }),
   settingRanges: { shards: [1, 4_096] },
   supports({ topology }) {
-    if (clustersOf(topology).length < 2) return 'it needs two clusters, since each write is buffered in another one';
+    if (clustersOf(topology).length < 2)
+      return 'it needs two clusters, because each write is buffered in a second cluster';
     return hasRoles(topology, [...rolesOf(topology, 1), { ...singleRole(TRIGGERS), min: 0 }]);
   },
   workload: WORKLOAD,

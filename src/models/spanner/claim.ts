@@ -19,7 +19,7 @@ import { VOCABULARY } from './operations.ts';
 export const CLAIM: Claim = {
   cap: 'CP',
   scope:
-    'Transactions and current reads, across all regions. A minority answers only reads of a past snapshot, and those that the unexpired lease of its leader still covers.',
+    "Transactions and current reads, across all regions. A minority answers only reads of a past snapshot, and reads that its leader's unexpired lease still covers.",
   statement:
     'Transactions are externally consistent: if one commits before another starts, it has the lower timestamp, ' +
     'and every read sees exactly the commits up to its own timestamp. During a partition, the minority rejects ' +

@@ -14,7 +14,7 @@ export const ORIGINAL: Original = {
       value: '120 ms more on two servers, in most runs that move a replica (a fifth of all runs)',
       real: '1 to 7 ms',
       reason:
-        'After a replica has moved, a new leader finds timestamps that have not passed. It also makes a missing commit wait easier to see.',
+        'After a replica has moved, a new leader finds timestamps that are still in the future. This also makes a missing commit wait easier to see.',
       appliesTo: ({ settings, operations }) =>
         Number(settings['clockMarginMicros']) > 0 && operations.some(({ f }) => f === 'move'),
       without: { clockMarginMicros: 0 },
@@ -23,7 +23,7 @@ export const ORIGINAL: Original = {
       setting: 'TrueTime’s polls and assumed drift',
       value: `every ${durationText(POLL_MICROS)}, ${DRIFT_PPM} ppm`,
       real: 'every 30 s, 200 ppm',
-      reason: 'The uncertainty has its real range, and goes through it several times in a run.',
+      reason: 'The uncertainty keeps its real range, but cycles through that range several times per run.',
     },
     {
       setting: 'leader lease',
@@ -58,8 +58,8 @@ export const ORIGINAL: Original = {
     },
     {
       setting: 'timeout of impatient clients',
-      value: '300 or 500 ms, in three of four runs',
-      reason: 'Requests end within a partition, and show whether its minority refuses them.',
+      value: '300 or 500 ms, in three out of four runs',
+      reason: 'Requests finish during a partition, which shows whether the minority side refuses them.',
     },
   ],
 };

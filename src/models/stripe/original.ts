@@ -13,7 +13,7 @@ export const ORIGINAL: Original = {
   choice: 'inferred',
   exaggerations: [
     {
-      setting: 'lifetime of an authorization',
+      setting: 'authorization lifetime',
       value: `${durationText(AUTHORIZATION_MICROS)}; ${durationText(PREPAID_AUTHORIZATION_MICROS)} on a prepaid card`,
       real: 'mostly 7 days',
       reason: 'Expiry coincides with captures and faults.',
@@ -30,14 +30,14 @@ export const ORIGINAL: Original = {
       reason: 'Another server resumes an interrupted request within a run.',
     },
     {
-      setting: 'late answers of the card network',
+      setting: 'late responses from the card network',
       value: `one in ${SLOW_ONE_IN}`,
       reason: 'Charges have unknown outcomes even without faults.',
     },
     {
       setting: 'rate limits',
       value: 'as low as 6 requests per second, and 4 at once',
-      reason: 'A few clients reach the limits.',
+      reason: 'A few clients are enough to reach the limits.',
     },
     {
       setting: 'invalid captures, voids and refunds',

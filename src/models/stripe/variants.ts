@@ -207,7 +207,7 @@ export const VARIANTS: readonly VariantDefinition<Config>[] = [
   {
     name: 'balance-lost-update',
     bug: 'A balance is read without a lock, at the read committed isolation level, and then written.',
-    anomaly: 'lost update: the balances lack a payment that the ledger has',
+    anomaly: 'lost update: the balances omit a payment that is in the ledger',
     guarantee: 'ledger-agreement',
     preset: 'none',
     overrides: [
@@ -241,7 +241,7 @@ export const VARIANTS: readonly VariantDefinition<Config>[] = [
   {
     name: 'token-renewed-unseen',
     bug: "A payment whose token has expired is retried with a new token, without checking the card network's statement.",
-    anomaly: 'double charge: the card network had executed it',
+    anomaly: 'double charge: the card network had already executed the payment',
     guarantee: 'exactly-once-charge',
     preset: 'everything',
     overrides: [

@@ -18,7 +18,9 @@ export const SYNOD: DefinedSystem = defineSystem({
   supports({ topology: { servers } }) {
     if (servers.length > MAX_REPLICAS) return `ballots are unique for at most ${MAX_REPLICAS} servers`;
     const isLocal = servers.every(({ region }) => region === servers[0]!.region);
-    return isLocal || 'all servers must be in one region, since a ballot times out before a message reaches another';
+    return (
+      isLocal || 'all servers must be in one region, because a ballot times out before a message reaches another region'
+    );
   },
   workload: WORKLOAD,
   smallWorkloads,

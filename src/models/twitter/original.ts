@@ -7,12 +7,12 @@ export const ORIGINAL: Original = {
   choice: 'inferred',
   exaggerations: [
     {
-      setting: 'followers of a celebrity',
+      setting: 'follower threshold for celebrities',
       value: '2 or 4',
       reason: 'Authors cross the threshold in both directions.',
     },
     {
-      setting: 'length of a timeline',
+      setting: 'timeline length',
       value: '12 tweets, in half of the runs',
       real: '800 tweets',
       reason: 'Timelines overflow.',
@@ -28,7 +28,7 @@ export const ORIGINAL: Original = {
       setting: 'resolution of ids',
       value: durationText(TICK_MICROS),
       real: '1 ms',
-      reason: 'Several tweets share a tick, although there are few.',
+      reason: 'Several tweets share a clock tick even though a run has few tweets.',
     },
   ],
 };

@@ -85,7 +85,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   {
     name: 'unfollowed-stay',
     bug: 'A timeline keeps the tweets of an author who is no longer followed.',
-    anomaly: 'a stranger in the timeline',
+    anomaly: 'a timeline shows tweets from an unfollowed author',
     guarantee: 'complete-timelines',
     preset: 'none',
     overrides: [
@@ -114,7 +114,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   {
     name: 'copied-again',
     bug: 'A tweet that is fanned out to a timeline again appears twice.',
-    anomaly: 'a tweet twice in a timeline',
+    anomaly: 'a tweet appears twice in a timeline',
     guarantee: 'orderly-timelines',
     preset: 'latency-monkey',
     overrides: [

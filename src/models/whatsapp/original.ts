@@ -7,9 +7,9 @@ export const ORIGINAL: Original = {
   choice: 'stated',
   exaggerations: [
     {
-      setting: 'limits of a chat server',
+      setting: 'chat server limits',
       value: 'as low as 2 sessions, and 2 new connections per second',
-      reason: 'A few devices reach the limits.',
+      reason: 'A few devices are enough to reach the limits.',
     },
     {
       setting: 'lease of a shard’s primary',
@@ -17,14 +17,14 @@ export const ORIGINAL: Original = {
       reason: 'Several failovers fit into a run.',
     },
     {
-      setting: 'pings of an active device',
+      setting: 'pings from an active device',
       value: `every ${durationText(PING_EVERY_MICROS)}`,
-      reason: 'A dead session is noticed within a short fault.',
+      reason: 'A dead session is detected even during a short fault.',
     },
     {
       setting: 'timeout of impatient users',
       value: '250 or 500 ms',
-      reason: 'Sends end within a partition, and show whether its minority refuses them.',
+      reason: 'Sends finish during a partition, which shows whether the minority side refuses them.',
     },
   ],
 };

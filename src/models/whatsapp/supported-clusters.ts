@@ -21,7 +21,7 @@ export function shardRoles({ servers, clients }: Topology): readonly Role[] {
 
 export function supports({ topology, settings }: Cluster): true | string {
   const homeless = topology.clients.find(({ quorum }) => quorum === undefined);
-  if (homeless !== undefined) return `${homeless.name} needs a "quorum", which names the shard of its user`;
+  if (homeless !== undefined) return `${homeless.name} needs a "quorum" that specifies its user's shard`;
   const limits = numericSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
   for (const [region, { length: devices }] of groupBy(topology.clients, (client) => client.region)) {
     const { length: servers } = topology.servers.filter((server) => CHAT.has(server) && server.region === region);

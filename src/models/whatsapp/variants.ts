@@ -190,7 +190,7 @@ export const VARIANTS: readonly VariantDefinition<Config>[] = [
   },
   {
     name: 'state-not-migrated',
-    bug: 'A hot swap loads the new code of deliveries, but leaves their state as the old version had it.',
+    bug: "A hot swap loads the new delivery code, but does not migrate the old version's state.",
     anomaly: 'lost message: a device stays connected, but its delivery has no window and sends nothing',
     guarantee: 'no-lost-message',
     preset: 'everything',

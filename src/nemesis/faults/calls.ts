@@ -31,14 +31,15 @@ const AT_CALLS = {
   frequency: 'rare',
   group: 'messages',
   isForServices: true,
-  withoutTarget: 'no role among the `targets` can have calls of SQL, Redis or HTTP with another server',
+  withoutTarget: 'no role among the `targets` can exchange SQL, Redis or HTTP calls with another server',
 } as const;
 
 export const LOST_CALL: FaultDefinition<'lost-call', CallFields> = {
   ...AT_CALLS,
   kind: 'lost-call',
   nouns: ['lost call', 'lost calls'],
-  effect: 'a reset replaces each distinct request and reply between servers in turn (simulated services only)',
+  effect:
+    'each distinct request and reply between servers is lost in turn to a connection reset (simulated services only)',
   end: 'nothing: each loss is instantaneous',
   fields: { targets: 'names', message: 'optionalText' },
   draw: ({ eligible }) => ({ targets: eligible }),
@@ -56,7 +57,7 @@ export const STALLED_CALL: FaultDefinition<'stalled-call', CallFields & { micros
   kind: 'stalled-call',
   nouns: ['stalled call', 'stalled calls'],
   effect: 'distinct requests and replies between servers are held in turn, for up to 8 s (simulated services only)',
-  end: 'no further call is held',
+  end: 'no more calls are held',
   fields: { targets: 'names', message: 'optionalText', micros: 'micros' },
   draw: ({ eligible }) => ({ targets: eligible, micros: MAX_STALL_MICROS }),
   begin(simulation, fault) {
@@ -123,6 +124,6 @@ function sweep(
 function describeStrike({ who, resolved: { to, call, part } }: RecordedFault, action: string): string {
   const name = clipped(String(call), MAX_SHOWN_LENGTH);
   return part === 'reply'
-    ? `${action} the reply to "${name}", which ${String(to)} has executed for ${who}.`
+    ? `${action} the reply to "${name}", which ${String(to)} had already executed for ${who}.`
     : `${action} the request "${name}" from ${who} to ${String(to)}.`;
 }

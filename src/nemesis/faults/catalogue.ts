@@ -180,7 +180,7 @@ export function needsDefinition(kind: string): boolean {
   return ['membership-change', 'leader-transfer', 'bad-configuration'].includes(kind);
 }
 
-export const NOT_DEFINED = 'no node of the test defines it; write it with defineFault()';
+export const NOT_DEFINED = 'no node in the test defines it; define it with defineFault()';
 
 /** All kinds in the given families that models can have. */
 export function faultsOf(...families: readonly FaultFamily[]): readonly FaultKind[] {
@@ -224,12 +224,13 @@ export function isNetworkFault(kind: FaultKind): boolean {
 
 /** `Runner.supports` of the simulation. */
 export function supportsInSimulation(kind: FaultKind): true | string {
-  return definitionOf(kind).isForServices === true ? 'only tests of services have it' : true;
+  return definitionOf(kind).isForServices === true ? 'it is available only in service tests' : true;
 }
 
 /** `Runner.supports` of real code in the simulation. Some kinds only set a value that models read. */
 export function supportsForRealCode(kind: FaultKind): true | string {
-  if (kind === 'selective-loss' || kind === 'selective-stall') return 'only models have kinds of messages and records';
+  if (kind === 'selective-loss' || kind === 'selective-stall')
+    return 'only models label their messages and records by kind';
   if (kind === 'leader-chase') return 'only models report their elections';
   return kind === 'hot-key' || kind === 'clock-uncertainty'
     ? 'only models can react to it'

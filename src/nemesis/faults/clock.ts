@@ -108,8 +108,8 @@ export const CLOCK_JUMP: FaultDefinition<'clock-jump', ClockFields> = {
 export const CLOCK_FREEZE: FaultDefinition<'clock-freeze', ClockFields> = {
   kind: 'clock-freeze',
   nouns: ['clock freeze', 'clock freezes'],
-  effect: 'the reading is frozen, timers continue',
-  end: 'the reading is correct again',
+  effect: 'the clock is frozen, but timers keep running',
+  end: 'the clock shows the correct time again',
   frequency: 'rare',
   group: 'clock',
   clockError: { of: 'offset' },

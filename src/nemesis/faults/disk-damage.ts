@@ -53,7 +53,7 @@ export const BIT_ROT: FaultDefinition<'bit-rot', OnTargets> = {
 export const MISDIRECTED_WRITE: FaultDefinition<'misdirected-write', OnTargets> = {
   kind: 'misdirected-write',
   nouns: ['misdirected write', 'misdirected writes'],
-  effect: 'a machine crashes, and a sector or record is missing, and has overwritten another',
+  effect: 'a machine crashes, and a sector or record is written to the wrong place, overwriting other data',
   end: 'it restarts',
   family: 'disk-damage',
   frequency: 'rare',
@@ -84,7 +84,7 @@ export const READ_ERROR: FaultDefinition<'read-error', OnTargets> = {
 export const TRUNCATED_FILE: FaultDefinition<'truncated-file', OnTargets> = {
   kind: 'truncated-file',
   nouns: ['truncated file', 'truncated files'],
-  effect: 'a machine crashes, and a file loses its end',
+  effect: 'a machine crashes, and a file is truncated',
   end: 'it restarts',
   family: 'disk-damage',
   frequency: 'rare',

@@ -45,7 +45,7 @@ export const LEADER_CHASE: FaultDefinition<'leader-chase', typeof FIELDS> = {
     };
   },
   begin: (simulation, fault) => new Chase(simulation, fault),
-  describe: () => 'The nemesis strikes after each election; every strike is listed as a fault of its own.',
+  describe: () => 'The nemesis injects a fault after each election. Each of these faults is listed separately.',
 };
 
 class Chase implements Effect {

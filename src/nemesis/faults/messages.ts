@@ -152,7 +152,7 @@ export const DUPLICATE_STORM: MessageFault<'duplicate-storm'> = disturbing({
   kind: 'duplicate-storm',
   nouns: ['duplicate storm', 'duplicate storms'],
   effect:
-    'a fraction of messages is delivered nine times, except the messages that a model sends because of such copies',
+    'a fraction of messages is delivered nine times, except the messages that a model sends because of these duplicates',
   family: 'link',
   frequency: 'rare',
   share: [100_000, MILLION / 2],
@@ -213,13 +213,13 @@ export const BROKEN_REPLY: MessageFault<'broken-reply'> = disturbing({
   kind: 'broken-reply',
   nouns: ['burst of broken replies', 'bursts of broken replies'],
   effect:
-    "a fraction of the targets' replies arrives only up to some byte; then the connection is reset or closed (services only)",
+    "a fraction of the targets' replies is cut off partway; then the connection is reset or closed (services only)",
   frequency: 'rare',
   isForServices: true,
   share: [100_000, 600_000],
   micros: [0, 0],
   disturb: (perMillion) => ({ breakPerMillion: perMillion, hitsRepliesOnly: true }),
-  describe: (fault) => `Connections break inside ${percentText(fault)} of the replies from ${fault.who}.`,
+  describe: (fault) => `Connections break partway through ${percentText(fault)} of the replies from ${fault.who}.`,
 });
 
 export const SLOW_DEPENDENCY: MessageFault<'slow-dependency'> = disturbing({

@@ -27,7 +27,7 @@ export const MID_WRITE_POWER_LOSS: FaultDefinition<
 > = {
   kind: 'mid-write-power-loss',
   nouns: ['power loss in mid-write', 'power losses in mid-write'],
-  effect: 'waits for a rare kind of write and cuts the power of its server during it',
+  effect: 'a server loses power in the middle of a rare kind of write',
   end: 'the server restarts',
   frequency: 'common',
   group: 'waiting',
@@ -68,7 +68,7 @@ export const MID_WRITE_POWER_LOSS: FaultDefinition<
       },
     };
   },
-  describe: () => 'The nemesis cuts the power during rare kinds of writes; each strike is listed as a power loss.',
+  describe: () => 'The nemesis cuts the power during rare kinds of writes. Each cut is listed as a power loss.',
 };
 
 function drawLetPass({ kernel }: Simulation, label: number): number {

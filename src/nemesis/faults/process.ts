@@ -24,7 +24,7 @@ export const CRASH: FaultDefinition<'crash', AimedAtFiles> = {
       (node) => simulation.crash(node),
       (node) => simulation.restart(node),
     ),
-  describe: ({ who }) => `Process killed on ${who}; data written to disk survives.`,
+  describe: ({ who }) => `Process killed on ${who}. The crash itself loses no data written to disk.`,
 };
 
 export const POWER_LOSS: FaultDefinition<'power-loss', AimedAtFiles> = {

@@ -16,7 +16,7 @@ const FIELDS = { targets: 'names', perMillion: 'perMillion' } as const;
 export const SELECTIVE_LOSS: FaultDefinition<'selective-loss', typeof FIELDS> = {
   kind: 'selective-loss',
   nouns: ['selective message loss', 'selective message losses'],
-  effect: 'for a fraction of the kinds of messages, all requests or all replies are lost (models only)',
+  effect: 'for some message kinds, all requests or all replies are lost (models only)',
   end: 'the links return to normal',
   frequency: 'storms',
   group: 'messages',
@@ -34,7 +34,7 @@ export const SELECTIVE_LOSS: FaultDefinition<'selective-loss', typeof FIELDS> = 
 export const SELECTIVE_STALL: FaultDefinition<'selective-stall', typeof FIELDS> = {
   kind: 'selective-stall',
   nouns: ['selective disk stall', 'selective disk stalls'],
-  effect: 'for a fraction of the kinds of records, a write stalls the syncs of its log (models only)',
+  effect: 'for some record kinds, a write stalls the syncs of its log (models only)',
   end: 'all waiting syncs complete',
   frequency: 'storms',
   group: 'process',

@@ -33,14 +33,14 @@ export const TERMINATED_SESSION: FaultDefinition<'terminated-session', { targets
     kind: 'terminated-session',
     nouns: ['burst of terminated sessions', 'bursts of terminated sessions'],
     effect:
-      'a store ends a fraction of its sessions, idle or at a request, as `pg_terminate_backend` and `CLIENT KILL` do (services only)',
-    end: 'sessions last again',
+      'a store ends a fraction of its sessions, while idle or during a request, as `pg_terminate_backend` and `CLIENT KILL` do (services only)',
+    end: 'sessions are no longer terminated',
     takesEffect: { mark: SESSION_TERMINATED, otherwise: 'the store had too few sessions and requests' },
     fields: { targets: 'names', perMillion: 'perMillion' },
     draw: ({ random, names }) => ({ targets: names(), perMillion: random.between(50_000, 400_000) }),
     begin: (simulation, { targets, perMillion }) =>
       inStores(simulation, { targets, perMillion }, (sessions) => sessions.terminate(perMillion)),
-    describe: ({ who }) => `Some sessions are terminated by ${who}, also within transactions.`,
+    describe: ({ who }) => `Some sessions are terminated by ${who}, even in the middle of transactions.`,
   };
 
 export const READ_ONLY: FaultDefinition<'read-only', { targets: 'names' }> = {
@@ -53,5 +53,5 @@ export const READ_ONLY: FaultDefinition<'read-only', { targets: 'names' }> = {
   fields: { targets: 'names' },
   draw: ({ names }) => ({ targets: names() }),
   begin: (simulation, { targets }) => inStores(simulation, { targets }, (sessions) => sessions.demote()),
-  describe: ({ who }) => `Failover of ${who}: the connections that are open become read-only.`,
+  describe: ({ who }) => `Failover of ${who}: open connections become read-only.`,
 };

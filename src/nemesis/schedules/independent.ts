@@ -7,8 +7,8 @@ import { type FaultGenerator, STARTUP_MICROS } from './schedule.ts';
 
 export const INDEPENDENT: FaultGenerator = {
   name: 'independent',
-  description: 'each kind of fault comes and goes at its own times, so different kinds overlap',
-  supports: (_, { turns }) => turns === undefined || 'a system whose faults need not take turns',
+  description: 'each fault kind starts and stops independently, so different kinds overlap',
+  supports: (_, { turns }) => turns === undefined || 'a system whose faults may overlap',
   draw: (random, preset, field) =>
     preset.kinds.flatMap((kind, i) => drawKind(random.stream(kind), kind, 1000 * (i + 1), preset, field)),
 };

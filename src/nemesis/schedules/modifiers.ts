@@ -20,7 +20,7 @@ export function drawSwarm(random: Random, kinds: readonly FaultKind[]): readonly
 
 const SWARM: Modifier = {
   name: 'swarm',
-  description: 'only a random half of the kinds occurs',
+  description: 'only half of the fault kinds are used, chosen at random',
   suits: ({ turns }) => turns === undefined,
   wrap: (inner) => (random, preset, field) => {
     const enabled = drawSwarm(random.stream('swarm'), preset.kinds);
@@ -34,7 +34,7 @@ const SWARM: Modifier = {
 
 const SAME_TARGETS: Modifier = {
   name: 'same-targets',
-  description: 'all faults hit the same servers, and partitions cut those off',
+  description: 'all faults hit the same servers, and partitions isolate those servers',
   supports: ({ name }) =>
     PARTITION_SHAPES.every((shape) => !name.split(FAULT_SEPARATOR).includes(shape)) ||
     '"partition" in place of a shape',
@@ -89,7 +89,7 @@ const IDLE: Modifier = {
 const LONG_OUTAGE: Modifier = {
   name: 'long-outage',
   description: 'one server is down until the heal, from the start of the idle period or else of the run',
-  supports: ({ kinds }, { isModel }) => (isModel === true && kinds.includes('crash')) || 'a model and the fault crash',
+  supports: ({ kinds }, { isModel }) => (isModel === true && kinds.includes('crash')) || 'a model and the crash fault',
   wrap: (inner) => (random, preset, field) => {
     const timeline = inner(random, preset, withoutLostCopies(field));
     const { atMicros, durationMicros: idleMicros } = timeline.idle ?? { atMicros: 0, durationMicros: 0 };

@@ -22,7 +22,7 @@ function servicesWith(
   isWanted = (kind: FaultKind) => kind === what,
 ): NonNullable<FaultGenerator['supports']> {
   return ({ kinds }, { startMicros, turns }) => {
-    if (startMicros === undefined || turns !== undefined) return 'simulated services whose faults need not take turns';
+    if (startMicros === undefined || turns !== undefined) return 'simulated services whose faults may overlap';
     return kinds.some(isWanted) || `${what} among the faults`;
   };
 }
@@ -32,13 +32,14 @@ const supportsEpisodes = servicesWith('a fault of servers or links, such as cras
 export const SERVICE_GENERATORS: readonly FaultGenerator[] = [
   {
     name: 'episodes',
-    description: 'up to three faults at once, from a random half of the kinds, and then time to recover and to work',
+    description:
+      'up to three faults at once, chosen from a random half of the fault kinds, followed by time to recover and serve requests',
     supports: supportsEpisodes,
     draw: (random, preset, field) => drawMix(random, preset, field, []),
   },
   {
     name: 'third-of-kinds',
-    description: 'episodes that begin with a third of the kinds, so that three runs have all of them',
+    description: 'episodes that begin with a third of the fault kinds, so three runs cover every kind',
     supports: supportsEpisodes,
     draw(random, preset, field) {
       const third = (field.repetition ?? 0) % 3;
@@ -49,13 +50,13 @@ export const SERVICE_GENERATORS: readonly FaultGenerator[] = [
   },
   {
     name: 'half-of-kinds',
-    description: 'episodes with half of the kinds, so that two runs have all of them',
+    description: 'episodes with half of the fault kinds, so two runs cover every kind',
     supports: supportsEpisodes,
     draw: (random, preset, field) => drawShare(random, preset, field, preset.kinds.filter(isTimed), 2),
   },
   {
     name: 'single-kind',
-    description: 'episodes with one kind, and the next kind in the next run',
+    description: 'episodes with a single fault kind, which changes from run to run',
     supports: servicesWith('a kind other than shutdown, lost-call and stalled-call', lacksOwnGenerator),
     draw: (random, preset, field) => drawShare(random, preset, field, preset.kinds.filter(lacksOwnGenerator), Infinity),
   },
@@ -82,7 +83,7 @@ export const SERVICE_GENERATORS: readonly FaultGenerator[] = [
 
 export const COLD_START: FaultGenerator = {
   name: 'cold-start',
-  description: 'up to three faults during the first start of the services',
+  description: 'up to three faults while the services start for the first time',
   supports: supportsEpisodes,
   draw: drawDuringStartup,
 };

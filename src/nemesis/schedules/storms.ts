@@ -21,7 +21,7 @@ const OUTAGES = ['partition', 'partition', 'partition', 'pause', 'crash'] as con
 export const STORMS: readonly FaultGenerator[] = [
   {
     name: 'write-storm',
-    description: 'again and again, syncs fall behind on some servers, which then lose power together',
+    description: 'syncs repeatedly fall behind on some servers, which then lose power together',
     supports: (preset, field) =>
       field.faultModel.powerLossesAtOnce === undefined
         ? supportsStorm(preset, field, ['power-loss'])
@@ -30,13 +30,13 @@ export const STORMS: readonly FaultGenerator[] = [
   },
   {
     name: 'message-storm',
-    description: 'again and again, all messages of some kinds are lost, and often a leader fails afterwards',
+    description: 'all messages of some kinds are lost in repeated bursts, often followed by a leader failure',
     supports: (preset, field) => supportsStorm(preset, field, ['selective-loss']),
     draw: (random, _, field) => new Storm(random, field).loseMessages().changeRoles(60).withBackground(),
   },
   {
     name: 'failover-storm',
-    description: 'again and again, a leader is away just long enough to be replaced',
+    description: 'leaders repeatedly become unavailable for just long enough to be replaced',
     supports: (preset, field) => supportsStorm(preset, field, OUTAGES),
     draw: (random, _, field) => new Storm(random, field).changeRoles(100).withBackground(),
   },

@@ -16,7 +16,7 @@ export function healOf(history: History): Operation | undefined {
 
 /** The effect of a fault in one sentence, without its time. */
 export function faultText(
-  { kind, value, stop }: Pick<FaultInterval, 'kind' | 'value'> & Partial<FaultInterval>,
+  { kind, value, stop, isWiped }: Pick<FaultInterval, 'kind' | 'value'> & Partial<FaultInterval>,
   topology?: Topology,
 ): string {
   const described = idOf(value) === undefined ? undefined : findFault(kind);
@@ -28,6 +28,7 @@ export function faultText(
   };
   const { targets } = value;
   const who = Array.isArray(targets) ? servers(targets.map(String)) : valueText(targets);
+  if (isWiped) return `Process killed on ${who}, and its disk is wiped.`;
   // A live run records some details, such as the damaged file, only with the end of the fault.
   const resolved = { ...(isFields(stop?.value) && stop.value), ...value };
   const text = described.describe({ who, resolved, serverCount, servers, duration: durationText });

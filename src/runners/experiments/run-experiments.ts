@@ -6,7 +6,7 @@ import { Experimenter } from './experimenter.ts';
 import { limitsOf } from './limits.ts';
 import { findPollers } from './scheduler/background.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
-import { findPrerequisite, observeOperations, requestOf, usageWritesOf } from './search/operations.ts';
+import { findPrerequisite, observeOperations, requestOf, timestampWritesOf } from './search/operations.ts';
 import { Search } from './search/search.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { TICK_MILLIS } from './timing.ts';
@@ -44,10 +44,10 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
 
   const experimenter = new Experimenter(scheduler, scope);
   const operations = await observeOperations(experimenter, names);
-  const usageWrites = isExhaustive ? new Set<string>() : usageWritesOf(experimenter, operations);
+  const timestampWrites = isExhaustive ? new Set<string>() : timestampWritesOf(experimenter, operations);
   const combinations = plan.experiments ? await performCase(experimenter, plan.experiments) : combinationsOf(scope);
   if (touching ?? plan.shard) for (const one of operations) await findPrerequisite(experimenter, one, operations);
-  const search = new Search(experimenter, combinations, { operations, isExhaustive, usageWrites });
+  const search = new Search(experimenter, combinations, { operations, isExhaustive, timestampWrites });
   await search.race();
   if (scope.hasInterruptions) await search.interrupt(scope.hasSlowCalls);
   // If a session has expired or a rate limit was reached meanwhile, the later experiments have tested nothing.

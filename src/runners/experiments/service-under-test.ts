@@ -92,7 +92,7 @@ export class ServiceUnderTest {
     const changes = this.queues.withoutRecords((await Promise.all(restoring)).flat());
     return {
       changes,
-      drawn: [...this.#snapshots.values()].flatMap(({ capabilities }) => capabilities.sequences?.drawn() ?? []),
+      drawn: [...this.#snapshots.values()].flatMap(({ capabilities }) => capabilities.sequences?.issuedRanges() ?? []),
     };
   }
 

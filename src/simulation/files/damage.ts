@@ -1,5 +1,5 @@
 // Damage to durable data, as in Jepsen's `bitflip` and `truncate-file`, and in TigerBeetle's simulated storage.
-import { type Below, type DamageKind, type DiskFile, SECTOR_BYTES } from './disk-files.ts';
+import { type RandomInt, type DamageKind, type DiskFile, SECTOR_BYTES } from './disk-files.ts';
 
 export interface DataFile extends Omit<DiskFile, 'isDeleted'> {
   readonly bytes: Buffer;
@@ -12,7 +12,7 @@ const EMPTY_SECTOR = Buffer.alloc(SECTOR_BYTES);
 export function damageFile(
   kind: DamageKind,
   files: readonly DataFile[],
-  below: Below,
+  randomInt: RandomInt,
 ): { path: string; text: string } | undefined {
   const used = files
     .map((file) => ({ file, sectors: usedSectors(file.bytes) }))
@@ -20,18 +20,18 @@ export function damageFile(
   if (used.length === 0) return undefined;
   // Half of the time, files are weighted by size, as in reality. Otherwise they are equally likely, so that small but
   // vital files, such as a Raft node's vote, are hit too.
-  const candidates = below(2) === 0 ? used : used.flatMap((one) => one.sectors.map(() => one));
-  const { file, sectors } = candidates[below(candidates.length)]!;
+  const candidates = randomInt(2) === 0 ? used : used.flatMap((one) => one.sectors.map(() => one));
+  const { file, sectors } = candidates[randomInt(candidates.length)]!;
   const { path, bytes } = file;
-  const drawSector = (): number => sectors[below(sectors.length)]!;
+  const drawSector = (): number => sectors[randomInt(sectors.length)]!;
   const drawOffset = (): number => {
     const sector = drawSector();
-    return sector + below(bytes.subarray(sector, sector + SECTOR_BYTES).findLastIndex((byte) => byte !== 0) + 1);
+    return sector + randomInt(bytes.subarray(sector, sector + SECTOR_BYTES).findLastIndex((byte) => byte !== 0) + 1);
   };
   switch (kind) {
     case 'bit-rot': {
-      const offsets = [...new Set(Array.from({ length: 1 + below(MAX_FLIPS) }, drawOffset))].sort((a, b) => a - b);
-      for (const offset of offsets) file.overwrite(offset, Buffer.of(bytes[offset]! ^ (1 << below(8))));
+      const offsets = [...new Set(Array.from({ length: 1 + randomInt(MAX_FLIPS) }, drawOffset))].sort((a, b) => a - b);
+      for (const offset of offsets) file.overwrite(offset, Buffer.of(bytes[offset]! ^ (1 << randomInt(8))));
       return { path, text: `has a flipped bit at ${offsets.length === 1 ? 'byte' : 'bytes'} ${offsets.join(', ')}` };
     }
     case 'truncated-file': {

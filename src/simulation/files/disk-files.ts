@@ -17,7 +17,7 @@ export type FileSystemName = (typeof FILE_SYSTEMS)[number];
 export type DamageKind = 'bit-rot' | 'truncated-file' | 'misdirected-write';
 
 /** Returns a random integer from 0 to `bound - 1`. */
-export type Below = (bound: number) => number;
+export type RandomInt = (bound: number) => number;
 
 /** A file or folder. Its methods change it without the knowledge of any program. */
 export interface DiskFile {

@@ -86,11 +86,11 @@ export abstract class PageCache implements DiskFiles {
 
   losePower(label: number): void {
     for (const [path, isSynced] of this.#setupNames) if (isSynced) this.sparedName ??= this.#shown(path);
-    const below = this.disk.drawsFor(label);
-    const isWorst = below(WORST_ONE_IN) === 0;
+    const randomInt = this.disk.drawsFor(label);
+    const isWorst = randomInt(WORST_ONE_IN) === 0;
     this.disk.losses++;
     // Names come first, since they may bring deleted files back.
-    this.#loseNames((saved) => (isWorst ? this.#names.loseAll(saved) : this.#names.loseSome(saved, below)));
+    this.#loseNames((saved) => (isWorst ? this.#names.loseAll(saved) : this.#names.loseSome(saved, randomInt)));
     for (const file of this.#writes.keys()) this.#loseWrites(file, label, isWorst);
     this.#syncs.clear();
     this.writeBack();
@@ -246,11 +246,13 @@ export abstract class PageCache implements DiskFiles {
     const writes = this.#writes.get(file)!;
     if (file.isDeleted || writes.isEmpty) return;
     // Keyed by the path, so that shrinking keeps the fate of one file when it removes the writes to another.
-    const below = this.disk.drawsFor(mix(label, hashText(this.#shown(file.path))));
+    const randomInt = this.disk.drawsFor(mix(label, hashText(this.#shown(file.path))));
     const isSyncing = [...this.#syncs].some(({ files }) => files.includes(file));
     const saved = this.#savedOf(file);
     const fates =
-      isWorst && !isSyncing ? writes.loseAll(saved) : writes.loseSome(saved, below, this.disk.fileSystem, isSyncing);
+      isWorst && !isSyncing
+        ? writes.loseAll(saved)
+        : writes.loseSome(saved, randomInt, this.disk.fileSystem, isSyncing);
     assertRule(
       fates.slice(0, saved).every(({ outcome }) => outcome === 'kept'),
       'a change that the plan saves is kept',

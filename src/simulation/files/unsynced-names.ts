@@ -1,4 +1,4 @@
-import { assertRule, type Below, type DiskFile, type FileSystemName } from './disk-files.ts';
+import { assertRule, type RandomInt, type DiskFile, type FileSystemName } from './disk-files.ts';
 
 export interface Entry {
   readonly folder: DiskFile;
@@ -76,10 +76,10 @@ export class UnsyncedNames {
   }
 
   /** Keeps all changes, those up to a random one, or a random half. */
-  loseSome(saved: ReadonlySet<UnsyncedName>, below: Below): readonly UnsyncedName[] {
-    const count = below(this.#changes.length + 1);
-    const ways = [() => true, (_: unknown, i: number) => i < count, () => below(2) === 0];
-    this.#keep(ways[below(ways.length)]!);
+  loseSome(saved: ReadonlySet<UnsyncedName>, randomInt: RandomInt): readonly UnsyncedName[] {
+    const count = randomInt(this.#changes.length + 1);
+    const ways = [() => true, (_: unknown, i: number) => i < count, () => randomInt(2) === 0];
+    this.#keep(ways[randomInt(ways.length)]!);
     return this.loseAll(saved);
   }
 

@@ -1,4 +1,4 @@
-import { assertRule, type Below, type DiskFile, type FileSystemName, PAGE_BYTES, pagesOf } from './disk-files.ts';
+import { assertRule, type RandomInt, type DiskFile, type FileSystemName, PAGE_BYTES, pagesOf } from './disk-files.ts';
 import { atLeast, type DiskProgress, drawProgress, firstChanges } from './disk-progress.ts';
 import type { Range, UnsyncedWrite } from './file-changes.ts';
 import { type Fate, Rollback } from './rollback.ts';
@@ -93,8 +93,8 @@ export class UnsyncedWrites {
   }
 
   /** Like `loseAll`, but a random part of the other changes survives too. */
-  loseSome(spared: number, below: Below, fileSystem: FileSystemName, isSyncing: boolean): readonly Fate[] {
-    const progress = drawProgress(this.#changes, below, fileSystem, isSyncing);
+  loseSome(spared: number, randomInt: RandomInt, fileSystem: FileSystemName, isSyncing: boolean): readonly Fate[] {
+    const progress = drawProgress(this.#changes, randomInt, fileSystem, isSyncing);
     return this.#rollBack(atLeast(spared, progress), fileSystem);
   }
 

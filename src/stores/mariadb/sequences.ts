@@ -2,7 +2,7 @@ import { type Sequence, Sequences } from '../sql/sequences.ts';
 import { ERROR, type Named, pathOf, type Session, unlessRefused } from './session.ts';
 
 /** Follows sequences and AUTO_INCREMENT columns. The result updates them, and returns what was drawn since its last call. */
-export async function followSequences({ query, isTested }: Session): Promise<() => Promise<Sequences['drawn']>> {
+export async function followSequences({ query, isTested }: Session): Promise<() => Promise<Sequences['issuedRanges']>> {
   const tables = `from information_schema.tables where table_schema ${isTested}`;
   const objects = (
     await query<Named>(`select table_schema as db, table_name as name ${tables} and table_type = 'SEQUENCE'`)
@@ -48,6 +48,6 @@ export async function followSequences({ query, isTested }: Session): Promise<() 
   );
   return async () => {
     if (all.length > 0) await sequences.update(await readPositions());
-    return sequences.drawn;
+    return sequences.issuedRanges;
   };
 }

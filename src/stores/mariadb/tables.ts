@@ -36,19 +36,19 @@ export async function saveTables(host: string): Promise<Snapshot> {
   const paths = tables.map(({ path }) => path);
   const hasTriggers = await addTriggers(session, tables, cascades);
   const findChanges = await watchChanges(session, tables, cascades, hasTriggers);
-  let drawn: Sequences['drawn'] = [];
+  let issuedRanges: Sequences['issuedRanges'] = [];
   return {
     async restore() {
       const changed = [...(await findChanges())];
       const versions = await Promise.all(changed.map(([table, places]) => table.read(places)));
       const undo = changed.flatMap(([table, places]) => table.undo(places));
       if (undo.length > 0) await query(['begin', ...undo, 'commit'].join(';'));
-      drawn = await updateSequences();
+      issuedRanges = await updateSequences();
       return compareTables(versions);
     },
     capabilities: {
       catalogue: { footprintOf: footprintsIn(catalogue) },
-      sequences: { drawn: () => drawn },
+      sequences: { issuedRanges: () => issuedRanges },
       locks: { hasWaiter: () => hasLockWait(session) },
       lockstep: { stall: () => (hasTriggers ? stallInTriggers(session) : stallAtTables(session, paths)) },
       ...(hasTriggers && { preemption: { stall: () => stallInTriggers(session) } }),

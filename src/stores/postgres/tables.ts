@@ -126,7 +126,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
     },
     capabilities: {
       catalogue: { footprintOf: footprintsIn(catalogue) },
-      sequences: { drawn: () => sequences.drawn },
+      sequences: { issuedRanges: () => sequences.issuedRanges },
       // In PGlite, the question would itself wait for the session.
       locks: { hasWaiter: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't' },
       // PGlite refuses advisory locks, and its statements cannot overlap anyway.

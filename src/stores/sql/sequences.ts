@@ -23,7 +23,7 @@ const ROOM_PER_DRAW = 4n;
 /** Follows the sequences of a database, and keeps those in use apart, so that no two hand out the same value in a trial. */
 export class Sequences {
   /** The ranges that were handed out before the last `update`. */
-  drawn: (readonly [first: number, last: number])[] = [];
+  issuedRanges: (readonly [first: number, last: number])[] = [];
   readonly #counters: readonly Counter[];
   readonly #move: (id: string, next: bigint) => Promise<boolean>;
 
@@ -41,13 +41,13 @@ export class Sequences {
 
   /** @param positions the next value of each sequence that may have been used */
   async update(positions: Readonly<Record<string, string | null>>): Promise<void> {
-    this.drawn = [];
+    this.issuedRanges = [];
     for (const counter of this.#counters) {
       const { id, increment, next: first } = counter;
       counter.next = BigInt(positions[id] ?? first);
       if ((counter.next - first) / increment <= 0n) continue;
       const ends = [Number(first), Number(counter.next - increment)];
-      this.drawn.push([Math.min(...ends), Math.max(...ends)]);
+      this.issuedRanges.push([Math.min(...ends), Math.max(...ends)]);
       if (increment < 0n) continue;
       const isFirstUse = counter.room === 0n;
       counter.room = largest(counter.room, MIN_ROOM, ROOM_PER_DRAW * (counter.next - first));

@@ -80,7 +80,7 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
   const opening = toBalances(initial);
   if (opening === undefined && initial !== undefined)
     throw new IsolationError(
-      `invalid initial balances ${stringifyJson(initial)}; expected {"account": integer, …}, or state only their sum with --total (\`total\`)`,
+      `invalid initial balances ${stringifyJson(initial)}; expected {"account": integer, …}, or specify only their sum with --total (\`total\`)`,
     );
   if (total !== undefined && (!isInteger(total) || (opening && BigInt(totalOf(opening)) !== BigInt(total))))
     throw new IsolationError(
@@ -202,11 +202,12 @@ export function causalReverse(
       validated(
         {
           name: 'causal-reverse',
-          promise: 'A read that sees a write also sees every write that was acknowledged before that one began.',
+          promise: 'A read that sees a write also sees every write that was acknowledged before that write began.',
           evidence: 'black-box',
           isPrefixClosed: true,
           anomalies: {
-            'causal-reverse': 'A read saw a write, but not another one that was acknowledged before that write began.',
+            'causal-reverse':
+              'A read saw a write, but missed an earlier write that was acknowledged before the later write began.',
             ...BAD_READS,
           },
           check: (history) => checkCausalReverse(history, level),
@@ -251,7 +252,8 @@ export function g2(
       validated(
         {
           name: 'g2',
-          promise: "Of two transactions that each insert a row unless the other's exists, at most one succeeds.",
+          promise:
+            "If two transactions each insert a row only when the other's row is absent, at most one of them succeeds.",
           evidence: 'black-box',
           isPrefixClosed: true,
           anomalies: { G2: "Two transactions each inserted a row because neither saw the other's row." },

@@ -57,7 +57,7 @@ export function atomic<Name extends string, Setup = Untyped>(
 ): Workload {
   const names = Object.keys(Object(operations)) as Name[];
   if (names.length === 0 || Array.isArray(operations))
-    throw invalid(`it needs operations by name, as in { pay: () => api.post('/pay') }`);
+    throw invalid(`expected an object of named operations, such as { pay: () => api.post('/pay') }`);
   for (const name of names) if (typeof operations[name] !== 'function') throw invalid(`"${name}" must be a function`);
   checkOptionNames('atomic()', options, ['accept', 'queues', 'readers', 'reset', 'repairMillis', 'untestedTimers']);
   const { accept = [], queues = [], readers = [], untestedTimers = [], reset, repairMillis } = options;
@@ -88,7 +88,7 @@ export function atomic<Name extends string, Setup = Untyped>(
       ...(repairMillis && { repairMillis }),
     },
     generator() {
-      throw invalid('it can only be the workload of a defineTest() with node() or command()');
+      throw invalid('it can only be used as the workload of a defineTest() that has a node() or command()');
     },
   };
 }

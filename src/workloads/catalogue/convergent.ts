@@ -73,7 +73,10 @@ function check(history: History, settings: ConvergenceOptions): Verdict {
   };
   const verdict = checkConvergence(history, { ...settings, operations, describe });
   if (verdict.verdict === 'vacuous' && history.of(...READS).length === 0)
-    return { ...verdict, reason: 'the history has no read or get; name its reads with --rename NAME=read' };
+    return {
+      ...verdict,
+      reason: 'the history has no read or get. If its reads have another name, use --rename NAME=read',
+    };
   const isOrderOnly =
     verdict.verdict === 'violated' &&
     checkConvergence(history, { ...settings, operations, normalize: withSets }).verdict !== 'violated';

@@ -67,7 +67,7 @@ export function limit(options: LimitOptions = {}): Workload<{ take(request: Take
     },
     guarantees: [
       validated(atMost(max), {
-        insteadOfKey: 'a take names its key in the value',
+        insteadOfKey: 'a take specifies its key in the value',
         shapes: { take: { argument } },
         returnsNothing: ['take'],
       }),
@@ -107,7 +107,7 @@ function atMost(max: number): Guarantee {
       return verdictOf(
         findings.all(),
         { keys: byKey.size, keysAtLimit },
-        keysAtLimit > 0 ? undefined : 'no request went beyond the limit of a key',
+        keysAtLimit > 0 ? undefined : 'no key received more requests than the limit',
       );
     },
   };

@@ -200,7 +200,7 @@ export function kafka(options: KafkaOptions = {}): Workload<KafkaCalls> {
 
 /** A malformed record violates the guarantee against invented records, and leaves the others undecided. */
 function validatedSteps(guarantee: Guarantee): Guarantee {
-  const strict = validated(guarantee, { insteadOfKey: 'each step names its own partition' });
+  const strict = validated(guarantee, { insteadOfKey: 'each step specifies its own partition' });
   const reporting = reportingMalformedResults(strict, brokerResults);
   if ('phantom-record' in guarantee.anomalies) return reporting;
   return {

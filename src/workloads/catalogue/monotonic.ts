@@ -15,7 +15,7 @@ const SHAPES: Readonly<Record<string, CallShape>> = {
   generate: { result: { expected: VALUE, fits: (result) => isOrdered(valuesIn(result).get(undefined)) } },
   inc: {
     result: {
-      expected: 'its new value, or {key: value} if it names a key',
+      expected: 'its new value, or {key: value} if it specifies a key',
       fits: (result) => everyValue(result, isOrdered),
     },
     repeats: (argument, result) => argument === null || isPlainObject(result),

@@ -48,7 +48,7 @@ const isNumber = (value: unknown): boolean => typeof value === 'number' || typeo
 const isName = (value: unknown): boolean => typeof value === 'string' || isNumber(value);
 
 const RULES: CallRules = {
-  insteadOfKey: 'a payment names its account in the value',
+  insteadOfKey: 'a payment specifies its account in the value',
   readOnly: ['list-charges'],
   shapes: {
     charge: {

@@ -93,7 +93,7 @@ function readSteps(history: History): readonly Operation[] {
   // A history from elsewhere may consist of steps alone.
   if (stray === undefined || holders.size === 0) return steps;
   throw new InvalidTestError(
-    `${stray.process} recorded the effect held for the unknown holder ${show(stray.value)}; call recordEffect('held', holder) with the holder that hold() receives`,
+    `${stray.process} recorded the "held" effect for the unknown holder ${show(stray.value)}; call recordEffect('held', holder) with the holder that hold() receives`,
   );
 }
 
@@ -112,12 +112,12 @@ function boundedHolders(permits: number, toleranceMillis: number, toleratedSteps
     sentence`${cite.value(first.value)} on ${cite.node(first.process)} from ${cite.time(first.time)} to ${cite.time(last.time)}${cite.entries(...new Set([first, confirmed, last]))}`;
   return {
     name: 'bounded-holders',
-    promise: `At most ${permits} hold a permit at a time, and a holder that loses it stops within ${toleranceMillis} ms of running time.`,
+    promise: `The number of concurrent holders never exceeds ${permits}, and a holder that loses its permit stops within ${toleranceMillis} ms of running time.`,
     evidence: 'white-box',
     parameters: { permits, toleranceMicros: toleranceMillis * MICROS_PER_MILLI },
     fields: ['final?'],
     isPrefixClosed: true,
-    anomalies: { 'too-many-holders': 'More holders worked at the same time than there are permits.' },
+    anomalies: { 'too-many-holders': 'More holders were working at the same time than there are permits.' },
     check(history) {
       const steps = readSteps(history);
       const tenures = [...groupBy(steps, ({ process, value }) => canonicalText([process, value])).values()].flatMap(
@@ -132,11 +132,13 @@ function boundedHolders(permits: number, toleranceMillis: number, toleratedSteps
           findings.add(
             'too-many-holders',
             () =>
-              sentence`At ${cite.time(tenure.first.time)}, ${holders.length} holders shared ${cite.count(permits, 'permit')}, and each went on for at least ${cite.duration(toleranceMillis * MICROS_PER_MILLI)}: ${cite.list(holders.map(describe))}.`,
+              sentence`At ${cite.time(tenure.first.time)}, ${holders.length} holders shared ${cite.count(permits, 'permit')}, and each kept working for at least ${cite.duration(toleranceMillis * MICROS_PER_MILLI)}: ${cite.list(holders.map(describe))}.`,
           );
       }
       const untested =
-        steps.length === 0 ? 'no process recorded the effect held' : 'too few holders outlasted the tolerance';
+        steps.length === 0
+          ? 'no process recorded the "held" effect'
+          : 'too few holders kept their permit for longer than the tolerance';
       return verdictOf(findings.all(), { holders: tenures.length }, tenures.length > permits ? undefined : untested);
     },
   };

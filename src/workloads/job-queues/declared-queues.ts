@@ -12,11 +12,11 @@ const isPattern = (value: unknown): value is RegExp => value instanceof RegExp &
 
 const NAMES: Rule = ['a list of names', (value) => Array.isArray(value) && value.every(isName)];
 const PATTERNS: Rule = [
-  'a list of regular expressions without the flags g and y',
+  'a list of regular expressions without the g or y flag',
   (value) => Array.isArray(value) && value.every(isPattern),
 ];
 const FINDER: Rule = [
-  'a regular expression with a group',
+  'a regular expression with a capture group',
   (value) => isPattern(value) && new RegExp(`${value.source}|`).exec('')!.length > 1,
 ];
 
@@ -58,7 +58,7 @@ export function completeQueue(place: string, declared: JobQueue): JobQueue {
   const queue = { ...KNOWN_QUEUES.find(({ name }) => name === declared.name), ...declared };
   if (!queue.jobs?.length) {
     const known = KNOWN_QUEUES.map(({ name }) => name).join(', ');
-    throw new TypeError(`${place} needs "jobs", so that a lost job is found, or the name of a known queue: ${known}.`);
+    throw new TypeError(`${place} needs "jobs" (to detect lost jobs) or the name of a known queue: ${known}.`);
   }
   if ((queue.prefix ?? queue.signature) === undefined) throw new TypeError(`${place} needs a "prefix".`);
   return queue;

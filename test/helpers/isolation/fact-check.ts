@@ -117,7 +117,7 @@ export function findFalseClaim(history: History, text: string, anomaly?: Anomaly
     [String.raw`T(\d+) began only after T(\d+) had completed`, (b, a) => precedes(a, b)],
     [String.raw`T(\d+)'s [^,]*, which was acknowledged before T(\d+) began`, precedes],
     [
-      String.raw`T(\d+)'s append of (\d+) to key (\w+) was acknowledged and then lost: T\d+ read key \w+ as \[([^\]]*)\], which lacks it but includes the later append of (\d+)`,
+      String.raw`T(\d+)'s append of (\d+) to key (\w+) was acknowledged and then lost: T\d+ read key \w+ as \[([^\]]*)\], which omits that element but includes the later append of (\d+)`,
       (t, value, key, list, later) => {
         const writer = history.invocations.find(({ invoke }) =>
           (invoke.value as readonly Step[]).some(writes(key, later)),

@@ -158,7 +158,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     ],
     [
       ['check', 'h.jsonl', '--workload', 'bank', '--initial', '["a"]'],
-      'invalid initial balances ["a"]; expected {"account": integer, …}, or state only their sum with --total (`total`)',
+      'invalid initial balances ["a"]; expected {"account": integer, …}, or specify only their sum with --total (`total`)',
     ],
     [
       ['check', 'h.jsonl', '--spec', 'set', '--initial', '{'],

@@ -15,7 +15,7 @@ test('a sequence moves only after its first use or near another, in whole increm
     async (id, next) => moves.set(id, next).has(id),
   );
   await sequences.update({ low: '2', narrow: '3', near: '17', idle: '4', far: '901' });
-  expect(sequences.drawn.join(' ')).toBe('1,1 2,2 3,10 900,900');
+  expect(sequences.issuedRanges.join(' ')).toBe('1,1 2,2 3,10 900,900');
   expect([...moves.keys()]).toEqual(['low', 'near', 'far']);
   const positions = { low: String(moves.get('near')! - 1n), far: String(moves.get('far')! + 1n) };
   moves.clear();
@@ -23,5 +23,5 @@ test('a sequence moves only after its first use or near another, in whole increm
   expect([...moves.keys()]).toEqual(['near']);
   expect(moves.get('near')! % 7n).toBe(3n);
   await sequences.update(positions);
-  expect(sequences.drawn).toEqual([]);
+  expect(sequences.issuedRanges).toEqual([]);
 });

@@ -5,9 +5,9 @@ const pay = () => Promise.resolve();
 const reason = 'harmless';
 
 test.for<[unknown, string]>([
-  [undefined, 'operations by name'],
-  [{}, 'operations by name'],
-  [[pay], 'operations by name'],
+  [undefined, 'named operations'],
+  [{}, 'named operations'],
+  [[pay], 'named operations'],
   [{ pay: '/pay' }, '"pay" must be a function'],
 ])('refuses the operations %j', ([operations, message]) => {
   expect(() => atomic(operations as never)).toThrow(message);
@@ -21,12 +21,12 @@ test.for<[unknown, string]>([
   [{ repairMillis: '5s' }, 'positive integer'],
   [{ accept: [{ damage: 'missing', reason }] }, 'unknown damage'],
   [{ reset: true }, 'must be a function'],
-  [{ accept: ['log'] }, 'accept[0] of workloads.atomic() must be like'],
-  [{ accept: [null] }, 'accept[0] of workloads.atomic() must be like'],
+  [{ accept: ['log'] }, 'accept[0] of workloads.atomic() must be an object such as'],
+  [{ accept: [null] }, 'accept[0] of workloads.atomic() must be an object such as'],
   [{ accept: [{ table: 'log', reason: ' ' }] }, 'needs a "reason"'],
   [{ accept: [{ reason }] }, 'needs "operations", "table", "column" or "damage"'],
   [{ accept: [{ table: 'log', columns: ['n'], reason }] }, 'columns'],
-  [{ accept: [{ table: ['log'], reason }] }, 'one name'],
+  [{ accept: [{ table: ['log'], reason }] }, 'a single name'],
   [{ accept: [{ operations: [], reason }] }, 'two or three "operations"'],
   [{ accept: [{ operations: ['pay', 'pai'], reason }] }, 'unknown operation "pai"'],
 ])('refuses the options %j', ([options, message]) => {

@@ -29,6 +29,8 @@ export function describeNeverFailed(calls: readonly CallCount[] = []): readonly 
   if (never.length === 0) return [];
   const shown = never.slice(0, CALLS_SHOWN).map(({ from, call }) => `"${clipped(call, MAX_SHOWN_LENGTH)}" of ${from}`);
   const rest =
-    never.length > CALLS_SHOWN ? `, and ${never.length - CALLS_SHOWN} more (see --json, or the report of --out)` : '';
+    never.length > CALLS_SHOWN
+      ? `, and ${never.length - CALLS_SHOWN} more (see --json, or the report that --out writes)`
+      : '';
   return [`${never.length} of ${countOf(calls.length, 'distinct call')} never failed: ${shown.join(', ')}${rest}`];
 }

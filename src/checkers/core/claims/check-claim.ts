@@ -58,7 +58,7 @@ function requireVerdict({ name }: Guarantee, verdict: Verdict): Verdict {
   const isKnown = kind === 'holds' || kind === 'violated' || kind === 'unknown' || kind === 'vacuous';
   if (isKnown && hasAnomalies === (kind === 'violated') && typeof exercised === 'object') return verdict;
   throw new TypeError(
-    `the check of guarantee ${name} returned ${show(verdict)}; expected a verdict such as verdictOf(anomalies, exercised), which has anomalies exactly if it is "violated"`,
+    `the checker for guarantee ${name} returned ${show(verdict)}; expected a verdict such as verdictOf(anomalies, exercised), with anomalies if and only if the verdict is "violated"`,
   );
 }
 

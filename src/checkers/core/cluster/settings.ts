@@ -14,7 +14,7 @@ export function plannedSetting(history: History, name: string, absent?: number):
   const value: unknown = Reflect.get(Object(recorded?.['settings']), name) ?? absent;
   if (typeof value === 'number') return value;
   const found = value === undefined ? 'it is missing' : `found ${show(value)}`;
-  throw new HistoryError(`expected a number for the setting ${name} in the event topology, but ${found}`, {
+  throw new HistoryError(`expected a number for the setting ${name} in the topology event, but ${found}`, {
     ...(recorded && { operation: recorded.index }),
     field: 'settings',
   });

@@ -30,7 +30,9 @@ export function createMonitor(
 ): Monitor<OperationRecord> {
   const { name, online } = 'spec' in checked ? linearizable(checked) : checked;
   if (online === undefined)
-    throw new TypeError(`the guarantee ${name} needs the whole history; record it and call the guarantee's check`);
+    throw new TypeError(
+      `the guarantee ${name} needs the whole history, so it cannot be monitored. Record the history and pass it to the guarantee's check()`,
+    );
   const monitor = new OperationMonitor(online.start());
   const intake = new Intake({ renumber: true, independent: false });
   return {

@@ -2,7 +2,7 @@ import type { Invocation } from '../../../history/history.ts';
 
 /** The hint for a violation that rests on final reads in a history without marks. */
 export const HINT_ON_FINAL =
-  'no read is marked `final?`, so the last reads count as final; if replicas may lag, end the test with marked reads after they have caught up';
+  'no read is marked `final?`, so the last reads count as final. If replicas may lag, end the test with marked reads after the replicas have caught up';
 
 /** Whether an operation is marked `final?`, Jepsen's flag for reads that follow the recovery from all faults. */
 export function isMarkedFinal({ invoke, completion }: Invocation): boolean {

@@ -12,7 +12,7 @@ import { isEmpty, type ResultPart } from './signatures.ts';
 type PartsOf = (call: Invocation) => readonly ResultPart[];
 
 export const MALFORMED_RESULTS = { 'malformed-result': 'An operation succeeded with a malformed result.' };
-const HINT = 'to check the other operations, record those with a malformed result as info';
+const HINT = 'to check the other operations, record each operation that has a malformed result as info';
 
 /**
  * The same guarantee, but violated by a malformed result if another result of its kind is well formed. Online, that must

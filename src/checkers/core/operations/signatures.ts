@@ -91,12 +91,12 @@ export function findInvalidValue(
   if (result === undefined) return undefined;
   if (shape?.result?.fits(result) === false) return invalid('result', result, `${f} returns ${shape.result.expected}`);
   if (result === false && argument !== false && returnsNothing?.includes(f) === true)
-    return invalid('result', result, `ok means that the ${f} took effect; record one that was refused as fail`);
+    return invalid('result', result, `ok means that the ${f} took effect. If it was refused, record it as fail`);
   if (shape?.repeats?.(argument, result) === false)
     return invalid(
       'result',
       result,
-      `it does not fit the argument ${show(argument)}${shape.result ? `; ${f} returns ${shape.result.expected}` : ''}`,
+      `it does not match the argument ${show(argument)}${shape.result ? `; ${f} returns ${shape.result.expected}` : ''}`,
     );
   return undefined;
 }
@@ -104,7 +104,7 @@ export function findInvalidValue(
 function adviceOnKey(argument: unknown): string {
   if (isPair(argument) && isEmpty(argument[1])) return 'if values are [key, value], use --independent (`independent`)';
   return typeof argument === 'string'
-    ? 'record null, and the name of an object in the field "key"'
+    ? 'record null, and put the object\'s name in the "key" field'
     : 'record null if it does not affect the result';
 }
 
@@ -136,13 +136,10 @@ export function describeUncheckedResult(f: string): string {
 
 /** The error for an operation without a `key` in a history whose other operations have one. */
 export function missingKey(operation: number): HistoryError {
-  return new HistoryError(
-    'is missing, although other operations have one; name the object of each operation, or of none',
-    {
-      operation,
-      field: 'key',
-    },
-  );
+  return new HistoryError('is missing, although other operations have a key. Set a key on every operation or on none', {
+    operation,
+    field: 'key',
+  });
 }
 
 /** Returns a function that takes the key of each invocation, and throws {@link missingKey} if only some have one. */

@@ -26,8 +26,8 @@ export function withoutUnsentEffects(guarantee: Guarantee, singleRequests: boole
   if (singleRequests === false) return guarantee;
   const advice =
     singleRequests === true
-      ? "throw the connection's error, or make it the cause of yours; set singleRequests to false if requests are queued"
-      : 'set singleRequests to true if each client function sends only one request and none is sent after its error, otherwise to false';
+      ? 'rethrow the connection error, or set it as the cause of your own error. If requests are queued, set singleRequests to false'
+      : 'set singleRequests to true if each client function sends only one request and never sends it after throwing. Otherwise, set it to false';
   return {
     ...guarantee,
     check(history): Verdict {

@@ -57,7 +57,7 @@ export function explainSources(
       ...sentence`${introduceStep(transactions, read)}, but each of the ${cite.count(cases.length, 'version')} that it may have seen leads to a contradiction`,
       headline: isCommon
         ? headline
-        : sentence`No order of the transactions explains that ${ownerOf(transactions, informative)} ${describeStep(transactions, informative)}.`,
+        : sentence`No order of the transactions explains why ${ownerOf(transactions, informative)} ${describeStep(transactions, informative)}.`,
       operations,
       steps: ends
         .slice(0, SHOWN_CASES)
@@ -94,7 +94,7 @@ function explainValue({ versions, scope, ignored = new Set() }: SourceQuestion, 
     introduceStep(transactions, read),
     ...reads.slice(1).map((one) => describeStep(transactions, one)),
   ]);
-  return { kind: NO_SOURCE, ...sentence`${steps}, but no write or increment can have left the key in that state` };
+  return { kind: NO_SOURCE, ...sentence`${steps}, but no write or increment could have left the key in that state` };
 }
 
 /**

@@ -45,7 +45,7 @@ export function findImpossibleReads(versions: Versions, findings: Findings): voi
       findings.add(
         'thin-air',
         () =>
-          sentence`${introduceStep(transactions, read)}, but no write or increment can have left the key in that state`,
+          sentence`${introduceStep(transactions, read)}, but no write or increment could have left the key in that state`,
       );
     else findings.add('thin-air', () => describeThinAir(transactions, read, result));
   }

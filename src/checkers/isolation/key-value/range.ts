@@ -3,7 +3,7 @@ import { areComparable, compare } from './values.ts';
 
 export const RANGE_FORM: string =
   '["range", from, to, [[key, value], …], limit] with from ≤ to; bounds and keys are all numbers, strings or lists of these, and ' +
-  'a bound of null is none. The limit is optional: a positive integer, or {"limit": n, "reverse": true} for a descending scan';
+  'a null bound means unbounded. The limit is optional: a positive integer, or {"limit": n, "reverse": true} for a descending scan';
 
 /** The request of a step `["range", from, to, rows, options]`. A bound of null is none. */
 export interface Range {

@@ -47,7 +47,7 @@ export function readKeyValues(history: History, initial?: InitialValues): Transa
     ...transactions,
     assumed: [
       ...new Set([
-        ...(includesEnd ? ['ranges include their end, since one returned it'] : []),
+        ...(includesEnd ? ['ranges include their upper bound, because a range query returned that key'] : []),
         ...transactions.assumed,
         ...uncheckedResults(history, steps),
       ]),
@@ -124,7 +124,10 @@ function assertSameSteps(
   if (requested === undefined || requested.length === 0) return;
   const place = { operation, field: 'value' };
   if (requested.length !== done.length)
-    throw new HistoryError(`the completion has ${done.length} steps, its invocation ${requested.length}`, place);
+    throw new HistoryError(
+      `the completion has ${done.length} steps, but its invocation has ${requested.length}`,
+      place,
+    );
   const other = done.findIndex((step, i) => !isSameRequest(step, requested[i]!));
   if (other === -1) return;
   throw new HistoryError(

@@ -89,9 +89,9 @@ export function describePlainly(violation: DescribedCore): Sentence | undefined 
     case 'out-of-order': {
       const above = updates.find((call) => fOf(call) === 'push');
       if (above !== undefined)
-        return sentence`${name(wrong)} is out of order: the item of ${name(above)} was still above it`;
+        return sentence`${name(wrong)} is out of order: the item from ${name(above)} was still above it`;
       const first = updates.findLast((call) => fOf(call) === 'enqueue');
-      return first && sentence`${name(wrong)} is out of order: the item of ${name(first)} was still ahead of it`;
+      return first && sentence`${name(wrong)} is out of order: the item from ${name(first)} was still ahead of it`;
     }
     case 'release-without-hold':
       return sentence`${name(wrong)} was acknowledged, although its client did not hold the lock`;

@@ -92,7 +92,7 @@ export function explainCore(
         : sentence`${name(position)} is still pending`;
     if (left.length === 0) steps.push(sentence`${pending}, but must already have taken effect`);
     else if (after.size === 0) steps.push(sentence`${pending}, but is impossible here too`);
-    else steps.push(sentence`${pending}, and leads to ${shown([...after])}, which does not help`);
+    else steps.push(sentence`${pending}, and leads to ${shown([...after])}, which does not explain the result either`);
   });
   steps.push(...describeSpent(subhistory, citeRow, table, calls[failing]!.klass, states));
   const previous = rank > 0 ? name(returns[rank - 1]!) : windowStart;

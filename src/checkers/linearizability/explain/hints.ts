@@ -61,7 +61,7 @@ function gapHint({ fNames, f, type, value, values }: Columns): string | undefine
     if (!isInteger(version)) continue;
     if (type[position] === INVOKE && f[position] === put) possible.add(version).add(add(version, 1));
     else if (type[position] === OK && !possible.has(version))
-      return 'this spec expects each put to add 1 to the version; if versions have gaps, use the spec versioned-register';
+      return 'this spec expects each put to add 1 to the version. If versions have gaps, use the versioned-register spec';
   }
   return undefined;
 }

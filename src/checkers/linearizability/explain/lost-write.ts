@@ -75,7 +75,7 @@ export function describeLoss(loss: Loss, cite: CiteRow, read: number, update: nu
   const lost = sentence`${cite(update)} was acknowledged and then lost: ${cite(read)}`;
   if (loss.kind === 'persistent') return sentence`${lost} missed it, and so did every later read`;
   const other = loss.row === read ? sentence`` : sentence` missed it, and ${cite(loss.row)}`;
-  return sentence`${lost}${other} was applied to a state without it`;
+  return sentence`${lost}${other} was applied to a state without that update`;
 }
 
 /** The state that a read returned, or that a successful `cas` found. */

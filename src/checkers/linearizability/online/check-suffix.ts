@@ -11,7 +11,7 @@ import type { ObjectRules, OnlineOptions } from './object-rules.ts';
 import type { Cut, TrackedCall } from './tracked-call.ts';
 
 const HINT_ON_SUFFIX =
-  'older operations were no longer in memory; for an explanation that can cite them, save the history and check the file';
+  'older operations were no longer in memory. For an explanation that includes them, save the history and check the file';
 
 /**
  * Checks the calls on one object after a cut with the offline checker. If the calls before the cut are linearizable,

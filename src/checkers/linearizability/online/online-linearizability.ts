@@ -17,7 +17,7 @@ import { type ObjectRules, objectRules, type OnlineOptions } from './object-rule
 import { RecentCalls } from './recent-calls.ts';
 import type { TrackedCall } from './tracked-call.ts';
 
-const HINT_ON_UNKNOWN = '; a check of the saved history may decide it';
+const HINT_ON_UNKNOWN = '; checking the saved history may produce a verdict';
 
 /** Linearizability as an online check (see `ObjectMonitor`). */
 export function onlineLinearizability(options: OnlineOptions): OnlineCheck {

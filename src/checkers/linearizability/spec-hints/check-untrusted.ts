@@ -32,7 +32,7 @@ export function checkUntrusted(
     // A malformed hint causes a TypeError. If `step` caused it instead, it recurs without the hints.
     if (!(error instanceof HintError || (error instanceof TypeError && hints !== ''))) throw error;
     const identity = 'step compares objects by identity (use symbols or strings as markers)';
-    const suspects = hints === '' ? identity : `a hint is false (check ${hints}), or ${identity}`;
+    const suspects = hints === '' ? identity : `a hint is wrong (check ${hints}), or ${identity}`;
     const contradiction = error instanceof HintError && (error.isSpecific ? error.problem : `${suspects}.`);
     const cause = contradiction || `a hint is malformed (check ${hints}): ${error.message}.`;
     return {

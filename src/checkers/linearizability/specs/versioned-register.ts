@@ -16,7 +16,7 @@ const isCondition = (value: unknown): boolean => value === null || isVersion(val
 
 /** A value with its version. */
 export const versioned: Shape = {
-  expected: 'a pair [version, value] whose version is a non-negative integer (for ETags, use the spec object-store)',
+  expected: 'a pair [version, value] whose version is a non-negative integer (for ETags, use the object-store spec)',
   fits: (value) => isPair(value) && isVersion(value[0]),
 };
 

@@ -18,11 +18,11 @@ import { commandsOf, readWorkflows, type WorkflowEvent } from './workflow-histor
 export const TRUTHFUL_REPLIES: Guarantee = {
   name: 'truthful-replies',
   promise:
-    'A history has only the starts, signals and cancellations that clients sent. Later reads show every accepted one, and the reason for every rejection.',
+    'A history contains only the starts, signals and cancellations that clients sent. Later reads show every accepted request and the reason for every rejection.',
   evidence: 'black-box',
   isPrefixClosed: true,
   anomalies: {
-    'unrecorded-request': 'A request was accepted, but a later read of the history lacks it.',
+    'unrecorded-request': 'A request was accepted, but is missing from a later read of the history.',
     'unfounded-rejection': 'A request was rejected for a reason that the history contradicts.',
     'phantom-event': 'A history has a start, signal or cancellation that no client sent.',
   },

@@ -27,9 +27,9 @@ export function workflowProgress(grace: Grace): Guarantee {
     evidence: 'black-box',
     parameters: grace,
     anomalies: {
-      'stuck-activity': 'A workflow was still waiting for an activity long after the recovery.',
+      'stuck-activity': 'A workflow was still waiting for an activity long after recovery.',
       'late-activity': 'An activity completed long after both its start and the recovery.',
-      'stuck-decision': 'Workflow code had not handled an event long after the recovery.',
+      'stuck-decision': 'Workflow code had not handled an event long after recovery.',
     },
     check: (history) => checkWorkflowProgress(history, grace),
   };
@@ -48,7 +48,7 @@ function checkWorkflowProgress(history: History, grace: Grace): Verdict {
     const report = (kind: string, found: Sentence): void =>
       findings.add(
         kind,
-        () => sentence`${read} found ${found}, more than ${cite.duration(grace.graceMicros)} after the recovery.`,
+        () => sentence`${read} found ${found}, more than ${cite.duration(grace.graceMicros)} after recovery.`,
       );
     const runs = runsOf(events);
     for (const [from, until] of runs.flatMap(completedIn))

@@ -150,7 +150,7 @@ function describeResurrected({ operation, siblings }: SiblingsRead, undone: Put)
   );
   return {
     kind: 'resurrected-value',
-    ...sentence`${undone.operation} replaced ${value} and was acknowledged, but ${operation} still returned that value after the recovery.`,
+    ...sentence`${undone.operation} replaced ${value} and was acknowledged, but ${operation} still returned that value after recovery.`,
   };
 }
 

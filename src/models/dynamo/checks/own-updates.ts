@@ -19,7 +19,7 @@ import { type CartItem, readCartItems, readCartViews, readPuts, readSiblings, se
 /** The guarantee that R + W > N provides while every quorum consists of owners of the key. */
 export const READ_YOUR_WRITES: Guarantee = {
   name: 'read-your-writes',
-  promise: 'Until the first failure, and again after the recovery, a client reads its own acknowledged updates.',
+  promise: 'Until the first failure, and again after recovery, a client reads its own acknowledged updates.',
   evidence: 'black-box',
   anomalies: { 'missed-own-update': 'A read missed an update by the same client, although no fault was active.' },
   check(history) {

@@ -12,9 +12,9 @@ import {
 export const COHERENT_ZONES: Guarantee = {
   name: 'coherent-zones',
   property: { name: 'convergence', of: 'cached values' },
-  promise: 'After the recovery, no two copies of a cache have different values for a key, although some may have none.',
+  promise: 'After recovery, no two copies of a cache have different values for a key, although some may have none.',
   evidence: 'white-box',
-  anomalies: { 'incoherent-copies': 'Two copies of a cache still had different values for a key after the recovery.' },
+  anomalies: { 'incoherent-copies': 'Two copies of a cache still had different values for a key after recovery.' },
   check: (history) =>
     checkConvergence(history, {
       operations: false,

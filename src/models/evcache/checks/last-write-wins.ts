@@ -24,10 +24,10 @@ import { readHits } from './hits.ts';
 export function lastWriteWins(parameters: { readonly clockErrorMicros: number }): Guarantee {
   return {
     name: 'last-write-wins',
-    promise: 'After the recovery, no read returns a value that an acknowledged update has replaced.',
+    promise: 'After recovery, no read returns a value that an acknowledged update has replaced.',
     evidence: 'black-box',
     parameters,
-    anomalies: { 'replaced-value': 'A read after the recovery returned a value that had been replaced or deleted.' },
+    anomalies: { 'replaced-value': 'A read after recovery returned a value that had been replaced or deleted.' },
     check: (history) => check(history, parameters.clockErrorMicros),
   };
 }

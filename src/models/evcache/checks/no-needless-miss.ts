@@ -45,7 +45,7 @@ export function noNeedlessMiss(tolerances: MissTolerances): Guarantee {
       'single-copy':
         'A write was acknowledged although at most one zone could have stored it, so a failure of that zone would lose it.',
       'needless-refusal': 'A server refused a write, although no fault had recently delayed its syncs.',
-      'cold-zone': 'A zone still lacked an entry after the recovery.',
+      'cold-zone': 'A zone still lacked an entry after recovery.',
     },
     check: (history) => check(history, tolerances),
   };
@@ -243,7 +243,7 @@ function checkZones(
       findings.add(
         'cold-zone',
         () =>
-          sentence`Zone ${String(zone)} had no entry for ${cite.key(key)} after the recovery${cite.entries(...reports)}, although ${put} was acknowledged.`,
+          sentence`Zone ${String(zone)} had no entry for ${cite.key(key)} after recovery${cite.entries(...reports)}, although ${put} was acknowledged.`,
       );
     }
   }

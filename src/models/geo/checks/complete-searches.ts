@@ -27,11 +27,11 @@ export function completeSearches(limits: Limits): Guarantee {
   return {
     name: 'complete-searches',
     promise:
-      'In the absence of faults, a search reads every quarter around the rider, also during handovers. Only an overloaded server repeats answers.',
+      'In the absence of faults, a search reads every quarter around the rider, even during handovers. Only an overloaded server repeats answers.',
     evidence: 'black-box',
     parameters: limits,
     anomalies: {
-      'partial-answer': 'A search lacked some quarters, although no server or link had recently failed.',
+      'partial-answer': 'A search missed some quarters, although no server or link had recently failed.',
       'needless-repeat': 'A server repeated an earlier answer, although it was not overloaded.',
     },
     check: (history) => check(history, limits),
@@ -60,7 +60,7 @@ function check(history: History, { aftermathMicros, searchesAtOnce }: Limits): V
       findings.add(
         'partial-answer',
         () =>
-          sentence`${invocation} lacked some quarters, although no fault had been active for ${cite.duration(aftermathMicros)}.`,
+          sentence`${invocation} missed some quarters, although no fault had been active for ${cite.duration(aftermathMicros)}.`,
       );
     if (isStale && isFaultFree(invocation) && !isOverloaded(invocation))
       findings.add(

@@ -21,12 +21,12 @@ import { readLookups } from './index-answers.ts';
 export const CURRENT_MAPS: Guarantee = {
   name: 'current-maps',
   promise:
-    'Neither a server nor an app goes back to an older map, and no app draws a malformed one. After the recovery, all have the newest.',
+    'Servers and apps never go back to an older map, and no app displays a malformed map. After recovery, they all have the newest map.',
   evidence: 'black-box',
   anomalies: {
     'older-map': 'A server or an app used an older map than before.',
-    'outdated-map': 'A server or an app still used an old map after the recovery.',
-    'malformed-map': 'An app drew malformed map data.',
+    'outdated-map': 'A server or an app still used an old map after recovery.',
+    'malformed-map': 'An app displayed malformed map data.',
   },
   check: checkCurrentMaps,
 };

@@ -21,13 +21,13 @@ import {
 export const DURABLE_BOOKINGS: Guarantee = {
   name: 'durable-bookings',
   promise:
-    'A booked trip is listed once: immediately by the server that booked it, and after the recovery by all. A refused trip is never listed.',
+    'A booked trip is listed once: immediately by the server that booked it, and after recovery by every server. A refused trip is never listed.',
   evidence: 'black-box',
   anomalies: {
     'lost-booking': 'A server did not list a trip that was booked.',
     'phantom-booking': 'A server listed a trip that was refused, or never requested with that route.',
     'duplicate-booking': 'A server listed a trip twice.',
-    'diverged-bookings': 'Two servers listed different trips after the recovery.',
+    'diverged-bookings': 'Two servers listed different trips after recovery.',
   },
   check: checkDurableBookings,
 };

@@ -24,7 +24,7 @@ export function exactGeometry(parameters: { readonly toleranceMeters: number }):
   return {
     name: 'exact-geometry',
     promise:
-      'Only valid coordinates are accepted. A search returns no driver beyond its radius and, after the recovery, every driver within it.',
+      'Only valid coordinates are accepted. A search returns no driver beyond its radius and, after recovery, every driver within it.',
     evidence: 'black-box',
     parameters,
     anomalies: {

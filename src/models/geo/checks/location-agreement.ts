@@ -28,7 +28,7 @@ export const LOCATION_AGREEMENT: Guarantee = {
     'lost-location': 'An index lacks a location that a server had acknowledged.',
     'stale-location': 'An index lists a driver at a location that the driver had left.',
     'diverged-indexes': 'The indexes of two regions have different locations for a driver.',
-    'unfinished-work': 'A server still had reports to deliver or quarters to hand over after the recovery.',
+    'unfinished-work': 'A server still had reports to deliver or quarters to hand over after recovery.',
   },
   check: checkLocationAgreement,
 };
@@ -68,7 +68,7 @@ function checkLocationAgreement(history: History): Verdict {
       findings.add(
         'unfinished-work',
         () =>
-          sentence`After the recovery, ${serverOf(source)} had reports for ${cite.count(undelivered, 'quarter')} to deliver, and ${cite.count(unmoved, 'handover')} to complete.`,
+          sentence`After recovery, ${serverOf(source)} had reports for ${cite.count(undelivered, 'quarter')} to deliver, and ${cite.count(unmoved, 'handover')} to complete.`,
       );
   const exercised = { indexes: indexes.length, quarters: quarters.length, drivers: reports?.size ?? 0 };
   const isIdle = exercised.indexes === 0 || exercised.quarters + exercised.drivers === 0;
@@ -100,9 +100,9 @@ function checkDriver(driver: string, reports: readonly Report[], indexes: readon
         version === undefined ? 'lost-location' : 'stale-location',
         () => sentence`${last.invocation} was acknowledged, but ${stateOf(index)}.`,
       );
-    else if (more.length > 0) findings.add('stale-location', () => sentence`After the recovery, ${stateOf(index)}.`);
+    else if (more.length > 0) findings.add('stale-location', () => sentence`After recovery, ${stateOf(index)}.`);
     else if (version !== versionsIn(first)[0])
-      findings.add('diverged-indexes', () => sentence`After the recovery, ${stateOf(first)}, but ${stateOf(index)}.`);
+      findings.add('diverged-indexes', () => sentence`After recovery, ${stateOf(first)}, but ${stateOf(index)}.`);
   }
 }
 

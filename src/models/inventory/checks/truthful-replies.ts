@@ -25,13 +25,13 @@ type Clocks = {
 export function truthfulReplies(clocks: Clocks): Guarantee {
   return {
     name: 'truthful-replies',
-    promise: 'A request is rejected only for a reason that is true, and replies state the true units and expiry.',
+    promise: 'A request is rejected only for a valid reason, and replies report the correct units and expiry.',
     evidence: 'white-box',
     parameters: clocks,
     anomalies: {
       'false-rejection':
         'A request was rejected for a reason that cannot have been true, such as "sold out" with enough units.',
-      'wrong-reply': 'A reply states another expiry, number of units or stock than the true one.',
+      'wrong-reply': 'A reply reports the wrong expiry, number of units or stock.',
     },
     check: (history) => check(history, clocks),
   };

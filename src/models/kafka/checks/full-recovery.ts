@@ -43,7 +43,7 @@ export function fullRecovery({ inputs, segmentRecords }: RecoveryOptions): Guara
   return {
     name: 'full-recovery',
     promise:
-      'After the recovery, all replicas are in sync under their preferred leader, retention has removed old records, ' +
+      'After recovery, all replicas are in sync under their preferred leader, retention has removed old records, ' +
       'and workers process every order.',
     evidence: 'white-box',
     parameters: { segmentRecords },

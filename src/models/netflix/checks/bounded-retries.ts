@@ -26,7 +26,7 @@ export function boundedRetries(budget: RetryBudget): Guarantee {
     parameters: budget,
     anomalies: {
       'retry-storm': 'A caller exceeded its retry budget, which multiplies the load on a failing service.',
-      'too-many-attempts': 'A call was sent more often than the limit.',
+      'too-many-attempts': 'A call was sent more often than the limit allows.',
     },
     check: (history) => check(history, budget),
   };

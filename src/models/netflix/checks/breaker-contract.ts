@@ -24,15 +24,15 @@ export function breakerContract(threshold: OutageThreshold): Guarantee {
   return {
     name: 'breaker-contract',
     promise:
-      'A failing service gets only single probes, with pauses between them, until one succeeds. A working one gets every call, up to a limit of concurrent calls.',
+      'A failing service gets only single probes, with pauses between them, until one succeeds. A healthy service gets every call, up to a concurrency limit.',
     evidence: 'white-box',
     parameters: threshold,
     anomalies: {
-      'admitted-while-open': 'A failing service got a call without the pause before a probe.',
+      'admitted-while-open': 'A failing service was called without the required pause before a probe.',
       'second-probe': 'A failing service got another call during a probe.',
       'refused-while-closed': 'A call was not sent, although too few calls had failed.',
       'stuck-open': 'A call was not sent, although a probe was due.',
-      'bulkhead-exceeded': 'A service got more concurrent calls from one caller than the limit.',
+      'bulkhead-exceeded': 'A caller exceeded its limit on concurrent calls to a service.',
     },
     check: (history) => check(history, threshold),
   };
@@ -46,7 +46,7 @@ const REASONS = {
   'second-probe': sentence`the probe was still pending`,
   'refused-while-closed': sentence`too few calls had failed to open the breaker`,
   'stuck-open': sentence`the breaker should have admitted it as a probe`,
-  'bulkhead-exceeded': sentence`the limit of concurrent calls was reached`,
+  'bulkhead-exceeded': sentence`the concurrency limit was reached`,
 } satisfies Record<string, Sentence>;
 
 /**

@@ -29,7 +29,7 @@ export function fallbacksEnd(limits: RecoveryLimits): Guarantee {
   return {
     name: 'fallbacks-end',
     promise:
-      'After the recovery, devices return to their local gateway, home pages are personalized, and playback uses current records.',
+      'After recovery, devices return to their local gateway, home pages are personalized, and playback uses current records.',
     evidence: 'black-box',
     parameters: limits,
     anomalies: {
@@ -68,10 +68,7 @@ function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }:
       const { isDegraded, plan } = resultOf(play);
       const missed = due.find((write) => Number(valueOf(write)['version']) > Number(plan));
       if (isDegraded === true)
-        findings.add(
-          'lasting-fallback',
-          () => sentence`${play} got a fallback after the recovery, and after ${first}.`,
-        );
+        findings.add('lasting-fallback', () => sentence`${play} got a fallback after recovery, and after ${first}.`);
       else if (missed !== undefined)
         findings.add('outdated-plan', () => sentence`${play} missed ${missed}, even after ${first}.`);
     }
@@ -94,6 +91,6 @@ function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }:
     if (own.length > 1 && !misconfigured.includes(home) && own.every((play) => resultOf(play)['node'] !== home))
       findings.add('lasting-evacuation', () => sentence`${own.at(-1)!} still went to a remote gateway.`);
   }
-  const reason = repeatedPlays === 0 ? 'no title was played twice at a gateway after the recovery' : undefined;
+  const reason = repeatedPlays === 0 ? 'no title was played twice at a gateway after recovery' : undefined;
   return verdictOf(findings.all(), { repeatedPlays }, reason);
 }

@@ -19,10 +19,10 @@ export const LOCAL_QUORUM: Guarantee = {
   ...boundedStaleness(regionalVersions),
   name: 'local-quorum',
   property: { name: 'convergence', of: 'user records' },
-  promise: 'A region immediately reads its own acknowledged writes, and eventually those of every region.',
+  promise: 'A region immediately reads its own acknowledged writes, and eventually the writes from every other region.',
   anomalies: {
     'stale-in-region': 'A region returned an older record than one that it had acknowledged.',
-    'not-replicated': 'A region still lacked an acknowledged record after the recovery.',
+    'not-replicated': 'A region still lacked an acknowledged record after recovery.',
   },
 };
 

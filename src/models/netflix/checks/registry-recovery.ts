@@ -14,9 +14,9 @@ import {
 /** Clients can't see a violation: a registry in which all leases have expired lists every instance, dead or alive. */
 export const REGISTRY_RECOVERY: Guarantee = {
   name: 'registry-recovery',
-  promise: 'After the recovery, every instance has a lease in the registries of its region again.',
+  promise: 'After recovery, every instance has a lease in the registries of its region again.',
   evidence: 'white-box',
-  anomalies: { 'expired-instance': 'A registry had no lease of a running instance after the recovery time.' },
+  anomalies: { 'expired-instance': 'A registry had no lease for a running instance after the recovery time.' },
   check,
 };
 
@@ -30,7 +30,7 @@ function check(history: History): Verdict {
       findings.add(
         'expired-instance',
         () =>
-          sentence`${cite.node(report.process)} had no lease of ${cite.node(instance)}${cite.entries(report)}, although both had healed and the recovery time had passed.`,
+          sentence`${cite.node(report.process)} had no lease for ${cite.node(instance)}${cite.entries(report)}, although both had healed and the recovery time had passed.`,
       );
   const reason = reports.length === 0 ? 'no gateway reported its registry' : undefined;
   return verdictOf(findings.all(), { registries: reports.length }, reason);

@@ -33,13 +33,14 @@ const FALLBACK_ENCODING = 'sd';
 export function validAnswers({ pageLength }: { readonly pageLength: number }): Guarantee {
   return {
     name: 'valid-answers',
-    promise: 'An answer has the data of the requested title, profile or user, or else says that it is a fallback.',
+    promise:
+      'A response either contains the data for the requested title, profile or user, or is marked as a fallback.',
     evidence: 'black-box',
     parameters: { pageLength },
     anomalies: {
-      'wrong-encoding': 'A title was played in an encoding of another title.',
+      'wrong-encoding': "A title was played using another title's encoding.",
       'phantom-version': 'An answer had a version that was never written for its user.',
-      'mislabelled-fallback': 'An answer was a fallback without saying so, or the reverse.',
+      'mislabelled-fallback': 'A fallback was not marked as a fallback, or a normal response was.',
       'wrong-page': 'A home page did not list the titles that its profile had played last.',
     },
     check: (history) => check(history, pageLength),
@@ -67,7 +68,7 @@ function check(history: History, pageLength: number): Verdict {
     if (encoding !== FALLBACK_ENCODING && encoding !== ENCODINGS[String(title)])
       findings.add('wrong-encoding', () => sentence`${answer} was played in ${cite.literal(encoding)}.`);
     if (isDegraded !== (encoding === FALLBACK_ENCODING || plan === null))
-      findings.add('mislabelled-fallback', () => sentence`${answer} did not say correctly whether it was a fallback.`);
+      findings.add('mislabelled-fallback', () => sentence`${answer} misreported whether it was a fallback.`);
   }
   const pages = checkPages(history, pageLength, findings);
   const exercised = { answers: answers.length, pages };
@@ -85,7 +86,7 @@ function checkPages(history: History, pageLength: number, findings: Findings): n
     const { profile, titles } = readFields(result, { profile: 'string', titles: 'array' });
     const { node, server, isDegraded } = result;
     if (isDegraded === true ? server !== null : regions.get(server) !== regions.get(node))
-      findings.add('mislabelled-fallback', () => sentence`${page} did not say correctly where it came from.`);
+      findings.add('mislabelled-fallback', () => sentence`${page} misreported where it came from.`);
     const isListed = (title: unknown): boolean =>
       isDegraded === true ? String(title) in ENCODINGS : precedes(plays.get(JSON.stringify([profile, title])), page);
     const played = isDegraded === true ? undefined : finalTitles(page, profile, server);

@@ -20,5 +20,5 @@ export const PLACEMENT_CONVERGENCE: Guarantee = {
   }),
   name: 'placement-convergence',
   property: { name: 'convergence', of: 'placed files' },
-  promise: 'After the recovery, each appliance holds the higher bitrates that are planned for it, and no others.',
+  promise: 'After recovery, each appliance holds the higher bitrates that are planned for it, and no others.',
 };

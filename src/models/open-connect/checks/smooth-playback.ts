@@ -22,13 +22,13 @@ export function smoothPlayback({ aftermathMicros }: { readonly aftermathMicros: 
   return {
     name: 'smooth-playback',
     promise:
-      'No stream rebuffers without a fault on its route, and after the recovery each reaches the quality that its line allows.',
+      'No stream rebuffers without a fault on its route, and after recovery every stream reaches the quality that its connection allows.',
     evidence: 'black-box',
     parameters: { aftermathMicros },
     anomalies: {
       'needless-rebuffering': 'The picture froze, although no fault had recently hit its route.',
       'unknown-bitrate': 'A segment had a bitrate at which no title is encoded.',
-      'lasting-low-quality': 'A stream stayed below the bitrate that its line allows, even after the recovery.',
+      'lasting-low-quality': 'A stream stayed below the bitrate that its connection allows, even after recovery.',
     },
     check(history) {
       const streams = history.view(readStreams).filter(({ watch }) => isRouteCalm(history, watch, aftermathMicros));
@@ -66,7 +66,7 @@ function isRouteCalm(history: History, watch: Invocation, aftermathMicros: numbe
 
 export const LOWER_QUALITY: Tradeoff = {
   name: 'lower-quality',
-  meaning: 'streams that end below the bitrate that their line allows, out of all streams',
+  meaning: 'streams that end below the bitrate that their connection allows, out of all streams',
   ...shareOfStreams(
     (stream) => stream.bitrates.at(-1)! < promisedKbps(stream),
     (stream) => sentence`${stream.watch} ended below ${promisedKbps(stream)} kbit/s`,

@@ -24,12 +24,12 @@ export function soundSteering(limits: SteeringLimits): Guarantee {
   return {
     name: 'sound-steering',
     promise:
-      'Devices are not steered to dead appliances, and after the recovery get the titles with the highest forecasts from their own provider.',
+      'Devices are not steered to dead appliances. After recovery, they get the titles with the highest forecast demand from their own provider.',
     evidence: 'black-box',
     parameters: limits,
     anomalies: {
       'dead-source': 'A device was steered to an appliance that had been down for longer than the detection time.',
-      'remote-source': "A title with one of the highest forecasts came from outside the viewer's provider.",
+      'remote-source': "A title forecast to be among the most popular was served from outside the viewer's provider.",
     },
     check(history) {
       const cluster = Cluster.of(history);
@@ -39,7 +39,7 @@ export function soundSteering(limits: SteeringLimits): Guarantee {
       const popularStreams = checkLocality(history, cluster, limits.localTitles, findings);
       const reason =
         duringOutages + popularStreams === 0
-          ? 'no stream began in an outage, and no final one had a popular title'
+          ? 'no stream began during an outage, and no final stream played a popular title'
           : undefined;
       return verdictOf(findings.all(), { duringOutages, popularStreams }, reason);
     },
@@ -87,7 +87,7 @@ function checkLocality(history: History, cluster: Cluster, localTitles: number, 
       findings.add(
         'remote-source',
         () =>
-          sentence`${watch} came from ${cite.node(remote)} after the recovery, although its title has one of the ${localTitles} highest forecasts.`,
+          sentence`${watch} came from ${cite.node(remote)} after recovery, although its title has one of the ${localTitles} highest forecasts.`,
       );
   }
   return due.length;

@@ -23,7 +23,7 @@ export function indexAgreement(answersIn: (history: History) => readonly IndexAn
   return {
     name: 'index-agreement',
     property: { name: 'convergence', of: 'indexes' },
-    promise: 'After the recovery, an index lists everything that is in the store and nothing else.',
+    promise: 'After recovery, an index lists everything that is in the store and nothing else.',
     evidence: 'black-box',
     anomalies: {
       'missing-entry': 'The index does not list an entry that is in the store.',

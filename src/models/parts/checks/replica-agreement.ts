@@ -17,7 +17,7 @@ export function replicaAgreement(observation: string): Guarantee {
   return {
     name: 'replica-agreement',
     property: { name: 'convergence', of: 'replicas' },
-    promise: 'After the recovery, all servers agree on who owns each key, and all owners have the same version of it.',
+    promise: 'After recovery, all servers agree on who owns each key, and all owners have the same version of it.',
     evidence: 'white-box',
     anomalies: {
       'ownership-dispute': 'Two servers disagree about who owns a key.',

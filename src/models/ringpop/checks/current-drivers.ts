@@ -24,13 +24,13 @@ export function currentDrivers(parameters: { readonly marginMicros: number }): G
   return {
     name: 'current-drivers',
     promise:
-      'A search lists only drivers who reported from its cell. After the recovery, every node finds those who reported recently, and none who have long been silent.',
+      'A search lists only drivers who reported from its cell. After recovery, every node finds the drivers who reported recently, and no driver who stopped reporting long ago.',
     evidence: 'black-box',
     parameters,
     anomalies: {
       'phantom-driver': 'A search listed a driver twice, or one who had never reported from its cell.',
       'expired-driver': 'A search listed a driver who should have been forgotten.',
-      'missing-driver': 'A search after the recovery missed a driver who had recently reported from its cell.',
+      'missing-driver': 'A search after recovery missed a driver who had recently reported from its cell.',
     },
     check: (history) => check(history, parameters.marginMicros),
   };

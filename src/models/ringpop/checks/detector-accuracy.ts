@@ -22,7 +22,7 @@ export function detectorAccuracy(tolerances: Tolerances): Guarantee {
   return {
     name: 'detector-accuracy',
     promise:
-      'A node that was only briefly unreachable is not declared dead, and a suspect has the whole timeout to refute.',
+      'A node that was only briefly unreachable is not declared dead, and a suspected node has the full timeout to refute the suspicion.',
     evidence: 'white-box',
     parameters: tolerances,
     anomalies: {

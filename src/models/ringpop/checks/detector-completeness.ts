@@ -27,7 +27,7 @@ type Deadlines = {
 export function detectorCompleteness(deadlines: Deadlines): Guarantee {
   return {
     name: 'detector-completeness',
-    promise: 'A node that stops is soon suspected and then declared dead, and one that is ordered to leave does so.',
+    promise: 'A node that stops is soon suspected and then declared dead. A node that is ordered to leave does so.',
     evidence: 'white-box',
     parameters: deadlines,
     anomalies: {

@@ -21,7 +21,7 @@ export const FALSE_DEATHS: Tradeoff = {
 /** This and `DETECTION_TIME` follow Chen, Toueg and Aguilera, "On the Quality of Service of Failure Detectors", 2002. */
 export const FALSE_DEATH_RATE: Tradeoff = {
   name: 'false-death-rate',
-  meaning: 'false declarations of death, per second until the heal',
+  meaning: 'nodes wrongly declared dead, per second until the faults end',
   rate: { factor: 3600, unit: 'per hour' },
   measure(history) {
     const end = history.nemesis().find(({ f }) => f === 'heal') ?? history.operations.at(-1);

@@ -61,7 +61,7 @@ export function checkNoIdleDriver(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    exercised.requests === 0 ? 'no rider requested a trip near a driver after the recovery' : undefined,
+    exercised.requests === 0 ? 'no rider requested a trip near a driver after recovery' : undefined,
   );
 }
 

@@ -25,9 +25,9 @@ export const RING_AGREEMENT: Guarantee = {
   promise: 'Once the system has recovered, all nodes form one ring and agree on who owns each key.',
   evidence: 'white-box',
   anomalies: {
-    'still-dead': 'A running node was still considered dead after the recovery.',
-    'kept-though-dead': 'A dead node was still in the ring after the recovery, and still owned keys.',
-    'diverged-checksum': 'Two nodes with the same ring had different member lists after the recovery.',
+    'still-dead': 'A running node was still considered dead after recovery.',
+    'kept-though-dead': 'A dead node was still in the ring after recovery, and still owned keys.',
+    'diverged-checksum': 'Two nodes with the same ring had different member lists after recovery.',
     'disputed-owner': 'Two nodes with the same ring members disagree on who owns a key.',
   },
   check: checkRingAgreement,
@@ -63,14 +63,14 @@ export function checkRingAgreement(history: History): Verdict {
       findings.add(
         'still-dead',
         () =>
-          sentence`After the recovery, the ring of ${node} still lacked ${cite.list(missing)}, although ${missing.length === 1 ? sentence`it was` : sentence`they were`} running.`,
+          sentence`After recovery, the ring of ${node} still lacked ${cite.list(missing)}, although ${missing.length === 1 ? sentence`it was` : sentence`they were`} running.`,
       );
     const kept = dead.filter((name) => members.includes(name)).map(cite.node);
     if (kept.length > 0)
       findings.add(
         'kept-though-dead',
         () =>
-          sentence`After the recovery, the ring of ${node} still contained ${cite.list(kept)}, which had been down since the heal.`,
+          sentence`After recovery, the ring of ${node} still contained ${cite.list(kept)}, which had been down since the heal.`,
       );
   }
   const owners = compareCopies(rings.flatMap(ownerCopies), { kind: 'disputed-owner', describe: describeDispute });

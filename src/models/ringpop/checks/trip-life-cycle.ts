@@ -34,7 +34,8 @@ function checkTripLifeCycle(history: History): Verdict {
   for (const answer of answers) {
     const { invocation, trip, driver, status } = answer;
     const earlier = (requests.get(trip) ?? []).filter((request) => mayPrecede(request, invocation));
-    const why = trip === field(invocation, 'trip') ? whyImpossible(answer, earlier) : sentence`that is another trip`;
+    const why =
+      trip === field(invocation, 'trip') ? whyImpossible(answer, earlier) : sentence`that is a different trip`;
     if (why !== undefined)
       findings.add('impossible-state', () => sentence`${invocation} returned trip ${trip} as ${status}, but ${why}.`);
     const cells = earlier.map((request) => field(request, 'cell'));

@@ -17,7 +17,8 @@ export const EXACT_READS: Guarantee = {
   evidence: 'black-box',
   anomalies: {
     'repeated-cell': 'A result contained a cell twice, or more than one latest version.',
-    'unrelated-cell': 'A result contained a cell of another column, or one that was never written for that driver.',
+    'unrelated-cell':
+      'A result contained a cell from another column, or a cell that was never written for that driver.',
   },
   check,
 };

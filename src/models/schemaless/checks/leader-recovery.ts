@@ -8,10 +8,10 @@ import { isFromLeader } from './cell-history.ts';
 export function leaderRecovery({ maxFallbacks }: { readonly maxFallbacks: number }): Guarantee {
   return {
     name: 'leader-recovery',
-    promise: 'After the recovery, leaders serve all shards again.',
+    promise: 'After recovery, leaders serve all shards again.',
     evidence: 'black-box',
     parameters: { maxFallbacks },
-    anomalies: { 'no-leader': 'After the recovery, writes were still only buffered, or followers still served reads.' },
+    anomalies: { 'no-leader': 'After recovery, writes were still only buffered, or followers still served reads.' },
     check(history) {
       const answers = finalInvocations(history, 'write-cell', 'read-row', 'read-latest', 'find-cells').filter(
         ({ outcome }) => outcome === 'ok',
@@ -21,7 +21,7 @@ export function leaderRecovery({ maxFallbacks }: { readonly maxFallbacks: number
       const [first] = fallbacks;
       if (first === undefined || fallbacks.length <= maxFallbacks)
         return verdictOf([], exercised, answers.length > maxFallbacks ? undefined : 'too few final requests succeeded');
-      const text = sentence`After the recovery, ${cite.count(fallbacks.length, 'request')} did not reach a leader, such as ${first}.`;
+      const text = sentence`After recovery, ${cite.count(fallbacks.length, 'request')} did not reach a leader, such as ${first}.`;
       return verdictOf([{ kind: 'no-leader', ...text }], exercised);
     },
   };

@@ -15,7 +15,8 @@ import { shardOfRow } from '../operations.ts';
 /** The CP side of the claim. `minorityRefuses` does not apply, since a buffered write is acknowledged on purpose. */
 export const MINORITY_BUFFERS: Guarantee = {
   name: 'minority-buffers',
-  promise: "A write whose client reaches no majority of its shard's cluster is at most buffered, never committed.",
+  promise:
+    "If a client cannot reach a majority of the shard's cluster, its write may be buffered but is never committed.",
   evidence: 'black-box',
   anomalies: { 'committed-in-minority': 'A leader committed a cell without a majority of its cluster.' },
   choice: {

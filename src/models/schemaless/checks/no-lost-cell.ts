@@ -17,7 +17,7 @@ import { type CellReading, readCellReadings, readCellWrites } from './cell-histo
 
 export const NO_LOST_CELL: Guarantee = {
   name: 'no-lost-cell',
-  promise: 'A cell whose write was acknowledged exists after the recovery.',
+  promise: 'A cell whose write was acknowledged exists after recovery.',
   evidence: 'black-box',
   anomalies: {
     'lost-cell': 'An acknowledged cell was missing at the end of the run.',

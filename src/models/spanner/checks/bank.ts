@@ -54,7 +54,7 @@ export function exactBalances({ openingBalance }: { readonly openingBalance: num
     evidence: 'black-box',
     parameters: { openingBalance },
     anomalies: {
-      'wrong-balances': 'No choice of the concurrent transfers explains the balances that a read returned.',
+      'wrong-balances': 'No subset of the concurrent transfers explains the balances that a read returned.',
       overdraft: 'An account had a negative balance.',
       'needless-rejection': 'A transfer was rejected although its account had enough money.',
     },

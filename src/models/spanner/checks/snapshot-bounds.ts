@@ -17,7 +17,7 @@ export function snapshotBounds({ uncertaintyMicros }: { readonly uncertaintyMicr
     evidence: 'white-box',
     parameters: { uncertaintyMicros },
     anomalies: {
-      'wrong-timestamp': 'A snapshot was read at another timestamp than the requested one.',
+      'wrong-timestamp': 'A snapshot was not read at the requested timestamp.',
       'too-stale': 'A snapshot precedes a commit that is older than the requested staleness.',
     },
     check: (history) => check(history, uncertaintyMicros),

@@ -20,13 +20,14 @@ export function paymentRules(terms: Terms): Guarantee {
   const { releaseMicros: _, ...parameters } = terms;
   return {
     name: 'payment-rules',
-    promise: 'Exactly the invalid payments are rejected, for their true reason. The others are booked as requested.',
+    promise:
+      'A payment is rejected if and only if it is invalid, and with the correct reason. Valid payments are booked as requested.',
     evidence: 'black-box',
     parameters,
     anomalies: {
       'invalid-accepted': 'A payment succeeded although its card, order, merchant or amount was invalid.',
       'valid-rejected': 'A payment was rejected for a reason that cannot have been true.',
-      'wrong-booking': 'A ledger entry has other accounts or amounts than its payment, or belongs to another charge.',
+      'wrong-booking': "A ledger entry does not match its payment's accounts or amounts, or belongs to another charge.",
     },
     check: (history) => check(history, terms),
   };

@@ -23,7 +23,7 @@ export function rateLimits(parameters: Limits): Guarantee {
   return {
     name: 'rate-limits',
     promise:
-      "An API server rejects a request exactly if its merchant has exceeded the rate limit, or the server's " +
+      "An API server rejects a request if and only if its merchant has exceeded the rate limit, or the server's " +
       'concurrent requests are at their limit.',
     evidence: 'white-box',
     parameters,
@@ -67,7 +67,7 @@ function check(history: History, { readsPercent, clockErrorMicros }: Limits): Ve
     findings.add(
       isAdmitted ? 'admitted-above-limit' : 'limited-below-limit',
       () =>
-        sentence`${cite.node(report.process)} ${isAdmitted ? sentence`admitted` : sentence`rejected`} a request of ${merchant}${cite.entries(report)}, with ${running} of at most ${max} requests in progress and ${cite.count(Math.max(0, Math.floor(tokens)), 'token')} in the merchant's bucket.`,
+        sentence`${cite.node(report.process)} ${isAdmitted ? sentence`admitted` : sentence`rejected`} a request from ${merchant}${cite.entries(report)}, with ${running} of at most ${max} requests in progress and ${cite.count(Math.max(0, Math.floor(tokens)), 'token')} in the merchant's bucket.`,
     );
   }
   return verdictOf(findings.all(), exercised, exercised.limited === 0 ? 'no request was rate-limited' : undefined);

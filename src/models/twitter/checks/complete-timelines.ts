@@ -109,7 +109,7 @@ class FinalTimelines {
     if (deletion !== undefined && this.#isSure(deletion))
       this.findings.add(
         'deleted-tweet',
-        () => sentence`${operation} still shows ${tag} after the recovery, although ${deletion} was acknowledged.`,
+        () => sentence`${operation} still shows ${tag} after recovery, although ${deletion} was acknowledged.`,
       );
   }
 

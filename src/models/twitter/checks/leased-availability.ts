@@ -20,7 +20,7 @@ const RENEWAL_TOLERANCE: Impairment = { loss: 0.1, delayMicros: 20_000, syncMicr
  */
 export function leasedAvailability(parameters: { readonly renewalMicros: number }): Guarantee {
   const promise =
-    'Every client that can reach a live server is served. A server may refuse tweets once it has lacked a majority for half of its worker id lease.';
+    'Every client that can reach a live server is served. A server may refuse tweets once it has been cut off from a majority for half of its worker id lease.';
   const guarantee = totalAvailabilityWhere(promise, (history, { invoke, completion }, server) => {
     if (completion?.error !== NO_ID) return true;
     // The server must have held its lease for the second half of the request.

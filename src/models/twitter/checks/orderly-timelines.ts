@@ -19,9 +19,9 @@ export const ORDERLY_TIMELINES: Guarantee = {
     'unsorted-timeline': 'A timeline shows an older tweet above a newer one.',
     'doubled-tweet': 'A timeline shows a tweet twice.',
     'phantom-tweet': 'A timeline shows a tweet that was never posted.',
-    'altered-tweet': 'A timeline shows a tweet with another id, author or text than it was posted with.',
+    'altered-tweet': 'A timeline shows a tweet whose id, author or text differs from what was posted.',
     'unrequested-tweet': 'A timeline shows a tweet by an author whom its user never asked to follow.',
-    'overlong-timeline': 'A timeline has more tweets than its limit.',
+    'overlong-timeline': 'A timeline has more tweets than its limit allows.',
   },
   check: checkOrderlyTimelines,
 };
@@ -80,7 +80,7 @@ function checkTimeline(
     else if (id !== (tweet.id ?? id) || (author ?? tweet.author) !== tweet.author || (text ?? tag) !== tweet.text)
       findings.add(
         'altered-tweet',
-        () => sentence`${operation} shows ${tweet.operation} with another id, author or text.`,
+        () => sentence`${operation} shows ${tweet.operation} with a different id, author or text.`,
       );
   });
 }

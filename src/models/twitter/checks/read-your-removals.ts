@@ -16,7 +16,8 @@ export const READ_YOUR_REMOVALS: Guarantee = {
   promise: 'Deleting a tweet, unfollowing and blocking take effect immediately on the device that did it.',
   evidence: 'black-box',
   anomalies: {
-    'ignored-removal': 'A timeline showed a tweet that had been deleted, unfollowed or blocked on the same device.',
+    'ignored-removal':
+      'A timeline showed a tweet after the same device had deleted it, or had unfollowed or blocked its author.',
   },
   check,
 };

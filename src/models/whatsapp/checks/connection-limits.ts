@@ -19,7 +19,7 @@ const CLOCK_ERROR_MICROS = 10_000;
 export function connectionLimits(parameters: { readonly burst: number }): Guarantee {
   return {
     name: 'connection-limits',
-    promise: 'A chat server keeps its limits on open sessions and on the rate of new connections.',
+    promise: 'A chat server enforces its limits on open sessions and on the rate of new connections.',
     evidence: 'white-box',
     parameters,
     anomalies: {

@@ -40,7 +40,7 @@ export const NO_PHANTOM_MESSAGE: Guarantee = aboutDisplays(
   {
     'phantom-message': 'A user was shown a message that nobody had written.',
     'forged-message': 'A message was shown under the name of someone who had not written it.',
-    'altered-message': 'A message was shown with another text than it was written with.',
+    'altered-message': 'A message was shown with text that differs from what the sender wrote.',
     'failed-message': 'A message was shown although its send had been reported as failed.',
   },
   ({ effects, failed }) => [{ shown: effects, failed }, effects === 0 ? NONE_SHOWN : undefined],
@@ -50,10 +50,13 @@ export const MESSAGE_ORDER: Guarantee = aboutDisplays(
   'message-order',
   "A user sees each sender's messages in the order in which they were written, with no acknowledged message missing in between.",
   {
-    'reordered-message': 'The messages of one sender were shown out of order.',
+    'reordered-message': 'Messages from the same sender were shown out of order.',
     'missing-message': 'An acknowledged message was never shown, although a later one from the same sender was.',
   },
-  ({ ordered }) => [{ pairs: ordered }, ordered === 0 ? 'no user was shown two messages of one sender' : undefined],
+  ({ ordered }) => [
+    { pairs: ordered },
+    ordered === 0 ? 'no user was shown two messages from the same sender' : undefined,
+  ],
 );
 
 interface Comparison extends EffectCounts {

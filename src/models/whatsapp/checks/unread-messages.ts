@@ -19,7 +19,7 @@ export const UNREAD_MESSAGES: Guarantee = {
   promise: 'Opening a chat returns exactly its unread messages, in order, and the inbox counts every message once.',
   evidence: 'black-box',
   anomalies: {
-    'wrong-unread-messages': 'A chat returned other messages than those that were shown since it was last open.',
+    'wrong-unread-messages': 'Opening a chat did not return exactly the messages shown since it was last open.',
     'wrong-message-count': 'The inbox counted more or fewer messages than the device had shown.',
   },
   check: checkUnreadMessages,

@@ -13,11 +13,11 @@ const MAX_OBSERVATION_LENGTH = 200;
  */
 export function scenarioText(view: CaseView): readonly string[] {
   const { history, topology, wording, citations, isCited } = view;
-  const faults = view.faults.map(({ start, fromNanos, toNanos, kind, value }) => {
+  const faults = view.faults.map(({ start, fromNanos, toNanos, kind, value, isWiped }) => {
     const lasts = durationText(Math.round((toNanos - fromNanos) / NANOS_PER_MICRO));
     return {
       line: start,
-      sentence: `${faultText({ kind, value }, topology)}${toNanos > fromNanos ? ` It lasts ${lasts}.` : ''}`,
+      sentence: `${faultText({ kind, value, ...(isWiped && { isWiped }) }, topology)}${toNanos > fromNanos ? ` It lasts ${lasts}.` : ''}`,
     };
   });
   const operations = history.invocations.map((invocation) => {

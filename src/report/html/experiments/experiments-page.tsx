@@ -45,7 +45,7 @@ export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlon
           <ol>
             {analysis.causes.map(([finding], i) => (
               <li key={i}>
-                <b>{finding!.harm}</b> <a href={`#cause-${i + 1}`}>{headlineOfFinding(finding!)}</a>
+                <b>{finding!.severity}</b> <a href={`#cause-${i + 1}`}>{headlineOfFinding(finding!)}</a>
               </li>
             ))}
           </ol>

@@ -16,7 +16,7 @@ export class Schedule {
   /** The actors that the experiment lists; undefined for a job that has not appeared. */
   readonly listed: (ActiveActor | undefined)[];
   /** See `Trial.isDisturbed`. */
-  isDisturbed: boolean;
+  hasIntervened: boolean;
   readonly #scheduler: Scheduler;
   readonly #experiment: Experiment;
   #stall: Stall | undefined;
@@ -24,7 +24,7 @@ export class Schedule {
   constructor(scheduler: Scheduler, experiment: Experiment) {
     this.#scheduler = scheduler;
     this.#experiment = experiment;
-    this.isDisturbed = experiment.branches === 'interleaved';
+    this.hasIntervened = experiment.branches === 'interleaved';
     this.listed = experiment.actors.map(() => undefined);
   }
 
@@ -34,7 +34,7 @@ export class Schedule {
     // Without any call to hold, requests can only start at once.
     if (steps.length === 0 && kind === 'race') {
       await Promise.all(subjects.map(async (i) => (this.listed[i] = await start(scheduler, actors[i]!))));
-      this.isDisturbed = true;
+      this.hasIntervened = true;
     }
     for (const step of steps) await this.#step(step);
     await this.#stall?.end();
@@ -79,7 +79,7 @@ export class Schedule {
     const scheduler = this.#scheduler;
     const event = actor.nextEvent!;
     const call = event.call!;
-    this.isDisturbed = call.isHeld = true;
+    this.hasIntervened = call.isHeld = true;
     call.fate = delayMillis !== undefined ? 'slow' : holdsReply ? 'reply-held' : 'held';
     if (holdsReply) await scheduler.advance(actor, event);
     if (stallPoint !== undefined) this.#stall = await holdHalfway(scheduler, event, stallPoint);

@@ -61,7 +61,7 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
     drawn,
     startMillis: Math.floor(endMillis - (scheduler.nowMillis - sinceMillis)),
     endMillis,
-    isDisturbed: experiment.kind === 'serial' ? haveInterleaved(runs) : schedule.isDisturbed,
+    isDisturbed: experiment.kind === 'serial' ? haveInterleaved(runs) : schedule.hasIntervened,
     reads: [...new Set(runs.flatMap(({ calls }) => calls).flatMap(({ inserts, reads }) => (inserts ? [] : reads)))],
     calls: trialCallsOf(actors, scheduler),
     exchanges: actors.map((active) => active?.exchanges ?? []),

@@ -42,7 +42,7 @@ export function faultsOf(
       );
     const work = calls.slice(claimOf(alone.trial, alone.runs.indexOf(run)).length);
     const faultsAt = (call: DataCall): readonly Fault[] => {
-      const isFinal = isDurable(call, calls) && !options.usageWrites.has(call.name);
+      const isFinal = isDurable(call, calls) && !options.timestampWrites.has(call.name);
       const isOutside = !service.isStore(call.to);
       const delayMillis = isJob(actor) ? Math.max(LEASE_MILLIS, service.repairMillis) : service.slowRequestMillis;
       // Before its first call, a job holds no lock that would keep another worker from taking over.

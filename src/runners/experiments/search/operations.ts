@@ -137,7 +137,10 @@ async function withPolls(experimenter: Experimenter, start: TrialResult): Promis
  * The names of the statements with which every operation only records the current time, as of the last use of a token. They
  * would make all calls conflict, so the reduction ignores them.
  */
-export function usageWritesOf({ specification }: Experimenter, operations: readonly Operation[]): ReadonlySet<string> {
+export function timestampWritesOf(
+  { specification }: Experimenter,
+  operations: readonly Operation[],
+): ReadonlySet<string> {
   if (operations.length < MIN_OPERATIONS_FOR_USAGE) return new Set();
   const [names, ...others] = operations.map(({ alone }) => {
     const { rows } = specification.outcomeOf(alone.trial);

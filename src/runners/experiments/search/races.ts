@@ -28,8 +28,8 @@ const SIMULTANEOUS_STARTS = 8;
 export interface RaceOptions {
   /** Whether no schedule is skipped. */
   readonly isExhaustive: boolean;
-  /** See `usageWritesOf`. */
-  readonly usageWrites: ReadonlySet<string>;
+  /** See `timestampWritesOf`. */
+  readonly timestampWrites: ReadonlySet<string>;
 }
 
 /** A step of one side of a contest. */
@@ -169,7 +169,7 @@ export class Races {
     const areRequests = this.#actors.length === 2 && this.#actors.every(isRequest);
     if (kindOf(contest.first) !== kindOf(contest.second)) return areRequests && isLast && (isReader(0) || isReader(1));
     if (!areRequests) return first === 0 && isLast && isJob(contest.first);
-    return first === 0 && (isReader(0) || at === 0 || isLast || this.#options.usageWrites.has(calls[at]!.name));
+    return first === 0 && (isReader(0) || at === 0 || isLast || this.#options.timestampWrites.has(calls[at]!.name));
   }
 
   async #race(cut: Cut): Promise<void> {
@@ -291,7 +291,7 @@ export class Races {
   /** An actor can still be preempted at such a write, but the write conflicts with nothing. */
   #withoutUsage(calls: readonly DataCall[]): readonly DataCall[] {
     return calls.map((call) =>
-      this.#options.usageWrites.has(call.name) ? { ...call, kind: 'other', reads: [], writes: [] } : call,
+      this.#options.timestampWrites.has(call.name) ? { ...call, kind: 'other', reads: [], writes: [] } : call,
     );
   }
 

@@ -127,7 +127,7 @@ async function damageFiles(
   const files: string[] = [];
   for (const host of hosts) {
     const { logFiles = [] } = cluster.test.nodes[host.role]!;
-    const damage = await cluster.disks.damage(host.name, { kind, logFiles, below: (bound) => random.below(bound) });
+    const damage = await cluster.disks.damage(host.name, { kind, logFiles, randomInt: (bound) => random.below(bound) });
     if (damage === undefined) continue;
     host.isDamaged = true;
     // The server knows its file without our `data/` or `changes/`.

@@ -2,14 +2,14 @@ import { closeSync, fsyncSync, ftruncateSync, openSync, writeSync } from 'node:f
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { damageFile, type DataFile } from '../../../simulation/files/damage.ts';
-import type { Below, DamageKind } from '../../../simulation/files/disk-files.ts';
+import type { RandomInt, DamageKind } from '../../../simulation/files/disk-files.ts';
 
 /** The path of the damaged file within its disk, and what has happened to it. Undefined if no file had data. */
 export type FileDamage = ReturnType<typeof damageFile>;
 
 export interface DamageRequest {
   readonly kind: DamageKind;
-  readonly below: Below;
+  readonly randomInt: RandomInt;
   /** The server never reads these files of its data folder, so damage to them would test nothing. */
   readonly logFiles: readonly string[];
 }
@@ -18,7 +18,7 @@ export interface DamageRequest {
 export async function damageFolder(
   disk: string,
   sinceMillis: number,
-  { kind, below, logFiles }: DamageRequest,
+  { kind, randomInt, logFiles }: DamageRequest,
 ): Promise<FileDamage> {
   const files: DataFile[] = [];
   for (const path of [...(await filesIn(join(disk, 'data'))), ...(await filesIn(join(disk, 'changes')))].sort()) {
@@ -33,7 +33,7 @@ export async function damageFolder(
       resize: (size) => edit(path, (file) => ftruncateSync(file, size)),
     });
   }
-  return damageFile(kind, files, below);
+  return damageFile(kind, files, randomInt);
 }
 
 /** Follows no symbolic link, since a link may lead to files that are not ours to damage. */

@@ -138,7 +138,7 @@ test('a duplicate insert does not hide a lost update of the same pair and table'
   expect(kinds).toEqual(['lost-update', 'duplicate-insert']);
 });
 
-test('findings are ranked by harm, and ignored commits have one cause', () => {
+test('findings are ranked by severity, and ignored commits have one cause', () => {
   const one = [updated('t', { n: 1 })];
   const racing = (name: string, ending: string, changes: RowChange[]) => [
     ...serialRuns(`${name}0 ${name}1`, () => one),
@@ -156,10 +156,10 @@ test('findings are ranked by harm, and ignored commits have one cause', () => {
     ...ignoring('archive'),
   ]);
   expect(anomalies.map(({ headline }) => headline!.message)).toEqual([
-    '[lost or repeated] archive interrupted: lost write in archive; the client was told ok.',
-    '[wrong data] spoils + spoils: wrong value in t; both clients were told ok.',
-    '[error] fails + fails: unexpected error; the clients were told ok and 500.',
-    '[leftover] logs + logs: extra row in log; both clients were told ok.',
+    '[lost or repeated] archive interrupted: lost write in archive; the request succeeded.',
+    '[wrong data] spoils + spoils: wrong value in t; both requests succeeded.',
+    '[error] fails + fails: unexpected error; one request succeeded and the other failed with 500.',
+    '[leftover] logs + logs: extra row in log; both requests succeeded.',
   ]);
   expect(anomalies[0]?.message).toContain('Also in save interrupted (lost write in save)');
 });

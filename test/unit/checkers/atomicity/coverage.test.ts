@@ -85,10 +85,13 @@ describe('an operation that changes nothing', () => {
 test('a rare job prevents a pass if it writes a table that operations change, other than a queue', () => {
   const writing = (table: string) => ({ limits: { rareJobs: [{ job: 'sweep', writes: [table] }] } });
   expect(check([], writing('t'))).toMatchObject(unknown('writes t ran too rarely to be raced (sweep)'));
-  expect(check([], writing('u'))).toMatchObject({ verdict: 'holds', notes: expect.stringContaining('1 kind of rare') });
+  expect(check([], writing('u'))).toMatchObject({
+    verdict: 'holds',
+    notes: expect.stringContaining('1 kind of infrequent'),
+  });
   expect(check([], { ...writing('t'), untestedTimers: ['t'] })).toMatchObject({
     verdict: 'holds',
-    notes: expect.stringContaining('rare timers that write t'),
+    notes: expect.stringContaining('infrequent timers that write to t'),
   });
   const claim = scripted([POLL], [read(0, 't', { locks: true, skipsLocked: true })]);
   expect(check([claim], writing('t')).verdict).toBe('holds');

@@ -93,7 +93,7 @@ describe('no accidental pass', () => {
   const drifting = times(3, (i) => serial('a0', total(10 + i)));
 
   test.for([
-    ['does not repeat', drifting],
+    ['is not repeatable', drifting],
     ['worked at first', [serial('a0:409', [])]],
     ['changed data at first', [serial('a0', [])]],
     ['never succeeded', times(2, () => serial('c0:500', []))],
@@ -260,4 +260,17 @@ test('errors of different requests in one pair are different findings', () => {
   expect(
     checkTrials([...adding('a0 b1'), ...times(3, () => race('a0 b1:500', total(1))), ...second]).kinds,
   ).toHaveLength(2);
+});
+
+test.each([
+  [{ bob: true }, 'missing'],
+  [{ bob: true, eve: null }, 'null'],
+])('a finding tells a missing field from null: %j', (members, found) => {
+  const runs = serialRuns('a0 b1', () => [updated('rooms', { members: { bob: true, eve: true } })]);
+  const races = times(3, () => race('a0 b1', [updated('rooms', { members })]));
+  expect(checkTrials([...runs, ...races])).toMatchObject({
+    anomalies: [
+      { message: expect.stringContaining(`in rooms (id 1), members.eve is ${found} (expected true)`) as string },
+    ],
+  });
 });

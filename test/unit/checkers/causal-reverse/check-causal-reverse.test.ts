@@ -39,7 +39,7 @@ describe('causal reverse', () => {
   it('is reported with both writes', () => {
     const verdict = checkCausalReverse(timeline(write(1, 0, 1), write(2, 2, 3), write(3, 4, 5), read([3], 6, 7)));
     expect(messageOf(verdict)).toBe(
-      "client 106's read (operation 7) returned 3 but not 2, whose write was acknowledged (operation 3) before that of 3 began (operation 4); it lacks 2 such rows",
+      "client 106's read (operation 7) returned 3 but not 2, whose write was acknowledged (operation 3) before the write of 3 began (operation 4); in total, it is missing 2 earlier rows",
     );
     expect(verdict).toMatchObject({ levels: { refuted: ['strong-snapshot-isolation'] } });
   });

@@ -48,7 +48,7 @@ describe('appends', () => {
     const verdict = checkNoLostCommit(recording.perform(1, ...read({ x: [1], y: [] })).history());
     expect(summaryOf(verdict)).toBe('violated half-committed');
     expect(messageOf(verdict)).toBe(
-      "client 0's transaction (operation 1) took effect only in part: client 1's transaction (operation 3) saw 1 in x, but client 1's transaction (operation 3), the last read of y, lacks 2.",
+      "client 0's transaction (operation 1) took effect only in part: client 1's transaction (operation 3) saw 1 in x, but client 1's transaction (operation 3), the last read of y, is missing 2.",
     );
   });
 

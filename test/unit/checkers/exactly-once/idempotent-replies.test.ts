@@ -29,7 +29,7 @@ test('another answer under the same key', () => {
 test('another amount is answered with success', () => {
   const verdict = checkIdempotentReplies(charged().perform(1, 'charge', order('a', 7), answer('a')).history());
   expect(summaryOf(verdict)).toBe('violated mismatch-accepted answer-unlike-request');
-  expect(messageOf(verdict)).toMatch(/both succeeded, although they are different requests under one key/);
+  expect(messageOf(verdict)).toMatch(/both succeeded, although they are different requests with the same key/);
 });
 
 test('a reply that contradicts its request', () => {

@@ -67,7 +67,7 @@ describe('the headline describes the cycle', () => {
       'read-uncommitted',
       'The writes of transactions T3 and T4 took effect in conflicting orders (dirty write).',
     ],
-    ['ax1ry1 | ay1rx1', 'read-committed', 'Transactions T2 and T3 each saw a write of the other'],
+    ['ax1ry1 | ay1rx1', 'read-committed', 'Transactions T2 and T3 each saw a write from the other'],
     ['ax1ry1 | ax2ay1 | rx12', 'read-committed', "Transactions T3 and T4 depend on each other's writes in a cycle"],
     [
       'ax1ay1 | ax2rx12ry',

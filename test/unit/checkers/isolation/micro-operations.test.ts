@@ -31,7 +31,7 @@ describe('invalid transactions', () => {
     [
       'no value after an invocation with one',
       { asked: [['append', 'x', 1]], done: null },
-      'HistoryError: operation 1, field "value": the completion has 0 micro-operations, its invocation 1',
+      'HistoryError: operation 1, field "value": the completion has 0 micro-operations, but its invocation has 1',
     ],
     [
       'a micro-operation of another workload',
@@ -56,7 +56,7 @@ describe('invalid transactions', () => {
     [
       'more than in the invocation',
       { asked: [['append', 'x', 1]], done: [['append', 'x', 1], ['append', 'x', 2]] }, // prettier-ignore
-      'HistoryError: operation 1, field "value": the completion has 2 micro-operations, its invocation 1',
+      'HistoryError: operation 1, field "value": the completion has 2 micro-operations, but its invocation has 1',
     ],
   ] as const)('%s is rejected', (_, reported, message) => {
     expect(errorOf(() => check(reported, 'list-append'))).toBe(message);

@@ -123,7 +123,7 @@ test('the replay stops a pass that is due to a wrong key', () => {
   expect(() => checkLinearizability(writeThenRead(1, 0), { spec, trustHints: true })).toThrow('read that step rejects');
   expect(checkLinearizability(writeThenRead(1, 0), { spec })).toMatchObject({
     verdict: 'violated',
-    warnings: [{ message: expect.stringContaining('a hint is false (check `key`)') as string }],
+    warnings: [{ message: expect.stringContaining('a hint is wrong (check `key`)') as string }],
   });
 });
 

@@ -69,9 +69,9 @@ describe('measureProgress', () => {
     [['read 10 20', 'cas 30 40 fail'], ['never succeeded: cas (1 invoked: 1 failed)']],
     [
       ['write 1 2', 'write 110 120 fail', 'read 130 140'],
-      ['never succeeded under a fault: write (1 invoked: 1 failed)'],
+      ['never succeeded during a fault: write (1 invoked: 1 failed)'],
     ],
-    [['read 110 220'], ['no operation succeeded under the partition at 0.100 s']],
+    [['read 110 220'], ['no operation succeeded during the partition at 0.100 s']],
     [['read 10 20', 'read 210 220 info'], ['no recovery was observed after the partition at 0.100 s']],
   ])('notes on %j', (lines, notes) => {
     expect(progressNotes(measureProgress(historyOf(...PARTITION, ...lines)))).toEqual(notes);

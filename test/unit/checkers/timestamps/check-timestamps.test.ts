@@ -96,7 +96,7 @@ describe('snapshot isolation by timestamps', () => {
     const verdict = checkTimestamps(skew, { level: 'serializable' });
     expect(summaryOf(verdict)).toBe('violated missing-commit');
     expect(messageOf(verdict)).toContain(
-      'which lacks the value 1 that T2 (client 3, start timestamp 1 µs, commit timestamp 3 µs',
+      'which is missing the value 1 that T2 (client 3, start timestamp 1 µs, commit timestamp 3 µs',
     );
     expect(verdict).toMatchObject({ levels: { refuted: ['serializable'] } });
   });

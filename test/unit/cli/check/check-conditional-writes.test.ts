@@ -130,7 +130,7 @@ describe('conditional writes', () => {
       '--spec versioned-key-value',
       calls("put-if-version [0,'a'] → 7"),
       VIOLATED,
-      'use the spec versioned-register',
+      'use the versioned-register spec',
     ],
     [
       'states are shown as results',

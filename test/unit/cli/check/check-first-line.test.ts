@@ -6,7 +6,7 @@ test.each<readonly [flags: string, operations: readonly string[], first: string]
   [
     '--spec stack',
     ['0 invoke push 1', '0 ok push 1', '0 invoke push 2', '0 ok push 2', '1 invoke pop', '1 ok pop 1'],
-    "out-of-order: client 1's pop → 1 (operation 4) is out of order: the item of client 0's push 2 (operation 2) was still above it",
+    "out-of-order: client 1's pop → 1 (operation 4) is out of order: the item from client 0's push 2 (operation 2) was still above it",
   ],
   [
     '--spec owner-mutex',
@@ -86,7 +86,7 @@ test.each<readonly [flags: string, operations: readonly string[], first: string]
   [
     '--isolation serializable',
     ['0 invoke txn [["inc","x",5]]', '0 ok txn [["inc","x",5]]', '1 invoke txn [["r","x"]]', '1 ok txn [["r","x",4]]'],
-    'thin-air: T3 (client 1) read key x as 4, but no write or increment can have left the key in that state',
+    'thin-air: T3 (client 1) read key x as 4, but no write or increment could have left the key in that state',
   ],
 ])('%s, %j: %s', async (flags, operations, first) => {
   const { code, out } = await checkContent('h.jsonl', linesOf(...operations), ...flags.split(' '));

@@ -93,7 +93,7 @@ test('a grow-only set is decided immediately, whatever the outcome of its additi
 test('reports unrecognized fields, with the option that maps them', async () => {
   const { code, err } = await runCliHere('check', fixture('home-made-log.jsonl'), '--spec', 'register');
   expect(code).toBe(254);
-  expect(err).toContain('The record has ts, client, event, op, key: name the fields with --map');
+  expect(err).toContain('The record has ts, client, event, op, key: map the field names with --map');
 });
 
 test("a run's directory resolves to the history in it", async () => {
@@ -198,7 +198,7 @@ test('the first line of each kind of violation is a sentence', async () => {
   };
   const put = (item: number): string[] => [`0 invoke enqueue ${item}`, `0 ok enqueue ${item}`];
   expect(await first('--spec fifo-queue', ...put(1), ...put(2), '0 invoke dequeue', '0 ok dequeue 2')).toBe(
-    "out-of-order: client 0's dequeue → 2 (operation 4) is out of order: the item of client 0's enqueue 1 (operation 0) was still ahead of it",
+    "out-of-order: client 0's dequeue → 2 (operation 4) is out of order: the item from client 0's enqueue 1 (operation 0) was still ahead of it",
   );
   expect(
     await first('--spec unique-ids', '0 invoke generate', '0 ok generate 7', '1 invoke generate', '1 ok generate 7'),

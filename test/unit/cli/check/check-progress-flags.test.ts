@@ -22,13 +22,13 @@ test.each([
 ])('a fault without a success is noted with %s', async (flags) => {
   const content = flags.includes('sessions') ? STALLED.replace(/"value":(\d)/g, '"value":["k",$1]') : STALLED;
   const { out } = await check(content, flags);
-  expect(out).toContain('note: no operation succeeded under the partition at 0.060 s');
+  expect(out).toContain('note: no operation succeeded during the partition at 0.060 s');
   expect(out.includes('note: never succeeded: cas (4 invoked: 4 failed)')).toBe(!flags.includes('--only'));
 });
 
 test('transactions are counted while they are streamed', async () => {
   const content = `${linesOf('0 invoke txn [["append",1,1]]', '0 ok txn [["append",1,1]]', '"nemesis" info kill')}${linesOf('0 invoke txn [["append",1,2]]', '0 fail txn [["append",1,2]]')}`;
-  expect((await check(content, '--isolation serializable')).out).toContain('under the kill at operation 2');
+  expect((await check(content, '--isolation serializable')).out).toContain('during the kill at operation 2');
 });
 
 test('a history with progress has no note', async () => {
@@ -49,13 +49,13 @@ test('--json and the page have the numbers, whichever way the file is read', asy
       results: [{ progress: { faults: [{ kind: 'partition', toNanos: 4e8, during: { ok: 0, fail: 4, info: 4 } }] } }],
     });
   const page = readFileSync(join(folder, readdirSync(folder)[0]!), 'utf8');
-  expect(page).toContain('no operation succeeded under the partition');
+  expect(page).toContain('no operation succeeded during the partition');
   expect(page).toContain('<td>0 of 4</td>');
 });
 
 test.each([
   [STALLED, '--spec cas-register --require-success overall', 1, 'never-succeeded: no cas succeeded'],
-  [STALLED, '--require-success under-faults --only write', 1, 'no write succeeded under a fault'],
+  [STALLED, '--require-success under-faults --only write', 1, 'no write succeeded during a fault'],
   [STALLED, '--progress --only write', 0, 'operations-succeed: holds'],
   [timed('read 201 280'), '--max-recovery 50ms', 1, 'the first operation succeeded 80 ms after fault 1 (partition)'],
   [timed('read 201 280'), '--max-recovery 80ms', 0, 'timely-recovery: holds'],

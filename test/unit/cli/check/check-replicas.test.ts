@@ -214,7 +214,7 @@ describe('recovery', () => {
       '--max-recovery 5s --time-unit ns',
       history,
       VIOLATED,
-      'no operation of client 1 succeeded',
+      'no operation by client 1 succeeded',
     ],
   ]);
 });

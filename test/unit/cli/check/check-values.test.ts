@@ -9,13 +9,13 @@ describe('values that a spec rejects are reported with the line of the invocatio
       'cas-register',
       ['0 invoke cas [1,2]', '0 ok cas false'],
       2,
-      'invalid value false: ok means that the cas took effect; record one that was refused as fail',
+      'invalid value false: ok means that the cas took effect. If it was refused, record it as fail',
     ],
     [
       'versioned-register',
       ['0 invoke read', '0 ok read 5'],
       2,
-      'invalid value 5: read returns a pair [version, value] whose version is a non-negative integer (for ETags, use the spec object-store)',
+      'invalid value 5: read returns a pair [version, value] whose version is a non-negative integer (for ETags, use the object-store spec)',
     ],
     [
       'versioned-register',

@@ -41,7 +41,7 @@ describe("the register of Jepsen's etcd tests", () => {
   ])('%s is rejected and names only the right spec', async (wrong) => {
     const { code, err } = await check(history, wrong);
     expect(code).toBe(254);
-    expect(err).toMatch(/(the spec|this history:) versioned-register/);
+    expect(err).toMatch(/(Use the|this history:) versioned-register/);
   });
 });
 

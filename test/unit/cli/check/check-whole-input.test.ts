@@ -17,7 +17,7 @@ describe('keys', () => {
       '--workload set',
       calls(...sets),
       HOLDS,
-      'key b: not checked, since no final read',
+      'key b: not checked because no final read',
     ],
     [
       'two correct counters',
@@ -121,7 +121,7 @@ describe('values that a check would not read', () => {
       '--spec mutex',
       calls('acquire', '1: acquire → false'),
       REFUSED,
-      'record one that was refused as fail',
+      'If it was refused, record it as fail',
     ],
     [
       'the reply to a write',
@@ -219,7 +219,7 @@ describe('ranges', () => {
       level,
       calls(rows, scan('2,3', "[[2,'b'],[3,'c']]", 'null')),
       HOLDS,
-      'ranges include their end',
+      'ranges include their upper bound',
     ],
     [
       'keys in the order of UTF-8',

@@ -43,7 +43,7 @@ test.each(['--faults', '--nemesis'])('%s refuses a kind outside the fault model'
 });
 
 test('a model refuses a fault of services in --faults, in a scenario and in a case', async () => {
-  const refused = refusal(/cannot inject sync-error: .*services/);
+  const refused = refusal(/cannot inject sync-error: .*service tests/);
   expect(await runCliHere('run', 'synod', '--faults', 'sync-error')).toEqual(refused);
 
   const steps = [{ fault: 'sync-error', target: 'node', at: '1s', for: '1s' }];

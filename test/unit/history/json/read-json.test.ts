@@ -28,7 +28,7 @@ describe('readJson', () => {
     ['["a\n\n', 'HistoryError: line 3: the file is truncated: the array is not closed'],
     ['[{"a":1}]\n]', 'HistoryError: line 2: unexpected content after the array'],
     ['7', 'HistoryError: line 1: is neither a JSON array nor an object; expected "[" or "{"'],
-    ['{"a":1}\n{', 'HistoryError: line 2: the file is truncated: the object of line 2 is not closed'],
+    ['{"a":1}\n{', 'HistoryError: line 2: the file is truncated: the object on line 2 is not closed'],
     ['[}', 'HistoryError: line 1: unmatched closing brace'],
   ])('%j is rejected', async (text, error) => {
     expect(await rejectionOf(read(text))).toBe(error);

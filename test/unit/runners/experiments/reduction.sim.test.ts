@@ -72,7 +72,10 @@ async function explore(service: GeneratedService, isExhaustive: boolean) {
   };
   if (!isExhaustive && !shareData(callsOf(0, 0), callsOf(1, 1))) return found;
   const contest = { before: [], first: requestOf('a', 0), between: [], second: requestOf('b', 1) };
-  const races = new Races(experimenter as unknown as Experimenter, contest, { isExhaustive, usageWrites: new Set() });
+  const races = new Races(experimenter as unknown as Experimenter, contest, {
+    isExhaustive,
+    timestampWrites: new Set(),
+  });
   await races.run();
   // Like the search, this skips second preemptions once a race has differed.
   const further = isExhaustive || !found.hasRace ? races.further() : [];

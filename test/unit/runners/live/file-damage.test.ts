@@ -25,7 +25,7 @@ test.for(['bit-rot', 'truncated-file', 'misdirected-write'] as const)(
       symlinkSync('../outside/file', join(disk, 'data/file-link'));
       const random = new Random(String(seed));
       expect(
-        await damageFolder(disk, 1_000, { kind, logFiles: ['server.log'], below: (bound) => random.below(bound) }),
+        await damageFolder(disk, 1_000, { kind, logFiles: ['server.log'], randomInt: (bound) => random.below(bound) }),
       ).toMatchObject({
         path: 'data/wal/1',
       });

@@ -111,8 +111,8 @@ describe('a defined fault', () => {
   });
 
   test.for<[string, () => Options]>([
-    ['no node of the test defines it', () => ({ nodes: { n: nats() }, faults: ['membership-change'] })],
-    ['no node of the test defines it', () => ({ nodes: { n: etcd({ count: 1 }) }, faults: ['leader-transfer'] })],
+    ['no node in the test defines it', () => ({ nodes: { n: nats() }, faults: ['membership-change'] })],
+    ['no node in the test defines it', () => ({ nodes: { n: etcd({ count: 1 }) }, faults: ['leader-transfer'] })],
     ['unknown fault "peer-removal"', () => ({ faults: ['peer-removal'] })],
     ['two faults are named', () => ({ faults: [flush(), flush()] })],
     ['is built in', () => ({ faults: [flush({ name: 'crash' })] })],

@@ -154,7 +154,7 @@ describe('a scenario that cannot be used is rejected with file, line and field',
     [
       '"fault": "pause"',
       '"fault": "partition", "shape": "bridge"',
-      'line 9, field "steps.0.target": a shape chooses its own servers; give either "shape" or "target".',
+      'line 9, field "steps.0.target": a shape chooses its own servers; specify either "shape" or "target".',
     ],
     ['"steps"', '"stesp": 1, "steps"', 'line 8, field "stesp": unknown field "stesp". Did you mean "steps"?'],
     ['writeQuorum', 'writeQorum', 'line 7, field "workload.settings": unknown dynamo setting "writeQorum".'],

@@ -150,7 +150,7 @@ test.each<[FaultKind, Partial<Step>, RegExp]>([
   ['loss', { with: { perMillion: 0 } }, /perMillion must not be 0/],
   ['delay', { with: { micros: 0 } }, /micros must not be 0/],
   ['clock-jump', { with: { amount: 0 } }, /amount must not be 0/],
-  ['loss', { target: 'primaries' }, /cannot be aimed at the primaries/],
+  ['loss', { target: 'primaries' }, /cannot target the primaries/],
 ])('a step of %s with %j is refused', (kind, change, message) => {
   expect(() => runAll(scripted(kind, change))).toThrow(message);
 });

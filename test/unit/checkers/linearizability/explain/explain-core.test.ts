@@ -19,7 +19,7 @@ describe('describes a call that is still pending when another cannot be explaine
       "client 1's read → 1 (operation 2) is impossible: initially the state can only be 0, and no pending operation explains the result",
       'initially the state is 0',
       "client 1's read → 1 (operation 2) is impossible in that state",
-      "client 0's add 2 of unknown outcome (operation 0) may take effect at any time, and leads to 2, which does not help",
+      "client 0's add 2 of unknown outcome (operation 0) may take effect at any time, and leads to 2, which does not explain the result either",
     ]);
   });
 

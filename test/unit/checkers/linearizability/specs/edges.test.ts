@@ -180,7 +180,7 @@ describe('rejects values that are invalid for a spec', () => {
   test.each<readonly [spec: SpecName, call: string, expected: string]>([
     ['priority-queue', 'insert "x" → "x"', 'a number, or a list that begins with one'],
     ['multi-register', 'txn [["r","x",1,2]] → []', 'a list of ["r", register, value] and ["w", register, value]'],
-    ['cas-register', 'cas [1,2] → false', 'record one that was refused as fail'],
+    ['cas-register', 'cas [1,2] → false', 'If it was refused, record it as fail'],
     ['cas-register', 'cas [1,2,3] → null', 'a pair [old, new]'],
     ['fifo-queue', 'enqueue null → null', 'an item other than null, which means that the collection is empty'],
     ['counter', 'add 9007199254740993 → null', 'an exact amount'],

@@ -22,7 +22,7 @@ test('two rings that hold each other for dead', () => {
   const verdict = checkRingAgreement(recording.history());
   expect(summaryOf(verdict)).toBe('violated still-dead still-dead still-dead');
   expect(messageOf(verdict)).toBe(
-    'After the recovery, the ring of s1 (observation 1) still lacked s2 and s3, although they were running.',
+    'After recovery, the ring of s1 (observation 1) still lacked s2 and s3, although they were running.',
   );
 });
 
@@ -68,7 +68,7 @@ test('a node that never came back must leave the ring, one that did need not', (
   );
   expect(summaryOf(verdict)).toBe('violated kept-though-dead');
   expect(messageOf(verdict)).toBe(
-    'After the recovery, the ring of s1 (observation 3) still contained s3, which had been down since the heal.',
+    'After recovery, the ring of s1 (observation 3) still contained s3, which had been down since the heal.',
   );
   const restarted = crashed().stop('crash', 1).observe('s2', 'ring', ring(ALL));
   expect(summaryOf(checkRingAgreement(restarted.history()))).toBe('holds');

@@ -13,6 +13,20 @@ function textOf(kind: string, resolved: object): string {
   return faultText(fault, SAMPLE_TOPOLOGY);
 }
 
+test('a crash during which the disk is wiped does not claim that the data survives', () => {
+  const history = new HistoryBuilder()
+    .fault(1, 'crash', 10, 50, { targets: ['n1'] })
+    .fault(1, 'crash', 20, 50, { targets: ['n2'] })
+    .observe(30, 'nemesis', 'wipe', 'n1')
+    .fault(2, 'crash', 60, 70, { targets: ['n1'] })
+    .build();
+  expect(faultIntervals(history).map((fault) => faultText(fault))).toEqual([
+    'Process killed on n1, and its disk is wiped.',
+    'Process killed on n2. The crash itself loses no data written to disk.',
+    'Process killed on n1. The crash itself loses no data written to disk.',
+  ]);
+});
+
 test('faults are numbered as they begin, and paired by kind and id', () => {
   const history = new HistoryBuilder()
     .fault(2, 'crash', 30, 90, { targets: ['n1'] })
@@ -137,7 +151,7 @@ test.each<[string, string, object]>([
     { shape: 'one-way', grudge: { n1: ['n2', 'n3'], n2: ['n4'], n5: [] } },
   ],
   ['Partition (region): no links are cut.', 'partition', { shape: 'region', grudge: { n1: [], n2: [], n3: [] } }],
-  ['Process killed on n4; data written to disk survives.', 'crash', { targets: ['n4'] }],
+  ['Process killed on n4. The crash itself loses no data written to disk.', 'crash', { targets: ['n4'] }],
   ['Processes on n1 and n2 pause, then resume without noticing.', 'pause', { targets: ['n1', 'n2'] }],
   ['On n5 the clock is set 350 µs back.', 'clock-offset', { targets: ['n5'], amount: -350 }],
   ['On n5 the clock runs 200 ppm fast.', 'clock-drift', { targets: ['n5'], amount: 200 }],

@@ -8,11 +8,11 @@ import type { Comparison, Specification } from './specification.ts';
 import { FINISHED_JOBS, JOBS, jobStateOf, repliesOf, type Trial } from './trial.ts';
 
 /** The classes of findings, the worst first. */
-export const HARMS = ['lost or repeated', 'wrong data', 'error', 'leftover'] as const;
+export const SEVERITIES = ['lost or repeated', 'wrong data', 'error', 'leftover'] as const;
 
-export type Harm = (typeof HARMS)[number];
+export type Severity = (typeof SEVERITIES)[number];
 
-export function harmOf(comparison: Comparison, { kind }: Diagnosis, specification: Specification): Harm {
+export function severityOf(comparison: Comparison, { kind }: Diagnosis, specification: Specification): Severity {
   const { trial, differences } = comparison;
   if (kind === 'lost-write' && trial.changes.length === 0) return 'lost or repeated';
   const serious = differences.filter((one) => !isMinor(one, comparison, specification));
