@@ -61,7 +61,7 @@ export { redisCluster } from '../stores/redis-cluster/redis-cluster.ts';
 export { redis, type RedisOptions, redisReplica } from '../stores/redis/redis.ts';
 export { zookeeper } from '../stores/zookeeper/zookeeper.ts';
 
-// Clients of databases
+// Database clients
 export * as clients from './clients.ts';
 export type { ConnectionOptions, DatabaseClient } from '../stores/clients/database-client.ts';
 export type { ListClient, ListOptions, ListSession } from '../stores/clients/lists.ts';
@@ -156,7 +156,7 @@ export { noLogLine, type NoLogLineOptions } from '../definition/servers/no-log-l
 export type { ExpectedExit, ServerOptions } from '../definition/servers/server-options.ts';
 export { cite, sentence } from '../history/text/sentence.ts';
 
-// Histories, and checks of them
+// Histories and their checkers
 export { checkConvergence } from '../checkers/convergence/convergence.ts';
 export { checkIsolation, type IsolationOptions } from '../checkers/isolation/check-isolation.ts';
 export {
@@ -180,7 +180,7 @@ export {
   recorder,
 } from '../definition/clients/recorder.ts';
 
-// Further types of options
+// Other option types
 export type { ExpectedVerdict } from '../checkers/core/claims/expected-verdict.ts';
 export type { ExactlyOnceOptions } from '../checkers/exactly-once/options.ts';
 export type { IsolationLevel } from '../checkers/isolation/level.ts';

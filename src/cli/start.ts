@@ -11,7 +11,7 @@ const argv = process.argv.slice(2);
 const terminal = processTerminal();
 onSlowStep((line) => terminal.err(`${line}\n`));
 await guardExitCode(terminal, argv, async () => {
-  // Imported here, so that the guard also covers errors of loading.
+  // Imported here, so that the guard also catches errors during loading.
   const { runCli } = await import('./run-cli.ts');
   return runCli(argv, terminal, entryFile('models/index'));
 });

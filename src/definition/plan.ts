@@ -12,23 +12,23 @@ import type { PlannedOperation } from '../workloads/planned-operation.ts';
 export type Settings = Readonly<Record<string, number | boolean>>;
 
 /**
- * Flags as they were typed, by their names in camel case. Plain data.
+ * Command-line flags as typed, keyed by their camel-case names. Plain data.
  *
  * @experimental
  */
 export type RecordedOptions = Readonly<Record<string, string | true | readonly string[]>>;
 
-/** The input of a run. With an exact runner, the same plan and code always give the same run. Plain data (JSON). */
+/** The input to a run, as JSON data. With an exact runner, the same plan and code always produce the same run. */
 export interface Plan {
   readonly format: 'capcheck-plan/1';
   readonly system: string;
   readonly variant: string | null;
   readonly seed: number;
-  /** The preset from which the faults were drawn. For information only: a replay uses `faults`. */
+  /** The preset used to generate the faults. For information only: a replay uses `faults`. */
   readonly preset: string;
-  /** The schedule by which they were drawn, such as `write-storm+idle`. Also for information only. */
+  /** The schedule used to generate the faults, such as `write-storm+idle`. For information only. */
   readonly schedule?: string;
-  /** The fault outside the fault model for which the plan was drawn. */
+  /** The fault outside the fault model that this plan tests, or null. */
   readonly outsideFaultModel: string | null;
   /** The user's scenario that the faults follow. `preset` is then `none`. */
   readonly scenario?: Scenario;
@@ -55,17 +55,17 @@ export interface Plan {
   readonly runner?: string;
   /** The flags that changed or defined the test. They never name a file or a program. */
   readonly options?: RecordedOptions;
-  /** The time until the heal. Live runs and tests of services require it; a model's phases give its default. */
+  /** The time until the heal. Required for live runs and service tests. Models default to their `phases`. */
   readonly durationMicros?: number;
   /** Set if time 0 is the first start of the services, instead of the end of the setup phase. */
   readonly isColdStart?: true;
-  /** Set if faults at calls were drawn. Their layer changes the timing of a run, so it stays when they are removed. */
+  /** Set if call faults were generated. Interception changes timing, so it stays on even if they are removed. */
   readonly interceptsCalls?: true;
-  /** Unsynced changes of files that survive, since shrinking has shown that the failure does not need their loss. */
+  /** Unsynced file changes to preserve, because shrinking showed that the failure occurs without losing them. */
   readonly savedChanges?: SavedChanges;
-  /** Replaces `posix` as the file system of all hosts that have it. */
+  /** The file system to use on all hosts that would otherwise use `posix`. */
   readonly fileSystem?: 'ordered';
-  /** For an atomicity test. Without it, a run derives all its experiments from the calls of the operations. */
+  /** The experiments of an atomicity test. By default, a run derives them from the calls that operations make. */
   readonly experiments?: readonly Experiment[];
   /** For an atomicity test: the part of the experiments that this run performs. Default: all. */
   readonly shard?: Shard;
@@ -79,7 +79,7 @@ export interface Reseed {
   readonly salt: number;
 }
 
-/** The input from which a plan is drawn. */
+/** The input for generating a plan. */
 export interface PlanRequest {
   readonly system: string;
   readonly variant: string | null;

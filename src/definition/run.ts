@@ -12,13 +12,13 @@ import type { Plan } from './plan.ts';
 
 /** How a run ended early. A `message` is complete: it names the host, and ends with its last output. */
 export type Ending =
-  /** By the signal. */
+  /** Aborted through `RunOptions.signal`. */
   | { readonly type: 'stopped' }
-  /** A host was not ready again after the last fault. No final operations were performed. */
+  /** A host did not become ready after the last fault, so the final operations were skipped. */
   | { readonly type: 'not-recovered'; readonly host: string; readonly message: string }
-  /** The same after damage to its disk, which is no bug. */
+  /** A host did not recover from disk damage. This is not considered a bug. */
   | { readonly type: 'damaged'; readonly message: string }
-  /** The test does not work: a host, a hook or a client function fails, or a file could not be written. */
+  /** The test itself is broken: a host, hook or client failed, or a file could not be written. */
   | { readonly type: 'failed'; readonly message: string };
 
 /**
@@ -29,34 +29,34 @@ export type Ending =
 export interface Run extends Pick<ClaimResult, 'faultEffects' | 'clientErrors' | 'uncalledOverrides'> {
   readonly plan: Plan;
   readonly history: History;
-  /** Whether it ran on the kernel, which reports its events, coverage and messages. */
+  /** Whether the run used the simulation kernel, which reports events, coverage and messages. */
   readonly isSimulated: boolean;
   /** Digest of all events and all lines of the history: sixteen hexadecimal digits. */
   readonly digest: string;
-  /** The digests after each 1,024 events. */
+  /** Intermediate digests, one every 1,024 events. */
   readonly checkpoints: readonly string[];
-  /** The number of the kernel's events or, without the kernel, of the history's entries. */
+  /** The number of kernel events, or of history entries if the run was not simulated. */
   readonly events: number;
   readonly coverage: Readonly<Record<string, number>>;
   /** Maxima of recorded values, by name. */
   readonly maxima: Readonly<Record<string, number>>;
   readonly misses?: readonly Miss[];
   readonly trace: TracedRun | undefined;
-  /** The output of real processes on the history's clock, so negative before the clients start. */
+  /** Output from real processes. Times use the history's clock, so they are negative until the clients start. */
   readonly output?: readonly OutputLine[];
-  /** Absent if the run reached its end. */
+  /** Why the run ended early. Undefined if it completed. */
   readonly ending?: Ending;
-  /** For a simulated service that may hang: sentences about what each process waits for at the end. */
+  /** What each process was waiting for at the end, if a simulated service may have hung. */
   readonly waits?: readonly string[];
   /** For a run with the fault `lost-call`: the distinct calls between its servers. */
   readonly calls?: readonly CallCount[];
-  /** Set if another run of the plan should have been equal, but was not: a note with the first difference. */
+  /** Describes the first difference, if a second run of the plan unexpectedly diverged. */
   readonly unreplayable?: string;
-  /** Why the run is no evidence that a guarantee holds. */
+  /** Why this run cannot show that a guarantee holds. */
   readonly whyUntested?: string;
-  /** For a test of services: name and version of the software behind each store, by role. For a program: its engine and its hash. */
+  /** For a service test: each store's software and version, by role. For a program: its engine and hash. */
   readonly engines?: Readonly<Record<string, string>>;
-  /** The versions, files and variables that the run depends on, by name. A replay that differs lists those that have changed. */
+  /** The versions, files and variables that the run depends on. A diverging replay reports which ones changed. */
   readonly environment?: Readonly<Record<string, string>>;
   /**
    * Index of each operation's invocation in the history, by its id in the plan. Operations that were not invoked are
@@ -86,7 +86,7 @@ export interface SimulateOptions {
   readonly trace?: boolean;
   /** Returns the output of services as `Run.output`. */
   readonly keepsOutput?: boolean;
-  /** Receives a text for every event, to compare two runs. */
+  /** Receives a description of every event, for comparing two runs. */
   readonly log?: EventLog;
   /** Interrupts supervised processes at random real times, to test that this changes nothing. */
   readonly interrupt?: boolean;
@@ -97,18 +97,18 @@ export interface SimulateOptions {
 }
 
 /**
- * Options of any run. Those that `SimulateOptions` lacks are given only to runs that are saved.
+ * Options for any run. Those not in `SimulateOptions` are passed only to runs that are saved.
  *
  * @experimental
  */
 export interface RunOptions extends SimulateOptions {
   /** Stops the run at once, without final operations. */
   readonly signal?: AbortSignal;
-  /** The folder of the run. What a runner writes there during the run survives if the command is killed. */
+  /** The run's output folder. Files written there during the run survive if capcheck is killed. */
   readonly directory?: string;
-  /** To be called with each entry of the history as it is recorded, so that a long run can stop at a violation. */
+  /** Call this with each history entry as it is recorded, so that a long run can stop at a violation. */
   readonly onOperation?: (operation: Operation) => void;
-  /** To be called at the beginning of each phase, such as `starting db`; `nanos` is a time of the history. */
+  /** Call this when a phase begins, such as `starting db`. `nanos` is a time on the history's clock. */
   readonly onProgress?: (message: string, nanos?: number) => void;
   /** Checks a finished run, for a runner that saves more evidence of failures. */
   readonly isViolated?: (output: RunOutput) => boolean;

@@ -1,6 +1,7 @@
 /**
- * `write`: it may change data; so does every call whose effect is unknown, such as a script or a POST. `wait`: it may block
- * until there is work, as `BLPOP`. `other`: it touches no data, as `SET`, `SAVEPOINT`, `PING` or `SELECT 1`.
+ * `write` may change data. This includes any call with an unknown effect, such as a script or a POST.
+ * `wait` may block until there is work, like `BLPOP`.
+ * `other` touches no data, like `SET`, `SAVEPOINT`, `PING` or `SELECT 1`.
  */
 export type CallKind = 'read' | 'write' | 'wait' | 'begin' | 'commit' | 'rollback' | 'other';
 
@@ -20,15 +21,15 @@ export interface Call {
   readonly text: string;
   readonly kind: CallKind;
   /**
-   * The tables on which its result or effect depends, without schema or quotes; for Redis, patterns of keys. The table of an
-   * update, a deletion or an upsert is among them, but not that of a plain insert.
+   * The tables (or Redis key patterns) that the call's result or effect depends on, without schema or quotes. Includes
+   * the target of an update, delete or upsert, but not of a plain insert.
    */
   readonly reads: readonly string[];
-  /** The tables that it may change; empty if they are unknown. For a commit, those of its transaction. */
+  /** The tables that the call may change, or empty if unknown. For a commit, the tables that its transaction wrote. */
   readonly writes: readonly string[];
-  /** Set if it takes an explicit lock, as `FOR UPDATE` or an advisory lock, or watches a key. */
+  /** Set if the call takes an explicit lock, such as `FOR UPDATE` or an advisory lock, or watches a key. */
   readonly locks?: true;
-  /** Set if it passes over rows that others have locked, with `SKIP LOCKED`. */
+  /** Set if the call uses `SKIP LOCKED` to skip rows that others have locked. */
   readonly skipsLocked?: true;
   /** Set for an insert or an upsert. */
   readonly inserts?: true;
@@ -41,15 +42,15 @@ export interface Call {
   readonly isCompound?: true;
   /** Set for a write whose rows become visible one by one. */
   readonly commitsEachRow?: true;
-  /** Where it can be held halfway, in a form that only its store reads. */
+  /** Where the call can be paused halfway, in a store-specific format. */
   readonly stallPoints?: unknown;
   /** Set for a write that its driver sends once more after a lost connection. Both attempts have the same id. */
   readonly retryId?: string;
   /** The SQL functions that it calls, in lower case. `?` stands for code that its text does not show, as with `EXECUTE`. */
   readonly functions?: readonly string[];
-  /** Its exact keys, or its tables and user-defined functions with any schema but `public`. Default: `reads` and `writes`. */
+  /** Exact keys, or tables and user functions with any non-`public` schema. Default: `reads` and `writes`. */
   readonly fullNames?: readonly string[];
-  /** Unique in a run; shared by all calls of a transaction, including its first and last. Absent outside of one. */
+  /** An id shared by all calls in a transaction, including the first and last. Undefined outside a transaction. */
   readonly transaction?: number;
   /** Set if its transaction belongs to a session, and so may use another connection for each call. */
   readonly spansConnections?: true;
@@ -69,12 +70,12 @@ export interface CallReply {
   /** For a reply with rows: like `text`, with the column name before each value. */
   readonly labelledText?: string;
   readonly isError?: true;
-  /** The longer values in these texts as `{ column: value }`, since only its column shows that a value is a secret. */
+  /** The longer values in these texts as `{ column: value }`, since only the column name reveals a secret. */
   readonly cells?: readonly Readonly<Record<string, string>>[];
   /** The number of rows that it returned or changed, if the protocol says so. */
   readonly rows?: number;
   /** Set if an upsert has found no row, and so inserted one. */
   readonly hasUpserted?: true;
-  /** Of all the rows that a query has returned, if any. */
+  /** A checksum of all rows that the query returned, if any. */
   readonly checksum?: number;
 }

@@ -43,15 +43,15 @@ const COMPLETIONS: readonly unknown[] = ['ok', 'fail', 'info'];
 
 /** How to convert the records of a file. */
 export interface Conversion {
-  /** Translations for names of fields, types and operations that differ from Jepsen's. */
+  /** Maps the file's field, type and operation names to Jepsen's. */
   readonly names?: Names;
   /** The unit of numeric times. Default: inferred from the first times of the file. */
   readonly timeUnit?: TimeUnit;
   /** Sorts the operations by time, as several concatenated logs require. Default: false. */
   readonly sorted?: boolean;
   /**
-   * For checks that depend only on real time, of files that are sorted or have one record per operation: operations of
-   * one client may overlap, or have equal times. Default: false.
+   * Lets one client's operations overlap or have equal times. Only for checks that depend on real time alone, with
+   * files that are sorted or have one record per operation. Default: false.
    */
   readonly isClientIrrelevant?: boolean;
   /** Errors that prove that a call had no effect, for records that have an error but no `fail` or `info`. */

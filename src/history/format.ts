@@ -20,7 +20,7 @@ export const FORMATS = [
 /** Receives a record of a file, and the line on which it starts, counted from 1. */
 export type RecordSink = (record: unknown, line: number) => void;
 
-/** The same sink, whose errors name the record's line. */
+/** Wraps a sink so that its errors include the record's line number. */
 export function locating(sink: RecordSink): RecordSink {
   return (record, line) => {
     try {

@@ -1,4 +1,4 @@
-/** The place of an error in a history. `line` is 1-based; `operation` is a 0-based position. */
+/** The location of an error in a history. `line` is 1-based, and `operation` is 0-based. */
 export interface HistoryPlace {
   readonly file?: string;
   readonly line?: number;
@@ -32,7 +32,7 @@ export class HistoryError extends Error {
     this.place = place;
   }
 
-  /** The same error with additional information on the place. Known fields are kept. */
+  /** Returns a copy with more location details. Fields that are already set take precedence. */
   within(place: HistoryPlace): HistoryError {
     return new HistoryError(this.problem, { ...place, ...this.place });
   }

@@ -26,11 +26,11 @@ export const NO_REAL_TIME =
  */
 export class History {
   readonly operations: readonly Operation[];
-  /** For each position, that of its counterpart (invocation or completion), or -1. */
+  /** Maps each position to the position of the matching invocation or completion, or to -1. */
   readonly pairs: Int32Array;
   /**
-   * False for a history that records the order of each client's operations, but no order between clients, as files of
-   * transaction checkers do. The order of its operations then has no meaning.
+   * False if the history orders each client's operations but not operations across clients, as in files from
+   * transaction checkers. The overall order of `operations` is then meaningless.
    */
   readonly hasRealTime: boolean;
   /** Client operations in the order of their invocations. */
@@ -53,13 +53,13 @@ export class History {
     return this.view(hasRecordedTimes);
   }
 
-  /** The result of `read` for this history, computed once: the checkers of a claim share what they derive from it. */
+  /** Returns `read(this)`, memoized so that a claim's checkers can share derived data. */
   view<T>(read: (history: History) => T): T {
     if (!this.#views.has(read)) this.#views.set(read, read(this));
     return this.#views.get(read) as T;
   }
 
-  /** Reports of servers and other non-clients with the name `f`, in order; excludes the nemesis. */
+  /** Returns the observations named `f` from servers and other non-clients, in order. Excludes the nemesis. */
   observations(f: string): readonly Operation[] {
     return this.view(observationsByName).get(f) ?? [];
   }

@@ -17,19 +17,19 @@ export interface ReadOptions extends Conversion {
   /** Splits the value `[key, value]` of client operations; the key becomes the extra field `key`. Default: false. */
   readonly independent?: boolean;
   /**
-   * Accepts irregularities of other tools: a process that continues after `info` gets a new number, time may go back a
-   * little, and indices may have gaps. With false, these are errors. Default: true.
+   * Tolerates other tools' quirks: a process that continues after `info` is renumbered, time may go back slightly, and
+   * indices may have gaps. If false, these are errors. Default: true.
    */
   readonly renumber?: boolean;
   /** Called if the file has numeric times and `timeUnit` is not given. */
   readonly onAssumedTimeUnit?: (assumed: AssumedTimeUnit) => void;
-  /** Called with each field of a client's operation that only some checks read, such as `final?` or `commitTimestamp`. */
+  /** Called for each client operation field that only some checks use, such as `final?` or `commitTimestamp`. */
   readonly onOtherField?: (name: string) => void;
-  /** Called with what a verdict must assume if the file may be incomplete: it has a gap in its indices, or ends within a line. */
+  /** Called with a caveat for the verdict if the file looks incomplete: it skips an index, or ends mid-line. */
   readonly onIncomplete?: (assumption: string) => void;
-  /** Called for each pass over the file with the log of its outcomes, which is complete when the pass ends. */
+  /** Called on each pass over the file with an outcome log, which is complete once the pass ends. */
   readonly onOutcomes?: (outcomes: OutcomeLog) => void;
-  /** Makes those outcomes detailed enough to find each longer period without answers. */
+  /** Makes the outcome log detailed enough to find every outage longer than this. */
   readonly outageNanos?: number;
   /** Returns the bytes of a source that is still being written (see `openSource`), or undefined to read it by name. */
   readonly live?: () => AsyncIterable<Buffer> | undefined;

@@ -18,7 +18,7 @@ interface IntakeOptions {
   readonly onIncomplete?: ((assumption: string) => void) | undefined;
 }
 
-/** The extra fields that all checks honour or refuse, and those that say where and how an operation ran. */
+/** Extra fields that every check either uses or rejects, plus fields that say where and how an operation ran. */
 const COMMON_FIELDS: ReadonlySet<string> = new Set(['key', 'client', 'node', 'sent', 'declarations']);
 
 function isExtraField(name: string): boolean {
@@ -79,7 +79,7 @@ export class Intake {
     if (this.#onOtherField === undefined) return;
     for (const name in operation) {
       if (!isExtraField(name) || COMMON_FIELDS.has(name) || (name === 'error' && operation.type !== 'ok')) continue;
-      // Loggers write the fields that an entry lacks as null, false or an empty text.
+      // Loggers write missing fields as null, false or an empty string.
       const field = operation[name];
       if (field !== null && field !== false && field !== '') this.#onOtherField(name);
     }

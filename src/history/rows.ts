@@ -135,7 +135,7 @@ export class RowReader implements UsualLines {
   }
 }
 
-/** Reads lines of the usual form into the operations that the parser and `Intake.accept` would make of them. */
+/** Reads regular lines into the same operations that the parser and `Intake.accept` would produce. */
 export class OperationReader implements UsualLines {
   readonly #intake: Intake;
   readonly #parse: LineFormat['parse'];
@@ -202,7 +202,7 @@ export class OperationReader implements UsualLines {
   }
 }
 
-/** A scanned value that is no array. */
+/** Returns a scanned value that is not an array. */
 function scalarOf(bytes: Buffer, { kind, integer, start, end }: ScannedValue): number | string | null {
   if (kind === 'null') return null;
   return kind === 'integer' ? integer : bytes.toString('latin1', start, end);

@@ -22,10 +22,9 @@ function isFolder(path: string): boolean {
 }
 
 /**
- * The path to read for a path that a user gave. For the folder of a Jepsen or capcheck run it is the history file, and a
- * folder of Jepsen runs stands for its latest run.
- * For one client of an etcd robustness report it is the report, since the client has read what the others
- * wrote. Any other path is returned unchanged.
+ * Resolves a user-supplied path to the history to read. A Jepsen or capcheck run folder resolves to its history file,
+ * and a folder of Jepsen runs to the latest run. One client of an etcd robustness report resolves to the whole report,
+ * since that client read what the others wrote. Any other path is returned unchanged.
  */
 export function resolveHistoryPath(path: string): string {
   const client = basename(path) === ETCD_FILE ? dirname(path) : path;

@@ -1,7 +1,7 @@
 /** A growing list of values. Non-negative 31-bit integers take four bytes each, and cost the garbage collector nothing. */
 export class ValueColumn {
   length = 0;
-  /** Such an integer is its own code. The value with the code `-1 - i` is `#others[i]`. */
+  /** A 31-bit integer is stored as itself. The code `-1 - i` refers to `#others[i]`. */
   #codes = new Int32Array(256);
   readonly #others: unknown[] = [];
 

@@ -30,7 +30,7 @@ export type FaultFields = Readonly<Record<string, keyof FieldTypes>>;
 /** Fields of a fault that has targets but no amounts. */
 export type OnTargets = { readonly targets: 'targets' };
 
-/** The values of such fields. */
+/** The values of a fault's fields. */
 export type Values<F extends FaultFields> = {
   readonly [Name in keyof F as F[Name] extends `optional${string}` ? never : Name]: FieldTypes[F[Name]];
 } & { readonly [Name in keyof F as F[Name] extends `optional${string}` ? Name : never]?: FieldTypes[F[Name]] };
@@ -57,7 +57,7 @@ export interface FaultLimits {
   readonly settleMicros: number;
 }
 
-/** Input for drawing a fault: the cluster, the fault model's bounds, and the preset's scopes and shapes. */
+/** The input for generating a fault: the cluster, the fault model's bounds, and the preset's scopes and shapes. */
 export interface Draw {
   readonly random: Random;
   readonly faultModel: FaultLimits;
@@ -66,9 +66,9 @@ export interface Draw {
   readonly shapes: readonly PartitionShape[];
   /** All servers that faults of this kind may hit. */
   readonly eligible: readonly string[];
-  /** Draws targets from one of the preset's scopes. */
+  /** Chooses random targets from one of the preset's scopes. */
   targets(): Targets;
-  /** Like `targets`, but always names: one server instead of `primaries`. */
+  /** Like `targets`, but always returns server names, choosing one server in place of `primaries`. */
   names(): readonly string[];
 }
 
@@ -104,13 +104,13 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly group: 'network' | 'process' | 'clock' | 'messages' | 'waiting';
   /** State of the targets during the fault: down, paused, or running intermittently. Default: running. */
   readonly serverState?: 'down' | 'paused' | 'intermittent';
-  /** Whether only tests of services have it, simulated or live. */
+  /** Set if the fault is available only in service tests, whether simulated or live. */
   readonly isForServices?: true;
   /** For a kind that only some servers can have: why a run without one skips it. */
   readonly withoutTarget?: string;
-  /** Whether a run has at most one. */
+  /** Set if the fault occurs at most once per run. */
   readonly isOnce?: true;
-  /** Fixed duration; drawn by default. */
+  /** A fixed duration. By default, the duration is random. */
   readonly lastsMicros?: number;
   /** Effect on the error of a clock: `amount` microseconds for an offset, `amount` millionths for a rate. */
   readonly clockError?: { readonly of: 'offset' | 'rate'; readonly isLasting?: true; readonly isBothWays?: true };

@@ -27,15 +27,15 @@ export interface OutsideFault {
   readonly pauseMicros?: number;
 }
 
-/** The limits of a test's random faults. A scenario may exceed them. */
+/** Limits on a test's random faults. A scenario may exceed them. */
 export interface TestFaultLimits {
   /**
-   * Whether a fault may begin during another one, or during the recovery from it. Default: true, except if a test without
-   * a cluster runs live or sets `faultMillis`, or a cluster must stay available under faults.
+   * Whether a fault may begin during another fault or its recovery. Defaults to true, unless a test without a cluster
+   * runs live or sets `faultMillis`, or a cluster must stay available under faults.
    */
   readonly overlap?: boolean;
-  /** The number of hosts of each role that may lose power in one run, by any kind of fault. Default: all. */
+  /** How many hosts per role may lose power in one run, across all fault kinds. Default: all. */
   readonly powerLossHosts?: number;
-  /** The number of hosts of each role whose disk may be damaged or lost in one run. Default: a minority, but at least 1. */
+  /** How many hosts per role may have their disk damaged or lost in one run. Default: a minority, but at least 1. */
   readonly damagedHosts?: number;
 }

@@ -10,7 +10,7 @@ import { ALL_SHAPES, type Preset, type PresetName, PRESETS } from './preset.ts';
 import { requireEffect, SCHEDULE_NAMES } from './schedules/catalogue.ts';
 import type { ScheduleName } from './schedules/schedule-name.ts';
 
-/** How a system's faults are drawn when they are named by kind. `shapes` and `cuts` are those of `partition`. */
+/** How to generate faults that are selected by kind. `shapes` and `cuts` apply to `partition`. */
 export type FaultStyle = Pick<Preset, 'scopes' | 'shapes' | 'cuts' | 'rotation' | 'gapMicros' | 'durationMicros'>;
 
 const DEFAULT_STYLE: FaultStyle = {
@@ -27,7 +27,7 @@ type FaultAlias = 'kill' | 'clock' | 'network';
 /** An item of a test's `faults`: a kind, a partition shape, an alias, a preset or a schedule. */
 export type FaultName = FaultKind | PartitionShape | FaultAlias | PresetName | ScheduleName;
 
-/** Names that stand for others. They are the names of Maelstrom's and Jepsen's `--nemesis`. */
+/** Aliases that match the `--nemesis` names in Maelstrom and Jepsen. */
 const FAULT_ALIASES: Readonly<Record<string, readonly string[]>> = {
   kill: ['crash'],
   clock: ['clock-offset', 'clock-drift', 'clock-jump'],

@@ -61,7 +61,7 @@ function readDuration(text: string, name: string, inStep: InStep): number {
   }
 }
 
-/** Creates a step's fault, and draws all fields that the step doesn't give. */
+/** Creates a step's fault, choosing random values for any fields that the step omits. */
 function drawStep(
   random: Random,
   step: Step,
@@ -158,7 +158,7 @@ function serversAt(
   return servers.filter((server) => wanted.includes(server[place])).map(({ name }) => name);
 }
 
-/** Sets the amounts that a step gives. */
+/** Applies the amounts that a step specifies. */
 function withAmounts(fault: Fault, amounts: Readonly<Record<string, number>>, inStep: InStep): Fault {
   const { id: _, atMicros: __, durationMicros: ___, ...others } = fault;
   const isCustom = 'amounts' in fault;
@@ -172,7 +172,7 @@ function withAmounts(fault: Fault, amounts: Readonly<Record<string, number>>, in
     if (isCustom) continue;
     if (name === 'perMillion' && (value < 0 || value > MILLION))
       throw inStep('with', `perMillion must be between 0 and ${MILLION}, not ${value}.`);
-    // Kinds that have no use for `micros` draw it as 0.
+    // Kinds that don't use `micros` generate it as 0.
     const isUnused = name === 'micros' && 'micros' in fault && fault.micros === 0;
     if (value === 0 && !isUnused) throw inStep('with', `${name} must not be 0; use another value, or remove the step.`);
     if (name !== 'amount' && value < 0) throw inStep('with', `${name} must not be negative, but is ${value}.`);

@@ -9,11 +9,11 @@ export interface Preset {
   readonly name: string;
   readonly description: string;
   readonly kinds: readonly FaultKind[];
-  /** Kinds that are enabled in a few runs only. All of them together would stop every system. */
+  /** Kinds that are enabled in only a few runs, since no system could make progress under all of them at once. */
   readonly rareKinds: readonly FaultKind[];
   readonly scopes: readonly Scope[];
   readonly shapes: readonly PartitionShape[];
-  /** Fixed partitions, which occur besides those of `shapes`. Only for faults that take turns. */
+  /** Fixed partitions to use in addition to `shapes`. Applies only when faults are injected in turn. */
   readonly cuts?: readonly Grudge[];
   /** The schedule of all seeds, such as `swarm+permanent`. Default: `independent`, or `in-turn` if faults take turns. */
   readonly schedule?: string;
@@ -23,11 +23,11 @@ export interface Preset {
   readonly gapMicros: number;
   /** Minimum and maximum duration of a fault; by default, faults are short, medium or long. */
   readonly durationMicros?: readonly [min: number, max: number];
-  /** Kinds with a rhythm of their own: each fault begins one gap after the previous one began, so they overlap. */
+  /** Kinds with their own timing. The gap is measured from the start of the previous fault, so they overlap. */
   readonly overlapping?: Partial<Record<FaultKind, Pick<Preset, 'gapMicros' | 'durationMicros'>>>;
-  /** A fixed script, instead of a drawn schedule. */
+  /** A fixed script to use instead of a random schedule. */
   readonly steps?: readonly Step[];
-  /** Settings of the system that replace the drawn ones. */
+  /** System settings that override the randomly generated ones. */
   readonly settings?: Readonly<Record<string, number | boolean>>;
 }
 
@@ -230,7 +230,7 @@ const BUILT_IN: readonly (PresetDefinition & { readonly name: PresetName })[] = 
 /** All presets, in the order of their listing. */
 export const PRESETS: readonly Preset[] = BUILT_IN.map(definePreset);
 
-/** The preset that simulated tests of services have in addition. */
+/** An extra preset for simulated service tests. */
 export const STARTUP: Preset = definePreset({
   name: 'startup',
   description: 'faults while the services start for the first time and run their migrations',

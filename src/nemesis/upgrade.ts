@@ -12,7 +12,7 @@ export interface Upgrade {
   readonly canRollBack?: boolean;
 }
 
-/** Draws a deployment that lasts for much of the fault phase, so that both versions do work side by side. */
+/** Generates a deployment that spans much of the fault phase, so that both versions run side by side. */
 export function drawUpgrade(
   random: Random,
   id: number,

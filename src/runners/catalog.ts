@@ -121,7 +121,7 @@ async function loadModule(given: Module): Promise<Exports> {
     );
   for (const system of list) requireFields(file, 'system', system, SYSTEM_FIELDS);
   const systems = [...new Set([...variants.values(), ...(list as readonly System[])])];
-  // The cases and pages of `shop/fixed` and `shop-fixed` would overwrite each other.
+  // The cases and reports of `shop/fixed` and `shop-fixed` would overwrite each other.
   const fileNames = systems.map(({ name }) => fileNameOf(name));
   const repeated = fileNames.find((name, i) => fileNames.indexOf(name) < i);
   if (repeated !== undefined) throw new ModuleError(`${file} exports two systems named "${repeated}"; rename one.`);

@@ -26,10 +26,10 @@ export interface FaultEnvironment {
   contextOf(host: string): HostContext;
   /** Adds an entry of the nemesis to the history. */
   record(f: string, value: unknown): void;
-  /** Each call needs its own `restart`. */
+  /** Each call must be matched by a call to `restart`. */
   kill(host: string): Promise<void>;
   wipe(host: string): Promise<void>;
-  /** Absent in the simulation. */
+  /** Not available in the simulation. */
   exec?(host: string, argv: Argv): Promise<string>;
   restart(host: string, mode: string | undefined): Promise<void>;
 }
@@ -130,7 +130,7 @@ class Injection {
     }
   }
 
-  /** Other faults may keep it from succeeding, so its time counts from the heal. */
+  /** Other faults may keep `stop` from succeeding, so its time limit starts at the heal. */
   async #stop(started: unknown): Promise<void> {
     const { name, stop } = this.#definition;
     if (stop === undefined) return;
@@ -152,7 +152,7 @@ class Injection {
       const value = await within(timeoutMillis, Promise.resolve(action(this.#context(() => isOver))));
       return value === false ? { value, problem: `"${hook}" returned false` } : { value };
     } catch (error) {
-      // A history must be the same in any folder, so it has no stack.
+      // Omit the stack, since the history must be the same in any folder.
       const message = (error instanceof Error ? error.message : String(error)).trim();
       if (error instanceof ServiceError || isClientBug(error))
         throw new ServiceError(`"${hook}" of the fault ${name} failed: ${message}`, { cause: error });
@@ -165,7 +165,7 @@ class Injection {
   #context(isOver: () => boolean): FaultContext {
     const { test } = this.#environment;
     const nameOf = (host: LiveHost, needsCommand: boolean): string => {
-      // A call goes on after its timeout, and nothing would undo its later actions.
+      // A call keeps running after its timeout, and nothing would undo what it does then.
       if (isOver()) throw new Error('the call has already ended');
       if (!allHosts(test).includes(host?.name))
         throw new ServiceError(`expected "host" or one of "hosts", not ${JSON.stringify(host)}.`);
@@ -198,7 +198,7 @@ class Injection {
     };
   }
 
-  /** The history has the outage as a crash, so that checks expect no answers from the host, and pages draw the gap. */
+  /** Records the outage as a crash, so that checks expect no answers from the host and reports show the gap. */
   async #kill(host: string): Promise<void> {
     if (this.#killed.has(host)) return;
     this.#killed.add(host);

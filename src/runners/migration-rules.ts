@@ -14,7 +14,7 @@ export function rolesBeforeMigrations(test: Test): readonly string[] {
   );
 }
 
-/** A service that already runs could change the data too, and its files are not traced. */
+/** A service that is already running could also change the data, and its files are not traced. */
 export function whyOrderPreventsCaching(test: Test): string | undefined {
   const service = rolesBeforeMigrations(test).find((role) => !isDependency(test.nodes[role]!));
   return service && `${service} starts before them; if they do not need it, list it after ${migratingRolesOf(test)[0]}`;

@@ -1,4 +1,4 @@
-/** Bounds the wait for quiescence. The bound shrinks while a service never rests, and recovers once it does. */
+/** Limits the wait for quiescence. The limit shrinks while a service stays busy, and recovers once it goes idle. */
 export class Patience {
   readonly #minMillis: number;
   readonly #maxMillis: number;
@@ -9,7 +9,7 @@ export class Patience {
     this.#maxMillis = this.millis = maxMillis;
   }
 
-  /** Call it after each wait. */
+  /** Call this after each wait. */
   learn(hasRested: boolean): void {
     this.millis = hasRested
       ? Math.min(this.#maxMillis, this.millis * 2)

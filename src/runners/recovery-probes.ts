@@ -9,11 +9,11 @@ import type { Completion } from '../workloads/planned-operation.ts';
 import { Random } from '../workloads/random.ts';
 import type { Call, Inputs, OperationGenerator, Workload } from '../workloads/workload.ts';
 
-/** One answer does not suffice: it may be an early rejection, or concern a shard that works. Each failure adds one. */
+/** One answer is not enough: it may be an early rejection, or come from a healthy shard. Each failure adds one more. */
 const ANSWERS_IN_A_ROW = 3;
 /** Failures between successes may come from the dead connections in the pools of several workers. */
 const MAX_SCATTERED_FAILURES = 5 * FINAL_ATTEMPTS;
-/** A kind of operation is not probed if this many draws do not give it. */
+/** An operation kind is not probed if the generator doesn't produce it within this many tries. */
 const MAX_DRAWS = 10_000;
 const MIN_SKIPPED_DRAWS = 1_000;
 
@@ -40,9 +40,9 @@ interface Target extends Route {
 export interface ProbeOptions {
   readonly workload: Workload;
   readonly plan: Pick<Plan, 'seed' | 'topology'>;
-  /** Those of the run. */
+  /** The run's computed inputs. */
   readonly inputs: Inputs | undefined;
-  /** Clients that pick no host are bound to one of this many in turn. */
+  /** Clients that don't pick a host are assigned round-robin to this many hosts. */
   readonly homes: number;
   /** Whether only the declared reasons are rejections. Clients of a built-in workload may use their own words. */
   readonly hasExactRejections: boolean;
@@ -74,7 +74,7 @@ export class RecoveryProbes {
   readonly #unanswered = new Set<number>();
   readonly #working = new Set<string>();
   readonly #generator: OperationGenerator;
-  /** Has only the results of probes. Those of the run may be used up, like orders that are all paid. */
+  /** Contains only probe results. The run's results may be used up, like orders that have all been paid. */
   readonly #freshInputs: Inputs | undefined;
   #nextId = 0;
 
@@ -84,7 +84,7 @@ export class RecoveryProbes {
     this.#freshInputs = options.workload.inputs?.();
   }
 
-  /** To be called for each operation of the run. */
+  /** Call this for each operation in the run. */
   completed(route: Route, call: Call, { type }: Completion, isFinal: boolean): void {
     const { workload, homes } = this.#options;
     const kind = this.#kindOf(call);

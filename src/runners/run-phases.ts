@@ -34,9 +34,9 @@ export class SimulationError extends Error {
 
 /** Time that a run continues after its last operation, so that messages in flight arrive. */
 const SETTLE_MICROS = 1_000_000;
-/** The same for real servers, whose idle time is costly. */
+/** The settle time for real servers, which is shorter because their idle time is expensive. */
 const REAL_SETTLE_MICROS = 250_000;
-/** Services have done their work when they have had no effect for this long. */
+/** Services count as finished once they have had no effects for this long. */
 const IDLE_MICROS = 5_000_000;
 
 const EVENTS_PER_BATCH = 32;

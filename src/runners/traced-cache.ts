@@ -1,4 +1,4 @@
-// Caches the results of programs until a file that they have used changes, as ccache does for a compiler.
+// Caches a program's result until a file that it used changes, as ccache does for a compiler.
 import { spawnSync } from 'node:child_process';
 import {
   type BigIntStats,
@@ -23,14 +23,14 @@ import { hashPackage } from '../support/hash-package.ts';
 import { memoized } from '../support/memoized.ts';
 import { CODE_ROOT } from '../support/package-files.ts';
 
-/** The entries that were used last are kept. One with a database has a few megabytes. */
+/** Only the most recently used entries are kept. An entry with a database takes a few megabytes. */
 const MAX_ENTRIES = 100;
 /** These paths change all the time, and each simulated host has its own version of them, so they are not inputs. */
 export const VOLATILE: RegExp = /^\/(?:(?:dev|proc|run|sys)(?!\/shm\/)(?:\/.*)?|tmp|var\/tmp)$/;
-/** The exit code that `flock` is told to use after its timeout. */
+/** The exit code that we ask `flock` to use on timeout. */
 const LOCKED = 99;
 const REPORT_ENTRY = /^(?:cases|logs|runs|results\.jsonl.*|shard-.*\.json|.*\.html)$/;
-/** The times of files lag behind the clock by up to a tick of the kernel. */
+/** File timestamps can lag behind the clock by up to one kernel tick. */
 export const TICK_MILLIS = 10;
 
 export type Input = readonly [path: string, isListed: boolean, fingerprint: string];
@@ -117,11 +117,11 @@ function computeEntry<T>(entry: TracedEntry<T>, compute: (onPath: PathListener) 
   const result = compute((path, isListed) => {
     const wasListed = paths.get(path)?.[1];
     const isNewUse = wasListed === undefined || (isListed && !wasListed);
-    // The fingerprint is taken at once, since a file that is removed later leaves no time of change.
+    // Take the fingerprint immediately, since a file that is deleted later leaves no modification time.
     if (isNewUse && !VOLATILE.test(path)) paths.set(path, [path, isListed, fingerprintOf(path, isListed)]);
   });
   const inputs = [...paths.values()];
-  // The program may have read either version of a file that has changed meanwhile.
+  // Don't cache if a file changed in the meantime, since the program may have read either version.
   if (!inputs.some((input) => hasChangedSince(startMillis, input))) entry.write(result, inputs);
   return result;
 }
@@ -161,7 +161,7 @@ function removeOldest(folder: string): void {
   for (const { name } of entries.sort((a, b) => b.millis - a.millis).slice(MAX_ENTRIES)) rmSync(join(folder, name));
 }
 
-/** An entry that is missing, damaged or removed by another process only costs time. */
+/** Ignores errors. A missing, damaged or concurrently removed entry is just a cache miss. */
 function attempt<T>(action: () => T): T | undefined {
   try {
     return action();

@@ -33,7 +33,7 @@ interface Log {
   shadow: { readonly version: number; readonly records: readonly unknown[] } | undefined;
   /** Index of the first unreadable record; `Infinity` for an undamaged log. */
   damagedFrom: number;
-  /** Number of appends and replacements ever, and of those for which a sync has reported success. */
+  /** The total number of appends and replacements, and how many of them a successful sync has covered. */
   appends: number;
   syncedAppends: number;
   /** Number of records that a program may count as durable. It exceeds `durable` after a truncation, or if syncs lie. */
@@ -57,7 +57,7 @@ export class Disk {
   /** Each active fault decides whether a sync fails, given the kind of its file. */
   readonly syncErrors: Set<(kind: string) => boolean> = new Set();
   failedSyncs = 0;
-  /** The space that a fault has left for files, and the number of writes that have lacked space. */
+  /** The free space that a fault has left, and the number of writes rejected for lack of space. */
   freePages: number | undefined = undefined;
   rejectedWrites = 0;
   /** Whether a write that does not fit gets the space that is left. With large folios, ext4 may give it none. */
@@ -222,7 +222,7 @@ export class Disk {
     return () => log.syncedAppends >= appends;
   }
 
-  /** Number of the first records of a log for which a sync has reported success. */
+  /** The length of the log prefix that successful syncs have covered. */
   syncedLength(name: string): number {
     return this.#logs.get(name)?.synced ?? 0;
   }
@@ -237,7 +237,7 @@ export class Disk {
     this.#stalls.push(log);
   }
 
-  /** Ends one stall. The syncs that wait for no other one complete. */
+  /** Ends one stall, and completes the syncs that no other stall is holding. */
   endStall(log?: string): void {
     if (this.#stalls.includes(log)) this.#stalls.splice(this.#stalls.indexOf(log), 1);
     const stalled = this.#stalled;

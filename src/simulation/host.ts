@@ -311,7 +311,7 @@ export class Host<in P extends Message = never> {
     this.#simulation.kernel.coverage.reachable(name);
   }
 
-  /** Records a value of which the maximum in the run is kept. */
+  /** Records a value. The run keeps the maximum for each name. */
   recordMax(name: string, value: number): void {
     this.#simulation.kernel.coverage.recordMax(name, value);
   }

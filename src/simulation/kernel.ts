@@ -17,7 +17,7 @@ import type { Trace } from './trace.ts';
 
 const REMEMBERED_EVENTS = 256;
 const NO_NODE = 0xffff;
-/** Programs cannot sleep for less. Shorter timers stand for work, such as `setImmediate` or a thread pool's job. */
+/** The shortest real sleep. Shorter timers represent work, such as `setImmediate` or a thread pool job. */
 const MIN_SLEEP_MICROS = 1_000;
 
 /** Called around each event. `before` returns false to keep the event from happening now. */
@@ -129,7 +129,7 @@ export class Kernel implements Scheduler {
     return true;
   }
 
-  /** Makes the present time 0. Scheduled events keep their distance from it. */
+  /** Resets the current time to 0. Scheduled events keep their remaining delays. */
   resetTime(): void {
     this.#queue.advance(this.nowMicros);
     this.trace?.advance(this.nowMicros);

@@ -2,7 +2,7 @@
 export interface Phases {
   /** The nemesis stops and all faults heal. */
   readonly healMicros: number;
-  /** Clients invoke no further operations; pending ones continue. */
+  /** Clients stop invoking operations. Pending operations continue. */
   readonly quietMicros: number;
   /** The quiet period ends: servers report their state, then the final operations begin. */
   readonly finalMicros: number;

@@ -7,7 +7,7 @@ export class Recorder {
   readonly operations: Operation[] = [];
   /** Index of each operation's invocation in the history, by the operation's id in the plan. */
   readonly invokedAt: Map<number, number> = new Map();
-  /** Stack traces by index in the history. They differ between machines, so they are no part of it or of the digest. */
+  /** Stack traces by history index. They differ between machines, so they are kept out of the history and digest. */
   readonly stacks: Map<number, string> = new Map();
   readonly #kernel: Kernel;
 

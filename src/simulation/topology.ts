@@ -34,7 +34,7 @@ export function zonePlace(index: number, isSpread = false): Place {
 }
 
 /**
- * One server in each of `count` zones, named by the prefix and a number from 1. By default they vote.
+ * Creates `count` servers, one per zone, named `PREFIX1`, `PREFIX2` and so on. By default, all of them vote.
  *
  * @example
  * ```ts

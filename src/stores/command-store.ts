@@ -7,11 +7,11 @@ import { checkOptions } from '../support/unknown-name-error.ts';
 
 export type ServerSettings = Readonly<Record<string, string | number>>;
 
-/** The options that stores share. An unknown option throws `UnknownNameError`, and an invalid value `TypeError`. */
+/** Options common to all stores. Unknown options throw `UnknownNameError`, and invalid values throw `TypeError`. */
 export interface StoreOptions extends ServerOptions {
   /** Number of hosts. */
   readonly count?: number;
-  /** Settings of each server, in its own names and syntax. They override those that capcheck chooses. */
+  /** Server settings, using the server's own names and syntax. They override capcheck's defaults. */
   readonly settings?: ServerSettings;
 }
 
@@ -33,7 +33,7 @@ export function checkStoreOptions(name: string, options: StoreOptions, others: o
     throw new TypeError(`${name}(): settings must map names to strings or numbers, not ${JSON.stringify(settings)}`);
 }
 
-/** The node definition of a store that runs as a command in both runners. `name` is that of its function. */
+/** Defines a store that runs as a command in both runners. `name` is the name of its factory function. */
 export function commandStore(
   name: string,
   options: StoreOptions,

@@ -9,7 +9,7 @@ function withExtraFlags(flags: readonly string[]): string[] {
   return [...flags, ...(process.env['CAPCHECK_CFLAGS']?.match(/\S+/g) ?? [])];
 }
 
-/** The inputs of `compileC` for the key of a cache. The files must include the headers. */
+/** The inputs of `compileC`, for use as a cache key. `files` must include the headers. */
 export function compilerInputs(files: readonly string[], flags: readonly string[]): string[] {
   return [...withExtraFlags(flags), ...files.map((file) => readFileSync(packageFile(file), 'utf8'))];
 }

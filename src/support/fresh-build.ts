@@ -13,9 +13,9 @@ export const STAMP_FILE: string = `${ROOT}dist/sources.json`;
 
 /** Two hashes of the build's input files. */
 interface SourceStamp {
-  /** Of their sizes and change times, which are quick to compare. */
+  /** A hash of file sizes and change times, which is quick to compute. */
   readonly metadata: string;
-  /** Of their contents, which stay the same when a checkout is copied. */
+  /** A hash of file contents, which stays the same when a checkout is copied. */
   readonly contents: string;
 }
 

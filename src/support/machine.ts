@@ -128,7 +128,7 @@ export function asNobody(): readonly string[] {
   return rights() === 'inside' ? ['unshare', '--user', `--map-user=${NOBODY}`, `--map-group=${NOBODY}`] : [];
 }
 
-/** Like `asNobody`, for a whole command line. Where it can, it uses options of `spawn` in place of a tool of Linux. */
+/** Like `asNobody`, for a whole command line. Where possible, it uses `spawn` options instead of a Linux tool. */
 export function spawnAsNobody(argv: readonly string[]): { argv: readonly string[]; uid?: number; gid?: number } {
   return canBecomeNobody() ? { argv, uid: NOBODY, gid: NOBODY } : { argv: [...asNobody(), ...argv] };
 }

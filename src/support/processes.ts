@@ -79,7 +79,7 @@ export function processesWith(text: string): readonly number[] {
   return pids.filter((pid) => unlessExited(() => readFileSync(`/proc/${pid}/environ`))?.includes(text) === true);
 }
 
-/** The result of an access to another process; undefined if that has exited. */
+/** Accesses another process and returns the result, or undefined if that process has exited. */
 export function unlessExited<T>(access: () => T): T | undefined {
   try {
     return access();

@@ -1,4 +1,4 @@
-// A runner can block for a minute while a service boots, under any command. The command's entry point shows why.
+// Under any command, a runner can block for a minute while a service boots. These reports tell the user why.
 import { channel } from 'node:diagnostics_channel';
 
 const steps = channel('capcheck:slow-step');

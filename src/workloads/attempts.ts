@@ -5,9 +5,9 @@ import { UnknownNameError } from '../support/unknown-name-error.ts';
 /** An operation that has ended, as `attempted` and `until` see it. */
 export interface Attempt {
   readonly input: Untyped;
-  /** Undefined unless the outcome is `ok`. A write that returned nothing repeats its input. */
+  /** Undefined unless the outcome is `ok`. For a write that returned nothing, this is its input. */
   readonly output: Untyped;
-  /** An `unknown` operation may have taken effect. A `fail` had none. */
+  /** `fail` means that the operation had no effect. An `unknown` operation may have taken effect. */
   readonly outcome: 'ok' | 'fail' | 'unknown';
   /** The number of the client that performed it, from 0. */
   readonly client: number;

@@ -12,31 +12,32 @@ import type { Completion } from './planned-operation.ts';
 import { Random } from './random.ts';
 import type { Call, Caller, Inputs, Step } from './workload.ts';
 
-/** The argument of a function that computes the input of an operation. */
+/** The context passed to an operation's `input` function. */
 export interface InputContext<Name extends string = string> {
-  /** An integer that is unique in the run. Put it into what you write, so that each value is traceable to its write. */
+  /** An integer that is unique in the run. Include it in what you write, so each value can be traced to its write. */
   readonly id: number;
-  /** The number of the client, from 0, like `index` in the test's `client`. A timeout does not change it. */
+  /** The client's zero-based index, the same as `index` in the test's `client`. It survives timeouts. */
   readonly client: number;
   /** The only permitted source of randomness. */
   readonly random: Pick<Random, 'below' | 'between' | 'percent' | 'pick' | 'shuffle'>;
   /**
-   * The output of an earlier successful operation of any client. Operations that are close in time often get the same
-   * one, so that they contend. If there is none, this operation is skipped. Equal calls return the same output.
+   * Returns the output of an earlier successful operation by any client, or skips this operation if there is none.
+   * Operations close in time often get the same output, which creates contention. Identical calls return the same
+   * output.
    *
-   * @param where restricts the choice, as in `earlier('open', ({ id }) => id !== from.id)`. It gets a frozen output,
-   *   and the number of the client that received it.
+   * @param where filters the candidates, as in `earlier('open', ({ id }) => id !== from.id)`. It receives a frozen
+   *   output and the index of the client that got it.
    */
   readonly earlier: (operation: Name, where?: (output: Untyped, client: number) => boolean) => Untyped;
-  /** Like `earlier`, but chooses among the operations that have ended with any outcome, and returns the whole attempt. */
+  /** Like `earlier`, but chooses among finished operations with any outcome, and returns the whole attempt. */
   readonly attempted: (operation: Name, where?: (attempt: Attempt) => boolean) => Attempt;
-  /** The result of the test's `setup`. While there is none, an operation that reads it is skipped. */
+  /** The result of the test's `setup`. Reading it before it is available skips the operation. */
   readonly setup: Untyped;
 }
 
 /** The argument of `until`. */
 export interface UntilContext<Name extends string = string> extends Pick<InputContext, 'client'> {
-  /** The successful operations of all clients so far, in the order of their completion. Each is frozen. */
+  /** Returns all clients' successful operations so far, in completion order. The entries are frozen. */
   readonly ok: (operation: Name) => readonly Attempt[];
 }
 
@@ -44,11 +45,11 @@ export interface UntilContext<Name extends string = string> extends Pick<InputCo
 export interface OperationDefinition<Name extends string = string> {
   /** Computes the argument of the client function, as JSON data, just before the invocation. Default: `null`. */
   readonly input?: (context: InputContext<Name>) => unknown;
-  /** Its share of the operations, an integer. With 0, it is only a final operation. Default: 1. */
+  /** The operation's relative frequency, as an integer. Use 0 for a final-only operation. Default: 1. */
   readonly weight?: number;
   /** A `read` changes nothing, and must return a result. Default: `write`. */
   readonly access?: 'read' | 'write';
-  /** Whether each client also performs it after recovery, until it is answered. It must be safe to repeat. */
+  /** Makes each client also run the operation after recovery, retrying until answered. It must be safe to repeat. */
   readonly final?: boolean;
   /**
    * Each client repeats the final operation until this synchronous condition is true, and then once more. A run that
@@ -57,7 +58,10 @@ export interface OperationDefinition<Name extends string = string> {
   readonly until?: (context: UntilContext<Name>) => boolean;
   /** The time that each client has to meet `until`. Default: 60,000. */
   readonly deadlineMillis?: number;
-  /** The reasons of `Refused` that are regular answers, such as `sold out`. With any, a refusal answers a final operation. */
+  /**
+   * `Refused` reasons that are valid answers, such as `sold out`. If any are listed, a refused final operation counts
+   * as answered.
+   */
   readonly rejections?: readonly string[];
 }
 
@@ -66,14 +70,14 @@ export type OperationKind = Required<Omit<OperationDefinition, 'until'>> & {
   readonly until: OperationDefinition['until'];
 };
 
-/** The value of an operation in a plan, from which its input follows. */
+/** The placeholder stored in a plan, from which the operation's input is computed. */
 export interface Draw {
   readonly seed: number;
   /** Operations with the same salt pick the same earlier result. */
   readonly salt: number;
 }
 
-/** Unwinds an input function that needs a result which does not exist. */
+/** Thrown to abort an input function when the result that it needs does not exist. */
 const NO_RESULT = new Error('there is no such earlier result');
 /** The rounds of a loop are not in the plan, so their ids begin above all planned ones. They fit a 32-bit column. */
 const FIRST_ROUND_ID = 1_000_000_000;
@@ -164,7 +168,7 @@ export class ComputedInputs implements Inputs {
       yield* this.steps({ id, f, value: { seed, salt: seed } satisfies Draw }, false, caller);
       const { answer } = this.#rounds.get(client)!;
       this.#rounds.delete(client);
-      // Another client's result may have met the condition. One more round ensures that this client's last one is no older.
+      // Another client may have met the condition. One extra round makes this client's result at least as recent.
       if (isMet) break;
       if (answer === undefined) unansweredAt = nowMicros();
       else if (!answers.has(answer)) {
@@ -198,7 +202,7 @@ export class ComputedInputs implements Inputs {
 /** A promise would count as true. */
 function synchronous<T>(result: T): T {
   if (!isPromise(result)) return result;
-  // Its rejection would end the process before the error below is shown.
+  // An unhandled rejection would end the process before the error below is shown.
   result.catch(() => undefined);
   throw new Error('a condition returned a promise; it must be synchronous');
 }

@@ -11,7 +11,7 @@ export interface PlannedOperation {
   readonly phase: 'chaos' | 'final';
   /** Delay before the operation, in microseconds. */
   readonly thinkMicros: number;
-  /** The operation also waits until this time of the run, so that a schedule keeps its rate however long replies take. */
+  /** The earliest start time within the run, so that the schedule keeps its rate however long replies take. */
   readonly earliestMicros?: number;
   readonly f: string;
   readonly value: unknown;
@@ -33,5 +33,5 @@ export interface Completion {
   readonly extra?: Readonly<Record<string, unknown>>;
 }
 
-/** An operation as a workload draws it: its name and argument. */
+/** A generated operation: its name and argument. */
 export type DrawnOperation = readonly [f: string, value: unknown];

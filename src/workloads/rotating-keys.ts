@@ -3,7 +3,7 @@ import type { Random } from './random.ts';
 export interface KeyOptions {
   /** The number of keys in use at a time. */
   readonly keyCount?: number;
-  /** The keys are replaced by new ones when one of them has had this many writes. */
+  /** All keys are replaced with fresh ones once any key has been written this many times. */
   readonly maxWritesPerKey?: number;
 }
 

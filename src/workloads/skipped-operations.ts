@@ -3,7 +3,7 @@ import { vacuousIf } from '../checkers/core/untested.ts';
 import { afterFinalLoops } from '../checkers/recovery/final-loops.ts';
 import type { Workload } from './workload.ts';
 
-/** The same guarantees, which do not hold if the workload skipped some kind of operation, or did not finish a final loop. */
+/** Wraps guarantees so that they can't hold if an operation kind was skipped or a final loop didn't finish. */
 export function unlessSkipped(
   { inputs, operations, deadlinesMillis = {} }: Pick<Workload, 'inputs' | 'operations' | 'deadlinesMillis'>,
   guarantees: readonly Guarantee[],

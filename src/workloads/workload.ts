@@ -13,26 +13,26 @@ import type { JobQueue } from './job-queues/job-queue.ts';
  * `operations` does not declare is an error. See docs/reference/workloads.md.
  */
 export interface Workload<Calls = UntypedCalls> extends Vocabulary {
-  /** Kebab-case. */
+  /** The workload's name, in kebab case. */
   readonly name: string;
   readonly guarantees: readonly Guarantee[];
-  /** Creates the generator of one run, which draws all its decisions from `random`. */
+  /** Creates the generator for one run. It must use `random` for all random choices. */
   generator(random: Random): OperationGenerator;
-  /** Set if drawn values only stand for inputs that depend on earlier results. Called once for each run. */
+  /** Define this if generated values are placeholders for inputs based on earlier results. Called once per run. */
   inputs?(): Inputs;
   /** The deadline of each final operation that `inputs` repeats until a condition holds. */
   readonly deadlinesMillis?: Readonly<Record<string, number>>;
   /** Set by `workloads.atomic`. Runners then perform experiments, and use neither the generator nor a client. */
   readonly atomic?: AtomicOperations;
   /**
-   * Never set. Its type has the argument and the result of each operation, by its name in camel case, as in
-   * `{ add(amount: number): unknown; read(): number }`. It types the client functions of `defineTest`.
+   * Type-only, never set. Declares each operation's argument and result under its camel-case name, as in `{ add(amount:
+   * number): unknown; read(): number }`. `defineTest` uses it to type the client functions.
    */
   readonly calls?: Calls;
 }
 
 /**
- * The argument of an operation of `workloads.atomic`.
+ * The context passed to each `workloads.atomic` operation.
  *
  * @experimental
  */
@@ -41,7 +41,7 @@ export interface AtomicContext<Setup = Untyped> {
   readonly setup: Setup;
   /** 0 or 1. The two requests of a race have different callers, so they can send different data. */
   readonly caller: number;
-  /** The host name of a node of a role. If it has several, each race runs with the same one and with different ones. */
+  /** Returns a host name for the role. With several hosts, each race runs both on one host and across hosts. */
   readonly pick: (role: string) => string;
   /** The host names of all nodes of a role. */
   readonly hosts: (role: string) => readonly string[];
@@ -68,7 +68,7 @@ export interface Inputs {
    * @throws InvalidTestError if the user's function fails
    */
   resolve(drawn: Call, client: number, setup: unknown): { readonly value: unknown } | undefined;
-  /** Expands a drawn operation to nothing, one invocation, or a loop. Finish each step before taking the next. */
+  /** Expands a planned operation to nothing, one invocation, or a loop. Finish each step before taking the next. */
   steps(drawn: Call, isFinal: boolean, caller: Caller): Iterable<Step>;
   completed(call: Call, client: number, completion: Completion): void;
 }
@@ -94,22 +94,22 @@ export function phasesFor({ deadlinesMillis = {} }: Pick<Workload, 'deadlinesMil
 export type UntypedCalls = object;
 
 /**
- * Draws the operations of one run. It never sees results, and shrinking removes operations, so every subsequence of its
- * output must be a valid test. Clients are numbered from 0.
+ * Generates the operations for one run. It never sees results, and shrinking removes operations, so every subsequence
+ * of its output must be a valid test. Clients are numbered from 0.
  */
 export interface OperationGenerator {
-  /** The client's next operation. `id` is unique in the run, so writing it makes a value traceable to its write. */
+  /** Returns the client's next operation. `id` is unique in the run, so use it as a value to make writes traceable. */
   next(id: number, client: number): DrawnOperation;
   /**
-   * The operations that the client performs after recovery, such as a read of everything. Called after the last `next`.
-   * Each must be safe to repeat: clients of services do so until it is answered.
+   * Returns the operations that the client performs after recovery, such as reading everything. Called after the last
+   * `next`. Each must be safe to repeat, since service clients retry until they get an answer.
    */
   final(client: number, share?: FinalShare): readonly DrawnOperation[];
 }
 
-/** In a test of services: a client's place among those with the same hosts, which may divide their final reads. */
+/** In service tests, a client's position among clients with the same hosts. Use it to split up final reads. */
 export interface FinalShare {
-  /** From 0. */
+  /** Zero-based. */
   readonly index: number;
   readonly count: number;
 }

@@ -28,9 +28,9 @@ import { failureOfCase } from '../run/load-failure.ts';
 import { type Replayed, replayPlan, type Subject, type ReplayOptions } from './replay-plan.ts';
 
 interface ReplayReportOptions extends Omit<ReplayOptions, 'isTraced'> {
-  /** The directory of the page; undefined for no page. */
+  /** The folder for the run report, or undefined to skip the report. */
   readonly pages: string | undefined;
-  /** Further files to write. */
+  /** Additional files to write. */
   readonly case?: string;
   readonly history?: string;
   readonly trace?: string;
@@ -38,7 +38,7 @@ interface ReplayReportOptions extends Omit<ReplayOptions, 'isTraced'> {
   readonly verbose?: boolean;
 }
 
-/** Replays a plan, writes its page, and prints its verdict. Returns the exit code. */
+/** Replays a plan, writes its run report, and prints its verdict. Returns the exit code. */
 export async function replayAndReport(
   subject: Subject,
   options: ReplayReportOptions,
@@ -47,7 +47,7 @@ export async function replayAndReport(
   const { system, opened } = subject;
   const { pages } = options;
   if (pages !== undefined) prepareDirectory(pages);
-  // The page of experiments shows their calls, which are in the history.
+  // Atomicity reports need no trace, since the calls that they show are already in the history.
   const isTraced = options.trace !== undefined || (pages !== undefined && !capabilitiesOf(system).runsExperiments);
   const replayed = await replayPlan(subject, { ...options, isTraced }, terminal);
   if (replayed === undefined) return EXIT_INTERRUPTED;
@@ -68,7 +68,7 @@ export async function replayAndReport(
   const caseFile = givenCase ?? join(pages ?? '', caseName(shown.result));
   const failure = failureOf(subject, shown, caseFile);
   const writePage = async (directory: string): Promise<string> => {
-    // The page of a failing seed suggests commands that need its case.
+    // Save the case, since the failure report suggests commands that need it.
     if (givenCase === undefined && isViolated(shown.result)) await saveCase(system, caseFile, shown);
     return writeReportPage(directory, failure, system);
   };
@@ -129,15 +129,15 @@ function suggestNext(
   return hasNext ? [`${next}: ${caseCommand(system, next, caseFile)}`] : [];
 }
 
-/** The output of `capcheck replay --json`: like that of `run`, for one plan. */
+/** The output of `capcheck replay --json`. Similar to `run --json`, but for a single plan. */
 export interface ReplayDocument {
   readonly verdict: ResultEntry['verdict'];
   readonly codeVersion: string;
-  /** Whether the run is equal to the recorded one; false if it cannot be repeated exactly. */
+  /** Whether the run matches the recorded run. False if it cannot be repeated exactly. */
   readonly isSameRun: boolean;
   readonly digest: string;
   readonly events: number;
-  /** Path of the run's page, if `--out` was given. */
+  /** The path of the run report, if `--out` was given. */
   readonly page?: string;
   /** One entry, whose `runs` are the attempts. */
   readonly results: readonly ResultEntry[];

@@ -11,8 +11,8 @@ import { keepingViolation } from '../keep-violation.ts';
 import { loadFailureCase } from '../run/load-failure.ts';
 
 /**
- * Stands in for `shrink` and `explain` in an atomicity test. A cause has a minimal case already, so this prints it as
- * a bug report in Markdown. Returns the exit code.
+ * Replaces `shrink` and `explain` for atomicity tests. Each cause already has a minimal case, so this just prints it as
+ * a Markdown bug report. Returns the exit code.
  */
 export async function showExperiments(opened: OpenedCase, terminal: Terminal): Promise<number> {
   const { system, path } = opened;

@@ -26,19 +26,19 @@ import { formatFindings, formatProgress } from './findings-text.ts';
 import type { LiveInput } from './live-input.ts';
 import type { RecentEntries } from './recent-entries.ts';
 
-/** The findings on one file. */
+/** The findings for one file. */
 interface FileResult {
   readonly file: string;
   readonly verdict: VerdictKind;
   readonly guarantees: readonly Finding[];
   readonly progress: Progress;
-  /** The inferred options, such as the unit of time, and the fields that were not checked; absent if there are none. */
+  /** Any inferred options, such as the time unit, and any fields that were not checked. */
   readonly assumed?: readonly string[];
   /** Present if an online check did not read its input to the end. */
   readonly stopped?: Stop;
 }
 
-/** The findings on one file before they are explained. An online check adds the entries that it has kept. */
+/** One file's findings, before they are explained. An online check also provides the entries that it kept. */
 interface Checked {
   readonly findings: readonly Finding[];
   readonly recent?: RecentEntries;
@@ -61,7 +61,7 @@ export interface Job extends Check {
   readonly files: ReadonlyMap<string, string>;
 }
 
-/** The findings on progress. It is undecided if the input was not read to its end. */
+/** Checks the progress guarantees. Their verdict is `unknown` if the input was not read to the end. */
 async function checkProgress(job: Job, stopped: Stop | undefined): Promise<readonly Finding[]> {
   const unknown = stopped && (await import('./check-online.ts')).undecided(stopped);
   try {
@@ -76,13 +76,13 @@ function fullClaim({ claim, progressGuarantees }: Job): Check['claim'] {
   return { ...claim, guarantees: [...claim.guarantees, ...progressGuarantees] };
 }
 
-/** The verdict on parts that must each hold by themselves, so that one that holds does not hide a vacuous one. */
+/** Combines verdicts that must each hold separately, so that `holds` never hides `vacuous`. */
 function verdictOnAll(verdicts: readonly VerdictKind[]): VerdictKind {
   const overall = overallVerdict(verdicts);
   return overall === 'holds' && verdicts.includes('vacuous') ? 'vacuous' : overall;
 }
 
-/** Progress is no evidence of safety, nor the reverse. */
+/** Judges progress and safety separately, since neither is evidence of the other. */
 function verdictOnFile(findings: readonly Finding[], job: Job): VerdictKind {
   const groups = groupBy(findings, ({ name }) => job.progressGuarantees.find((one) => one.name === name));
   return verdictOnAll([...groups.values()].map((group) => combinedVerdict(group)));
@@ -122,7 +122,7 @@ export interface CheckFilesOptions {
   readonly threads: number | undefined;
   /** Whether the entries must be sorted by time, which rules out an online check. */
   readonly sort?: boolean;
-  /** The directory for pages, and the file for the graph of a cycle. */
+  /** The folder for HTML reports, and the file for a cycle's graph. */
   readonly out?: string;
   readonly dot?: string;
   /** Whether to print the details of progress, and whether to print JSON. */

@@ -18,7 +18,7 @@ import { RecentEntries } from './recent-entries.ts';
 /** A history up to this length stays in memory, so that it is checked and explained like a file. */
 const MAX_WHOLE_ENTRIES = 131_072;
 
-/** Of a longer history, this many entries are kept for the report, and some more until they are dropped together. */
+/** For a longer history, at least this many entries are kept for the report. Older ones are dropped in batches. */
 const KEPT_ENTRIES = 32_768;
 const DROPPED_AT_ONCE = 4_096;
 

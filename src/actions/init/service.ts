@@ -3,7 +3,7 @@ import { OTHER_ADD_ONS, PURE_REPLACEMENTS } from '../../definition/nodes/known-p
 import { UsageError } from '../../support/usage-error.ts';
 import type { Store } from './stores.ts';
 
-/** What the user has told `init` about the service in the current folder. */
+/** The user's answers to `init` about the service in the current folder. */
 export interface Service {
   readonly start: Start;
   readonly port: number;

@@ -9,7 +9,7 @@ import { parseName } from '../../support/unknown-name-error.ts';
 
 /** A store that `init` can add to a test. */
 export interface Store {
-  /** Its name in `--stores`, and its role in the test. */
+  /** The store's name in `--stores`, which is also its role in the test. */
   readonly name: string;
   readonly define: () => NodeDefinition;
   /** The name under which capcheck exports `define`, if it differs from `name`. */

@@ -27,7 +27,7 @@ const FILE_NAME = /^shard-\d+-of-\d+\.json$/;
 interface ShardFile {
   readonly format: typeof FORMAT;
   readonly codeVersion: string;
-  /** A shard does not confirm the differences that its baseline accepts, so its trials prove nothing under another one. */
+  /** A shard doesn't confirm differences that its baseline accepts, so its trials are valid only for that baseline. */
   readonly baselineHash: string;
   readonly run: PackedRun;
 }
@@ -37,7 +37,7 @@ export interface SavedShard extends Omit<ShardFile, 'run'> {
   readonly run: ReturnType<typeof parseRun>;
 }
 
-/** Writes the file of a shard, such as `shard-2-of-4.json`. */
+/** Writes a shard file, such as `shard-2-of-4.json`. */
 export function saveShard(system: System, run: Run, directory: string, terminal: Terminal): void {
   const { index, of } = run.plan.shard!;
   const path = join(directory, `shard-${index}-of-${of}.json`);
@@ -77,9 +77,9 @@ export function readShards(paths: readonly string[]): readonly SavedShard[] {
 }
 
 /**
- * Saves the trials of all shards as one run in `out`, without starting the service. If a shard is missing, that run cannot hold.
+ * Merges all shards' trials into one run in `out`, without starting the service. It can't pass if a shard is missing.
  *
- * @throws UsageError if the shards are not parts of one test with the present code and baseline
+ * @throws UsageError unless all shards come from the same test, with the current code and baseline
  */
 export async function mergeShards(
   catalog: Catalog,

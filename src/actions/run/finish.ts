@@ -39,7 +39,7 @@ import type { Limits } from './run-with-progress.ts';
 
 /** A finished campaign, with options for its summary. */
 export interface Finished extends KeepOptions, Pick<Limits, 'guarantee'> {
-  /** Only those in memory get a report, since a file may have millions; `capcheck report` writes one for it. */
+  /** Only in-memory results get a report, since a file may hold millions. For a file, use `capcheck report`. */
   readonly results: Results;
   readonly ended: StopReason;
   /** Whether a report is written even without failures. */
@@ -74,7 +74,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   const planned = numbers.countInShard(head.shard);
   const tally = new CampaignTally(systems, head);
   const results: RunResult[] | undefined = finished.results instanceof MemoryResults ? [] : undefined;
-  /** The failing runs that their plans might not give again. */
+  /** Failing runs that a replay might not reproduce. */
   const originals: SeedResult[] = [];
   for (const whole of finished.results.outcomes()) {
     const outcome = narrowOutcome(whole, finished.guarantee);
@@ -176,7 +176,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   };
 }
 
-/** Writes the page of a saved run into its folder. */
+/** Writes a saved run's report into its folder. */
 async function writeRunPage(
   systems: readonly System[],
   { run, result }: CheckedRun,
@@ -227,7 +227,7 @@ function exitCode({ broken, canary, ended, verdict, unexpected }: CampaignSummar
 /** Reports all other problems on standard error, and returns the exit code. */
 export function reportProblems(summary: CampaignSummary, terminal: Terminal): number {
   const { broken, canary, ended, planned, finished } = summary;
-  // An error of the test itself is usually the same in every run.
+  // An error in the test itself is usually the same in every run.
   const distinct = [...groupBy(broken, (run) => (run.isInvalidTest ? run.message : run)).values()].map(([run]) => run!);
   for (const { request, message, reproduce } of distinct)
     terminal.err(`capcheck: ${nameSetting(request)}, seed ${request.seed}: ${message}\nreproduce: ${reproduce}\n`);

@@ -43,9 +43,9 @@ export interface KeptFailures {
 
 /** Options of `keepFailures`. */
 export interface KeepOptions extends Pick<Catalog, 'systems'> {
-  /** Folder for cases of failures; null to write none. */
+  /** The folder for failure cases, or null to write none. */
   readonly directory: string | null;
-  /** A time of `Date.now()` after which no run is repeated for its page. */
+  /** The `Date.now()` value after which runs are no longer repeated to build failure reports. */
   readonly deadline?: number;
   /** The last run, if runs were saved. */
   readonly lastRun?: CheckedRun | undefined;
@@ -56,15 +56,15 @@ export interface KeepOptions extends Pick<Catalog, 'systems'> {
 /** The files of a failing run. */
 interface SavedCase {
   readonly caseFile: string;
-  /** That of the run in `caseFile`. */
+  /** The result of the run saved in `caseFile`. */
   readonly result: RunResult;
   /** The same run, or a smaller one. */
   readonly shown: FailureCase;
 }
 
 /**
- * Writes a case file for the fastest run of each group, if a directory is given, and shrinks it. Groups that a shrunk case
- * explains are merged into its own.
+ * Writes a case for each group's fastest run (if a folder is given) and shrinks it. Other groups that the shrunk case
+ * explains are merged into that group.
  */
 export async function keepFailures(
   options: KeepOptions,
@@ -131,7 +131,7 @@ function describeSaved(system: System, { caseFile, shown }: SavedCase, group: Fa
   };
 }
 
-/** A page shows one violation of its run, or all causes of an atomicity test. */
+/** A failure report shows one violation from its run, or all causes for an atomicity test. */
 function describeCase(
   system: System,
   failure: FailureCase,
@@ -148,8 +148,8 @@ function describeCase(
 }
 
 /**
- * Engines return no traces, so the exact run of a page is repeated, which also confirms its digest. Any other run has its
- * case already, unless it could not be saved.
+ * Engines return no traces, so an exact run is repeated for its failure report, which also confirms its digest. Any
+ * other run already has a case, unless it could not be saved.
  */
 async function recoverCase(
   system: System,
@@ -192,7 +192,7 @@ async function recoverCase(
   }
   if (isSlow) terminal.err(`tracing seed ${result.seed} for the failure report\n`);
   const confirmed = await keep(await confirmFailure(system, first, { trace: true }));
-  // A run that cannot be replayed has got another name.
+  // A run that cannot be replayed was saved under a different name.
   if (saved !== undefined && saved.caseFile !== confirmed.caseFile) removeRun(saved.caseFile);
   return confirmed;
 }
@@ -211,8 +211,8 @@ function keepPlan(system: System, directory: string | null, group: FailureGroup)
 }
 
 /**
- * Saves the failures of supervised processes that have no page, since no second run has shown that they repeat. Returns
- * their cases by `caseName`.
+ * Saves failures of supervised processes that have no failure report, since no second run has shown that they are
+ * reproducible. Returns their cases by `caseName`.
  */
 export async function keepOthers(
   { systems, directory }: KeepOptions,

@@ -35,7 +35,7 @@ export interface PerformOptions extends EngineOptions, Omit<Limits, 'stopsIfBrok
   readonly shrink?: boolean;
   /** The directory of results. */
   readonly out?: string;
-  /** The part of an atomicity test to perform. The shard of a campaign is in the head of its results instead. */
+  /** The shard of an atomicity test to run. A campaign's shard is stored in its results header instead. */
   readonly experimentShard?: Shard | undefined;
 }
 
@@ -55,7 +55,7 @@ export async function performRuns(
   const systems = systemsOf(catalog, head.settings);
   const mayBlock = systems.some((system) => capabilitiesOf(system).mayBlock);
   const isRealTime = !systems.every(isExact);
-  // Such a run takes a minute, so it should show its progress and keep its logs.
+  // An atomicity run takes a minute, so it should show its progress and keep its logs.
   const isAtomic = queue === 'local' && systems.every((system) => capabilitiesOf(system).runsExperiments);
   const isNarrated = isRealTime || isAtomic;
   const isPerSystem = (catalog.arrays?.size ?? 0) > 0;
@@ -92,7 +92,7 @@ export async function performRuns(
     throw new UsageError('--workers must be 1, because real-time runs cannot run in parallel.');
   prepareDirectory(directory);
   const { signal } = terminal;
-  // A handler of Ctrl-C would have to wait for the end of a blocked run.
+  // A Ctrl-C handler would have to wait until the blocked run ends.
   if (mayBlock && !isAtomic && !signal.aborted) terminal.releaseSignal?.();
   let lastRun: CheckedRun | undefined;
   const { onOperation, ...narration } = narrateRuns(terminal);

@@ -10,29 +10,29 @@ import { runProcess } from '../../support/run-process.ts';
 import { MAX_DURATION_MILLIS } from '../../support/units.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 
-/** Options of `runTest`. They are the flags of `capcheck run`. */
+/** Options for `runTest`. They mirror the flags of `capcheck run`. */
 export interface TestOptions {
-  /** A named export of the test file, or the name of a test in an array, in kebab case. Default: its default export. */
+  /** The test to run, in kebab case: a named export, or a test's name in an array. Default: the default export. */
   readonly variant?: string;
   /** Runs the nodes as real processes. */
   readonly live?: boolean;
   /** First and last seed, inclusive. Default: 1 to 30; with simulated commands, 1 to 10; for a live run, only 1. */
   readonly seeds?: readonly [first: number, last: number];
-  /** A preset, or kinds of faults. An empty list disables faults. Default: the test's. */
+  /** A preset or a list of fault kinds. An empty list disables faults. Default: the test's `faults`. */
   readonly faults?: readonly string[];
   /** Path of a scenario file, which replaces `faults`. */
   readonly scenario?: string;
-  /** Duration of the operations and faults in each run. Default: the test's. */
+  /** How long each run performs operations and injects faults. Default: the test's own time limit. */
   readonly timeLimitMillis?: number;
-  /** Whether a failure is shrunk. Default: true, unless the test expects a violation. */
+  /** Whether to shrink a failing run. Default: true, unless the test expects a violation. */
   readonly shrink?: boolean;
-  /** Directory for cases and pages. Default: `reports`, written only if a run fails or is live. */
+  /** Folder for cases and HTML reports. Default: `reports`, written only for failing or live runs. */
   readonly out?: string;
-  /** Stops the runs. Those that have finished are still reported. */
+  /** Aborts the test. Runs that have already finished are still reported. */
   readonly signal?: AbortSignal;
 }
 
-/** The result of `runTest`: the document of `capcheck run --json`, the text for the console, and the exit code. */
+/** The result of `runTest`: the output of `capcheck run --json`, plus the console text and the exit code. */
 export interface TestResult extends RunDocument {
   readonly text: string;
   readonly exitCode: number;
@@ -42,7 +42,7 @@ export interface TestResult extends RunDocument {
 export interface TestJob extends Omit<TestOptions, 'signal'> {
   /** The path of a test file, or the name of a system or a store. */
   readonly name: string;
-  /** The file to which it writes the `RunDocument`. */
+  /** The file that the process writes its `RunDocument` to. */
   readonly resultFile: string;
 }
 
@@ -59,11 +59,11 @@ const OPTIONS = {
 };
 
 /**
- * Runs a test until its first violation, as `capcheck run --bail` does. It uses a child process, so that runs don't block
- * the caller. A violation is part of the result, and not an error.
+ * Runs a test until its first violation, like `capcheck run --bail`. The test runs in a child process, so it doesn't
+ * block the caller. Violations are returned in the result, not thrown.
  *
- * @param source the path or URL of a test file; or the name of a reference system or of a bundled store
- * @throws Error with the command's message, for an invalid file or option and for a run that has no verdict
+ * @param source the path or URL of a test file, or the name of a reference system or bundled store
+ * @throws Error with the CLI's message if the file or an option is invalid, or if a run ends without a verdict
  *
  * @example
  * ```ts
@@ -112,7 +112,7 @@ function isBetween(value: number, min: number, max: number): boolean {
   return Number.isSafeInteger(value) && value >= min && value <= max;
 }
 
-/** The name or the path of a test, as a command would take it. */
+/** Returns a test's name or path in the form that the CLI accepts. */
 export function pathOfTest(source: string | URL): string {
   return typeof source === 'string' ? source : `.${sep}${relative('.', fileURLToPath(source))}`;
 }

@@ -12,19 +12,19 @@ import { requestOfOutcome, type RunOutcome } from '../../search/engine/run-batch
 import { settingKey, settingOf } from '../../search/plans/setting.ts';
 import { hasPassed } from '../../support/deadline.ts';
 
-/** Failures end a search before its deadline, to leave time for shrinking and pages: that of this many runs each. */
+/** Each failure ends the search earlier by the time of this many runs, to leave time for shrinking and reports. */
 const RESERVED_RUNS = 20;
 const MAX_RESERVED_SHARE = 0.25;
 
 /** The conditions under which a campaign ends early. */
 export interface Limits {
-  /** A time of `Date.now()` after which no run starts, except the first. */
+  /** The `Date.now()` value after which no more runs start. The first run always starts. */
   readonly deadline?: number;
   /** Number of failing runs. */
   readonly bail?: number;
   /** The guarantees whose violations count. Default: all. */
   readonly guarantee?: readonly string[];
-  /** Whether a run without a verdict ends it. A program that hangs would take its time limit in every run. */
+  /** Whether a run without a verdict ends the campaign. A hung program would use up its time limit in every run. */
   readonly stopsIfBroken?: boolean;
   /** Whether `bail` and `stopsIfBroken` end only the runs of the failing system, so that each test in an array gets a verdict. */
   readonly isPerSystem?: boolean;
@@ -56,7 +56,7 @@ export async function runWithProgress(
   const stopped = new Set<string>();
   let isCutShort = false;
   const onOutcome = (outcome: RunOutcome): void => {
-    // A run in real time ends at an interruption. If it found nothing, `--resume` must repeat it.
+    // An interruption cuts a real-time run short. If it found nothing, `--resume` must repeat it.
     const isStopped = terminal.signal.aborted && 'result' in outcome && outcome.result.directory !== undefined;
     isCutShort ||= isStopped;
     const isFailure = !isCanary(results.head, outcome) && hasFailed(narrowOutcome(outcome, limits.guarantee));

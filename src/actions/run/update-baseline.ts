@@ -12,8 +12,8 @@ import { exitCodeOf, type Terminal } from '../../report/terminal.ts';
 import { finish, type Finished } from './finish.ts';
 
 /**
- * Like `finish`, but accepts the findings of an atomicity test in its baseline, and lists them instead of reporting a failure.
- * If the run has tested too little, the baseline stays as it is.
+ * Like `finish`, but adds an atomicity test's findings to its baseline, and lists them instead of failing. If the run
+ * tested too little, the baseline is left unchanged.
  */
 export async function updateBaseline(
   finished: Finished,

@@ -142,7 +142,7 @@ function describeProperties(scored: readonly Scored[]): readonly string[] {
     });
     return [name, ...cells];
   });
-  // With one word of each title in a line, the table fits 80 columns.
+  // Putting each word of a title on its own line makes the table fit in 80 columns.
   const titles = ['system', ...PROPERTIES.map(({ title }) => title)];
   const head = [-3, -2, -1].map((word) => titles.map((title) => title.split(/ |(?<=-)/).at(word) ?? ''));
   return [

@@ -28,7 +28,7 @@ const EFFORT = {
   isExample: true,
 };
 
-/** Finds the bugs of the systems' `tourVariants`, property by property, and writes each page at once. */
+/** Finds the bugs in the systems' `tourVariants`, property by property, and writes each failure report immediately. */
 export async function findInjectedBugs(
   systems: readonly System[],
   directory: string,
@@ -80,9 +80,9 @@ function keepFound(system: System, directory: string, detection: Detection): Fai
 }
 
 /**
- * Has Porcupine decide a violation by registers again, and writes its visualization.
+ * Rechecks a register violation with Porcupine, and writes Porcupine's visualization.
  *
- * @throws Error if it finds none, since one of the two checkers is then wrong
+ * @throws Error if Porcupine finds no violation, since one of the two checkers must then be wrong
  */
 function askPorcupine(
   { claim }: System,

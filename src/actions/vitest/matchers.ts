@@ -13,7 +13,7 @@ type MatcherOptions = Omit<Parameters<typeof checkLinearizability>[1], 'spec'>;
 /** Matchers for histories and verdicts. */
 export interface CapcheckMatchers<R> {
   /**
-   * The history is linearizable with respect to a specification. Only `holds` passes.
+   * Asserts that the history is linearizable with respect to `spec`. Any verdict other than `holds` fails.
    *
    * @example
    * ```ts
@@ -26,7 +26,7 @@ export interface CapcheckMatchers<R> {
    */
   toBeLinearizable(spec: LinearizabilityOptions['spec'], options?: MatcherOptions): R;
   /**
-   * Every guarantee of the claim holds in the history. A vacuous verdict fails.
+   * Asserts that every guarantee in the claim holds for the history. A vacuous verdict fails.
    *
    * @example
    * ```ts
@@ -39,7 +39,7 @@ export interface CapcheckMatchers<R> {
    */
   toSatisfyClaim(claim: CheckedClaim): R;
   /**
-   * The verdict has an anomaly of this kind.
+   * Asserts that the verdict contains an anomaly of this kind.
    *
    * @example
    * ```ts

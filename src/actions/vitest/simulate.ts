@@ -14,8 +14,8 @@ export interface SimulateTestOptions extends Omit<DrawOptions, 'seed'> {
 }
 
 /**
- * Declares one test for each seed, which runs the system and passes the run to `checkRun`. Requested faults that did not
- * occur are annotations of the test. If no seed had any of them, the last test fails.
+ * Declares one Vitest test per seed. Each test runs the system and passes the run to `checkRun`. Requested faults that
+ * did not occur are reported as test annotations. If none of them occurred in any seed, the last test fails.
  *
  * @example
  * ```ts

@@ -4,11 +4,11 @@ import { describeClientView } from '../../report/html/faults.ts';
 import { pathOfTest, runTest, type TestOptions } from '../run/run-test.ts';
 
 /**
- * Declares a test without a timeout that runs a test file, as `capcheck run FILE` does or, with `live`, `capcheck live
- * FILE`. It passes if each test's verdict is its `expect`, by default `holds`. A failure has the command's output, which
- * names the page and the case. Skipped faults and other limits of the verdict are annotations.
+ * Declares a Vitest test that runs a test file, like `capcheck run FILE` (or `capcheck live FILE` with `live`). It has
+ * no timeout, and passes if every verdict matches its test's `expect` (default: `holds`). The failure message contains
+ * the CLI output, with paths to the failure report and the case. Skipped faults and other caveats become annotations.
  *
- * @param source a URL, a path from the working directory, or the name of a bundled store
+ * @param source a URL, a path relative to the working directory, or the name of a bundled store
  *
  * @example
  * ```ts

@@ -3,8 +3,8 @@ import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts
 import { type Experiment, operationsOf } from './experiment.ts';
 
 /**
- * The kind of a difference from a serial order. The last four concern replies: an `error`, a `refusal` or a `success` that
- * the order does not have, and a `failure-with-effect` of a request whose changes remain.
+ * How an outcome differs from a serial order. The last four kinds describe replies: an `error`, `refusal` or `success`
+ * that does not occur in the serial order, and `failure-with-effect` for a failed request whose changes persist.
  *
  * @experimental
  */
@@ -22,33 +22,36 @@ const DIFFERENCE_KINDS: readonly DifferenceKind[] = [
 ];
 
 /**
- * A difference that does not fail the test. It applies where all of its fields match.
+ * A difference that should not fail the test. An entry applies only if every field that it sets matches.
  *
  * @experimental
  */
 export interface AcceptedDifference<Name extends string = string> {
-  /** Two or three names, in any order, for their races. One name for its interruptions, and its races with background work. */
+  /**
+   * Two or three operation names, in any order, match races between those operations. A single name matches that
+   * operation's interruptions and its races with background work.
+   */
   readonly operations?: readonly [Name] | readonly [Name, Name] | readonly [Name, Name, Name];
-  /** As in the finding: a table, a pattern of Redis keys such as `cache:*`, `effect:NAME` or `reply:OPERATION`. */
+  /** The name shown in the finding: a table, a Redis key pattern (`cache:*`), `effect:NAME` or `reply:OPERATION`. */
   readonly table?: string;
-  /** A column, or a field of one such as `body.total`. Missing and extra rows are then still reported. */
+  /** A column, or a nested field such as `body.total`. If set, missing and extra rows are still reported. */
   readonly column?: string;
   readonly damage?: DifferenceKind;
-  /** Why it is accepted. */
+  /** Why the difference is acceptable. Must not be empty. */
   readonly reason: string;
 }
 
 /**
- * One difference of a known finding.
+ * A difference that belongs to a known finding in the baseline.
  *
  * @experimental
  */
 export interface KnownDifference extends AcceptedDifference {
-  /** The name of the finding, such as `move + rename: lost update in feeds`. Format 1 has none. */
+  /** The finding's name, such as `move + rename: lost update in feeds`. Not stored in baseline format 1. */
   readonly finding?: string;
-  /** Set if it has occurred only with a lost call, with a slow call, or after a restart. */
+  /** Set if the difference occurred only with a lost call, with a slow call, or after a restart. */
   readonly needsFault?: 'lost' | 'slow' | 'restart';
-  /** Set if it has occurred only when some client was told of a failure. */
+  /** Set if the difference occurred only when a client saw its request fail. */
   readonly needsFailure?: true;
 }
 
@@ -77,7 +80,7 @@ export interface Accepted {
   readonly untestedTimers?: readonly string[];
 }
 
-/** Whether an entry concerns an experiment. One that names operations does not excuse serial runs that differ. */
+/** Whether an entry applies to an experiment. Entries with `operations` never cover differing serial runs. */
 export function appliesTo({ operations }: AcceptedDifference, experiment: Experiment): boolean {
   if (operations === undefined) return true;
   const names = operationsOf(experiment);
@@ -94,15 +97,15 @@ export function covers(
   return hasColumn && (entry.table ?? table) === table && (entry.damage ?? damage) === damage;
 }
 
-/** Such as `wrong-value in orders.label for pay + rename`. */
+/** Describes an entry, for example `wrong-value in orders.label for pay + rename`. */
 export function nameEntry({ operations, table, column, damage }: Omit<AcceptedDifference, 'reason'>): string {
   const place = [damage, [table, column].filter(Boolean).join('.')].filter(Boolean).join(' in ');
   return [place, operations?.join(' + ')].filter(Boolean).join(' for ');
 }
 
 /**
- * @param field names the entry in messages
- * @throws TypeError or UnknownNameError if it is invalid
+ * @param field how error messages refer to the entry
+ * @throws TypeError or UnknownNameError if the entry is invalid
  */
 export function checkEntry(field: string, entry: AcceptedDifference): void {
   if (typeof entry !== 'object' || entry === null)

@@ -16,32 +16,32 @@ import {
   type Trial,
 } from './trial.ts';
 
-/** All that the trials on one copy of the service show. Each copy has its own `setup`, and so its own specification. */
+/** The analysis of one service copy's trials. Each copy has its own `setup`, and so its own specification. */
 export interface Analysis extends Accepted {
   readonly scope: Scope;
   /** Undefined if the experiments did not finish. */
   readonly limits: Limits | undefined;
-  /** How far the experiments have come. */
+  /** How far the experiments got. */
   readonly position: Position | undefined;
   readonly specification: Specification;
-  /** With the index of each in the history. */
+  /** Maps each trial to its index in the history. */
   readonly trials: ReadonlyMap<Trial, number>;
   readonly compared: readonly Comparison[];
-  /** For each experiment with a difference that is not repaired, the trials that have it. */
+  /** The differing trials of each experiment, unless background work repairs the difference. */
   readonly different: readonly (readonly Comparison[])[];
   readonly findings: readonly Finding[];
 }
 
-/** All that a history shows. With workers or merged shards, it has the trials of several copies, one after the other. */
+/** The analysis of a whole history. With workers or merged shards, it covers several service copies in sequence. */
 export interface TestAnalysis extends Accepted {
   /** Never empty. */
   readonly copies: readonly Analysis[];
   readonly compared: readonly Comparison[];
-  /** The findings by cause, the most harmful first. The first finding of each cause is the clearest. */
+  /** Findings grouped by cause, most harmful first. Each group starts with its clearest finding. */
   readonly causes: readonly (readonly Finding[])[];
 }
 
-/** Undefined for a history without experiments. */
+/** Analyses a history's trials. Returns undefined if the history has no experiments. */
 export function analyze(history: History, accepted: Accepted): TestAnalysis | undefined {
   const starts = history.observations(FIRST_TRIAL).map(({ index }) => index);
   if (starts.length === 0) return undefined;

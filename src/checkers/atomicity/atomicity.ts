@@ -14,7 +14,7 @@ export interface AtomicityGuarantee extends Guarantee {
   analyze(history: History): TestAnalysis | undefined;
 }
 
-/** The guarantee that each trial of a history has the outcome of some serial order. It has one anomaly for each cause. */
+/** Guarantees that every trial's outcome matches some serial order. Reports one anomaly per cause. */
 export function atomicity(accepted: Accepted): AtomicityGuarantee {
   const view = (history: History): TestAnalysis | undefined => analyze(history, accepted);
   return {
@@ -49,7 +49,7 @@ export function atomicity(accepted: Accepted): AtomicityGuarantee {
   };
 }
 
-/** The details behind the verdict on atomicity, if that is among the guarantees. Its causes are in the order of the anomalies. */
+/** The analysis behind the atomicity verdict, if there is one. Its causes are in the same order as the anomalies. */
 export function analysisOf(guarantees: readonly Guarantee[], history: History): TestAnalysis | undefined {
   return atomicityAmong(guarantees)?.analyze(history);
 }

@@ -23,7 +23,7 @@ import type { Trial } from './trial.ts';
 
 type Label = Pick<KnownDifference, 'finding' | 'reason'>;
 
-/** The entries of `accept` that cover all findings of a cause, and no other damage. */
+/** Returns `accept` entries that cover all of a cause's findings and nothing else. */
 export function entriesToAccept(findings: readonly Finding[]): readonly AcceptedDifference[] {
   const label = { reason: `known: ${nameFinding(findings[0]!)}` };
   const entries = findings.flatMap(({ trial, differences }) => differences.map((one) => entryOf(trial, one, label)));
@@ -31,14 +31,14 @@ export function entriesToAccept(findings: readonly Finding[]): readonly Accepted
 }
 
 /**
- * The baseline after a run: the old entries that may still be needed, with their reasons, and each difference of the
- * operations with findings. Rare differences are included, since another run may confirm them.
+ * Builds the updated baseline. It keeps old entries that may still be needed, with their reasons, and adds every
+ * difference for operations that have findings. Rare differences are included, since another run may confirm them.
  */
 export function nextBaseline(analysis: TestAnalysis, old: Baseline): Baseline {
   const { causes, compared } = analysis;
   const unused = unusedAmong(old.entries, analysis);
   const kept = old.entries.filter((entry) => !unused.includes(entry));
-  // The columns that known damage has reached since the last update are recorded now, so they need entries of their own.
+  // Known damage may have spread to new columns. Once those columns are recorded, they need their own entries.
   const spread = compared.flatMap(({ trial, accepted }) =>
     [...knownAmong(accepted.flatMap(partsOf), trial, old)].flatMap(([one, entry]) =>
       covers(entry, one) ? [] : [entryOf(trial, one, entry)],
@@ -67,7 +67,7 @@ export function nextBaseline(analysis: TestAnalysis, old: Baseline): Baseline {
   return { file: old.file, entries, columns: columnsFor(entries, analysis, old) };
 }
 
-/** The entries of each known finding, by its name. An entry of format 1 is named by its operations and its reason. */
+/** Groups entries by finding name. Format 1 has no names, so its entries are grouped by operations and reason. */
 export function byFinding(entries: readonly KnownDifference[]): ReadonlyMap<string, readonly KnownDifference[]> {
   return groupBy(
     entries,
@@ -75,7 +75,7 @@ export function byFinding(entries: readonly KnownDifference[]): ReadonlyMap<stri
   );
 }
 
-/** The entries that have matched nothing, although all experiments to which they apply have run. */
+/** Returns the entries that matched nothing, even though every experiment they apply to was run. */
 export function unusedAmong(entries: readonly KnownDifference[], analysis: TestAnalysis): readonly KnownDifference[] {
   return analysis.copies.reduce(unmatchedIn, testedAmong(entries, analysis));
 }
@@ -87,9 +87,9 @@ function testedAmong(entries: readonly KnownDifference[], { copies }: TestAnalys
   const isCovered = coveredBy(copies.flatMap((copy) => (copy.limits === undefined ? [] : [copy.scope])));
   const isWhole = all.every((one) => isCovered([one]) && all.every((other) => isCovered([one, other])));
   return entries.filter(({ operations, needsFault }) => {
-    // No run can need the entries of an operation that was removed from the test.
+    // Entries for an operation that was removed from the test can never match again.
     if (operations?.some((name) => !all.includes(name))) return true;
-    // A run that has no time for slow calls may have left out restarts too.
+    // A run that skipped slow calls may have skipped restarts too.
     if ((needsFault === 'slow' || needsFault === 'restart') && !scope.hasSlowCalls) return false;
     if (!scope.hasInterruptions && (operations?.length ?? 0) < 2) return false;
     return operations === undefined ? isWhole : isCovered(operations);
@@ -112,7 +112,7 @@ function unmatchedIn(entries: readonly KnownDifference[], copy: Analysis): reado
   return entries.filter((entry) => !isUsed(entry));
 }
 
-/** The columns of each table that known damage could spread in. If an entry was not tested, its tables keep their old list. */
+/** Lists the columns of each table that known damage could spread in. Untested entries keep their old lists. */
 function columnsFor(
   entries: readonly KnownDifference[],
   analysis: TestAnalysis,

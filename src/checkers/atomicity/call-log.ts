@@ -1,6 +1,6 @@
 import type { TrialCall } from './trial.ts';
 
-/** The successful calls of a trial whose senders are certain. Only these can prove an anomaly. */
+/** A trial's successful calls whose sender is known for certain. Only these can prove an anomaly. */
 export class CallLog {
   readonly #calls: readonly TrialCall[];
 
@@ -8,7 +8,7 @@ export class CallLog {
     this.#calls = calls.filter(({ isGuessed, reply }) => isGuessed !== true && reply !== undefined && !reply.isError);
   }
 
-  /** The committed writes of an actor. MySQL counts no row for an update that sets the value which is there. */
+  /** An actor's committed writes. Note that MySQL reports 0 rows for an update that leaves the value unchanged. */
   writesOf(actor: number, table?: string): readonly TrialCall[] {
     const writes = this.#calls.filter(
       (call) =>
@@ -26,7 +26,7 @@ export class CallLog {
     return this.#calls.findIndex(({ kind, transaction }) => kind === 'commit' && transaction === write.transaction);
   }
 
-  /** The reads that led to a write, and came too early to see a write of the other actor. */
+  /** The reads that preceded `own` and ran too early to see the other actor's write, `missed`. */
   staleReads(own: TrialCall, missed: TrialCall): readonly TrialCall[] {
     return this.#calls
       .slice(0, Math.min(this.#calls.indexOf(own), this.commitOf(missed)))
@@ -35,7 +35,7 @@ export class CallLog {
   }
 }
 
-/** Whether a list has a table, in any case. */
+/** Whether the list contains a table, ignoring case. */
 export function includes(tables: readonly string[], table: string): boolean {
   return tables.some((one) => one.toLowerCase() === table.toLowerCase());
 }

@@ -1,4 +1,4 @@
-// Groups findings by cause. In doubt they stay apart, since a report that hides a second bug is worse than a repeated one.
+// Groups findings by cause. When in doubt, it keeps them apart: hiding a second bug is worse than repeating one.
 import { compareCanonically } from '../../history/canonical.ts';
 import { isEffect } from '../../history/effects.ts';
 import { combinationsIn } from './combinations.ts';
@@ -10,13 +10,13 @@ import type { Comparison } from './specification.ts';
 import { Suspects } from './suspects.ts';
 
 /**
- * The findings of the same actors in a common table stay together. They join those of other actors if these already show all
- * of their suspects and tables. The most harmful cause comes first, and the first finding of each is the clearest.
+ * Groups findings that have the same actors and share a table, then merges each group into an earlier cause that blames
+ * the same code and tables. The most harmful cause comes first, and each cause starts with its clearest finding.
  */
 export function groupByCause(findings: readonly Finding[]): readonly (readonly Finding[])[] {
   const names = new Suspects(findings);
   const suspectOf = (finding: Finding): string => names.nameOf(finding, mainDifferences(finding));
-  // A shard cannot know that another one has found a bug in two of the three requests that it races.
+  // A three-request race may just repeat a bug that another shard found between two of those requests.
   const echoes = findings.filter((one) => findings.some((pair) => isWithin(pair, one)));
   const groups: Finding[][] = [];
   for (const finding of findings.filter((one) => !echoes.includes(one)).sort((a, b) => byRank(a, b) || byName(a, b))) {
@@ -43,7 +43,7 @@ export function groupByCause(findings: readonly Finding[]): readonly (readonly F
   return causes;
 }
 
-/** Whether a race of three requests has the damage of a race between two of them. */
+/** Whether a three-request race only repeats the damage from a race between two of its requests. */
 function isWithin(pair: Finding, triple: Finding): boolean {
   const [own, all] = [pair, triple].map(({ trial }) => operationsOf(trial.experiment));
   const isPart = all!.length > 2 && combinationsIn(all!).some((names) => names.join() === own!.join());
@@ -64,17 +64,17 @@ function byName(one: Finding, other: Finding): number {
   return compareCanonically(name, otherName);
 }
 
-/** The differences in data that the actors read. The others, such as those in an outbox or a reply, mostly follow from these. */
+/** The differences in data that the actors read. Others, such as in an outbox or reply, are usually side effects. */
 export function mainDifferences({ trial, differences: all }: Comparison): readonly Difference[] {
   const differences = all.every(isInTimestamp) ? all : all.filter((one) => !isInTimestamp(one));
   const read = differences.filter(({ table }) => isEffect(table) || trial.reads.includes(table.toLowerCase()));
   const outcomes = differences.filter(({ column }) => column === undefined);
   const main = [read, inData(differences), outcomes].find(({ length }) => length > 0) ?? differences;
-  // A whole row says more than a column.
+  // Missing and extra rows are more informative than wrong columns, so list them first.
   return main.toSorted((a, b) => Number(a.column !== undefined) - Number(b.column !== undefined));
 }
 
-/** Within a class of harm: data before replies, a known pattern before none, and races before the rarer interruptions. */
+/** Sorts by harm, then data before replies, recognized patterns first, and races before the rarer interruptions. */
 function byRank(one: Finding, other: Finding): number {
   const ranks: readonly ((finding: Finding) => number | boolean)[] = [
     ({ severity }) => SEVERITIES.indexOf(severity),
@@ -90,7 +90,7 @@ function dataTables(finding: Finding): readonly string[] {
   return tablesOf(inData(mainDifferences(finding)));
 }
 
-/** Whether two lost updates follow different reads, and damage different rows. Locking one read then leaves the other defect. */
+/** Whether two lost updates follow different reads and damage different rows, so that one lock won't fix both. */
 function areSeparateUpdates(one: Finding, other: Finding): boolean {
   const [rows, otherRows] = [one, other].map(({ differences }) =>
     inData(differences).map((each) => rowOf(each).identity),
@@ -106,7 +106,7 @@ function haveSameActors(one: Finding, other: Finding): boolean {
 
 function overlap(one: Finding, other: Finding, suspectOf: (finding: Finding) => string): boolean {
   if (!haveSameActors(one, other)) return false;
-  // Actors that damage data also report that data, and their success.
+  // A wrong reply or double success is usually just a symptom of the same actors' data damage.
   if (['wrong-reply', 'double-success'].includes(other.diagnosis.kind) && dataTables(one).length > 0) return true;
   // One table may hold several kinds of rows, such as posts and their revisions.
   const kinds = new Set([one.diagnosis.kind, other.diagnosis.kind]);

@@ -1,11 +1,11 @@
-// The calls with which an actor takes its work. Waiting right after them is like being later in a queue.
+// Finds the calls that an actor uses to claim work. Waiting right after a claim is like being later in the queue.
 import { includes } from './call-log.ts';
 import { isJob } from './experiment.ts';
 import { dataCallsOf, type Trial, type TrialCall } from './trial.ts';
 
 /**
- * The first calls of a polling job, if they lock or mark a row in the table that it polls; otherwise none. A job that gets its
- * work from a wake-up has claimed it before its first call.
+ * Returns a polling job's first calls if they lock or mark a row in the polled table, and otherwise an empty list. A
+ * job that is started by a wake-up has already claimed its work before its first call.
  */
 export function claimOf(trial: Trial, position: number): readonly TrialCall[] {
   const actor = trial.actors[position]!;
@@ -13,7 +13,7 @@ export function claimOf(trial: Trial, position: number): readonly TrialCall[] {
   const [first] = calls;
   if (first === undefined || !isJob(actor) || !(actor.isPoller ?? first.skipsLocked)) return [];
   const isPolled = (table: string): boolean => includes([...first.reads, ...first.writes], table);
-  // A mark keeps other workers from taking the row, so it changes a column for which the poll asks.
+  // Marking a row hides it from other workers, so a mark must change a column in the poll's WHERE clause.
   const condition =
     first.name
       .split(/\bwhere\b/i)
@@ -32,8 +32,8 @@ export function claimOf(trial: Trial, position: number): readonly TrialCall[] {
 }
 
 /**
- * The call with which an actor has locked a row that another actor's SKIP LOCKED may have passed over. There is none if the
- * actor had read something else before that the other one changes, since a wait would then hide a stale read.
+ * Returns the call that locked a row which another actor's SKIP LOCKED may have skipped. Returns undefined if the actor
+ * had already read other data that the other actor changes, since allowing a wait would then hide a stale read.
  */
 export function skippedLockOf(trial: Trial, position: number): TrialCall | undefined {
   const own = dataCallsOf(trial, position);

@@ -1,4 +1,4 @@
-// Names an anomaly only if the calls and the outcome of its trial show the whole pattern.
+// Classifies findings. A specific anomaly is reported only if the trial's calls and outcome show its full pattern.
 import { sameValue } from '../../history/canonical.ts';
 import type { AnomalyKind } from './anomalies.ts';
 import { CallLog, includes } from './call-log.ts';
@@ -11,16 +11,16 @@ import type { Trial, TrialCall } from './trial.ts';
 
 export interface Diagnosis {
   readonly kind: AnomalyKind;
-  /** Set if it explains the differences of only one table. */
+  /** Set if the diagnosis explains the differences in only one table. */
   readonly table?: string;
-  /** The calls of the trial that show it. */
+  /** The calls that demonstrate the anomaly. */
   readonly calls: readonly TrialCall[];
 }
 
 /** One of the two actors of a race. */
 interface Side {
   readonly actor: number;
-  /** The rows that change when it runs without the other one. */
+  /** The rows that change when this actor runs without the other. */
   readonly alone: readonly MaskedRow[];
 }
 
@@ -49,7 +49,7 @@ function diagnoseReplies(differences: readonly Difference[], calls: readonly Tri
   };
 }
 
-/** The preempted actor, and the last one that ran meanwhile. */
+/** The preempted actor, and the last actor that ran during the preemption. */
 function sidesOf(race: Experiment, specification: Specification): Sides {
   const sides = ordersAlone(race).map((order, i): Side => {
     const run = specification.runsOf(order).at(-1);
@@ -75,7 +75,7 @@ function diagnoseRace(
   return duplicateInsert(log, differences, [one, other]) ?? writeSkew(log, differences, [one, other]);
 }
 
-/** A column is as if the first side, which wrote last, had run alone, although the other one changes it. */
+/** Detects a column that both sides change, but that looks as if only the first side (which wrote last) had run. */
 function lostUpdate(log: CallLog, { table, column, actual }: Difference, sides: Sides): Diagnosis | undefined {
   if (column === undefined || actual === undefined) return undefined;
   const assigns = (call: TrialCall): boolean => includes(call.assigns ?? [], column.split('.')[0]!);
@@ -93,7 +93,7 @@ function lostUpdate(log: CallLog, { table, column, actual }: Difference, sides: 
   return { kind: 'lost-update', table, calls: [read, missed, write] };
 }
 
-/** The first side has deleted rows and inserted the ones from its old read again, so the table is as if it had run alone. */
+/** Detects that the first side deleted rows and reinserted them from a stale read, erasing the other's change. */
 function lostInRewrite(
   log: CallLog,
   table: string,
@@ -115,7 +115,7 @@ function lostInRewrite(
     : undefined;
 }
 
-/** A new row is the same one if the service has chosen its key, as in an upsert. */
+/** Two new rows count as the same row if the service chose the same key for both, as in an upsert. */
 function isSameRow(one: MaskedRow, other: MaskedRow): boolean {
   if (other.identity !== undefined) return one.identity === other.identity;
   const { table, key, after } = other.change;
@@ -132,7 +132,7 @@ function pairsOfWrites(
   return log.writesOf(one.actor, table).flatMap((write) => others.map((twin) => [write, twin] as const));
 }
 
-/** Both actors sent the same query or upsert, which found nothing. */
+/** Detects that both actors inserted a row after the same query or upsert found nothing. */
 function duplicateInsert(log: CallLog, differences: readonly Difference[], sides: Sides): Diagnosis | undefined {
   for (const { table, damage, actual } of differences) {
     if (damage !== 'extra-row' || actual!.identity !== undefined) continue;
@@ -151,7 +151,7 @@ function duplicateInsert(log: CallLog, differences: readonly Difference[], sides
   return undefined;
 }
 
-/** The actors change different rows, and neither saw the other's change. */
+/** Detects that the actors changed different rows, and neither saw the other's change. */
 function writeSkew(log: CallLog, differences: readonly Difference[], sides: Sides): Diagnosis | undefined {
   const [first, second] = sides;
   if (first.alone.some((row) => second.alone.some((other) => isSameRow(row, other)))) return undefined;
@@ -159,7 +159,7 @@ function writeSkew(log: CallLog, differences: readonly Difference[], sides: Side
     alone.some(({ change }) => includes(writes, change.table));
   const countDiffering = (pair: readonly TrialCall[]): number =>
     pair.filter(({ writes }) => differences.some(({ table }) => includes(writes, table))).length;
-  // An unusual write reacts to the other actor, and may well undo its change.
+  // A write that doesn't occur when the actor runs alone is a reaction to the other actor, and may undo its change.
   if (
     sides.some((side) => log.writesOf(side.actor).some((write) => countDiffering([write]) > 0 && !isUsual(write, side)))
   )
@@ -186,7 +186,7 @@ function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Diagnosis | u
   return second && { kind: 'repeated-write', calls: [first!, second] };
 }
 
-/** An interrupted job and a later attempt have both committed the same write. */
+/** Detects that an interrupted job and its retry both committed the same write. */
 function repeatedJob(
   log: CallLog,
   { experiment, actors }: Trial,

@@ -11,19 +11,19 @@ import type { Comparison } from './specification.ts';
 
 /** The result of one pair of operations, or of one operation alone. Plain data. */
 export interface CombinationResult {
-  /** Such as `cancel + pay`. */
+  /** For example, `cancel + pay`. */
   readonly name: string;
-  /** False if `--touching` has left it out, or the run has a gap that could hide a finding. */
+  /** False if `--touching` excluded the combination, or if a coverage gap could hide a finding. */
   readonly isTested: boolean;
-  /** The number of its races and interruptions. */
+  /** The number of race and interruption trials. */
   readonly trials: number;
-  /** The names of the causes that it shows. */
+  /** The names of the causes found in this combination. */
   readonly causes: readonly string[];
-  /** The known findings and the accepted differences that it shows. */
+  /** The known findings and accepted differences that occurred in this combination. */
   readonly accepted: readonly string[];
 }
 
-/** A result for each combination that no other shard tests, and for each race of three requests that has a finding. */
+/** Returns a result for each combination not left to another shard, and each three-request race with a finding. */
 export function resultsByCombination(analysis: TestAnalysis): readonly CombinationResult[] {
   const { copies, compared, causes, baseline } = analysis;
   const anomalies = anomaliesOf(analysis);

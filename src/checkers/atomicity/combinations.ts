@@ -4,8 +4,8 @@ import { itemsOfShard, WHOLE } from '../../support/shard.ts';
 import type { Scope } from './trial.ts';
 
 /**
- * Sorted operation names. Two names stand for the races between those requests and their jobs. One name stands for that
- * operation's faults, and for its races with its own background work.
+ * Sorted operation names. A pair covers the races between those requests and their jobs. A single name covers that
+ * operation's faults, and its races with its own background work.
  */
 export type Combination = readonly string[];
 
@@ -25,18 +25,18 @@ export function combinationsOf({
   );
 }
 
-/** The combinations within the sorted operations of an experiment. Three requests contain three pairs. */
+/** Splits an experiment's sorted operations into combinations. Three requests yield three pairs. */
 export function combinationsIn(names: readonly string[]): readonly Combination[] {
   return names.length > 2 ? names.flatMap((_, i) => combinationsIn(names.toSpliced(i, 1))) : [names];
 }
 
-/** Returns a test for whether some copies together cover all combinations within the given operations. */
+/** Returns a predicate that checks whether the selections together cover all combinations of some operations. */
 export function coveredBy(selections: readonly Selection[]): (names: readonly string[]) => boolean {
   const covered = new Set(selections.flatMap(combinationsOf).map(nameCombination));
   return (names) => combinationsIn(names.toSorted()).every((one) => covered.has(nameCombination(one)));
 }
 
-/** Such as `cancel + pay` or `pay alone`. */
+/** Formats a combination, for example `cancel + pay` or `pay alone`. */
 export function nameCombination(names: Combination): string {
   return names.length === 1 ? `${names[0]} alone` : names.join(' + ');
 }

@@ -1,4 +1,4 @@
-// Derives from the recorded trials what had to be raced. It shares no code with the search, whose omissions it must catch.
+// Works out from the trials what should have been raced. It shares no code with the search, so it can catch its gaps.
 import { sameValue } from '../../history/canonical.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import type { Analysis } from './analysis.ts';
@@ -21,7 +21,7 @@ import { type Access, type FinishedActor, hasChangedData, isComparable, isGet, t
 
 const MAX_TEXT_LENGTH = 100;
 
-/** One sentence for each pair of actors that conflict but were not raced, with what to do about it. */
+/** Returns a message, with advice, for each pair of conflicting actors that was not raced. */
 export function describeUnraced(analysis: Analysis): readonly string[] {
   const { scope, specification, compared, trials } = analysis;
   const uncompared = [...trials.keys()]
@@ -32,7 +32,7 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
     );
   if (scope.isCase) return uncompared;
   const raced = new Set(compared.flatMap(({ trial }) => racedPairsOf(trial)));
-  // The serial runs after the first fault only serve to judge faults, and the service may not have recovered.
+  // Ignore serial runs after the first fault: they exist only to judge faults, and the service may not have recovered.
   const firstFault = [...trials].find(([{ experiment }]) => faultOf(experiment) ?? experiment.isCold)?.[1] ?? Infinity;
   const runsOf = (order: Experiment): readonly Trial[] =>
     specification.runsOf(order).filter((run) => trials.get(run)! < firstFault);
@@ -44,7 +44,7 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
   const isOwn = coveredBy([scope]);
   const namesOf = (actors: readonly FinishedActor[]): readonly string[] => actors.filter(isRequest).map(kindOf).sort();
   const alone = runs.filter((actors) => namesOf(actors).length === 1);
-  // The races within one operation's work are up to the copy that tests that operation alone.
+  // Races within one operation's own work are left to the copy that tests that operation alone.
   for (const actors of alone.filter((own) => !isOwn(namesOf(own))))
     for (const [i, one] of actors.entries()) for (const other of actors.slice(0, i)) raced.add(pairOf(one, other));
   for (const actors of runs.filter((own) => isOwn(namesOf(own))))
@@ -53,7 +53,7 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
         if (needsRace(one, other) && !raced.has(pairOf(one, other)))
           unraced.set(pairOf(one, other), describePair([one, other].map((actor) => describeActor(actor, actors))));
 
-  // The conflicts between two operations show in the runs above only if the two have run together at all.
+  // The loop above misses conflicts between two operations that never ran together, so check those here.
   const together = new Set(orders.map((order) => operationsOf(order).join()));
   const accessesOf = (actors: readonly FinishedActor[]): readonly Access[] =>
     actors.flatMap((actor) => (isRequest(actor) || actor.hasWritten ? actor.accesses : []));
@@ -66,7 +66,7 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
   return [...uncompared, ...unraced.values(), ...describeRareJobs(analysis)];
 }
 
-/** An operation that asks for a change and never makes one is probably refused in the body of its reply. */
+/** Reports write operations that never change anything. They are probably being refused in the reply body. */
 export function describeIdleOperations({ scope, trials, specification }: Analysis): readonly string[] {
   if (scope.isCase) return [];
   return scope.operations.flatMap((name) => {
@@ -78,7 +78,7 @@ export function describeIdleOperations({ scope, trials, specification }: Analysi
     const [first] = successes;
     if (first === undefined || scope.readers.includes(name) || isGet(first.reply)) return [];
     if (successes.some(({ trial, reply }) => hasChangedData(trial, reply))) return [];
-    // A reply that depends on the other operations shows that this one reads.
+    // If the reply depends on other operations, this operation is a read.
     const bodies = successes
       .filter(({ reply }) => reply.caller === first.reply.caller)
       .map(({ trial, reply }) => specification.outcomeOf(trial).replies.get(reply)!);
@@ -94,7 +94,7 @@ function isSameBody(one: MaskedRow, other: MaskedRow): boolean {
   return [...one.columns, ...other.columns].every((name) => areAlike(cellAfter(one, name), cellAfter(other, name)));
 }
 
-/** The actors of an order's latest run, without the accesses that only some runs have, such as the filling of a cache. */
+/** The actors of an order's latest run, minus accesses that occur in only some runs, such as filling a cache. */
 function usualActorsOf(runs: readonly Trial[]): readonly FinishedActor[] {
   return runs.at(-1)!.actors.map((actor, i) => {
     const twins = runs.flatMap(({ actors }) => (actors[i] && kindOf(actors[i]) === kindOf(actor) ? [actors[i]] : []));
@@ -104,7 +104,7 @@ function usualActorsOf(runs: readonly Trial[]): readonly FinishedActor[] {
   });
 }
 
-/** Whether the later of two actors could have come between two conflicting calls of the earlier one. */
+/** Whether the later actor could have run between two of the earlier actor's conflicting calls. */
 function needsRace(earlier: FinishedActor, later: FinishedActor): boolean {
   if (!earlier.turns || !later.turns || earlier.turns[0] >= later.turns[0]) return false;
   const isConsequence = later.caller === earlier.caller && (later.readyTurn ?? -1) >= earlier.turns[1];
@@ -119,7 +119,7 @@ function countConflicts(own: readonly Access[], others: readonly Access[]): numb
   return conflicting.reduce((sum, { count }) => sum + count, 0);
 }
 
-/** An actor that was due during a preemption, but could begin only after it, has been raced too: the service made it wait. */
+/** An actor counts as raced if it was due during a preemption, even if the service made it wait until afterwards. */
 function racedPairsOf({ experiment, actors }: Trial): readonly string[] {
   const listed = experiment.kind === 'race' ? actors.slice(0, experiment.actors.length) : [];
   return listed.flatMap((held) =>
@@ -141,7 +141,7 @@ function describePair([one, other]: readonly string[]): string {
   return `${one} and ${other} use the same data, but could not be raced. Make sure that each always makes the same calls for the same data, and shorten any sleep of more than two seconds`;
 }
 
-/** The upkeep of a queue's own table conflicts with no operation. */
+/** Reports jobs that ran too rarely to be raced. Ignores upkeep of a queue's own table, which cannot conflict. */
 function describeRareJobs({ limits, trials, specification, untestedTimers = [] }: Analysis): readonly string[] {
   const claims = [...trials.keys()].flatMap((trial) => trial.actors.flatMap((_, i) => claimOf(trial, i)));
   const queues = claims.flatMap(({ skipsLocked, reads }) => (skipsLocked ? reads : [])).map((one) => one.toLowerCase());

@@ -16,7 +16,7 @@ const MAX_COLUMNS = 4;
 const MAX_VALUE_LENGTH = 80;
 const MAX_ERROR_LENGTH = 160;
 
-/** An anomaly for each cause, with a unique name. Its evidence is the trial of its first finding. */
+/** Returns one uniquely named anomaly per cause, citing the trial of the cause's first finding. */
 export function anomaliesOf({ causes, copies }: TestAnalysis): readonly Anomaly[] {
   const trials = new Map(copies.flatMap((copy) => [...copy.trials]));
   const names = numberRepeats(causes.map(([finding]) => nameCause(finding!)));
@@ -35,7 +35,7 @@ export function anomaliesOf({ causes, copies }: TestAnalysis): readonly Anomaly[
   });
 }
 
-/** The names of a cause's further experiments, each with its damage if the first finding has another. */
+/** The names of a cause's other experiments, plus their damage where it differs from the first finding's. */
 export function otherExperiments(findings: readonly Finding[]): readonly string[] {
   const [, ...others] = groupBy(findings, ({ trial }) => nameExperiment(trial.experiment));
   return others.map(([name, [one]]) =>
@@ -64,7 +64,7 @@ export function headlineOf(finding: Finding): string {
   return `${nameFinding(finding)}; ${describeReplies(finding)}`;
 }
 
-/** Such as `move + rename: lost update in feeds`. */
+/** Formats a finding's name, for example `move + rename: lost update in feeds`. */
 export function nameFinding(finding: Finding): string {
   return `${nameExperiment(finding.trial.experiment)}: ${nameAnomaly(finding)}`;
 }
@@ -95,15 +95,15 @@ function describeOutcome({ outcome, status }: Reply): string {
   return { ok: 'succeeded', refused: 'got a refusal', error: 'failed', timeout: 'timed out' }[outcome];
 }
 
-/** `ok`, the status of a failure, or its kind. */
+/** Returns `ok`, or a failure's status code, or its outcome if it has no status. */
 export function nameOutcome({ outcome, status }: Reply): string {
   return outcome === 'ok' || status === undefined ? outcome : String(status);
 }
 
-/** The declarations that would be right if a finding is intended behaviour. */
+/** Suggests what to declare in the test if the finding is intended behaviour. */
 export function adviceOn({ trial, differences, diagnosis }: Finding): readonly string[] {
   const advice: string[] = [];
-  // Only Redis has such keys.
+  // Only Redis rows have a `(key)` column.
   if (differences.every((one) => one.damage === 'missing-row' && rowOf(one).change.key.includes('(key)')))
     advice.push(
       `If this is a cache, add { table: '${differences[0]!.table}', damage: 'missing-row', reason: 'a cache' } to "accept".`,
@@ -123,7 +123,7 @@ export function describeDifferences(finding: Finding): Sentence {
     replies.find(([, { change }]) => change === row?.change)?.[0];
   const named = differences.filter(({ table }) => table === diagnosis.table);
   const ranked = [...new Set([...named, ...mainDifferences(finding), ...differences])];
-  // A wrong reference also marks the values to which it should refer.
+  // A wrong reference also flags the values that it should point to. Hide those, since they look identical.
   const visible = ranked.filter(
     ({ column, actual, expected }) => !column || valueOf(actual!, column) !== valueOf(expected!, column),
   );
@@ -172,7 +172,7 @@ function contrast(column: string, actualRow: MaskedRow, expectedRow: MaskedRow):
   return `${column} is ${found} (expected ${expectedRow.has(column) ? shorten(expected) : 'no value'})`;
 }
 
-/** Placeholders and empty columns say little, so they come last. */
+/** Formats a row. Placeholders and empty columns are the least informative, so they come last. */
 export function describeRow(row: MaskedRow, columns: readonly string[] = row.columns): string {
   const rank = (column: string): number => {
     const { shape, generated, measures } = cellAfter(row, column);
@@ -183,7 +183,7 @@ export function describeRow(row: MaskedRow, columns: readonly string[] = row.col
   return [...values, ...(columns.length > MAX_COLUMNS ? ['…'] : [])].join(', ');
 }
 
-/** A column after its trial, as JSON with placeholders. */
+/** A column's value after the trial, as JSON with placeholders. */
 export function valueOf(row: MaskedRow, column: string): string {
   return row.show(cellAfter(row, column));
 }

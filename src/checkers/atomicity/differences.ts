@@ -4,7 +4,7 @@ import { areAlike, isBlank, isTime } from './masks.ts';
 import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
 import { withReferences } from './references.ts';
 
-/** One way in which the outcome of a trial differs from that of a serial order. */
+/** A single difference between a trial's outcome and a serial order's outcome. */
 export interface Difference {
   readonly table: string;
   /** Set for a `wrong-value`. */
@@ -16,9 +16,9 @@ export interface Difference {
 }
 
 /**
- * Empty exactly if two lists of rows are equal up to a renaming of generated values.
+ * Compares two lists of rows. Returns no differences if they are equal up to renaming generated values.
  *
- * @param areTolerated any other difference changes the references too, which are then not compared
+ * @param areTolerated references are compared only if this returns true, since other differences change them too
  */
 export function compareRows(
   actual: readonly MaskedRow[],
@@ -32,7 +32,7 @@ export function compareRows(
   return [...differences, ...compareValues(linked(actual), linked(expected))];
 }
 
-/** An empty object that gains a field differs only in that field, so that accepting the field is enough. */
+/** When an empty object gains a field, report only the field, so that accepting the field is enough. */
 function isImplied({ column, actual, expected }: Difference, all: readonly Difference[]): boolean {
   if (column === undefined || ![actual!, expected!].every((row) => isBlank(cellAfter(row, column)))) return false;
   return all.some((other) => other.actual === actual && other.column?.startsWith(`${column}.`));
@@ -49,7 +49,7 @@ function without(rows: readonly MaskedRow[], differences: readonly Difference[])
   });
 }
 
-/** New rows are paired with equal ones, and the rest with the most similar ones. */
+/** Pairs each new row with an equal row if possible, and otherwise with the most similar one. */
 function compareValues(actual: readonly MaskedRow[], expected: readonly MaskedRow[]): readonly Difference[] {
   const groupOf = ({ identity, change }: MaskedRow): string => identity ?? change.table;
   const unmatched = new Map([...groupBy(expected, groupOf)].map(([group, rows]) => [group, new Set(rows)]));
@@ -68,7 +68,7 @@ function compareValues(actual: readonly MaskedRow[], expected: readonly MaskedRo
   return [...found, ...missing.flatMap((row) => comparePair(unchanged(row), row))];
 }
 
-/** A row as a trial leaves it that does not touch it. */
+/** The row as it would be if the trial had not touched it. */
 export function unchanged(row: MaskedRow): MaskedRow {
   return { ...row, cells: row.change.before && new Map() };
 }
@@ -89,8 +89,8 @@ function compareColumns(actual: MaskedRow, expected: MaskedRow, columns: readonl
 }
 
 /**
- * Many services replace a set of rows whole. An old row equals a copy that only has a new id. If the copy also has other
- * times, those are reported as they would be after an UPDATE.
+ * Many services delete and reinsert a whole set of rows, so treat a copy that only has a new id as the same row. If the
+ * copy's timestamps differ too, they are reported as if an UPDATE had changed them.
  */
 function withoutRewrites(differences: readonly Difference[]): readonly Difference[] {
   const rest = new Set(differences);
@@ -111,7 +111,7 @@ function withoutRewrites(differences: readonly Difference[]): readonly Differenc
   return [...rest];
 }
 
-/** The times that differ between an old row and its new copy, in either order. Undefined if the rows are not such a pair. */
+/** The timestamps that differ between an old row and its new copy. Undefined unless one row is a copy of the other. */
 function compareCopies(actual: MaskedRow, expected: MaskedRow): readonly Difference[] | undefined {
   const { table, key } = actual.change;
   const rows = [actual, expected];
@@ -128,14 +128,14 @@ export function rowOf({ actual, expected }: Difference): MaskedRow {
   return (actual ?? expected)!;
 }
 
-/** Whether both values are times that are no deadlines, or the lack of one. */
+/** Whether a difference is only in a timestamp, which may be missing on one side. Future deadlines don't count. */
 export function isInTimestamp({ column, actual, expected }: Difference): boolean {
   if (column === undefined) return false;
   const cells = [actual!, expected!].map((row) => cellAfter(row, column));
   return cells.some(isTime) && cells.every((cell) => isBlank(cell) || (isTime(cell) && cell.measures[0]!.low <= 0));
 }
 
-/** Those in rows and effects, as opposed to replies. */
+/** Keeps the differences in rows and effects, and drops differences in replies. */
 export function inData(differences: readonly Difference[]): readonly Difference[] {
   return differences.filter(({ table }) => !isReplyTable(table));
 }
@@ -145,7 +145,7 @@ export function tablesOf(differences: readonly Pick<Difference, 'table'>[]): rea
   return [...new Set(differences.map(({ table }) => table))].sort();
 }
 
-/** Each differing column as `table.column`, and each other table with a difference. */
+/** Lists where the differences are: `table.column` for wrong values, and `table` otherwise. */
 export function placesOf(differences: readonly Difference[]): readonly string[] {
   return [
     ...new Set(differences.map(({ table, column }) => (column === undefined ? table : `${table}.${column}`))),

@@ -1,4 +1,4 @@
-// The departures from a serial order that are correct in every service. See docs/reference/atomicity.md.
+// Deviations from a serial order that are acceptable in any service. See docs/reference/atomicity.md.
 import { isEffect } from '../../history/effects.ts';
 import { includes } from './call-log.ts';
 import { claimOf, skippedLockOf } from './claims.ts';
@@ -10,7 +10,7 @@ import { FINISHED_JOBS, isGet, JOBS, repliesOf, type Reply, type Trial, type Tri
 
 const CONFLICTS: ReadonlySet<number | undefined> = new Set([409, 412, 423, 429]);
 
-/** The tables of a service, as its serial runs have shown them. */
+/** What the serial runs revealed about a service's tables. */
 export interface ServiceFacts {
   readonly changedTables: ReadonlySet<string>;
   /** See `cachesIn`. */
@@ -27,13 +27,13 @@ interface Context {
   readonly service: ServiceFacts;
 }
 
-/** An exception adds serial orders, or allows single differences. The rest of the trial is compared as always. */
+/** An exception allows extra serial orders or specific differences. The rest of the trial is compared as usual. */
 interface Exception {
-  /** The result counts its uses under this name. */
+  /** The name under which results count this exception's uses. */
   readonly name: string;
   /** Whether the actor at a position may be missing from the order. */
   readonly allowsAbsence?: (trial: Trial, position: number) => boolean;
-  /** The call after which that actor may wait while others run. */
+  /** Returns the call after which the actor may wait while others run. */
   readonly allowsWaitAfter?: (trial: Trial, position: number) => TrialCall | undefined;
   readonly allowsDifference?: (difference: Difference, context: Context) => boolean;
 }
@@ -121,18 +121,18 @@ export function exceptionFor(difference: Difference, context: Context): Exceptio
   return EXCEPTIONS.find(({ allowsDifference }) => allowsDifference?.(difference, context));
 }
 
-/** Such a request may be missing from the order, like an aborted transaction. A refusal without a status is `Refused`. */
+/** Conflicts may be left out of the order, like aborted transactions. A thrown `Refused` (no status) counts too. */
 export function isConflict({ outcome, status }: Reply): boolean {
   return outcome === 'refused' && (status === undefined || CONFLICTS.has(status));
 }
 
-/** The tables in which a run of a GET request has created keys that expire. Since GET asks for no change, they are caches. */
+/** The tables in which a GET request created expiring keys. GET should not change data, so these are caches. */
 export function cachesIn(run: Trial): readonly string[] {
   if (!repliesOf(run).every(isGet)) return [];
   return run.changes.flatMap(({ table, before, expires }) => (expires && before === null ? [table] : []));
 }
 
-/** A job that only sends a mail leaves no trace outside of its queue, so only its count can show that it ran twice or never. */
+/** Whether jobs left a trace outside their queue. If not (say, they only send mail), we can only count them. */
 function showsWorkOfJobs({ actors, changes }: Trial): boolean {
   const writes = actors.flatMap((actor) => (isJob(actor) ? actor.accesses.map((access) => access.writes) : []));
   return (
@@ -146,8 +146,8 @@ function replyOf({ actual }: Difference, { outcome }: Context): Reply | undefine
 }
 
 /**
- * Only the method can say that a request is a deletion, since a POST that deletes a row may be using up a one-time code. A
- * deletion that returns a value of the row hands that value out, unless both requests have sent it themselves.
+ * Whether a reply is a harmless duplicate deletion. Only DELETE counts, since a POST that deletes a row may be
+ * redeeming a one-time code. The reply must not hand out a value from the row, unless both requests sent that value.
  */
 function isSecondDeletion(reply: Reply, { experiment, actors, changes, exchanges }: Trial): boolean {
   const deletions = repliesOf({ actors }).filter(({ methods }) => methods.includes('DELETE'));
@@ -164,7 +164,7 @@ function isSecondDeletion(reply: Reply, { experiment, actors, changes, exchanges
   ).every((word) => !stored.includes(word) || sent.every((own) => own.includes(word)));
 }
 
-/** A 0 or 1 in a field such as `deleted` equals a value of the row only by chance. */
+/** Removes counts such as `deleted: 1`, which match a value in the row only by coincidence. */
 function withoutCounts(body: unknown, columns: readonly string[]): unknown {
   if (typeof body !== 'object' || body === null) return body;
   return Object.entries(body).map(([name, value]) =>

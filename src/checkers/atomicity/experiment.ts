@@ -3,53 +3,53 @@
 /** One execution of an operation. */
 export interface Request {
   readonly operation: string;
-  /** 0, 1 or 2. It identifies the request in its experiment. The operation sees it modulo 2. */
+  /** Identifies the request within its experiment: 0, 1 or 2. The operation sees this value modulo 2. */
   readonly caller: number;
-  /** The position of the host that `pick` returns, in a role with several. */
+  /** The index of the host that `pick` returns, if the role has several hosts. */
   readonly instance: number;
 }
 
-/** Calls for which no reply waits: a job that a request has caused, or one round of a poller. */
+/** Background work that no reply waits for: a job triggered by a request, or one round of a poller. */
 export interface Job {
-  /** The role that runs it and the name of its first call, as in `worker: SELECT * FROM outbox`. */
+  /** The job's role and first call, as in `worker: SELECT * FROM outbox`. */
   readonly job: string;
-  /** The caller of the request that gave it its work. */
+  /** The caller of the request that triggered this job. */
   readonly caller: number;
-  /** The number of earlier jobs with the same name and caller, unless that is 0. */
+  /** The number of earlier jobs with the same name and caller. Omitted if 0. */
   readonly copy?: number;
-  /** Set if it also runs without any request. */
+  /** Set if the job also runs when there are no requests. */
   readonly isPoller?: true;
 }
 
 /** A unit of work that must appear to run at one instant. */
 export type Actor = Request | Job;
 
-/** A call of an actor: the one with this name that has this many predecessors of the same name. */
+/** Identifies an actor's call by its name and the number of earlier calls with that name. */
 export interface CallPoint {
   readonly name: string;
   readonly occurrence: number;
 }
 
-/** One choice of a schedule: an actor runs until it ends, blocks, or reaches the call `until`, where it is preempted. */
+/** One scheduling decision: run an actor until it ends, blocks, or is preempted at the `until` call. */
 export interface Step {
   /** An index into `actors`. */
   readonly actor: number;
   readonly until?: CallPoint;
-  /** Set if the call passes, and its reply is held instead. */
+  /** Lets the call through and holds its reply instead. */
   readonly holdsReply?: true;
-  /** Set if the call passes, and its store holds it at this stall point, counted from 1. */
+  /** Lets the call through and has the store hold it at this stall point (1-based). */
   readonly stallPoint?: number;
-  /** Set if the call is slow: this much time passes while it is held, and background work goes on. */
+  /** Makes the call slow: it is held for this long while background work continues. */
   readonly delayMillis?: number;
-  /** Set if the connection is then reset, before the call or in place of its reply. A request that fails is retried. */
+  /** Resets the connection, either before the call or in place of its reply. A failed request is retried. */
   readonly loses?: 'call' | 'reply';
-  /** Set if the call is released together with the other held call, so that they overlap within their store. */
+  /** Releases the call together with the other held call, so that they overlap inside the store. */
   readonly overlaps?: true;
 }
 
 /**
- * Some actors and their schedule. It begins in the state that the test's `setup` has left. After its steps, the preempted actors
- * finish, and then any further jobs run one at a time. Pollers run only if they are listed.
+ * A set of actors and their schedule, starting from the state left by the test's `setup`. After the last step,
+ * preempted actors finish, and then any remaining jobs run one at a time. Pollers run only if they are listed.
  */
 export interface Experiment {
   /** A `serial` order defines a correct outcome. A `race` has preemptions, and an `interruption` has only a fault. */
@@ -66,7 +66,7 @@ export interface Experiment {
   readonly isCold?: true;
 }
 
-/** The serial order in which each actor begins after the previous one has ended. */
+/** Builds the serial order that runs the actors one after another. */
 export function inOrder(...actors: readonly Actor[]): Experiment {
   return { kind: 'serial', actors, subjects: [], steps: actors.map((_, actor) => ({ actor })) };
 }
@@ -100,7 +100,7 @@ export function faultOf({ steps }: Experiment): Step | undefined {
   return steps.find(({ loses, delayMillis }) => loses ?? delayMillis);
 }
 
-/** For each subject of a race, the serial order that lacks the other subjects, and the requests of their jobs. */
+/** For each subject of a race, the serial order without the other subjects and the requests that triggered them. */
 export function ordersAlone({ actors, subjects }: Experiment): readonly Experiment[] {
   return subjects.map((own) => {
     const others = subjects.flatMap((i) => (i === own ? [] : [actors[i]!]));
@@ -116,7 +116,7 @@ export function operationsOf(experiment: Experiment): readonly string[] {
   return requests.map(({ operation }) => operation).sort();
 }
 
-/** Such as `pay`, `job of pay` or `poller`. */
+/** Formats an actor's name, for example `pay`, `job of pay` or `poller`. */
 export function nameActor(actor: Actor, others: readonly Actor[]): string {
   if (isRequest(actor)) return actor.operation;
   if (actor.isPoller) return 'poller';
@@ -124,7 +124,7 @@ export function nameActor(actor: Actor, others: readonly Actor[]): string {
   return cause === undefined ? 'job' : `job of ${cause.operation}`;
 }
 
-/** Such as `cancel + job of pay`, `pay interrupted`, `list + list after a restart`, or `pay, then cancel`. */
+/** For example, `cancel + job of pay`, `pay interrupted`, `list + list after a restart` or `pay, then cancel`. */
 export function nameExperiment(experiment: Experiment): string {
   const { kind, actors, subjects, steps, isCold } = experiment;
   const nameAt = (position: number): string => nameActor(actors[position]!, actors);

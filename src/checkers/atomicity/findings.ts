@@ -1,4 +1,4 @@
-// Decides which trials that differ from all serial orders are findings.
+// Decides whether trials that match no serial order amount to a finding.
 import { canonicalText } from '../../history/canonical.ts';
 import { isEffect } from '../../history/effects.ts';
 import { groupBy } from '../../support/group-by.ts';
@@ -10,21 +10,21 @@ import { isReplyTable } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
 import { repliesOf, type Trial } from './trial.ts';
 
-/** The number of trials of one experiment that must differ from all serial orders, before it fails a test. */
+/** How many of an experiment's trials must differ from every serial order before the test fails. */
 export const MIN_REPEATS = 3;
 
-/** An experiment that has repeatedly had an outcome which no serial order gives. */
+/** An experiment that repeatedly produced an outcome that matches no serial order. */
 export interface Finding extends Comparison {
-  /** The serial runs with which it was compared. */
+  /** The serial runs that the experiment was compared with. */
   readonly specification: Specification;
   readonly diagnosis: Diagnosis;
   readonly severity: Severity;
-  /** The number of its trials with this difference, and of all. */
+  /** The difference occurred in `repeats` out of `attempts` trials. */
   readonly repeats: number;
   readonly attempts: number;
 }
 
-/** The trials of each experiment, with and without time for a repair. */
+/** Groups trials by experiment, regardless of their repair time. */
 export function byExperiment(compared: readonly Comparison[]): readonly (readonly Comparison[])[] {
   return [...groupBy(compared, ({ trial }) => canonicalText({ ...trial.experiment, repairMillis: 0 })).values()];
 }
@@ -48,7 +48,7 @@ export function findingOf(all: readonly Comparison[], specification: Specificati
   };
 }
 
-/** The largest set of an experiment's trials that differ in the same tables; empty if background work repairs those. */
+/** The largest group of trials that differ in the same tables. Empty if background work repairs those tables. */
 export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[] {
   const different = all.filter((one) => isImmediate(one, all) && one.differences.length > 0);
   const groups = groupBy(different, ({ differences }) => tablesOf(differences).join());
@@ -65,13 +65,13 @@ export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[]
   return isRepaired ? [] : alike;
 }
 
-/** Whether equal serial runs differ in all the same places. They may then have further outcomes, which no run has shown. */
+/** Whether repeated serial runs vary in every place where the trial differs, so the difference may be chance. */
 export function isRandom({ trial, differences }: Comparison, specification: Specification): boolean {
   const varying = placesOf(serialVariation(trial, specification));
   return placesOf(differences).every((place) => varying.includes(place));
 }
 
-/** Whether equal serial runs differ in all the same tables, so that more of them may show this outcome too. */
+/** Whether repeated serial runs vary in every table where the trial differs, so more runs might match the trial. */
 export function mayBeRandom({ trial, differences }: Comparison, specification: Specification): boolean {
   const varying = tablesOf(serialVariation(trial, specification));
   return tablesOf(differences).every((table) => varying.includes(table));
@@ -85,7 +85,7 @@ function serialVariation(trial: Trial, specification: Specification): readonly D
       .variantsOf(order)
       .toSorted((a, b) => b.length - a.length)
       .map(([run]) => run!);
-    // The first run often fills a cache, and one that has failed says nothing about the data of the others.
+    // The first run often fills a cache, and a failed run's data says nothing about the other runs.
     const isTypical = (run: Trial): boolean =>
       run !== specification.runsOf(order)[0] && repliesOf(run).every(({ outcome }) => outcome !== 'error');
     return others.flatMap((run) => {
@@ -95,7 +95,7 @@ function serialVariation(trial: Trial, specification: Specification): readonly D
   });
 }
 
-/** Whether a trial has had no more time for a repair than the first trial of its experiment. */
+/** Whether a trial had no more repair time than its experiment's first trial. */
 function isImmediate({ trial }: Comparison, [first]: readonly Comparison[]): boolean {
   return trial.experiment.repairMillis === first!.trial.experiment.repairMillis;
 }

@@ -1,4 +1,4 @@
-// The reasons for which trials without a finding are no evidence of atomicity.
+// Coverage gaps: reasons why a run without findings still does not demonstrate atomicity.
 import { covers } from './accept.ts';
 import type { Analysis, TestAnalysis } from './analysis.ts';
 import { combinationsOf } from './combinations.ts';
@@ -16,7 +16,7 @@ const HIDDEN_STATE = 'If the service keeps state in memory, disable that state o
 const ONE_THREAD =
   'the service handled one request at a time, so requests could not race. Give it more threads or connections, or set "count" to 2 and use pick()';
 
-/** A value that a serial order has changed or returned. */
+/** A value that a serial order changed or returned. */
 export interface Place {
   readonly order: Experiment;
   readonly table: string;
@@ -25,7 +25,7 @@ export interface Place {
   readonly cell: Cell;
 }
 
-/** One sentence for each operation or pair about which nothing can be said. */
+/** Returns a message for each operation or pair that could not be judged. */
 export function describeGaps({ copies }: TestAnalysis): readonly string[] {
   const overlaps = copies.flatMap(({ limits }) => limits?.isConcurrent ?? []);
   return [...(overlaps.length > 0 && !overlaps.includes(true) ? [ONE_THREAD] : []), ...new Set(copies.flatMap(gapsIn))];
@@ -65,7 +65,7 @@ export function whyVacuous({ compared, copies }: TestAnalysis): string | undefin
     trial.changes.length > 0 || (trial.reads.length > 0 && repliesOf(trial).some(({ body }) => !hasNoData(body)));
   if (compared.some(({ trial }) => (scope.isCase || trial.experiment.kind === 'race') && usesData(trial)))
     return undefined;
-  // The pairs of one shard may have no data in common, and then need no race.
+  // A shard's pairs may share no data, in which case they need no race.
   if (count < combinationsOf(scope).length && copies.some(({ trials }) => [...trials.keys()].some(usesData)))
     return undefined;
   return 'no two requests that change or return data were raced';
@@ -84,7 +84,7 @@ function describeFailures({ scope, trials }: Analysis): readonly string[] {
   return [...failing, ...unanswered];
 }
 
-/** An operation without any serial run of its own has no specification, and is not raced at all. */
+/** An operation that could never run serially has no specification, so it is not raced at all. */
 function describeUnordered({ trials, specification }: Analysis): readonly string[] {
   const disturbed = [...trials.keys()].flatMap(({ experiment, isDisturbed }) =>
     isDisturbed && experiment.kind === 'serial' ? [experiment] : [],
@@ -97,7 +97,7 @@ function describeUnordered({ trials, specification }: Analysis): readonly string
     );
 }
 
-/** A replay asks whether a bug is fixed, and a bug in the baseline is not. */
+/** A replay checks whether a bug is fixed, so it must not pass just because the baseline accepts the bug. */
 function describeKnownCase({ scope, compared, baseline }: Analysis): readonly string[] {
   const isKnown = ({ trial, accepted }: Comparison): boolean =>
     knownAmong(accepted.flatMap(partsOf), trial, baseline).size > 0;
@@ -118,7 +118,7 @@ function describeUnstable(specification: Specification): readonly string[] {
   return [...unstable.values()];
 }
 
-/** A difference that has occurred only once may be due to a rare background job. */
+/** Reports unconfirmed differences. One that occurred only once is skipped, since a rare job may have caused it. */
 function describeUnconfirmed({ different, findings, specification }: Analysis): readonly string[] {
   const reported = new Set(findings.map(({ trial }) => nameExperiment(trial.experiment)));
   return different.flatMap(([one, again]) => {
@@ -146,7 +146,7 @@ export function whyNotRepeatable(specification: Specification, order: Experiment
   return describeVariation(placesOf(specification.compareWith(last, other).differences).join(', '));
 }
 
-/** The columns with numbers that never repeat. A large difference in them is found, but a small one is not. */
+/** Columns whose numbers never repeat. Only large differences in them can be detected. */
 export function varyingPlaces(specification: Specification): readonly Place[] {
   const places = specification.orders.flatMap((order) => {
     const { rows, replies } = specification.outcomeOf(specification.runsOf(order).at(-1)!);
@@ -156,7 +156,7 @@ export function varyingPlaces(specification: Specification): readonly Place[] {
   return [...new Map(varying.toReversed().map((place) => [`${place.table}.${place.column}`, place])).values()];
 }
 
-/** The columns of operations that only store random text, as encrypted data is, and return nothing. */
+/** The columns written by operations that return nothing and store only random-looking text, such as ciphertext. */
 export function hiddenPlaces(specification: Specification): readonly Place[] {
   return specification.orders.flatMap((order) => {
     const run = specification.runsOf(order).at(-1)!;
@@ -168,7 +168,7 @@ export function hiddenPlaces(specification: Specification): readonly Place[] {
     const places = rows.flatMap((row) =>
       placesIn(order, [row]).filter(({ column, cell }) => !row.change.key.includes(column) && !isTime(cell)),
     );
-    // Text with spaces has words that are compared. A prefix such as that of a hash says nothing.
+    // Text with spaces contains words that can be compared. A fixed prefix, as in a hash, reveals nothing.
     const isRandomText = ({ cell }: Place): boolean =>
       cell.generated.some(({ kind }) => kind === 'text') && !/[ []/.test(cell.shape);
     const values = places.flatMap(({ cell }) => cell.generated.map(({ value }) => value));

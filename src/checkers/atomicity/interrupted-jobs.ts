@@ -1,4 +1,4 @@
-// Whether a job is retried, and how its failure is recorded, is the policy of its queue. Its work must still be atomic.
+// Retrying a job and recording its failure are up to the queue, but the job's work must still be atomic.
 import { isEffect } from '../../history/effects.ts';
 import { CallLog, includes } from './call-log.ts';
 import { claimOf } from './claims.ts';
@@ -12,8 +12,8 @@ function lostCallOfJob({ calls, actors }: Trial): TrialCall | undefined {
 }
 
 /**
- * Whether a difference is work that an interrupted job has given up. The job must have applied none of its work, unless its
- * queue lists it as failed. If its request has stored nothing, not even the job, an acknowledged write has vanished instead.
+ * Whether a difference is just work that an interrupted job abandoned. The job must have applied none of its work,
+ * unless the queue lists it as failed. If the request stored nothing, not even the job, this is a lost write instead.
  */
 export function isUndoneWork({ table, column, actual }: Difference, trial: Trial, serial: Trial): boolean {
   const lost = lostCallOfJob(trial);
@@ -39,8 +39,8 @@ export function isUndoneWork({ table, column, actual }: Difference, trial: Trial
 }
 
 /**
- * Whether a difference lies in the records of an interrupted job: in the table of its claim, or in a new row that only its error
- * handling writes. Once another attempt has done the job, the columns that record its completion are compared.
+ * Whether a difference is only in an interrupted job's records: the table that it claimed work from, or a new row
+ * written only by its error handler. If a retry completed the job, the columns that record completion must still match.
  */
 export function isQueueRecord(difference: Difference, trial: Trial, serial: Trial): boolean {
   const { table, column } = difference;
@@ -63,8 +63,8 @@ export function isQueueRecord(difference: Difference, trial: Trial, serial: Tria
 }
 
 /**
- * An effect cannot be committed together with its record, so an interrupted job may repeat or skip its usual effects. Only a job
- * that gives up may have another one, such as an alert.
+ * An effect cannot be committed atomically with its record, so an interrupted job may repeat or skip its usual effects.
+ * Other effects, such as an alert, are allowed only if the job gives up.
  */
 export function isUncertainEffect({ table, column }: Difference, trial: Trial, serial: Trial): boolean {
   const lost = lostCallOfJob(trial);
@@ -72,7 +72,7 @@ export function isUncertainEffect({ table, column }: Difference, trial: Trial, s
   return serial.changes.some((change) => change.table === table) || !isRedone(lost, trial);
 }
 
-/** If jobs wait in the serial run too, a waiting job is a result of the work, and must be neither lost nor repeated. */
+/** If the serial run also leaves jobs waiting, they are part of the result and must not be lost or duplicated. */
 function mayBeInterruptedJob(change: RowChange, serial: Trial): boolean {
   const isWaiting = (one: RowChange): boolean => one.table === change.table && jobStateOf(one) === 'waiting';
   return change.table.startsWith(JOBS) && !(isWaiting(change) && serial.changes.some(isWaiting));
@@ -82,7 +82,7 @@ function isQueue(table: string, claim: readonly TrialCall[]): boolean {
   return claim.some(({ reads, writes }) => includes([...reads, ...writes], table));
 }
 
-/** Whether another attempt has made the same call successfully. */
+/** Whether a retry made the lost call successfully. */
 function isRedone(lost: TrialCall, { calls, actors }: Trial): boolean {
   const isRetry = ({ actor, turn, text }: TrialCall): boolean =>
     actor !== lost.actor && actors[actor]!.isLate ? true : turn > lost.turn && text === lost.text;

@@ -24,7 +24,7 @@ export function partsOf(difference: Difference): readonly Difference[] {
   return fields.length === 0 ? [difference] : fields.map(([field]) => ({ ...difference, column: field }));
 }
 
-/** The circumstances that make a trial's damage more tolerable. The same damage without them is new. */
+/** The circumstances that make a trial's damage more tolerable. The same damage without them is a new finding. */
 export function circumstancesOf(trial: Trial): Pick<KnownDifference, 'needsFault' | 'needsFailure'> {
   const fault = faultOf(trial.experiment);
   return {
@@ -35,11 +35,11 @@ export function circumstancesOf(trial: Trial): Pick<KnownDifference, 'needsFault
 }
 
 /**
- * The known differences of a trial, each with the entry that explains it. A column or reply field that was added after the
- * baseline is explained too, but only beside known damage: in the same row or, for a reply, in the same trial. A column that
- * was intact when the baseline was written must stay intact.
+ * Maps a trial's known differences to the baseline entries that explain them. A column or reply field added since the
+ * baseline also counts as known, but only next to known damage: in the same row or, for a reply, the same trial. A
+ * column that was intact when the baseline was written must stay intact.
  *
- * @param differences split by `partsOf`
+ * @param differences already split by `partsOf`
  */
 export function knownAmong(
   differences: readonly Difference[],

@@ -7,17 +7,17 @@ import type { Trial } from './trial.ts';
 import { type Leaf, mapValue } from './values.ts';
 import { isSequenceValue, type PathVariation, type TokenKind, type Variation } from './variation.ts';
 
-/** A few runs show only a part of the range in which a value varies. */
+/** Widens the observed spread, since a few runs reveal only part of a value's range. */
 const SPREAD_FACTOR = 10;
 /** Shorter numbers from different counters are often equal by chance. */
 const MIN_UNIQUE_LENGTH = 5;
 
 interface Placed {
-  /** The position within a cell. In a list without order, items of the same shape share theirs, so only they can be swapped. */
+  /** The position within a cell. Same-shaped items of an unordered list share a slot, so only they can be swapped. */
   readonly slot?: string;
 }
 
-/** A generated value. Only its equality with others in the same trial is compared. */
+/** A generated value. All that matters is which other values in the same trial it equals. */
 export interface Generated extends Placed {
   readonly kind: TokenKind;
   readonly value: string;
@@ -27,7 +27,7 @@ export interface Generated extends Placed {
 interface Measure extends Interval, Placed {
   readonly kind: 'time' | 'measure';
   readonly text: string;
-  /** The distance within which it equals another one; undefined if their texts must be equal. */
+  /** How far apart two measures may be and still match. If undefined, their text must be identical. */
   readonly tolerance: number | undefined;
 }
 
@@ -35,9 +35,9 @@ type Part = string | Generated | Measure;
 
 /** A masked value. */
 export interface Cell {
-  /** Together they are its JSON. */
+  /** The value's JSON, split into parts. */
   readonly parts: readonly Part[];
-  /** The same as one text, with a placeholder for each part that is no string. */
+  /** The parts joined into one string, with placeholders for generated values and measures. */
   readonly shape: string;
   readonly generated: readonly Generated[];
   readonly measures: readonly Measure[];
@@ -46,13 +46,13 @@ export interface Cell {
 export interface MaskOptions {
   readonly variation: Variation;
   readonly trial: Trial;
-  /** Set for a value from before the trial, in which nothing is generated. */
+  /** Set if the value predates the trial, so nothing in it counts as generated. */
   readonly isOld?: boolean;
-  /** Receives the shapes of the items of each list, and that of each text with a random part. */
+  /** Called with the item shapes of each list, and with the shape of each string that has a random part. */
   readonly onShapes?: (kind: 'list' | 'text', path: string, shapes: readonly string[]) => void;
 }
 
-/** @param value undefined for a field that is absent, which differs from one that is null */
+/** @param value undefined for a missing field, which is not the same as null */
 export function mask(value: unknown, column: string, options: MaskOptions): Cell {
   if (value === undefined) return { parts: ['<absent>'], shape: '<absent>', generated: [], measures: [] };
   const parts = mapValue<readonly Part[]>(value, column, {
@@ -77,7 +77,7 @@ export function mask(value: unknown, column: string, options: MaskOptions): Cell
   return { parts, shape: shapeOf(parts), generated: parts.filter(isGenerated), measures };
 }
 
-/** Whether two values are equal, apart from the names of generated parts and within the variation of serial runs. */
+/** Whether two values match, ignoring generated parts and allowing for the variation seen in serial runs. */
 export function areAlike(one: Cell, other: Cell): boolean {
   const isClose = (measure: Measure, twin: Measure | undefined): boolean =>
     measure.text === twin?.text ||
@@ -85,7 +85,7 @@ export function areAlike(one: Cell, other: Cell): boolean {
   return one.shape === other.shape && one.measures.every((measure, i) => isClose(measure, other.measures[i]));
 }
 
-/** Whether a value is one time and nothing else. */
+/** Whether a value consists of a single timestamp. */
 export function isTime({ shape }: Cell): boolean {
   return shape === '<time>';
 }
@@ -95,7 +95,11 @@ export function isBlank({ shape }: Cell): boolean {
   return ['<absent>', 'null', '{}'].includes(shape);
 }
 
-/** A value for reports. @param numberOf gives equal generated values the same number */
+/**
+ * Formats a value for reports.
+ *
+ * @param numberOf returns the same number for equal generated values
+ */
 export function showCell({ parts }: Cell, numberOf: (generated: Generated) => number): string {
   const show = (part: Part): string => {
     if (typeof part === 'string') return part;
@@ -126,7 +130,7 @@ function maskLeaf(leaf: Leaf, path: string, { variation, trial, isOld, onShapes 
   return ['"', ...parts.map((part) => (typeof part === 'string' ? JSON.stringify(part).slice(1, -1) : part)), '"'];
 }
 
-/** The current time needs no second run to be recognized. */
+/** The current time can be recognized without a second run. */
 function measureTime(time: Time, { timeSpreadMillis = isNow(time) ? 0 : undefined }: PathVariation): Measure {
   return { ...time, kind: 'time', tolerance: timeSpreadMillis && SPREAD_FACTOR * timeSpreadMillis };
 }

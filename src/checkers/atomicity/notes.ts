@@ -1,4 +1,4 @@
-// The notes of a result: the accepted differences, and the parts that were not tested.
+// Builds a result's notes: which differences were accepted, and what was not tested.
 import { countOf } from '../../history/text/plain-text.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { covers, nameEntry } from './accept.ts';

@@ -19,7 +19,7 @@ export interface Candidate {
   readonly exceptions: readonly string[];
 }
 
-/** An actor, or the part of it before or after a call at which it may wait. */
+/** A whole actor, or its part before or after a call where it is allowed to wait. */
 interface Part {
   readonly actor: FinishedActor;
   readonly turns: readonly [first: number, last: number];
@@ -33,17 +33,17 @@ interface Form extends Pick<Candidate, 'exceptions'> {
 
 const known = { all: new WeakMap<Trial, readonly Candidate[]>(), writers: new WeakMap<Trial, readonly Candidate[]>() };
 
-/** The kinds of job that the experiment does not list, and that have changed nothing in its trial. */
+/** The job kinds that the experiment does not list and that changed nothing in the trial. */
 export function idleJobsOf({ actors, experiment }: Trial): readonly string[] {
   const busy = actors.filter((actor, i) => actor.hasWritten || i < experiment.actors.length).map(kindOf);
   return actors.filter(isJob).flatMap(({ job }) => (busy.includes(job) ? [] : [job]));
 }
 
 /**
- * The orders of a trial's actors that keep their order in real time: an actor that had ended before another one began comes
- * first. No client sees when a job runs, so each job may also follow its request at once. Orders without an exception come first.
+ * Lists the serial orders that respect real time: an actor that ended before another began comes first. Clients cannot
+ * see when jobs run, so each job may also directly follow its request. Orders that need no exception come first.
  *
- * @param jobs with `writers`, the `idleJobsOf` the trial get no place in the orders, and run whenever they are due
+ * @param jobs with `writers`, idle jobs (see `idleJobsOf`) are left out of the orders and run whenever they are due
  */
 export function candidatesOf(trial: Trial, jobs: 'all' | 'writers' = 'all'): readonly Candidate[] {
   if (known[jobs].has(trial)) return known[jobs].get(trial)!;
@@ -66,7 +66,7 @@ export function candidatesOf(trial: Trial, jobs: 'all' | 'writers' = 'all'): rea
   return known[jobs].set(trial, [...distinct.values()]).get(trial)!;
 }
 
-/** Equal for equal orders. */
+/** Returns a map key that identifies a serial order. */
 export function keyOf({ actors, steps, repairMillis = 0, isCold, branches }: Experiment): string {
   // The rounds of a poller are interchangeable.
   const names = actors.map((actor) => (isJob(actor) && actor.isPoller ? actor.job : actor));
@@ -114,7 +114,7 @@ function withJobsAtOnce(parts: readonly Part[]): readonly Part[] {
   return parts.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-/** After a slow call, the outcome may also be one that a serial order reaches in as much time. */
+/** After a slow call, the outcome may also match a serial order that is given the same extra time. */
 function ordersFor(trial: Trial, sequence: readonly Part[]): readonly Experiment[] {
   const { isCold, repairMillis = 0 } = trial.experiment;
   const parts = withoutDefaultEnd(trial, sequence).filter(
@@ -134,7 +134,7 @@ function ordersFor(trial: Trial, sequence: readonly Part[]): readonly Experiment
   return trial.experiment.branches ? [...orders, { ...orders[0]!, branches: 'reversed' }] : orders;
 }
 
-/** Unlisted jobs run last, in the order of their requests. Leaving them out lets an earlier run of the order serve. */
+/** Unlisted jobs run last by default, in request order. Omitting them lets us reuse an earlier run of the order. */
 function withoutDefaultEnd({ actors, experiment }: Trial, parts: readonly Part[]): readonly Part[] {
   const isUnlisted = ({ actor }: Part): boolean =>
     isJob(actor) && !actor.isPoller && actors.indexOf(actor) >= experiment.actors.length;

@@ -13,7 +13,7 @@ export interface MaskedRow {
   readonly change: RowChange;
   /** Identifies a reply, or a row that existed before the trial; undefined for a new row. */
   readonly identity: string | undefined;
-  /** The columns that the trial has set, changed or removed; null for a deleted row. */
+  /** The columns that the trial set, changed or removed. Null for a deleted row. */
   readonly cells: ReadonlyMap<string, Cell> | null;
   /** All columns, before and after the change. */
   readonly columns: readonly string[];
@@ -23,7 +23,7 @@ export interface MaskedRow {
   has(column: string): boolean;
   /** The values within a column after the trial, by field. The items of a list share their fields, as in `items.price`. */
   fieldsIn(column: string): ReadonlyMap<string, readonly Cell[]>;
-  /** A value of this trial for reports. */
+  /** Formats one of this trial's values for reports. */
   show(cell: Cell): string;
 }
 
@@ -94,7 +94,7 @@ export function outcomeOf(options: MaskOptions): Outcome {
   };
 }
 
-/** A table with a key has fixed columns, so NULL in a new row means that the trial has stored nothing there. */
+/** A table with a key has fixed columns, so NULL in a new row means that the trial stored nothing there. */
 function unsetColumns({ key, after }: RowChange): Row {
   return Object.fromEntries(Object.entries(after ?? {}).filter(([, value]) => key.length > 0 && value === null));
 }
@@ -108,12 +108,12 @@ export function cellAfter(row: MaskedRow, column: string): Cell {
   return row.cells?.get(column) ?? row.old(column);
 }
 
-/** Learns from a new run of a serial order which of its values vary. */
+/** Learns which values vary by comparing a serial order's new run with its earlier runs. */
 export function learnValues(variation: Variation, run: Trial, earlier: readonly Trial[]): void {
   variation.add(run, [...run.changes, ...repliesOf(run).map(rowOf)], earlier);
 }
 
-/** Learns from runs of a serial order that differ even when masked: which lists have no order, and which texts no structure. */
+/** Learns which lists are unordered and which strings are opaque, from serial runs that differ even when masked. */
 export function learnShapes(variation: Variation, runs: readonly Trial[]): void {
   const found: { kind: 'list' | 'text'; path: string; shapes: readonly string[]; trial: Trial }[] = [];
   for (const trial of runs)

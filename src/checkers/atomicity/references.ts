@@ -4,13 +4,13 @@ import type { Cell } from './masks.ts';
 import type { MaskedRow } from './outcome.ts';
 import { DAY } from './times.ts';
 
-/** The length of the chains of references that are followed. */
+/** The longest chain of references to follow. */
 const MAX_DEPTH = 3;
 
 /**
- * Adds to the shape of each cell the places at which its generated values also occur, and the values around those again
- * (colour refinement). So it does not matter which request got the lower id, but it does matter whose row a child refers to.
- * Rows without generated values are left out.
+ * Extends each cell's shape with the other places where its generated values occur, and then with their neighbours
+ * (colour refinement). As a result, it doesn't matter which request got the lower id, but it does matter which row a
+ * child refers to. Rows without generated values are dropped.
  */
 export function withReferences(all: readonly MaskedRow[]): readonly MaskedRow[] {
   let rows: readonly MaskedRow[] = all.filter((row) => cellsOf(row).some(([, { generated }]) => generated.length > 0));
@@ -40,7 +40,7 @@ function placesIn(row: MaskedRow): readonly { readonly value: string; readonly p
   );
 }
 
-/** Two rows may differ only in a date. Times within a day are left out, since another trial may take them for the current time. */
+/** Dates may be all that tells two rows apart. Skips times within a day, which another trial may read as "now". */
 function fixedTimesIn({ measures }: Cell): readonly string[] {
   return measures
     .filter(({ tolerance, low }) => tolerance === undefined && Math.abs(low) > DAY)

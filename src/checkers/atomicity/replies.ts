@@ -4,14 +4,14 @@ import type { MaskedRow, Outcome } from './outcome.ts';
 import type { Reply, Trial } from './trial.ts';
 
 export interface PairedReplies {
-  /** The requests that have succeeded in only one of the trials, or have failed in different ways. */
+  /** Requests that succeeded in only one of the two trials, or that failed in different ways. */
   readonly differences: readonly Difference[];
-  /** The replies of those that have succeeded in both. Their bodies are compared together with the rows. */
+  /** The replies to requests that succeeded in both trials. Their bodies are compared along with the rows. */
   readonly actual: readonly MaskedRow[];
   readonly expected: readonly MaskedRow[];
 }
 
-/** Pairs the replies of a trial with those of a serial run. */
+/** Pairs a trial's replies with a serial run's replies. */
 export function pairReplies(trial: Trial, own: Outcome, serial: Outcome): PairedReplies {
   const paired = { differences: [] as Difference[], actual: [] as MaskedRow[], expected: [] as MaskedRow[] };
   const { kind } = trial.experiment;

@@ -11,13 +11,13 @@ import { pairReplies } from './replies.ts';
 import type { Trial } from './trial.ts';
 import { Variation } from './variation.ts';
 
-/** How a trial relates to the nearest run of a serial order. */
+/** The result of comparing a trial with the closest serial run. */
 export interface Comparison {
   readonly trial: Trial;
   readonly serial: Trial;
-  /** Empty if that run explains the trial. */
+  /** Empty if the serial run explains the trial. */
   readonly differences: readonly Difference[];
-  /** The further differences, which the user has accepted. */
+  /** Additional differences that the user accepts. */
   readonly accepted: readonly Difference[];
   /** The names of the exceptions that this comparison relies on. */
   readonly exceptions: readonly string[];
@@ -34,7 +34,7 @@ const NO_REQUEST: Trial = {
   reads: [],
 };
 
-/** The outcomes of serial orders. The experiments consult it as it grows, and the checker builds it again from the history. */
+/** The known outcomes of serial orders. The experiments build it up, and the checker rebuilds it from the history. */
 export class Specification implements ServiceFacts {
   readonly variation: Variation = new Variation();
   /** The tables that queries read, in lower case. */
@@ -42,11 +42,11 @@ export class Specification implements ServiceFacts {
   readonly changedTables: Set<string> = new Set();
   readonly caches: Set<string> = new Set();
   readonly tickingTables: readonly string[];
-  /** The keys of the orders that have had a disturbed run. */
+  /** The keys of orders that had a disturbed run (see `Trial.isDisturbed`). */
   readonly #disturbed = new Set<string>();
   readonly #accepted: Accepted;
   readonly #runs = new Map<string, readonly Trial[]>();
-  /** Both are valid until more is learned. */
+  /** Two caches, cleared whenever a run reveals more about which values vary. */
   #outcomes = new WeakMap<Trial, Outcome>();
   #variants = new WeakMap<readonly Trial[], readonly (readonly Trial[])[]>();
 
@@ -55,13 +55,13 @@ export class Specification implements ServiceFacts {
     this.#accepted = accepted;
   }
 
-  /** The serial orders that have run without time for a repair. */
+  /** The serial orders that were run without repair time. */
   get orders(): readonly Experiment[] {
     const all = [...this.#runs.values()].map(([run]) => run!.experiment);
     return all.filter(({ repairMillis }) => repairMillis === undefined);
   }
 
-  /** Learns from a trial, if it is a run of a serial order. */
+  /** Learns from a serial run. Other trials are ignored. */
   add(run: Trial): void {
     const { experiment: order } = run;
     if (order.kind !== 'serial') return;
@@ -79,7 +79,7 @@ export class Specification implements ServiceFacts {
     this.#forget();
   }
 
-  /** The order without any actor needs no run, and always repeats. */
+  /** Returns an order's runs. The empty order is never run, and always counts as repeatable. */
   runsOf(order: Experiment): readonly Trial[] {
     return order.actors.length === 0 && order.repairMillis === undefined
       ? [NO_REQUEST, NO_REQUEST]
@@ -100,13 +100,13 @@ export class Specification implements ServiceFacts {
     return variants;
   }
 
-  /** Whether most runs of a serial order have had an outcome that another run had too. */
+  /** Whether a serial order is repeatable: most of its runs share their outcome with another run. */
   repeats(order: Experiment): boolean {
     const unique = this.variantsOf(order).filter(({ length }) => length === 1);
     return 2 * unique.length < this.runsOf(order).length;
   }
 
-  /** Whether the service has shown that it cannot run the actors in this order, as when they share a connection. */
+  /** Whether the service proved unable to run the actors in this order, for example over a shared connection. */
   isImpossible(order: Experiment): boolean {
     return this.#disturbed.has(keyOf(order)) && this.runsOf(order).length === 0;
   }
@@ -116,7 +116,7 @@ export class Specification implements ServiceFacts {
     return this.#candidatesOf(trial).flatMap(({ order }) => (this.isImpossible(order) ? [] : [order]));
   }
 
-  /** Compares a trial with the runs of all its serial orders. Undefined if none of them has run. */
+  /** Returns the closest match among the trial's serial orders, or undefined if none of them has been run. */
   compare(trial: Trial): Comparison | undefined {
     const comparisons: Comparison[] = [];
     for (const { order, exceptions } of this.#candidatesOf(trial))
@@ -162,7 +162,7 @@ export class Specification implements ServiceFacts {
     };
   }
 
-  /** All differences between the rows and effects of two trials, whatever their requests are. */
+  /** Compares the rows and effects of two trials, even if they ran different requests. */
   compareData(one: Trial, other: Trial): readonly Difference[] {
     return compareRows(this.outcomeOf(one).rows, this.outcomeOf(other).rows);
   }
@@ -172,7 +172,7 @@ export class Specification implements ServiceFacts {
     return this.#outcomes.get(trial)!;
   }
 
-  /** Jobs multiply the orders, but the place of a job that changes nothing matters only if it does write in another place. */
+  /** Jobs multiply the number of orders, so idle jobs are only reordered if they turn out to write in some order. */
   #candidatesOf(trial: Trial): readonly Candidate[] {
     const idle = idleJobsOf(trial);
     const few = candidatesOf(trial, 'writers');
@@ -187,7 +187,7 @@ export class Specification implements ServiceFacts {
   }
 }
 
-/** Rows and the success of requests count far more than the bodies of replies, and those more than columns or timestamps. */
+/** Scores differences. Rows and request outcomes weigh most, then reply bodies, then columns and timestamps. */
 function sizeOf(differences: readonly Difference[]): number {
   const weights = new Map(
     differences

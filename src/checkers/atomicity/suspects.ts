@@ -1,4 +1,4 @@
-// Names the code that would have to be fixed for a finding, as far as its trial shows it.
+// Identifies the code that is probably to blame for a finding, based on its trial.
 import { compareRows, type Difference, inData, isInTimestamp, placesOf } from './differences.ts';
 import { isRequest, nameActor, nameExperiment } from './experiment.ts';
 import type { Finding } from './findings.ts';
@@ -6,7 +6,7 @@ import { replyTableOf } from './outcome.ts';
 import { dataCallsOf, type Trial } from './trial.ts';
 
 export class Suspects {
-  /** A route that all requests post to, as in GraphQL, says nothing about their handlers. */
+  /** True if all requests post to one route, as in GraphQL. The route then doesn't identify the handler. */
   readonly #hasOneEndpoint: boolean;
 
   constructor(findings: readonly Finding[]) {
@@ -14,7 +14,11 @@ export class Suspects {
     this.#hasOneEndpoint = routes.size === 1 && [...routes][0]!.startsWith('POST');
   }
 
-  /** Equal for findings that one change would probably fix. @param main the finding's `mainDifferences` */
+  /**
+   * Returns the same name for findings that a single change would probably fix.
+   *
+   * @param main the finding's `mainDifferences`
+   */
   nameOf(finding: Finding, main: readonly Difference[]): string {
     const { trial } = finding;
     const { experiment, actors } = trial;
@@ -31,7 +35,7 @@ export class Suspects {
       if (new Set(handlers).size > 1) return `${handlers.sort().join()} exclude each other`;
     }
     if (kind === 'duplicate-insert') return `${first!.name} before ${last!.writes.join()}`;
-    // Retries and commits are usually the work of one function, whatever the statement.
+    // Retries and commits are usually handled by one shared function, whatever the statement.
     if (kind === 'repeated-write' && first!.writes.length > 0) return `retries to ${first!.to}`;
     if (kind === 'lost-write') return `ignores the failure of ${first!.kind === 'commit' ? 'a commit' : first!.name}`;
     if (inData(main).length === 0) {
@@ -45,12 +49,12 @@ export class Suspects {
     const damage = placesOf(main).join();
     if (experiment.kind === 'interruption') return `losing ${held!.until!.name} damages ${damage}`;
     if (held?.until === undefined) return `${nameExperiment(experiment)} damages ${damage}`;
-    // Operations that share a write share its code. A commit or a query says less.
+    // Operations that send the same write probably share code. The same commit or query is weaker evidence.
     const isWrite = trial.calls!.some((call) => call.kind === 'write' && call.name === held.until!.name);
     return `${isWrite ? 'any' : this.#handlerOf(trial, held.actor)} before ${held.until.name} damages ${damage}`;
   }
 
-  /** Several operations run one handler if they use one route, and read the same before their first write. */
+  /** Operations count as one handler if they share a route and the last read before their first write. */
   #handlerOf(trial: Trial, position: number): string {
     const route = this.#hasOneEndpoint ? undefined : routeOf(trial, position);
     if (route === undefined) return nameActor(trial.actors[position]!, trial.actors);
@@ -71,7 +75,7 @@ function routeOf({ exchanges }: Trial, position: number): string | undefined {
 /** A number, a UUID or a hexadecimal id as a whole path segment or query value. */
 const ID = /(?<=[/=])(\d+|[\da-f-]{16,})(?=$|[/?&.])/gi;
 
-/** Whether a race has left a row too many, and the new rows of that table all differ. */
+/** Whether a race left an extra row in a table whose new rows are all different. */
 function hasRivalRecords({ trial, specification }: Finding, main: readonly Difference[]): boolean {
   return main.some(({ table, damage }) => {
     const rows = specification.outcomeOf(trial).rows.filter((row) => row.change.table === table && !row.identity);

@@ -9,7 +9,7 @@ export interface Interval {
   readonly high: number;
 }
 
-/** A time, with the distances from "now" in milliseconds that it may have had when it was computed. */
+/** A timestamp, with the range of offsets from "now" (in milliseconds) that it could have had when computed. */
 export interface Time extends Interval {
   readonly text: string;
 }
@@ -17,7 +17,7 @@ export interface Time extends Interval {
 const SECOND = 1_000;
 export const DAY = 86_400_000;
 const UNITS = Object.entries({ d: DAY, h: 3_600_000, min: 60_000, s: SECOND, ms: 1 });
-/** A number that would be a time further away than this is taken for something else. */
+/** A number is not treated as a timestamp if it would be more than this far from now. */
 const MAX_DISTANCE = 11 * 365 * DAY;
 /** Servers cache the time, and read it a little before they use it. */
 const CLOCK_ERROR = 50;
@@ -62,7 +62,7 @@ function millisOf(groups: Readonly<Record<string, string | undefined>>, { startM
   return Math.abs(millis - startMillis) < MAX_DISTANCE ? millis : NaN;
 }
 
-/** 0 if they overlap. */
+/** The gap between two intervals, or 0 if they overlap. */
 export function distanceBetween(one: Interval, other: Interval): number {
   return Math.max(0, one.low - other.high, other.low - one.high);
 }
@@ -71,7 +71,7 @@ export function isNow({ low, high }: Interval): boolean {
   return low <= 0 && high >= 0;
 }
 
-/** Such as `<now>` or `<now + 2 h>`, with the roundest distance that fits. Times in the past keep their text. */
+/** Formats a time as `<now>` or `<now + 2 h>`, using the roundest offset that fits. Past times are shown as is. */
 export function nameTime(time: Time): string {
   if (isNow(time)) return '<now>';
   if (time.high < 0) return time.text;

@@ -3,7 +3,7 @@
 const UUID = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`;
 const WHOLE_UUID = new RegExp(`^${UUID}$`, 'i');
 const TOKEN = new RegExp(String.raw`${UUID}|[\p{L}\d]+`, 'giu');
-/** The punctuation of Base64, password hashes and signed tokens, which occurs within a random value. */
+/** Punctuation that can occur inside a random value, such as Base64, a password hash or a signed token. */
 const JOINER = /[-_+/=.$%~]/;
 const JOINERS = new RegExp(`^${JOINER.source}+$`);
 const NUMBER = /^-?\d+(\.\d+)?(e[+-]?\d+)?$/;
@@ -12,7 +12,7 @@ const NUMBER = /^-?\d+(\.\d+)?(e[+-]?\d+)?$/;
 export interface Token {
   readonly text: string;
   readonly index: number;
-  /** Identifies it among the constants of a column. A number includes the token before it, since ids equal many numbers. */
+  /** The key among a column's constants. Numbers include the preceding word, so that id 3 doesn't match "page 3". */
   readonly name: string;
 }
 
@@ -34,13 +34,13 @@ export function endOf({ index, text }: Token): number {
   return index + text.length;
 }
 
-/** The range of a random value from one token of a run to another, with any punctuation that may belong to it. */
+/** The character range of a random value from `first` to `last`, including any punctuation that may belong to it. */
 export function extentOf(text: string, run: readonly Token[], first: Token, last: Token): readonly [number, number] {
   let start = first.index;
   let end = endOf(last);
   while (JOINER.test(text.charAt(start - 1))) start--;
   while (JOINER.test(text.charAt(end))) end++;
-  // One character separates it from a constant part of its run.
+  // Leave one separator between the random value and any constant token next to it.
   return [first === run[0] ? start : start + 1, last === run.at(-1) ? end : end - 1];
 }
 

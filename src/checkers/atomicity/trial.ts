@@ -1,4 +1,4 @@
-// The results of experiments, as a history has them. All of this is plain data.
+// Experiment results as recorded in the history. All of this is plain data.
 import type { Call, CallReply } from '../../history/call.ts';
 import type { Exchange } from '../../history/exchange.ts';
 import type { Shard } from '../../support/shard.ts';
@@ -6,37 +6,37 @@ import { type CallPoint, type Experiment, isRequest, type Job, type Request } fr
 
 export type Row = Readonly<Record<string, unknown>>;
 
-/** A row that a trial has inserted, updated or deleted; or an effect, as a new row of the table `effect:NAME`. */
+/** A row that a trial inserted, updated or deleted. An effect appears as a new row in the table `effect:NAME`. */
 export interface RowChange {
   readonly table: string;
-  /** The columns that identify the row; empty if it has none. */
+  /** The row's key columns. Empty if the row has no key. */
   readonly key: readonly string[];
   readonly before: Row | null;
   readonly after: Row | null;
-  /** Set if the store will delete it by itself. */
+  /** Set if the store will delete the row automatically. */
   readonly expires?: true;
-  /** The exact key, or the table with any schema but `public`. Default: `table`. */
+  /** The exact key, or the table name qualified by its schema (unless that is `public`). Default: `table`. */
   readonly fullName?: string;
 }
 
-/** The prefixes of the two tables that stand for a job queue's data: its waiting and failed jobs, and its finished ones. */
+/** Prefixes of a job queue's two virtual tables: one for waiting and failed jobs, and one for finished jobs. */
 export const JOBS = 'jobs:';
 export const FINISHED_JOBS = 'finished-jobs:';
 
-/** See `JobTable.states`. Undefined for any other row. */
+/** A job's state (see `JobTable.states`). Undefined for rows that have no job state. */
 export function jobStateOf({ before, after }: RowChange): unknown {
   return (after ?? before)?.['(state)'];
 }
 
 /** How a request ended. */
 export interface Reply extends Request {
-  /** `refused` is a status of 400 to 499, or `Refused`. */
+  /** `refused` means a 4xx status or a thrown `Refused`. */
   readonly outcome: 'ok' | 'refused' | 'error' | 'timeout';
-  /** That of the error or the `Response` that the operation gave. */
+  /** The HTTP status of the error that the operation threw, or of the `Response` that it returned. */
   readonly status?: number;
-  /** The result of the operation, or the message of its error. */
+  /** The operation's result, or its error message. */
   readonly body: unknown;
-  /** The methods of the requests that it sent with `http`. */
+  /** The methods of the requests that the operation sent with `http`. */
   readonly methods: readonly string[];
 }
 
@@ -47,18 +47,18 @@ export interface Access {
   readonly count: number;
 }
 
-/** The part of an actor in a trial. Time is counted in the scheduler's turns, each of which has one event. */
+/** What an actor did in a trial. Time is measured in scheduler turns, with one event per turn. */
 export interface Activity {
-  /** Its first and last turn; absent for a job that never appeared. */
+  /** The actor's first and last turn. Undefined for a job that never appeared. */
   readonly turns?: readonly [first: number, last: number];
-  /** For a job that another actor has caused, the turn in which that happened. */
+  /** The turn in which another actor triggered this job, if one did. */
   readonly readyTurn?: number;
-  /** The turn after which it was first preempted. */
+  /** The turn after which the actor was first preempted. */
   readonly heldTurn?: number;
   readonly accesses: readonly Access[];
-  /** Whether it has changed data or recorded an effect. */
+  /** Whether the actor changed data or recorded an effect. */
   readonly hasWritten: boolean;
-  /** Set if it ran only because time passed, as during a slow call or a repair. */
+  /** Set if the actor ran only because time passed, such as during a slow call or a repair. */
   readonly isLate?: true;
 }
 
@@ -66,38 +66,39 @@ export type FinishedActor = (Reply & Activity) | (Job & Activity);
 
 /** A call in a trial. */
 export interface TrialCall extends Call, CallPoint {
-  /** The turn in which it was released. */
+  /** The turn in which the call was released. */
   readonly turn: number;
   /** The index of its sender in `actors`. */
   readonly actor: number;
-  /** Set if several actors were running, and nothing showed which of them had sent it. */
+  /** Set if several actors were running and the sender had to be guessed. */
   readonly isGuessed?: true;
   readonly reply?: CallReply;
   /** `held` by the schedule, `blocked` until the other actor continued, or lost by an interruption. */
   readonly fate?: 'held' | 'slow' | 'held-halfway' | 'reply-held' | 'blocked' | 'lost' | 'reply-lost';
 }
 
-/** One execution of an experiment: the value of an observation `TRIAL`. */
+/** One execution of an experiment, recorded as a `TRIAL` observation. */
 export interface Trial {
   readonly experiment: Experiment;
-  /** Those of the experiment, followed by any retries and further jobs. */
+  /** The experiment's actors, followed by any retries and additional jobs. */
   readonly actors: readonly FinishedActor[];
   readonly changes: readonly RowChange[];
-  /** The ranges of values that sequences have handed out. */
+  /** The ranges of values that database sequences generated. */
   readonly drawn: readonly (readonly [first: number, last: number])[];
-  /** The time of day, in milliseconds since 1970. */
+  /** Wall-clock time, in milliseconds since the Unix epoch. */
   readonly startMillis: number;
   readonly endMillis: number;
   /**
-   * Whether an actor was preempted or interrupted. A race misses if its call is not made. A serial order is disturbed if a lock
-   * or a shared connection has forced conflicting calls to interleave; it then defines no correct outcome.
+   * Whether an actor was preempted or interrupted. False for a race whose target call was never made. For a serial
+   * order, true means that a lock or shared connection forced conflicting calls to interleave, so the run cannot serve
+   * as a reference.
    */
   readonly isDisturbed: boolean;
-  /** The tables that its calls other than inserts read, in lower case. */
+  /** The tables read by calls other than inserts, in lower case. */
   readonly reads: readonly string[];
-  /** In the order of execution. Omitted if a serial order plainly explains the trial, since calls would fill the history. */
+  /** The calls in execution order. Omitted to save space if a serial order fully explains the trial. */
   readonly calls?: readonly TrialCall[];
-  /** The HTTP requests of each actor. Only together with `calls`. */
+  /** Each actor's HTTP requests. Present only if `calls` is. */
   readonly exchanges?: readonly (readonly Exchange[])[];
 }
 
@@ -105,7 +106,7 @@ export interface Trial {
 export interface Scope {
   /** The operations that are tested. */
   readonly operations: readonly string[];
-  /** The other operations of the test. */
+  /** The test's remaining operations, which were not selected. */
   readonly omitted: readonly string[];
   /** If set, only the combinations with one of these operations are tested. */
   readonly touching?: readonly string[];
@@ -123,22 +124,22 @@ export interface Scope {
 
 /** The value of the observation `LAST_TRIAL`, which follows all trials. */
 export interface Limits {
-  /** The reasons for which the trials prove too little for a pass. */
+  /** Coverage gaps that prevent the test from passing. */
   readonly gaps: readonly string[];
-  /** The parts of the service that no trial has covered. */
+  /** The parts of the service that no trial covered. */
   readonly untested: readonly string[];
-  /** For a service that may have only one thread: whether any two requests have overlapped. */
+  /** Whether any two requests overlapped. Set only if the service may be single-threaded. */
   readonly isConcurrent?: boolean;
-  /** The number of schedules that were left out for lack of budget. */
+  /** The number of schedules skipped because the budget ran out. */
   readonly skipped: number;
   /** The background work that ran too rarely to be raced, with the tables that it may write. */
   readonly rareJobs: readonly { readonly job: string; readonly writes: readonly string[] }[];
   readonly suspectedQueues?: readonly SuspectedQueue[];
 }
 
-/** Tables that look like those of a job queue which the test does not declare. */
+/** Tables that appear to belong to an undeclared job queue. */
 export interface SuspectedQueue {
-  /** Their common stem, and then the tables. */
+  /** The tables' common stem, followed by their names. */
   readonly names: readonly string[];
   /** Whether some finding may concern only the queue's own records or calls. */
   readonly hasFinding: boolean;
@@ -146,14 +147,14 @@ export interface SuspectedQueue {
   readonly declaration: string;
 }
 
-/** The value of an observation `POSITION`: how many steps of the current phase have ended. */
+/** The value of a `POSITION` observation: how many steps of the current phase are done. */
 export interface Position {
   readonly phase: string;
   readonly done: number;
   readonly total: number;
 }
 
-/** The process of the following observations. */
+/** The process name under which the observations below are recorded. */
 export const EXPERIMENTER = 'experimenter';
 export const FIRST_TRIAL = 'start-of-trials';
 export const TRIAL = 'trial';
@@ -164,7 +165,7 @@ export function repliesOf({ actors }: Pick<Trial, 'actors'>): readonly Reply[] {
   return actors.filter(isRequest);
 }
 
-/** A request without a reply may still be running, so the state after it is not final. */
+/** Trials with a timeout can't be compared: the request may still be running, so the state is not final. */
 export function isComparable(trial: Trial): boolean {
   return (
     trial.experiment.kind !== 'serial' &&
@@ -173,12 +174,12 @@ export function isComparable(trial: Trial): boolean {
   );
 }
 
-/** Whether a request has asked for no change. */
+/** Whether the operation sent only GET and HEAD requests. */
 export function isGet({ methods }: Reply): boolean {
   return methods.length > 0 && methods.every((method) => method === 'GET' || method === 'HEAD');
 }
 
-/** Whether a request or its jobs have changed data. If they undo the change of another operation, the trial shows none. */
+/** Whether a request or its jobs changed data. Undoing another operation's change counts, though it leaves no diff. */
 export function hasChangedData({ actors, changes }: Trial, { caller, operation }: Reply): boolean {
   const writers = actors.filter(({ hasWritten, isLate }) => hasWritten && !isLate);
   const mayUndo = writers.some((one) => isRequest(one) && one.operation !== operation);

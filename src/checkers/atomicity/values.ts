@@ -4,13 +4,13 @@ import type { Row, Trial } from './trial.ts';
 
 export type Leaf = string | number | boolean | null;
 
-/** A name of a field that is data, as in a map by id. */
+/** Matches field names that are really data, such as the keys of a map by id. */
 const DATA_AS_NAME = /^\d+$|\d{4}|^(?=.*\d).{16}/;
 
 const MIN_RANDOM_ID_LENGTH = 8;
 const NEW_IDS = new WeakMap<Trial, ReadonlySet<unknown>>();
 
-/** The ids of a trial's new rows. A field with such a name is data, even if the name looks like a word. */
+/** The ids of a trial's new rows. A field named after one of them is data, even if the id looks like a word. */
 function newIdsOf(trial: Trial): ReadonlySet<unknown> {
   if (!NEW_IDS.has(trial)) {
     const inserts = trial.changes.filter(({ before, key, expires }) => before === null && key.length === 1 && !expires);
@@ -24,12 +24,12 @@ export interface Mapping<Result> {
   /** The trial that the value comes from. */
   readonly trial: Trial;
   leaf(value: Leaf, path: string): Result;
-  /** The entries of a map by id are a list, too, but one without order. */
+  /** Also called for a map keyed by id, which is treated as an unordered list. */
   list(items: readonly Result[], path: string, isOrdered: boolean): Result;
   record(fields: readonly (readonly [string, Result])[]): Result;
 }
 
-/** Maps a value from the leaves up. Text with JSON in it is parsed. The items of a list share its path. */
+/** Maps a value bottom-up, parsing strings that contain JSON. List items share the list's path. */
 export function mapValue<Result>(given: unknown, path: string, mapping: Mapping<Result>): Result {
   const value = parseIfJson(given);
   if (typeof value !== 'object' || value === null) return mapping.leaf((value ?? null) as Leaf, path);
@@ -42,7 +42,7 @@ export function mapValue<Result>(given: unknown, path: string, mapping: Mapping<
   return mapping.list(mapped, path, Array.isArray(value));
 }
 
-/** The leaves of a value, with their paths below the given one. */
+/** Returns a value's leaves, with paths that begin with `start`. */
 export function leavesIn(
   content: unknown,
   start: string,
@@ -56,7 +56,7 @@ export function leavesIn(
   });
 }
 
-/** The columns of a row, with one for each field of an object, as in `settings.theme`. An empty object is a value. */
+/** Flattens a row, so that each object field becomes a column such as `settings.theme`. Empty objects stay values. */
 export function columnsOf(row: Row, trial: Trial): ReadonlyMap<string, unknown> {
   const columns = new Map<string, unknown>();
   const add = (name: string, given: unknown): void => {
@@ -89,7 +89,7 @@ export function parseIfJson(value: unknown): unknown {
   }
 }
 
-/** Turns the numbers of a JSON text that a double could round into strings, so that different ones stay different. */
+/** Quotes JSON numbers that are too long for a double, so that rounding cannot make different numbers equal. */
 export function quoteLongNumbers(json: string): string {
   return json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|(-?[\d.]{16,}(?:e[+-]?\d+)?)/gi, (all, number?: string) =>
     number === undefined ? all : `"${number}"`,

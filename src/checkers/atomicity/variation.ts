@@ -5,30 +5,30 @@ import type { Row, RowChange, Trial } from './trial.ts';
 import { columnsOf, leavesIn } from './values.ts';
 
 /**
- * `id`: a value of a sequence. `number`: an id from elsewhere. `text`: any other token, such as a random code. `quantity`: a
- * number that is none of these, and so should repeat.
+ * `id` comes from a database sequence, and `number` is any other numeric id. `text` is any other token, such as a
+ * random code. `quantity` is a number that is not an id, and so should be the same in every run.
  */
 export type TokenKind = 'id' | 'uuid' | 'number' | 'text' | 'quantity';
 
-/** How the values at one path differ between equal runs. A path is a table with a column, and any fields of JSON. */
+/** How the values at one path vary between repeated runs. A path is a table, a column and any JSON fields. */
 export interface PathVariation {
   readonly generated: Set<TokenKind>;
-  /** The names of tokens that have repeated. A column may refer to a new row in one operation, and to an old row in another. */
+  /** Tokens that stayed the same across runs. The same column may refer to both new and old rows. */
   readonly constants: Set<string>;
-  /** Set if its times move with the clock: the most by which their distance from it has varied. */
+  /** For times that follow the clock: the largest observed variation in their offset from now. */
   timeSpreadMillis?: number;
-  /** Set if its quantities never repeat, as an age does: the most by which they have varied. */
+  /** For quantities that never repeat, such as an age: the largest observed variation. */
   quantitySpread?: number;
-  /** Set if the order of its list varies, as that of a hash set does. */
+  /** Set if the list's order varies, as in a hash set. */
   isUnordered?: true;
-  /** Set if even its punctuation is random, as in binary data. */
+  /** Set if even the punctuation is random, as in binary data. */
   isOpaque?: true;
 }
 
-/** Two different outcomes may be due to a cold cache or a rare background job. */
+/** Two different outcomes are not enough, since a cold cache or a rare background job could explain them. */
 export const MIN_VARIANTS = 3;
 const ID_COLUMN = /(\b|_)(p|tx)?id$|Id$/;
-/** An integer of this length is taken for an id, whatever its column is. */
+/** An integer this long is treated as an id in any column. */
 const LONG_INTEGER = /^-?\d{9,}$/;
 
 /** The values of one run at one path. */
@@ -39,7 +39,7 @@ interface Sample {
 
 type Samples = ReadonlyMap<string, Sample>;
 
-/** Learns which values a service generates anew each time, from repetitions of serial orders. */
+/** Learns which values a service generates afresh each time, by comparing repeated serial runs. */
 export class Variation {
   readonly paths: Map<string, PathVariation> = new Map();
   readonly #samples = new WeakMap<Trial, Samples>();
@@ -93,7 +93,7 @@ function learnQuantities(variation: PathVariation, samples: readonly Sample[]): 
   const lists = samples.map(({ tokens }) =>
     tokens.flatMap(({ kind, text }) => (kind === 'quantity' ? [Number(text)] : [])).sort((a, b) => a - b),
   );
-  // A constant counts as an id in the one run in which a sequence passes it, so only lists of one length are compared.
+  // A constant looks like an id in the run where a sequence reaches it, so compare only lists of equal length.
   const alike = lists.filter(({ length }) => length === lists[0]!.length);
   for (const i of lists[0]!.keys()) {
     const values = new Set(alike.map((list) => list[i]!));

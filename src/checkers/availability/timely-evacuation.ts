@@ -10,9 +10,9 @@ import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
 
 /**
- * Requests that require `any-server` must be answered within `withinMicros` if they begin while the client's local server
- * is down or misconfigured, and all voters of some region are running and reachable throughout. Other faults,
- * such as message loss, excuse a request only if they hit that region. O(operations × faults).
+ * Requests that require `any-server` must be answered within `withinMicros` if they begin while the client's local
+ * server is down or misconfigured, and all voters of some region are running and reachable throughout. Other faults,
+ * such as message loss, exempt a request only if they hit that region. O(operations × faults).
  */
 export function timelyEvacuation({ withinMicros }: { readonly withinMicros: number }): Guarantee {
   return {

@@ -8,10 +8,10 @@ import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
 
 /**
- * The AP side of the CAP theorem: every operation that requires `any-server` must be answered. It is excused if its
- * client could use no server for most of the time that it waited (see `Cluster.canReachAnyone`).
- * If only a core healed, a request of another client that the end of the
- * run interrupted is excused too, unless it had waited longer than all successful ones of its kind.
+ * The AP side of the CAP theorem: every operation that requires `any-server` must be answered. An operation is exempt
+ * if its client could not use any server for most of its wait (see `Cluster.canReachAnyone`). If only a core healed,
+ * other clients' requests that the end of the run interrupted are exempt too, unless they had already waited longer
+ * than every successful request of their kind.
  */
 export const TOTAL_AVAILABILITY: Guarantee = {
   name: 'total-availability',
@@ -39,7 +39,7 @@ export const AVAILABLE_READS: Guarantee = {
 /** Whether the claim requires a server, given by its number, to answer a request. */
 type Duty = (history: History, request: Invocation, server: number) => boolean;
 
-/** Like `TOTAL_AVAILABILITY`, for a claim that lets some servers refuse. A request is excused if it reached only those. */
+/** Like `TOTAL_AVAILABILITY`, but some servers may refuse. A request that reached only those servers is exempt. */
 export function totalAvailabilityWhere(promise: string, mustAnswer: Duty): Guarantee {
   return { ...TOTAL_AVAILABILITY, promise, ...availabilityOf(['read', 'write'], mustAnswer) };
 }

@@ -40,11 +40,11 @@ export interface BalanceRead {
 }
 
 export interface BankHistory {
-  /** In the order of invocations; failed ones are excluded. */
+  /** In invocation order, excluding failed transfers. */
   readonly transfers: readonly Transfer[];
-  /** In the order of completions. */
+  /** In completion order. */
   readonly reads: readonly BalanceRead[];
-  /** The first row with a null in each read that has one. Such a read has no total, and is not among `reads`. */
+  /** For each read that contains a null, the first such row. These reads have no total, and are not in `reads`. */
   readonly nullRows: ReadonlyMap<Operation, Row>;
 }
 
@@ -91,7 +91,7 @@ export function totalOf(balances: Balances): Integer {
   return [...balances.values()].reduce(add, 0);
 }
 
-/** The rows of an object, of a list, whose accounts are numbered from 0, or of an EDN map with a key such as nil. */
+/** Extracts rows from an object, a list (accounts are numbered from 0), or an EDN map with keys such as nil. */
 function rowsOf(value: unknown): readonly Row[] | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const entries: unknown[] = isFields(value) && Array.isArray(value['#map']) ? value['#map'] : Object.entries(value);

@@ -21,7 +21,7 @@ export interface BankOptions {
    * replayed. Default: strict-serializable.
    */
   readonly level?: string;
-  /** Balances before the first transfer. Default: those of a read that completed before any transfer began. */
+  /** Balances before the first transfer. Default: taken from a read that completed before any transfer began. */
   readonly opening?: Balances;
   /** The sum of all balances. Default: the sum of `opening`, or else it is assumed from the reads. */
   readonly total?: Integer | undefined;
@@ -91,7 +91,7 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
   const disputed = new Set<string>();
   for (const one of replay?.unexplained ?? []) {
     if (!disputed.has(one.account)) findings.add('unexplained-balance', () => describeUnexplained(one, openingRead));
-    // The opening read may be the wrong one, so it counts against only one other read of an account.
+    // The opening read may itself be wrong, so report at most one conflicting read per account.
     if (openingRead !== undefined) disputed.add(one.account);
   }
 
@@ -121,7 +121,7 @@ function hasMoved({ transfers }: BankHistory, [first, ...later]: readonly Balanc
   return transfers.some(({ outcome }) => outcome === 'ok') || (transfers.length > 0 && later.some(differs));
 }
 
-/** An account may gain or lose its row, but not with more money than all its transfers move. */
+/** An account's row may appear or disappear, but not with more money than all of its transfers could move. */
 function compareAccounts(
   { transfers }: BankHistory,
   reads: readonly BalanceRead[],

@@ -10,13 +10,14 @@ import { findFinalReads, NO_FINAL_READS } from './final-copies.ts';
 
 export interface ConvergenceOptions extends Comparison {
   /**
-   * The client operations, for the comparison of final reads; `false` to compare only replicas. Default: `read`, `get`,
-   * `write`, `put`, `cas` and `delete` of a value or of `[key, value]`.
+   * The client operations used to compare final reads, or `false` to compare only replicas. Default: `read`, `get`,
+   * `write`, `put`, `cas` and `delete`, each with a plain value or `[key, value]`.
    */
   readonly operations?: KeyOperations | false;
   /**
-   * A read is final if it begins this long after the last write of its key and the last nemesis event. Without it, final
-   * reads are those after the nemesis event `final`, or else those marked `final?`, or else the last read of each process.
+   * A read counts as final if it begins this long after both the last write to its key and the last nemesis event.
+   * Default: the reads after the `final` nemesis event, or else reads marked `final?`, or else each process's last
+   * read.
    */
   readonly settleMicros?: number;
   /** Also compares the states that servers report at the end, which makes the check white-box. */
@@ -24,11 +25,11 @@ export interface ConvergenceOptions extends Comparison {
 }
 
 export interface ReplicaOptions {
-  /** The name (`f`) of the observation in which a server reports its state. Its last one counts. */
+  /** The name (`f`) of the observation that reports a server's state. Each server's last report is used. */
   readonly observation: string;
-  /** Extracts the state. An entry's `owners` are the servers that must have its key; by default, all that report. */
+  /** Extracts the state. `owners` lists the servers that must hold the key. Default: all reporting servers. */
   readonly entries: (observation: Operation) => readonly (Entry & { readonly owners?: readonly string[] })[];
-  /** Whether a replica may lack a key, as a cache may. Default: false. */
+  /** Whether a key may be missing from a replica, as in a cache. Default: false. */
   readonly allowMissing?: boolean;
 }
 

@@ -140,7 +140,7 @@ function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): 
   return `${citeKeys([first])}: ${(first.verdict as Unknown | Vacuous).reason}`;
 }
 
-/** Each assumption once, with the keys that it concerns. A key that was not tested is one, too. */
+/** Lists each assumption once, with the keys that it applies to. An untested key counts as an assumption too. */
 function assumptionsOf(results: readonly KeyResult[]): readonly string[] {
   const all = results.flatMap((result) => {
     const { verdict } = result;

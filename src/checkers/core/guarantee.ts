@@ -8,49 +8,49 @@ import type { HistoryFile } from './history-file.ts';
 import type { OnlineCheck } from './online/incremental-check.ts';
 import type { Verdict } from './verdict.ts';
 
-/** A property that a system can claim, with the check that decides from a history whether the system kept it. */
+/** A property that a system can claim, together with a check that decides whether a history satisfies it. */
 export interface Guarantee {
   /** Kebab-case, unique: claims, results and `--guarantee` refer to it by this name. */
   readonly name: string;
-  /** One sentence for users of the system. */
+  /** What the guarantee promises to the system's users, in one sentence. */
   readonly promise: string;
   /** `black-box` if the check reads only faults and what clients record; `white-box` if it needs observations from servers. */
   readonly evidence: 'black-box' | 'white-box';
-  /** The limits and tolerances that `check` applies, by name with the unit last (`settleMicros`). They appear in results. */
+  /** The limits and tolerances that `check` uses, shown in results. End each name with its unit: `settleMicros`. */
   readonly parameters?: Readonly<Record<string, number | boolean>>;
   /**
-   * The fields of operations that `check` honours besides Jepsen's and `key`, such as `final?`. `capcheck check` names
-   * all others as not checked.
+   * The operation fields that `check` uses in addition to Jepsen's standard fields and `key`, such as `final?`.
+   * `capcheck check` reports any other field as unchecked.
    */
   readonly fields?: readonly string[];
   /** Every kind of anomaly that `check` can report, with a one-sentence description. */
   readonly anomalies: Readonly<Record<string, string>>;
-  /** Deterministic: the same history always gets the same verdict. */
+  /** Checks a history. Must be deterministic: the same history always gets the same verdict. */
   readonly check: (history: History) => Verdict;
-  /** Sentences about what the check has left out or tolerated. They appear in the result, whatever the verdict. */
+  /** Returns notes on what the check skipped or tolerated. They appear in the result, whatever the verdict. */
   readonly notes?: (history: History) => readonly string[];
-  /** The same check for a history that is still being recorded (see `createMonitor`). Absent if it needs all of it. */
+  /** An incremental version of `check` (see `createMonitor`). Omit it if the check needs the complete history. */
   readonly online?: OnlineCheck;
-  /** The same check for a file, without keeping its operations. A guarantee that replaces `check` must not keep it. */
+  /** Checks a file without keeping its operations in memory. If you override `check`, remove this too. */
   readonly checkFile?: (file: HistoryFile) => Promise<Verdict>;
-  /** The options of `readHistory` that suit the guarantee. They matter only for logs of other tools. */
+  /** The `readHistory` options to use with this guarantee. Only relevant to logs from other tools. */
   readonly reading?: Pick<Conversion, 'isClientIrrelevant' | 'definiteErrors'>;
-  /** For linearizability: its options, with which reports draw the states and another checker can decide it. */
+  /** The options of a linearizability check, so that reports can show states and other checkers can repeat it. */
   readonly linearizability?: LinearizabilityOptions & { readonly spec: Spec; readonly independent?: boolean };
   /**
-   * Set if no later operation can undo a violation, so that one in a live run that ended early counts. Leave it out if
-   * `check` relies on final operations, or takes the last read for a final one. Not needed with `online`.
+   * Set this if no later operation can undo a violation. Violations then count even if a live run ends early. Omit it
+   * if `check` relies on final operations or treats the last read as final. Not needed with `online`.
    */
   readonly isPrefixClosed?: boolean;
-  /** Set if it demands answers during every fault. The faults of a cluster then don't overlap, unless its test says so. */
+  /** Set this if the system must answer during every fault. By default, cluster faults then don't overlap. */
   readonly assumesSingleFaults?: boolean;
-  /** Set if a result is `vacuous` whenever this guarantee is, although others hold. A test's own guarantees are. */
+  /** If this guarantee is `vacuous`, so is the result, even if others hold. Set on a test's own guarantees. */
   readonly isRequired?: true;
-  /** Set if results list it only when it is violated, so that it never makes a run pass. */
+  /** Lists the guarantee in results only when it is violated, so it can never make a run pass. */
   readonly isImplicit?: true;
-  /** Set if it checks what a system does when it must choose between consistency and availability. */
+  /** Set this if the guarantee checks how a system chooses between consistency and availability. */
   readonly choice?: ChoiceTest;
-  /** Set if it is an instance of one of the properties by which reports compare systems. */
+  /** The standard property that this guarantee checks, if any. Reports use it to compare systems. */
   readonly property?: {
     /** `exactly-once-charging` is for effects that move money, and `exactly-once` for all others. */
     readonly name:
@@ -59,8 +59,8 @@ export interface Guarantee {
     readonly of: string;
   };
   /**
-   * Set if `check` decides the linearizability of registers: their operations `read`, `write` and `cas`, with the values
-   * `[key, value]`, so that another checker can confirm its verdict.
+   * For register linearizability checks: extracts the `read`, `write` and `cas` operations, with `[key, value]` values,
+   * so that another checker can confirm the verdict.
    */
   readonly registersOf?: (history: History) => History;
 }
@@ -71,7 +71,7 @@ export interface ChoiceTest {
   /** The field of `exercised` that counts the requests in the situation. */
   readonly counter: string;
   readonly situation: string;
-  /** Their outcome if the guarantee holds. */
+  /** The outcome of those requests if the guarantee holds. */
   readonly outcome: string;
   /** Whether the guarantee applies to a kind of operation. */
   covers(declared: OperationClass, f: string): boolean;

@@ -18,7 +18,7 @@ export function checkIncomplete(guarantee: Guarantee, history: History, cause: s
   return { verdict: 'unknown', exercised: verdict?.exercised ?? {}, reason };
 }
 
-/** The verdict on a whole history would count a message as lost that the final operations might have delivered. */
+/** Uses the online check, since the full check would report messages as lost that final operations might deliver. */
 function findLastingViolation(guarantee: Guarantee, { operations }: History): Verdict | undefined {
   const monitor = createMonitor(guarantee);
   for (const entry of operations) if (monitor.add(entry) !== undefined) break;

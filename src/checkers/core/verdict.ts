@@ -20,13 +20,13 @@ export type Exercised = Readonly<Record<string, number>>;
 export interface Anomaly extends Sentence {
   /** The established name of the anomaly: `stale-read`, `lost-update`, `G-single` … */
   readonly kind: string;
-  /** The consequence for a user, if the guarantee's description of `kind` is not specific enough or not true of this case. */
+  /** The impact on users, for cases where the guarantee's description of `kind` is too general or inaccurate. */
   readonly headline?: Sentence;
   /** Set if the check has grouped its anomalies by cause: a short name, such as `cancel + pay in orders`. */
   readonly cause?: string;
-  /** For a broken invariant: the file and line of its assertion. Histories and case files do not have it. */
+  /** The file and line of a broken invariant's assertion. Not saved in histories or case files. */
   readonly source?: string;
-  /** The argument step by step, if one sentence is not enough. */
+  /** A step-by-step explanation, if one sentence is not enough. */
   readonly steps?: readonly Sentence[];
   /** Number of anomalies of this kind in the history, if more were found than are listed. */
   readonly count?: number;
@@ -78,8 +78,9 @@ export interface LevelFindings {
 export type VerdictKind = 'holds' | 'violated' | 'unknown' | 'vacuous';
 
 /**
- * The fields, effects, tables and results of callbacks that a check has read: each is `true` if the run has it, and otherwise a sentence about
- * its absence. If no run has one of them, the guarantee is vacuous, even if it held in runs that did not read it.
+ * The fields, effects, tables and callback results that a check read. Each maps to `true` if it exists in the run, or
+ * else to a message saying that it is missing. If one is missing from every run, the guarantee is vacuous, even if it
+ * held in the runs that did not read it.
  */
 export type Reads = Readonly<Record<string, true | string>>;
 
@@ -105,7 +106,7 @@ export interface Violated {
   readonly assumed?: readonly string[];
   /** Other interpretations of the history under which it might be correct. */
   readonly hints?: readonly string[];
-  /** Further problems that the history proves, whether or not the guarantee allows them. */
+  /** Other problems that the history proves, whether or not the guarantee allows them. */
   readonly warnings?: readonly Sentence[];
   readonly certificate?: CoreCertificate;
   readonly levels?: LevelFindings;
@@ -115,7 +116,7 @@ export interface Violated {
 export interface Unknown {
   readonly verdict: 'unknown';
   readonly exercised: Exercised;
-  /** The budget that ran out, and the progress until then. */
+  /** Which budget ran out, and how far the check got. */
   readonly reason: string;
 }
 
@@ -132,9 +133,9 @@ export interface Vacuous {
 export type Verdict = Holds | Violated | Unknown | Vacuous;
 
 /**
- * `violated` if there is an anomaly, however little was exercised; otherwise `holds`, or `vacuous` with a reason.
+ * Builds a verdict: `violated` if there are anomalies, otherwise `vacuous` if `whyVacuous` is given, or else `holds`.
  *
- * @param whyVacuous the events that the history lacks, if it never exercised the guarantee
+ * @param whyVacuous what the history lacks, if it never exercised the guarantee
  *
  * @example
  * ```ts
@@ -165,7 +166,7 @@ export function overallVerdict(verdicts: readonly VerdictKind[]): VerdictKind {
   return order.find((kind) => verdicts.includes(kind)) ?? 'vacuous';
 }
 
-/** The verdict on several guarantees: the worst one, except that none outvotes a required guarantee that is vacuous. */
+/** Combines verdicts by taking the worst. `holds` becomes `vacuous` if a required guarantee is vacuous. */
 export function combinedVerdict(
   guarantees: readonly { readonly verdict: Verdict | VerdictKind; readonly isRequired?: true }[],
 ): VerdictKind {
@@ -175,13 +176,13 @@ export function combinedVerdict(
   return overall === 'holds' && isUntested ? 'vacuous' : overall;
 }
 
-/** The verdict with further assumptions. One that is `unknown` or `vacuous` states none. */
+/** Adds assumptions to a verdict. `unknown` and `vacuous` verdicts are returned unchanged. */
 export function withAssumptions<V extends Verdict>(verdict: V, assumptions: readonly string[]): V {
   if (assumptions.length === 0 || (verdict.verdict !== 'holds' && verdict.verdict !== 'violated')) return verdict;
   return { ...verdict, assumed: [...(verdict.assumed ?? []), ...assumptions] };
 }
 
-/** The verdict with further hints, if it is a violation. */
+/** Adds hints to a `violated` verdict. Other verdicts are returned unchanged. */
 export function withHints(verdict: Verdict, hints: readonly string[]): Verdict {
   if (hints.length === 0 || verdict.verdict !== 'violated') return verdict;
   return { ...verdict, hints: [...(verdict.hints ?? []), ...hints] };

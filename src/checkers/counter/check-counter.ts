@@ -132,7 +132,7 @@ class CounterCheck implements IncrementalCheck {
     const sums = this.#sums.copy();
     for (const { tracked, isCompletion } of this.#events) {
       const { call } = tracked;
-      // Such an addition can only fail; any other outcome is an error in the history.
+      // An addition with a non-integer amount can only fail. Any other outcome is an error in the history.
       if (tracked.isOpen && !isInteger(call.invoke.value ?? 1)) continue;
       const read = sums.take(call, isCompletion);
       if (read !== undefined && this.#isDue(call)) this.#anomalies.push(...anomaliesOf(read));

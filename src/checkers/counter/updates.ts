@@ -32,7 +32,7 @@ export function amountOf(f: string, argument: unknown): Integer {
 
 /** The shapes of {@link COUNTER_UPDATES}, for amounts of a given shape. */
 export function updateShapes(amount: Shape): Readonly<Record<string, CallShape & { readonly argument: Shape }>> {
-  // Some suites record `decrement -3` for subtracting 3, and others for adding it, so a negative amount is refused.
+  // Negative amounts are rejected, since `decrement -3` subtracts 3 in some suites and adds 3 in others.
   const unsigned: Shape = {
     expected: `${amount.expected}, or null for 1; it must not be negative, so record a signed amount as add`,
     fits: (value) => value === null || (amount.fits(value) && (value as Integer) >= 0),

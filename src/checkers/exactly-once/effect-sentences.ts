@@ -44,7 +44,7 @@ export class EffectSentences {
     return sentence`${this.#seen(request.id, [sighting])}, although ${operation} ${cite.outcome(operation)}, which is final.`;
   }
 
-  /** The effect names another scope than the one that was read or delivered to. */
+  /** The effect's own scope differs from the scope that it was read from or delivered to. */
   mislabeled({ request, sighting }: Seen, named: unknown): Sentence {
     return sentence`${this.#seen(request.id, [sighting])}, but says that it belongs to ${cite.key(named)}, not to ${cite.key(sighting.scope)}.`;
   }

@@ -15,16 +15,16 @@ import { access, type Accessor } from './accessor.ts';
 export interface IdempotencyOptions {
   /** The names of the operations that carry an idempotency key. */
   readonly f: string | readonly string[];
-  /** The key, in the value of the invocation. */
+  /** Selects the idempotency key from the invocation's value. */
   readonly key: Accessor;
   /** Errors that are the final result of a request, such as a declined card, as opposed to retryable errors. */
   readonly finalErrors?: readonly string[];
 }
 
 /**
- * The guarantee that idempotency keys work as clients see them. All successes under one key have the same parameters
- * and the same reply, a reply agrees with its request in the fields that both have, and a request that got a final
- * error never succeeds. `check` is vacuous unless some key was answered twice. O(attempts).
+ * Guarantees that idempotency keys work from the client's point of view. All successes with the same key have the same
+ * parameters and reply, a reply matches its request in the fields that they share, and a request that got a final error
+ * never succeeds. Vacuous unless some key was answered twice. Takes O(attempts) time.
  *
  * @example
  * ```ts

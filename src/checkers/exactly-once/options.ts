@@ -7,45 +7,45 @@ export interface EffectSource {
   /** The names of the operations. */
   readonly f: string | readonly string[];
   /**
-   * The array of requests or effects in the value; `null` is empty. By default the value of a read is that array, and
-   * the value of a request or delivery is one item. A delivery of `null` has none.
+   * Selects the array of requests or effects from the value. `null` counts as empty. By default, a read's value is the
+   * array, and the value of a request or delivery is a single item. A `null` delivery has no items.
    */
   readonly items?: Accessor;
-  /** The id of the request in an item, such as its idempotency key. Default: the item itself. */
+  /** Selects the request id from an item, such as its idempotency key. Default: the item itself. */
   readonly id?: Accessor;
-  /** The part of an item on which request and effect must agree. Give it for both or for neither. */
+  /** Selects the part of an item that must match between request and effect. Set it on both or on neither. */
   readonly content?: Accessor;
   /**
-   * The account, queue or recipient, in the value of the invocation or observation. A request without a scope is
-   * expected in every scope; a read or delivery without one covers all. If this is the name of a field and an effect
-   * has that field too, the two must agree.
+   * Selects the account, queue or recipient from the value of the invocation or observation. An unscoped request is
+   * expected in every scope, and an unscoped read or delivery covers all scopes. If this is a field name and an effect
+   * has the same field, the two values must match.
    */
   readonly scope?: Accessor;
 }
 
 /** Operations that report effects. */
 export interface SightingSource extends EffectSource {
-  /** Whether these are observations of servers instead of client operations. Default: false. */
+  /** Whether these entries are server observations rather than client operations. Default: false. */
   readonly observed?: boolean;
 }
 
 /** Options of `exactlyOnce`. At least one of `reads` and `deliveries` is required. */
 export interface ExactlyOnceOptions {
-  /** Default: `exactly-once`, or `at-least-once`. */
+  /** The guarantee's name. Default: `exactly-once`, or `at-least-once` if `atLeastOnce` is set. */
   readonly name?: string;
   /** Operations that request an effect. Those with the same id are retries of one request. */
   readonly requests: EffectSource & {
-    /** For the order `per-sender`, in the value of the invocation. Default: the process. */
+    /** Selects the sender from the invocation's value, for `per-sender` order. Default: the process. */
     readonly sender?: Accessor;
-    /** Errors that are the final result of a request, such as a declined card: no attempt with its value may take effect. */
+    /** Errors that settle a request, such as a declined card. No attempt with the same value may take effect. */
     readonly finalErrors?: readonly string[];
   };
   /** Operations that list the effects so far, such as `listCharges`. */
   readonly reads?: SightingSource & {
     /**
-     * The reads that must list whatever was acknowledged or listed before they began: the `last` one of each scope,
-     * `every` one, or those whose result entry satisfies a predicate. The default, `final`, selects the reads that are
-     * marked `final?`, and is `last` in a history without marks.
+     * Which reads must include everything acknowledged or listed before they began: the `last` read in each scope,
+     * `every` read, or reads whose result entry satisfies a predicate. The default, `final`, selects reads marked
+     * `final?`, and falls back to `last` if there are none.
      */
     readonly complete?: 'final' | 'last' | 'every' | ((entry: Operation) => boolean);
   };
@@ -58,13 +58,13 @@ export interface ExactlyOnceOptions {
     readonly due?: 'end' | 'immediately' | ((entry: Operation) => boolean);
     /** The number of effects that a delivery of unknown outcome may have consumed. Default: 1; 0 with `atLeastOnce`. */
     readonly maxInDoubt?: number;
-    /** Identifies a delivery in its value, if one may be recorded repeatedly. Only the first record counts. */
+    /** Selects a delivery's id from its value, if it may be recorded more than once. Only the first record counts. */
     readonly distinctBy?: Accessor;
   };
-  /** The order that effects must have. Default: any. */
+  /** The order in which effects must occur. Default: any order. */
   readonly order?: Effects['order'] | undefined;
-  /** Allows duplicates, which are then only counted. Default: false. */
+  /** Counts duplicates instead of reporting them as anomalies. Default: false. */
   readonly atLeastOnce?: boolean;
-  /** The words of anomaly messages, instead of `item` and `delivered`. */
+  /** Words to use in anomaly messages instead of `item` and `delivered`. */
   readonly words?: Effects['words'];
 }

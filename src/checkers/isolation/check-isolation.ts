@@ -19,7 +19,7 @@ import { READ, type Transactions, type TransactionKind } from './transactions.ts
 export interface IsolationOptions {
   readonly level: IsolationLevel;
   readonly workload: TransactionKind;
-  /** Sources for the version order of registers, beyond what the data proves. Default: none. */
+  /** Assumptions about the registers' version order, beyond what the data proves. Default: none. */
   readonly assume?: readonly Assumption[];
   /**
    * Maximum number of steps of the search before the verdict is `unknown`. A step visits one edge or one read, and takes
@@ -28,9 +28,12 @@ export interface IsolationOptions {
   readonly stepBudget?: number;
   /** Approximate memory limit of the search in bytes, beyond which the verdict is `unknown`. Default: 1 GiB. */
   readonly memoryBytes?: number;
-  /** The initial values of registers. Ranges and predicates must return the rows of an object; of a function, only those whose keys occur in the history. Default: null. */
+  /**
+   * The registers' initial values. With an object, range and predicate reads must return its matching rows. With a
+   * function, they need only return rows whose keys occur in the history. Default: null.
+   */
   readonly initial?: InitialValues;
-  /** Also decides the other levels. The verdict then has the strongest that hold and the weakest that are refuted. Default: false. */
+  /** Also checks the other levels, and reports the strongest that hold and the weakest that fail. Default: false. */
   readonly allLevels?: boolean;
   /** Called as soon as the level is decided, if an explanation or the search for other levels is still to come. */
   readonly onDecided?: (verdict: 'holds' | 'violated', exercised: Exercised) => void;
@@ -46,7 +49,7 @@ const DEFAULT_MEMORY_BYTES = 2 ** 30;
 const MIN_EXTRA_STEPS = 20_000_000;
 const MAX_EXTRA_STEPS = 100_000_000;
 
-/** An explanation may repeat the search, and use this many further steps. */
+/** An explanation may repeat the search and then use this many extra steps. */
 const EXPLANATION_STEPS = 50_000_000;
 
 /** Cost of reading and analysing a micro-operation, which no budget limits. */

@@ -276,9 +276,9 @@ export interface WorkloadLevels {
 }
 
 /**
- * Parses a level for such a workload.
+ * Parses the level for a single-anomaly workload.
  *
- * @throws IsolationError if the level allows the anomaly, so that the workload can't decide it
+ * @throws IsolationError if the level allows the anomaly, since the workload could not test it
  */
 export function parseWorkloadLevel({ workload, forbiddenBy }: WorkloadLevels, given: string): IsolationLevel {
   const level = parseLevel(given);
@@ -288,7 +288,7 @@ export function parseWorkloadLevel({ workload, forbiddenBy }: WorkloadLevels, gi
   );
 }
 
-/** The verdict of such a workload. Without the anomaly it claims no level, because there may be other anomalies. */
+/** The verdict of a single-anomaly workload. It never confirms a level, since other anomalies may exist. */
 export function workloadVerdict(
   requested: IsolationLevel,
   refuted: readonly IsolationLevel[],

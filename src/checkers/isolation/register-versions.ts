@@ -76,7 +76,7 @@ export function matchRegisterReads(transactions: Transactions, findings: Finding
   return { readsFrom, present };
 }
 
-/** For each read, the write of its value, or -1. In a loop of their own, the lookups can overlap their cache misses. */
+/** Maps each read to the write of its value, or -1. A separate loop lets the lookups overlap their cache misses. */
 function findWrites({ opKind, opKey, opValue }: Transactions, writes: WriteIndex): Int32Array {
   const found = new Int32Array(opKind.length).fill(UNUSABLE);
   for (let op = 0; op < opKind.length; op++) if (opKind[op] === READ) found[op] = writes.find(opKey[op]!, opValue[op]);

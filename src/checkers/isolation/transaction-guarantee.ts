@@ -17,8 +17,8 @@ export interface TransactionCheckOptions extends Pick<
   /** An isolation level, or `external-consistency`, which needs timestamps. Default: `strict-serializable`. */
   readonly isolation?: IsolationLevel;
   /**
-   * Sources for the version order, beyond what the data proves. `timestamps` is the store's own order, from the fields
-   * `commitTimestamp`, `startTimestamp` and `readTimestamp`. Default: none.
+   * Assumptions about the version order, beyond what the data proves. `timestamps` uses the store's own order, from the
+   * `commitTimestamp`, `startTimestamp` and `readTimestamp` fields. Default: none.
    */
   readonly assume?: readonly (Assumption | 'timestamps')[];
   /** The value of all keys before the first write, an object of values by key, or a function of the key. Default: null. */

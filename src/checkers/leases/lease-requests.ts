@@ -10,9 +10,9 @@ type Owner = string | Integer;
 /** An `acquire`, `renew` or `release` that may have taken effect. */
 export interface LeaseRequest {
   readonly call: Invocation;
-  /** Null if the history does not show whose request it was, so that it may have been anyone's. */
+  /** Null if the history does not show who sent the request, so it could have been anyone. */
   readonly owner: Owner | null;
-  /** The time in nanoseconds by which it had taken effect; Infinity if its outcome is unknown. */
+  /** The latest time at which the request can take effect, in nanoseconds. Infinity if its outcome is unknown. */
   readonly deadline: number;
   readonly token: Integer | undefined;
   readonly ttlMillis: number | undefined;
@@ -55,10 +55,10 @@ const REQUEST: CallShape = {
 export const LEASE_SIGNATURES: Signatures = { shapes: { acquire: REQUEST, renew: REQUEST, release: REQUEST } };
 
 /**
- * Reads the requests of a history that fits {@link LEASE_SIGNATURES}. A request without an owner belongs to the owner
- * that its process named last. If no request names an owner, each process is one.
+ * Reads the requests from a history that matches {@link LEASE_SIGNATURES}. A request without an owner inherits its
+ * process's last owner. If no request specifies an owner, each process counts as a separate owner.
  *
- * @throws HistoryError if the history names owners, but not in a way that links releases to grants
+ * @throws HistoryError if the history has owners, but they don't link releases to grants
  */
 export function readLeaseRequests(history: History): { requests: readonly LeaseRequest[]; assumed: readonly string[] } {
   const calls = history.of('acquire', 'renew', 'release');

@@ -3,14 +3,14 @@ import type { Spec } from '../linearizability/spec.ts';
 import type { LeaseRequest } from './lease-requests.ts';
 
 /**
- * The effect of an `acquire` by the current holder. It restarts the lease (`renew`), leaves the lease as it is (`keep`),
- * restarts it and needs a `release` of its own (`count`), or must wait like any other owner's (`refuse`).
+ * What happens when the current holder calls `acquire` again: `renew` restarts the lease, `keep` leaves it unchanged,
+ * `count` restarts it and requires an extra `release`, and `refuse` makes the holder wait like anyone else.
  */
 export type Reentry = 'renew' | 'keep' | 'count' | 'refuse';
 export const REENTRY_MODES: readonly Reentry[] = ['renew', 'keep', 'count', 'refuse'];
 
 export interface LeaseRules {
-  /** The duration of a lease whose request states none. */
+  /** The lease duration for requests that don't specify one. */
   readonly ttlMillis: number;
   readonly reentry: Reentry;
   /** Relaxes the spec: a `renew` may also take a lock that is free. */
@@ -23,7 +23,7 @@ export interface Lease {
   /** The request that set `until`. */
   readonly grant: number;
   readonly until: number;
-  /** The number of releases that end it. */
+  /** The number of releases needed to end the lease. */
   readonly depth: number;
 }
 
@@ -35,7 +35,7 @@ interface State {
   readonly lastToken: number;
 }
 
-/** Receives each attempt to place a grant that failed: because of another lease, or because of another grant's token. */
+/** Called whenever a grant cannot be placed because it conflicts with another lease or another grant's token. */
 export type OnConflict = (request: number, obstacle: Lease | number) => void;
 
 /**

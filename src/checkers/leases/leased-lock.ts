@@ -72,9 +72,9 @@ const isRenewal = ({ call }: LeaseRequest): boolean => call.invoke.f === 'renew'
 const isCertainOrRelease = ({ call }: LeaseRequest): boolean => call.outcome === 'ok' || call.invoke.f === 'release';
 
 /**
- * Returns undefined if the requests are linearizable. Grants of unknown outcome make the search much longer, and excuse
- * nothing unless they explain a renewal or make a lease end sooner. So they are considered only if a search without them
- * fails, and a relaxed search that cannot need them succeeds.
+ * Returns undefined if the requests are linearizable. Grants with an unknown outcome make the search much slower, and
+ * only help if they explain a renewal or shorten a lease. So we include them only if the search fails without them, and
+ * a relaxed search that never needs them succeeds.
  */
 function decide(requests: readonly LeaseRequest[], options: Options): Anomaly | Unknown | undefined {
   const found = search(requests.filter(isCertainOrRelease), options);

@@ -1,6 +1,6 @@
 import type { Columns } from '../../history/columns.ts';
 
-/** The limits of all searches of a check. */
+/** Resource limits, shared by all searches in a check. */
 export interface BudgetOptions {
   /**
    * Maximum number of steps for all searches together. A step is about the work of trying one call in one state.

@@ -69,25 +69,22 @@ export function checkLinearizabilityOfColumns(columns: Columns, options: Lineari
 
 /** How to check a history for linearizability. */
 export interface LinearizabilityOptions extends RejectionOptions, BudgetOptions {
-  /** The sequential spec: the name of a built-in one, or a custom one. */
+  /** The sequential spec: a built-in spec's name, or a custom `Spec`. */
   readonly spec: SpecName | Spec;
-  /** The state before the first call, instead of the spec's. */
+  /** The state before the first call. Default: the spec's `initial`. */
   readonly initial?: unknown;
-  /**
-   * Names of the operations to check; others are ignored. Default: all, which makes operations unknown to the spec an
-   * error.
-   */
+  /** Checks only operations with these names. Default: all, so an operation unknown to the spec is an error. */
   readonly fs?: readonly string[];
   /** Returns `vacuous` for a history without completed reads, or without concurrent calls on one object. */
   readonly requireConcurrency?: boolean;
   /**
-   * Lets the verdict rest on the hints of a custom spec, and on comparing its states by content. By default, `step` alone
-   * must confirm each verdict, which can exceed the budget. With this option, a false hint can cause a wrong verdict.
+   * Trusts a custom spec's hints, and compares its states by content. An incorrect hint can then cause a wrong verdict.
+   * By default, each verdict is confirmed using `step` alone, which can exceed the budget.
    */
   readonly trustHints?: boolean;
   /** Skips the polynomial checkers. */
   readonly generic?: boolean;
-  /** False: stops at the first object that is not linearizable, without a counterexample. Default: true. */
+  /** If false, stops at the first non-linearizable object without building a counterexample. Default: true. */
   readonly explain?: boolean;
 }
 
@@ -249,7 +246,7 @@ export function verdictOn(findings: LinearizabilityResult, options: Linearizabil
 }
 
 /**
- * The state before the first call: the given one, or by default that of the spec.
+ * Returns the state before the first call: `given`, or else the spec's initial state.
  *
  * @throws HistoryError if the state is not valid for the spec
  */

@@ -87,7 +87,7 @@ export function checkObjects(
 /** The search of one object, which takes turns with others. */
 interface ObjectSearch {
   readonly partition: Partition;
-  /** Only from its first turn until its last, so that objects which are decided in one turn share the memory. */
+  /** Set only between the first and last turn, so that objects decided in one turn can reuse the same memory. */
   running?: { readonly model: MemoizedModel; readonly decision: Decision } | undefined;
   /** The state of the search that ignores the order of entries; undefined until it is needed. */
   approximation?: 'running' | 'failed';
@@ -100,7 +100,7 @@ const ROUND_FACTOR = 8;
 /** Maximum number of steps per turn once a violation has been found. */
 const LAST_ROUND_AFTER_VIOLATION = FIRST_ROUND_STEPS * ROUND_FACTOR ** 2;
 
-/** Counterexamples use the steps that the searches leave, and these in addition. */
+/** Extra steps for building counterexamples, on top of whatever the searches leave unused. */
 const EXPLANATION_STEPS = 10_000_000;
 
 /**

@@ -13,8 +13,8 @@ import { isDefaultInitial } from './states.ts';
 /** Selects the errors that are checked as observations. */
 export interface RejectionOptions {
   /**
-   * For errors of `fail` completions, the name of the spec's condition that must have held at some instant of the call:
-   * `{ 'not found': 'absent' }`. Adds to the spec's own; `false` checks none.
+   * Maps errors of `fail` completions to the spec condition that must have held at some point during the call, as in `{
+   * 'not found': 'absent' }`. Extends the spec's own rejections. Pass `false` to check no errors.
    */
   readonly rejections?: Readonly<Record<string, string>> | false;
   /** Adds the errors of Maelstrom's `lin-kv`: `key-does-not-exist` (20) and `precondition-failed` (22). */
@@ -164,13 +164,13 @@ const MAX_LABEL_LENGTH = 60;
 /** Adds an error that no condition applies to, so that a user whose `rejections` match nothing can see why. */
 export function noteOtherError(others: Set<string>, f: string, labels: readonly string[]): void {
   if (others.size >= MAX_OTHER_ERRORS) return;
-  // A text is a label too, but its parts say the same.
+  // Drop a label that contains another label, since it only repeats its parts.
   const shown = labels.filter((label) => !labels.some((other) => other !== label && label.includes(other)));
   const names = [...new Set(shown)].map((label) => JSON.stringify(clipped(label, MAX_LABEL_LENGTH)));
   others.add(`${f} failed with ${names.join(' / ') || 'an error that has no code, status, name or message'}`);
 }
 
-/** The warnings about the errors that the options select, but that no call was rejected with. */
+/** Warns about errors that are listed in `rejections` but never occurred. */
 export function warnOfUnmatched(
   { rejections }: RejectionOptions,
   rejected: readonly string[],

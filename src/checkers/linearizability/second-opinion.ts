@@ -33,7 +33,7 @@ import { Fingerprint } from './state-equality.ts';
 import { isSameState, keyed, type KeyedState, StateNumbers, statesAfter } from './states.ts';
 import { chosenStates, verifyOrder } from './verify-order.ts';
 
-// The steps for a state that the spec returns, such that the default budget bounds both time and memory.
+// The step cost of each state that the spec returns, chosen so that the default budget bounds time and memory.
 const STEPS_A_STATE = 5;
 const CHARACTERS_A_STEP = 16;
 /** Porcupine compares all pairs in a set of states. */

@@ -31,13 +31,13 @@ export interface Spec<State = unknown> extends Signatures {
   /** The state before the first call. */
   readonly initial: State;
   /**
-   * The states that the object may be in after `call`: none when the call's result is impossible in `state`, usually
-   * one, several when the object may choose (any item of a bag).
+   * Returns the possible states after `call`, usually just one. Return `[]` if the call's result is impossible in
+   * `state`, or several states if the object has a choice (such as which item to take from a bag).
    */
   step(state: State, call: Call): readonly State[];
   /**
-   * The content by which states are compared, instead of the states themselves. Define it if a state contains instances of a
-   * class, or to sort entries whose order `step` ignores, which can make a search much shorter.
+   * Returns the value to compare states by. Define it if states contain class instances, or to sort entries whose order
+   * `step` ignores, which can make the search much faster.
    */
   key?(state: State): unknown;
   /** A call with its result, as a noun phrase for messages. Default: the recorded values, as in `read → 3`. */
@@ -53,9 +53,9 @@ export interface Spec<State = unknown> extends Signatures {
   readonly repeating?: Readonly<Record<string, string>>;
   /** The initial states that a user may choose instead of `initial`. Default: any value. */
   readonly initialStates?: InitialStates<State>;
-  /** The facts about the state that the error of a failed call can report, by name. */
+  /** Named conditions on the state that a failed call's error can imply. */
   readonly conditions?: Readonly<Record<string, RejectionCondition<State>>>;
-  /** Errors that are checked by default, each with the name of its condition. */
+  /** The errors to check by default, each mapped to a condition name. */
   readonly rejections?: Readonly<Record<string, string>>;
 
   /** Operations that never change the state: `read`. */
@@ -68,8 +68,8 @@ export interface Spec<State = unknown> extends Signatures {
   /** Operations that are always possible and lead to the same state from every state: `write`. */
   readonly overwriting?: readonly string[];
   /**
-   * For a conditional update that leads to the same state whenever it is possible, that state: `new` for
-   * `cas [old, new]`. `undefined` for other calls.
+   * Returns the resulting state of a conditional update that always leads to the same state when it succeeds: `new` for
+   * `cas [old, new]`. Returns `undefined` for other calls.
    */
   stateAfter?(call: Call): State | undefined;
   /** For states that only grow, as a log does. */
@@ -87,7 +87,7 @@ export interface Spec<State = unknown> extends Signatures {
    */
   readonly replay?: (order: Iterable<Call>) => (call: Call) => boolean;
 
-  /** Operations that can be removed from any legal sequence, which stays legal. `readOnly` ones always can. */
+  /** Operations whose removal never makes a legal sequence illegal. Always true of `readOnly` operations. */
   readonly omittable?: readonly string[];
   /**
    * Number of completed calls that an object needs before this one can be wrong: `Infinity` for a `write`, which is

@@ -49,7 +49,7 @@ export function visibleContentOf(value: object): { readonly parts: readonly unkn
   return { parts, isComplete: known !== undefined || !mayHideFields(value) };
 }
 
-/** Private fields and the slots of native classes cannot be listed; only the source of a class betrays them. */
+/** Private fields and native slots cannot be enumerated, so look for them in the class's source. */
 function mayHideFields(value: object): boolean {
   const prototype = Object.getPrototypeOf(value) as object;
   if (Object.getPrototypeOf(prototype) === null) return false;
@@ -117,7 +117,7 @@ class Comparison {
   }
 }
 
-/** About the characters of a small number or of quotes in JSON, with a comma. */
+/** The approximate JSON length of a small number or a pair of quotes, plus a comma. */
 const PART_LENGTH = 3;
 const FLOAT = new Float64Array(1);
 const FLOAT_WORDS = new Int32Array(FLOAT.buffer);

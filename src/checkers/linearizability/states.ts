@@ -4,17 +4,17 @@ import { InvalidTestError } from '../../support/module-error.ts';
 import type { Call, Spec } from './spec.ts';
 import { areEqual, Fingerprint, IncomparableError } from './state-equality.ts';
 
-/** A spec breaks a rule on which verdicts depend. */
+/** Thrown when a spec breaks a rule that verdicts depend on. */
 export class SpecError extends InvalidTestError {
   constructor({ name }: Spec, problem: string) {
     super(`spec ${name}: ${problem}`);
   }
 }
 
-/** `step` contradicts a result that was derived from the spec's hints, or from comparing states by their content. */
+/** Thrown when `step` contradicts a result derived from the spec's hints, or from comparing states by content. */
 export class HintError extends SpecError {
   readonly problem: string;
-  /** Whether `problem` names the hint that is false. */
+  /** Whether `problem` identifies the incorrect hint. */
   readonly isSpecific: boolean;
 
   constructor(spec: Spec, problem: string, isSpecific = true) {
@@ -35,7 +35,7 @@ export class HintError extends SpecError {
   }
 }
 
-/** A state with what is needed to compare it. */
+/** A state, plus the data needed to compare it. */
 export interface KeyedState {
   readonly state: unknown;
   /** The result of the spec's `key`, or the state itself. */
@@ -125,7 +125,7 @@ function hashOfValues({ argument, result }: Call): number | undefined {
   }
 }
 
-/** Porcupine's models return `[isPossible, state]`. Taken for two states, that would accept every call. */
+/** Detects Porcupine-style `[isPossible, state]` results. Read as two states, they would accept every call. */
 function isPorcupinePair(states: readonly unknown[], before: unknown, { argument }: Call): boolean {
   if (states.length !== 2 || typeof states[0] !== 'boolean') return false;
   return [states[1], before, argument].flat().every((value) => typeof value !== 'boolean');

@@ -13,7 +13,7 @@ const PRECEDES = 1;
 /** Why one call must precede another; undefined if it need not. */
 type Reason = (first: Invocation, second: Invocation) => Sentence | undefined;
 
-/** Finds operations that must each precede the next, in real time or by the values of a key, all the way around. */
+/** Finds a cycle of operations in which each must precede the next, either in real time or by a key's values. */
 export function findCycle(
   calls: readonly Invocation[],
   byKey: readonly (readonly Observation[])[],

@@ -20,7 +20,7 @@ export function valuesIn(result: unknown): ReadonlyMap<string | undefined, unkno
   return new Map(entries.map(([key, value]) => [key, plain(value)]));
 }
 
-/** A read covers the keys that its argument names, or else all keys. A key that it covers but lacks is observed as null. */
+/** A read covers the keys in its argument, or else all keys. A covered key missing from the result counts as null. */
 export function observationsOf(calls: readonly Invocation[]): readonly Observation[] {
   const results = calls.map((call) => valuesIn(resultOf(call).value));
   const allKeys = new Set(results.flatMap((values) => [...values.keys()].filter((key) => key !== undefined)));

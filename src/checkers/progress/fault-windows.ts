@@ -6,13 +6,13 @@ import { type FaultInterval, pairFaults } from '../../history/fault-intervals.ts
 import { isMarker, readFaultNames } from '../../history/fault-names.ts';
 import type { Attempt, OutcomeLog } from '../../history/outcome-log.ts';
 
-/** Selects the operations that count for progress, and the failures that are answers. */
+/** Selects which operations count as progress, and which failures count as valid answers. */
 export interface ProgressOptions {
   /** Names of the operations to consider. Default: all that are not declared `local`. */
   readonly fs?: readonly string[];
   /** Errors with which a healthy system rejects a request, such as `insufficient funds`. They count as recovery. */
   readonly expectedErrors?: readonly string[];
-  /** Declarations of the operations, for a history without its own. Their `rejections` are expected errors. */
+  /** Operation declarations, for histories that don't include any. Their `rejections` count as expected errors. */
   readonly operations?: Readonly<Record<string, Pick<OperationClass, 'access' | 'rejections'>>>;
 }
 

@@ -10,7 +10,7 @@ export const LOOP_END = 'loop-end';
 
 export interface LoopEnd {
   readonly f: string;
-  /** `stalled` and `cut-short` both missed the deadline. A stalled loop got only known answers in its second half. */
+  /** `stalled` and `cut-short` both missed the deadline. A stalled loop got no new answers in its second half. */
   readonly outcome: 'met' | 'stalled' | 'cut-short';
 }
 
@@ -27,8 +27,9 @@ export const LOOP_END_OBSERVATION: ObservationDeclaration = {
 };
 
 /**
- * The same guarantee, which holds only if all loops met their conditions. What a stalled loop has not returned is missing,
- * so violations count. A loop that was cut short might still have returned it, so its history is incomplete.
+ * Wraps a guarantee so that it holds only if every loop met its condition. Anything that a stalled loop did not return
+ * is really missing, so violations count. A loop that was cut short might yet have returned it, so its history is
+ * treated as incomplete.
  *
  * @param repeated the names of the operations with `until`
  */
@@ -54,7 +55,7 @@ export function afterFinalLoops(guarantee: Guarantee, repeated: readonly string[
   };
 }
 
-/** Of the successful final operations of one kind, those that show the final state. A loop's earlier rounds do not. */
+/** Keeps only the successful final operations that show the final state, dropping a loop's earlier rounds. */
 export function withoutEarlierRounds(history: History, operations: readonly Invocation[]): readonly Invocation[] {
   const isRepeated = loopEndsIn(history).some(({ f }) => f === operations[0]?.invoke.f);
   return isRepeated ? lastOfEachClient(history, operations) : operations;

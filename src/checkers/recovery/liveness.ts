@@ -71,7 +71,7 @@ function needsData(history: History, invocation: Invocation): boolean {
   return access !== 'local' && requires !== 'any-server';
 }
 
-/** Reports an overdue operation with its chain of waiting tasks, unless every recorded wait of it is excused. */
+/** Reports an overdue operation with its chain of waiting tasks, unless all of its recorded waits are justified. */
 function reportStuck(
   history: History,
   invocation: Invocation,

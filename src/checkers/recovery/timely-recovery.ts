@@ -18,15 +18,14 @@ import { findOutage } from './outages.ts';
 
 /** Options of {@link timelyRecovery}. */
 export interface RecoveryOptions extends ProgressOptions {
-  /** The time from the end of a fault within which each kind of operation must succeed again, in microseconds. */
+  /** How soon after a fault ends each kind of operation must succeed again, in microseconds. */
   readonly maxRecoveryMicros: number;
 }
 
 /**
- * The guarantee `timely-recovery`, for any history with times. A recovery is late only if clients were still failing or
- * waiting after the deadline, before the nemesis acted again. It must also last: until then, no kind of operation, node
- * or client may go without an answer for longer than the same limit. Its check throws a HistoryError for a history
- * without times.
+ * The `timely-recovery` guarantee. Recovery is late only if clients were still failing or waiting after the deadline
+ * and before the next nemesis action. Recovery must also last: until that action, no operation kind, node or client may
+ * go unanswered for longer than the same limit. `check` throws a HistoryError if the history has no times.
  *
  * @example
  * ```ts

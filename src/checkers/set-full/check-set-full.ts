@@ -51,7 +51,7 @@ interface Element {
   proofNanos: number;
   /** The number of the latest read that returned it. */
   seenIn: number;
-  /** Of the reads that lacked it after its proof: the latest invocation, and the earliest read that is marked final. */
+  /** Reads that missed the element after it was known to exist: the latest invocation, and the first final read. */
   missed: { latest: Operation; final?: Invocation } | undefined;
   /** Released when its only addition is acknowledged. */
   sources: Sources | undefined;
@@ -64,7 +64,7 @@ interface Sources {
   doubt: Invocation | undefined;
 }
 
-/** An element of a read that is wrong by itself. */
+/** An element that makes a read wrong, regardless of other reads. */
 type WrongElement = { readonly read: Invocation; readonly value: unknown } & (
   { readonly kind: 'duplicate' | 'unexpected' } | { readonly kind: 'aborted-read'; readonly add: Invocation }
 );
@@ -77,7 +77,7 @@ class SetCheck implements IncrementalCheck {
   #hasTimes = false;
   #reads = 0;
   #markedReads = 0;
-  /** Of the successful reads, the one that began last, and the invocation of the last marked one. */
+  /** The successful read that began last, and the invocation index of the last successful read marked final. */
   #lastRead: Invocation | undefined;
   #lastMarked = -1;
 
@@ -94,14 +94,14 @@ class SetCheck implements IncrementalCheck {
     const element = known ?? elementOf(call.invoke);
     if (known === undefined) {
       this.#elements.set(identity, element);
-      // As part of the element's literal, V8 would allocate these short-lived objects in its old generation.
+      // Assigned separately. In the element's literal, V8 would pretenure these short-lived objects.
       element.sources = { adds: [call], doubt: undefined };
     } else known.sources?.adds.push(call);
     return () => this.#completeAddition(call, element);
   }
 
   violation(): Violated | undefined {
-    // The last read of a history without marks is final only at the end.
+    // Without `final?` marks, we only know which read is final once the history ends.
     return this.#wrong.length > 0 || this.#isLost ? ifViolated(this.end(true)) : undefined;
   }
 

@@ -26,7 +26,7 @@ interface Context extends Pick<
 
 /** A workload, a guarantee or a claim that the flags select. */
 interface Subject {
-  /** As error messages name it. */
+  /** The name used in error messages. */
   readonly name: string;
   readonly options: readonly (keyof WorkloadOptions)[];
   readonly create: (options: WorkloadOptions) => Check['claim'];

@@ -86,7 +86,7 @@ async function inferWorkload(
   folder: string,
   log: string,
 ): Promise<{ readonly workload: string; readonly source: string } | undefined> {
-  // A workload of another Jepsen test may have the operations of one of Maelstrom's, but not its guarantees.
+  // Another Jepsen test may use the same operations as a Maelstrom workload, but with different guarantees.
   const logged = /^[ {]:workload :([\w-]+)/m.exec(log)?.[1];
   if (logged !== undefined)
     return MAELSTROM_WORKLOADS.includes(logged) ? { workload: logged, source: 'jepsen.log' } : undefined;

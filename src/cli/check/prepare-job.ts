@@ -75,7 +75,7 @@ export async function prepareJob(
   };
 }
 
-/** Names the fields of operations that none of the guarantees reads, so that a misspelt `final?` does not go unnoticed. */
+/** Lists the operation fields that no guarantee reads, so that a misspelt `final?` does not go unnoticed. */
 function describeAnnotations(fields: ReadonlySet<string>, guarantees: readonly Guarantee[]): readonly string[] {
   const unread = [...fields].filter((name) => !guarantees.some((one) => one.fields?.includes(name) === true));
   if (unread.length === 0 || guarantees.length === 0) return [];

@@ -70,7 +70,7 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const catalog = await input.load();
   if (flags.out !== undefined) prepareDirectory(flags.out);
   const isWanted = flags.save ?? flags.open ?? LOG_NAMES.some((name) => name in given);
-  // The shards of an atomicity test divide one run, and not the runs of a campaign.
+  // An atomicity test's shards split a single run, rather than a campaign's runs.
   const { shard, ...unsharded } = flags;
   const experimentShard = shard && (await namesAtomicityTest(input)) ? shard : undefined;
   if (experimentShard)
@@ -121,7 +121,7 @@ async function namesAtomicityTest({ load }: CommandInput): Promise<boolean> {
   return [...variants.values()].some((system) => capabilitiesOf(system).runsExperiments);
 }
 
-/** Opens a page in the browser. Failure is ignored, since the path has been printed. */
+/** Opens a report in the browser. Errors are ignored, since the path has already been printed. */
 function openInBrowser(file: string): void {
   const opener = process.platform === 'darwin' ? 'open' : 'xdg-open';
   spawn(opener, [file], { detached: true, stdio: 'ignore' })

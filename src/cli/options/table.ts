@@ -98,10 +98,10 @@ export function parseFlags(typed: TypedFlags): Flags {
 }
 
 /**
- * Refuses flags that would otherwise be ignored.
+ * Rejects flags that would otherwise be ignored.
  *
  * @param problem the rest of the message, after the flag
- * @throws UsageError if one of the named flags was given
+ * @throws UsageError if any of the listed flags was given
  */
 export function refuseFlags(given: TypedFlags, names: readonly OptionName[], problem: string): void {
   const found = names.find((name) => given[name] !== undefined);

@@ -42,7 +42,7 @@ export class CallConnection {
   readonly #unanswered: Forwarded[] = [];
   /** Output is collected, so that parts which arrived together are sent in one write. */
   readonly #output = { toServer: [] as Buffer[], toClient: [] as Buffer[] };
-  /** For each write of the client with unread bytes, its source, its turn and the offset of its end. */
+  /** The source, turn and end offset of each client write that still has unread bytes. */
   readonly #sources: { readonly source: string | undefined; readonly turn: number; readonly end: number }[] = [];
   #readBytes = 0;
   /** The number of parts in `#sink` that precede the reply to the first unanswered call. */
@@ -97,7 +97,7 @@ export class CallConnection {
     this.#advance();
   }
 
-  /** The connection is gone. The transport gets no further calls. */
+  /** Call this when the connection is gone. The transport is not called again. */
   close(): void {
     this.#isClosed = true;
     this.#advance();
@@ -133,7 +133,7 @@ export class CallConnection {
     return true;
   }
 
-  /** Receives the output to the client, which must not overtake a stalled reply. */
+  /** Where output to the client goes. It must not overtake a stalled reply. */
   get #sink(): Buffer[] {
     return this.#stalls.at(-1)?.parts ?? this.#output.toClient;
   }

@@ -52,7 +52,7 @@ export class CallLayer implements CallSource {
     return this.#roles.get(server)!;
   }
 
-  /** Whether the traffic between two hosts consists of calls: they are different servers, and not both of stores. */
+  /** Whether traffic between two hosts counts as calls: they must be different servers, and not both stores. */
   covers(from: string, to: string): boolean {
     const sender = this.#roles.get(from);
     const receiver = this.#roles.get(to);
@@ -60,7 +60,7 @@ export class CallLayer implements CallSource {
     return !this.#nodes[sender]!.isStore || !this.#nodes[receiver]!.isStore;
   }
 
-  /** Call it before the first byte of a connection. */
+  /** Call this before a connection's first byte. */
   open({ from, to }: Pick<Call, 'from' | 'to'>, transport: Transport): CallConnection {
     const { protocol = httpProtocol } = this.#nodes[this.roleOf(to)]!;
     return new CallConnection({ from, to, connection: ++this.#connections }, protocol, transport, {

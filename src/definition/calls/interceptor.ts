@@ -1,8 +1,8 @@
 import type { Call, CallReply } from '../../history/call.ts';
 
 /**
- * A call that has not reached its server. It is held, with all later ones of its connection, until one of its methods is
- * called. In the simulation, that may happen in an event of any host.
+ * A call that has not reached its server yet. It is held, along with all later calls on its connection, until it is
+ * forwarded or lost. In the simulation, that may happen during any host's event.
  */
 export interface HeldCall {
   readonly call: Call;
@@ -12,7 +12,7 @@ export interface HeldCall {
   queuedTurns(): readonly number[];
   /** Whether its client has closed the connection, as it does after a timeout. */
   isAbandoned(): boolean;
-  /** Passes it on. `onEnd` is called once: with the reply, or without one if the connection ends first. */
+  /** Forwards the call. `onEnd` is called once, with the reply, or with undefined if the connection ends first. */
   forward(onEnd: (reply: CallReply | undefined, unsent?: UnsentReply) => void): void;
   /** Like `forward`, but the connection is reset in place of the reply. */
   loseReply(onEnd: (reply: CallReply | undefined) => void): void;
@@ -38,11 +38,11 @@ export interface UnsentReply {
   stall(): () => void;
 }
 
-/** The calls between the servers of a run. Those of the test's clients and hooks are not among them. */
+/** The calls between a run's servers. Calls from the test's clients and hooks are not included. */
 export interface CallSource {
-  /** Gives all further calls to `onCall`, and notifications such as NOTIFY to `onPush`. Until then, they pass at once. */
+  /** Passes all future calls to `onCall`, and notifications such as NOTIFY to `onPush`. Until then, nothing is held. */
   intercept(onCall: (held: HeldCall) => void, onPush?: (message: HeldMessage) => void): void;
-  /** Gets the replies to the calls that passed before `intercept`, such as a worker's first wait for its queue. */
+  /** Receives replies to calls that were forwarded before `intercept`, such as a worker's first wait on its queue. */
   onEarlierReply?: (call: Call, reply?: CallReply, unsent?: UnsentReply) => void;
   /** A logical clock that the interceptor may advance, to learn when each call was sent. */
   turn: number;
@@ -51,6 +51,6 @@ export interface CallSource {
    * during operations whose calls will be shown. Comments in SQL give a source in any case.
    */
   findsSources?: boolean;
-  /** The servers that have received traffic from another server which could not be split into calls. */
+  /** The servers that received server-to-server traffic which could not be split into calls. */
   readonly opaqueHosts: readonly string[];
 }

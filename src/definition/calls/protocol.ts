@@ -10,7 +10,7 @@ export type Protocol = () => Conversation;
 export interface Conversation {
   readClient(input: Buffer): ClientPart | undefined;
   readServer(input: Buffer): ServerPart | undefined;
-  /** The server has ended its direction, which may complete a reply. */
+  /** Called when the server closes its side, which may complete a reply. */
   end?(): void;
 }
 
@@ -40,10 +40,10 @@ export interface ServerPart extends Part {
 
 /** A call, as far as its own bytes describe it. */
 export interface Request extends Omit<Call, 'from' | 'to' | 'connection' | 'transaction'> {
-  /** Whether a transaction is open after it, unless it fails. Absent if it neither begins nor ends one. */
+  /** Whether a transaction is open after this request succeeds. Undefined if it neither begins nor ends one. */
   readonly leavesTransactionOpen?: boolean;
   /** Identifies its transaction among all connections, in a protocol in which each request names its transaction. */
   readonly transactionKey?: string;
-  /** The conversation sets it when it reads the end of the reply, or knows that none will come. */
+  /** Set by the conversation once it reads the end of the reply, or knows that no reply will come. */
   reply?: CallReply;
 }

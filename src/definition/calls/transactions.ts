@@ -7,7 +7,7 @@ export interface Transaction {
   hasWritten: boolean;
 }
 
-/** Follows the transactions of one connection. A pipeline runs ahead of its replies, so the requests predict the state. */
+/** Tracks one connection's transactions. Pipelines run ahead of their replies, so state is predicted from requests. */
 export class Transactions {
   readonly #nextId: () => number;
   readonly #byKey: Map<string, Transaction>;

@@ -1,6 +1,6 @@
 /**
- * Throw this for an operation that definitely had no effect: it is recorded as `fail`. Without a `cause`, it is a normal
- * response, and the connection stays in use.
+ * Throw this when an operation definitely had no effect, so that it is recorded as `fail`. Without a `cause`, it counts
+ * as a normal response and the client keeps its connection.
  *
  * @example
  * ```ts
@@ -28,10 +28,10 @@ export function isClientBug(error: unknown): boolean {
   return error instanceof ReferenceError || (error instanceof TypeError && error.cause === undefined);
 }
 
-/** The statuses with which a working server rejects a request for its form, path or method. */
+/** Statuses that a healthy server returns for a malformed request, or for a wrong path or method. */
 const INVALID_REQUEST: readonly unknown[] = [400, 404, 405, 415, 422];
 
-/** Whether an error suggests that the client function is wrong, and not that the service is down. */
+/** Whether an error suggests a mistake in the client rather than an outage. */
 export function isInvalidRequest(error: unknown): boolean {
   const isHttp = error instanceof Error && error.name === 'HttpError' && 'status' in error;
   return isHttp ? INVALID_REQUEST.includes(error.status) : isClientBug(error);
@@ -43,8 +43,8 @@ const CONNECT_CODES: readonly unknown[] = ['ECONNREFUSED', 'ENOTFOUND', 'UND_ERR
 const IOREDIS_DROPPED = /^(Reached the max retries per request limit|Connection is closed\.|Stream isn't writeable)/;
 
 /**
- * Whether an error shows that a library has given up a request for lack of a connection. After other errors, such as a
- * timeout of its own, it may keep the request in a queue and send it later.
+ * Whether the library dropped the request because it had no connection. After other errors, such as its own timeout, it
+ * may keep the request queued and send it later.
  */
 export function isAbandoned(thrown: unknown, depth = 0): boolean {
   if (!(thrown instanceof Error) || depth > MAX_WRAPPERS) return false;
@@ -198,8 +198,8 @@ function awsAttempts({ $metadata }: Fields): unknown {
 }
 
 /**
- * The error inside a wrapper that stands for a single attempt. The `cause` of other errors may be that of the last of
- * several requests: `fetch` follows redirects, and MongoDB's driver repeats a commit whose reply was lost.
+ * Unwraps an error only if the wrapper represents a single attempt. In other errors, `cause` may describe just the last
+ * of several requests: `fetch` follows redirects, and MongoDB's driver retries a commit whose reply was lost.
  */
 function unwrap(error: Error & Fields): unknown {
   if (error.name.startsWith('Sequelize')) return error['parent'];

@@ -6,7 +6,7 @@ import { within } from '../../support/within.ts';
 import { outcomeOf } from './client-errors.ts';
 
 /**
- * The outcome of an operation. `info`: unknown.
+ * The outcome of an operation. `info` means that the outcome is unknown.
  *
  * @experimental
  */
@@ -19,24 +19,24 @@ export type Recorded<T> =
  * @experimental
  */
 export interface RecordedCall<T> {
-  /** The function: `read`, `write`, `add`, `txn` … */
+  /** The operation's name: `read`, `write`, `add`, `txn` … */
   readonly f: string;
   /** The argument in the format of the checker's workload, such as `['x', 1]` for a write to key x. */
   readonly value: unknown;
-  /** Extra fields of the history entries, such as the node. */
+  /** Extra fields to add to the history entries, such as the node. */
   readonly fields?: Readonly<Record<string, unknown>>;
-  /** Whether the operation has no effect, so that every error is a `fail`. */
+  /** Set this if the operation changes nothing. Every error is then recorded as `fail`. */
   readonly isRead?: boolean;
-  /** Timeout, after which the outcome is unknown. */
+  /** How long to wait for `perform` before recording an error. Default: no timeout. */
   readonly timeoutMillis?: number;
   perform(): Promise<T>;
-  /** The value of the completion. Default: the response of a read (`isRead`), and `value` for other operations. */
+  /** Returns the value to record on success. Default: the response if `isRead` is set, otherwise `value`. */
   resultOf?(response: T): unknown;
 }
 
 /**
- * Records the operations of clients of a real system, with Jepsen's fields. Call `client()` for each sequential
- * connection, `record()` for each operation, and `history()` at the end.
+ * Records a real system's client operations as a Jepsen-style history. Call `client()` once per sequential connection,
+ * `record()` for each operation, and `history()` at the end.
  *
  * @experimental
  */
@@ -117,7 +117,7 @@ function copyOf(value: unknown): unknown {
 }
 
 /**
- * Creates a recorder for a test, with any client library.
+ * Creates a recorder, which builds a history from calls made with any client library.
  *
  * @experimental
  * @example

@@ -16,25 +16,25 @@ type Readable<Output> = 0 extends 1 & Output ? Untyped[] & Record<string, Untype
 /** A client operation as an invariant sees it. */
 export interface PerformedOperation<Input = Untyped, Output = Untyped> {
   readonly input: Input;
-  /** Undefined unless the outcome is `ok`. A write that returned nothing repeats its input. */
+  /** Undefined unless the outcome is `ok`. For a write that returned nothing, this is its input. */
   readonly output: Output;
-  /** An `unknown` operation may have taken effect, also after its end. A `fail` had none. */
+  /** `fail` means no effect. An `unknown` operation may have taken effect, even after the client gave up. */
   readonly outcome: 'ok' | 'fail' | 'unknown';
-  /** The reason of a refusal, or the error after which the outcome is unknown. */
+  /** The reason for a refusal, or the error that left the outcome unknown. */
   readonly error: string | undefined;
-  /** Times of the run. The end of an `unknown` operation is `Infinity`. */
+  /** Start and end times on the run's clock. `endMillis` is `Infinity` for an `unknown` operation. */
   readonly startMillis: number;
   readonly endMillis: number;
 }
 
-/** A call of `recordEffect`. */
+/** An effect recorded with `recordEffect`. */
 export interface RecordedEffect {
   readonly value: Untyped;
   readonly host: string;
   readonly atMillis: number;
 }
 
-/** The argument of an invariant's check. Lists are in the order of time, and are copies. */
+/** The context passed to an invariant's check. All lists are copies, in chronological order. */
 export interface InvariantContext<Calls = UntypedCalls, Setup = unknown> {
   /** The operations that succeeded: those that *must* have taken effect. */
   readonly ok: <Name extends NameIn<Calls>>(
@@ -46,11 +46,11 @@ export interface InvariantContext<Calls = UntypedCalls, Setup = unknown> {
   ) => PerformedOperation<InputIn<Calls, Name>, OutputIn<Calls, Name> | undefined>[];
   /** The operations that definitely had no effect. */
   readonly failed: <Name extends NameIn<Calls>>(name: Name) => PerformedOperation<InputIn<Calls, Name>, undefined>[];
-  /** The output of a final operation. The check runs once for each that succeeded; without any, the verdict is `unknown`. */
+  /** A final operation's output. The check runs once per success. If none succeeded, the verdict is `unknown`. */
   readonly final: <Name extends NameIn<Calls>>(name: Name) => Readable<OutputIn<Calls, Name>>;
-  /** The effects with this name that any process has recorded. Without any, the invariant is vacuous unless it is violated. */
+  /** All recorded effects with this name. If there are none, an invariant that passes counts as vacuous. */
   readonly effects: (name: string) => RecordedEffect[];
-  /** The rows of the option `sql`, each by column name. */
+  /** The rows returned by the `sql` option, as objects keyed by column name. */
   readonly rows: Record<string, Untyped>[];
   /** The result of the test's `setup`. */
   readonly setup: Setup;
@@ -73,7 +73,7 @@ export interface View {
   readonly isOk: (operation: Invocation) => boolean;
   /** The observation with the rows of the invariant's query. */
   readonly rows: Operation | undefined;
-  /** The positions of the only items that the check gets, by the keys of `Reading.sources`. */
+  /** Limits the check to the items at these positions. Keyed like `Reading.sources`. */
   readonly only?: ReadonlyMap<string, ReadonlySet<number>>;
 }
 
@@ -206,13 +206,14 @@ function performed({ invoke, completion, outcome }: Invocation): PerformedOperat
 
 /** Options of `invariant`. */
 export interface InvariantOptions<Role extends string = string> {
-  /** A query that runs after recovery. Its result is recorded in the history, and the check gets it as `rows`. */
+  /** A query to run after recovery. Its result is recorded in the history and passed to the check as `rows`. */
   readonly sql?: string;
-  /** The role of the `postgres()` node to query. Default: the only one. */
+  /** The role of the `postgres()` node to query. Required only if the test has more than one. */
   readonly node?: Role;
   /**
-   * The names of fields, effects, tables and operations that may be absent or empty in every run, such as `deletedAt`.
-   * A check that reads any other such name is vacuous, since it may be misspelled or have nothing to examine.
+   * Fields, effects, tables and operations that may be missing or empty in every run, such as `deletedAt`. If a check
+   * reads anything else that is always missing or empty, it is vacuous: the name may be misspelled, or nothing was
+   * tested.
    */
   readonly optional?: readonly string[];
 }

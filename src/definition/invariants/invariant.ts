@@ -41,19 +41,19 @@ interface Evaluation {
   readonly hasDecided?: boolean;
 }
 
-/** A check is repeated with up to this many operations of unknown outcome as successes, and with all of them. */
+/** A check is retried with up to this many unknown outcomes treated as successes, and with all of them. */
 const MAX_ASSUMED = 20;
 
 /**
- * A guarantee from a predicate or an assertion about a finished run. It is violated if `check` returns `false`, or if an
- * assertion of `node:assert` or `expect` fails. Any other error or result is an error of the test.
+ * Creates a guarantee from a predicate or assertion about a finished run. The invariant is violated if `check` returns
+ * `false`, or if a `node:assert` or `expect` assertion fails. Any other error, or an invalid result, is a test error.
  *
- * It is vacuous, and the test does not pass, if `check` neither returns `true` nor calls `node:assert`, or if it reads a
- * field, an effect or a table that no run has. See the option `optional`.
+ * The invariant is vacuous, and the test does not pass, if `check` neither returns `true` nor calls `node:assert`, or
+ * if it reads a field, effect or table that is missing from every run (see the `optional` option).
  *
- * @param name a statement in words. In kebab case, it is the name of the guarantee.
- * @param check synchronous and deterministic, since it is called several times
- * @throws TypeError for an invalid argument; UnknownNameError for an unknown option
+ * @param name a plain-language statement. Converted to kebab case, it becomes the guarantee's name.
+ * @param check must be synchronous and deterministic, since it is called several times
+ * @throws TypeError for an invalid argument, or UnknownNameError for an unknown option
  *
  * @example
  * ```ts
@@ -135,7 +135,7 @@ function decide({ name, check, query, optional, place }: Subject, history: Histo
       if (doubt?.isExcuse === true) return { verdict: 'unknown', exercised, reason: doubt.text };
       const resultWith = (only: Positions): Evaluation['result'] => {
         const other = evaluate(check, history, { ...view, only });
-        // Another assertion, such as one that a list is not empty, is not this failure.
+        // A different assertion failing (say, that a list is not empty) does not reproduce this failure.
         return other.result === 'failed' && placeOf(other.error) !== placeOf(error) ? 'passed' : other.result;
       };
       const failure = {
@@ -171,7 +171,7 @@ function evaluate(check: Check, history: History, view: View): Evaluation {
     const { result: returned, hasAsserted } = watchAssertions(() => check(reading.context()));
     if (returned === undefined) return { reading, result: 'passed', hasDecided: hasAsserted };
     if (typeof returned === 'boolean') return { reading, result: returned ? 'passed' : 'failed', hasDecided: true };
-    // Its rejection would end the process before the error below is shown.
+    // An unhandled rejection would end the process before the error below is shown.
     if (isPromise(returned)) returned.catch(() => undefined);
     const error = isPromise(returned)
       ? 'it returned a promise; a check must be synchronous. To read from the service, use a final operation or "sql"'

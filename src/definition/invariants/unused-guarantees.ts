@@ -20,7 +20,7 @@ interface Loaded {
   readonly definitions: readonly Definition[];
 }
 
-/** To be called for each guarantee that a user defines. */
+/** Call this for each guarantee that a user defines. */
 export function announce(name: string, place: string | undefined): void {
   DEFINITIONS.publish({ name, place });
 }

@@ -25,7 +25,7 @@ export function checkModel(history: History, spec: Spec, explain = true): Verdic
     if (!(error instanceof SpecError)) throw error;
     return check({ spec, explain });
   }
-  // The linearization of a pass has been replayed with the true order of entries.
+  // A passing verdict is safe: its linearization was replayed with the entries in their true order.
   if (verdict.verdict !== 'violated') return verdict;
   const exact = check({ spec, explain: false, stepBudget: CONFIRMATION_STEPS });
   return exact.verdict === 'holds' || exact.verdict === 'vacuous' ? exact : verdict;

@@ -27,17 +27,17 @@ import { matches, resolve, unknownOutput } from './placeholders.ts';
 /** The argument of `linearizableModel`. */
 export interface ModelDefinition<State = unknown, Calls = UntypedCalls, Setup = unknown> {
   /**
-   * An object, list, `Map` or `Set`, or a function that returns one from the result of the test's `setup`.
-   * It may contain dates, but no instances of other classes.
+   * The initial state: an object, array, `Map` or `Set`, or a function that builds it from the result of the test's
+   * `setup`. It may contain dates, but no other class instances.
    */
   readonly initial: State | ((setup: Setup) => State);
   /**
-   * For each operation, a function that changes `state` in place and returns the expected output, or throws `Refused`. The
-   * real output may have further fields. A `Set` stands for a list in any order, and `undefined` for any output. Changes
-   * by a `read` are discarded.
+   * One function per operation, which mutates `state` and returns the expected output, or throws `Refused`. The real
+   * output may have extra fields. Return a `Set` to match a list in any order, or `undefined` to match any output.
+   * State changes made by a `read` are discarded.
    *
-   * Take what the model cannot predict, such as a generated id, from a field of `output`. If the outcome is unknown, each
-   * field is a placeholder, which may be stored, compared and returned, until an output reveals its value.
+   * Take values that the model cannot predict, such as a generated id, from the fields of `output`. If the outcome is
+   * unknown, each field is a placeholder that you can store, compare and return until a later output reveals its value.
    */
   readonly operations: {
     readonly [Name in NameIn<Calls>]: (
@@ -62,7 +62,7 @@ interface Model {
   readonly apply: (state: unknown, call: Call) => Step;
 }
 
-/** The state after an error of the model. All others are objects. */
+/** The state after the model throws. All other states are objects. */
 const BROKEN = 'broken';
 const MAX_STATE_LENGTH = 300;
 const INVALID_INITIAL =
@@ -137,8 +137,8 @@ function computeInitial(compute: () => unknown): object {
 }
 
 /**
- * The search also tries calls in states that cannot occur, so an error of the model is first taken for an impossible step.
- * It is the test's error only if the history could be explained by passing through it.
+ * The search also tries calls in unreachable states, so a model error is first treated as an impossible step. It is
+ * reported as a test error only if passing through that step could explain the history.
  */
 function decide(history: History, initial: unknown, operations: Transitions): Verdict {
   const errors = new Set<string>();

@@ -2,12 +2,12 @@
 import type { Call, CallReply } from '../../history/call.ts';
 
 export interface Capabilities {
-  /** The store is a database that knows its tables. Without this, a call touches only what it names. */
+  /** The store knows its own schema. Without this, a call is assumed to touch only the tables that it mentions. */
   readonly catalogue: {
     /** Adds the tables that a call reaches indirectly, as through views and foreign keys. */
     footprintOf(call: Call): Footprint;
   };
-  /** The store generates numeric ids. It never resets them, and keeps them apart, so equal new ids mean the same row. */
+  /** The store generates numeric ids that are never reset and never overlap, so equal new ids mean the same row. */
   readonly sequences: {
     /** The ranges of values that were handed out between the last `restore` and the one before. */
     issuedRanges(): readonly (readonly [first: number, last: number])[];
@@ -30,7 +30,7 @@ export interface Capabilities {
      */
     stall(call: Call, stallPoint: number): Promise<StatementStall | undefined>;
   };
-  /** The store knows calls that it cannot race, or changes that it cannot undo. */
+  /** The store can report calls that it cannot race, or changes that it cannot undo. */
   readonly limits: {
     /**
      * Called after the last trial, with the calls that the operations send to this store. Returns one sentence with a remedy
@@ -40,15 +40,15 @@ export interface Capabilities {
   };
 }
 
-/** The tables that a call may touch, in lower case. A partition has the name of its root. */
+/** The tables that a call may touch, in lower case. Partitions are listed under their root table. */
 export interface Footprint {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** Whether it may run code of the application in the server, such as a trigger, and so touch any other table. */
+  /** Whether the call may run application code in the server, such as a trigger, which could touch any table. */
   readonly runsCode: boolean;
 }
 
-/** Writes that wait inside of a store. */
+/** Controls writes that are paused inside a store. */
 export interface Stall {
   /** Lets each waiting statement continue until its next stall point. */
   step(): Promise<unknown>;
@@ -58,7 +58,7 @@ export interface Stall {
 /** A stall that can be limited to one statement. */
 export interface StatementStall extends Stall {
   hasWaiter(): Promise<boolean>;
-  /** Keeps the statement that waits now until `end`, and stalls no others. */
+  /** Keeps the currently waiting statement paused until `end`, and lets all others through. */
   admitOthers(): Promise<unknown>;
 }
 

@@ -14,24 +14,25 @@ export interface CommandOptions extends RoleHooks, MigrationOptions, ServerOptio
   /** Number of hosts that run the command. Default: 1. */
   readonly count?: number;
   /**
-   * Added to `HOSTNAME`, `CAPCHECK_DATA` (the host's data folder) and the inherited variables: in a live run all that
-   * locate no store, and in the simulation only those that locate a runtime, such as `PATH`.
+   * Environment variables, added to `HOSTNAME`, `CAPCHECK_DATA` (the host's data folder) and the inherited ones. Live
+   * runs inherit everything except variables that point to a store. Simulated runs inherit only variables that locate a
+   * runtime, such as `PATH`.
    */
   readonly env?: Texts | ((context: StartContext) => Texts);
-  /** Files to write into the host's data folder before `prepare`, by relative path. */
+  /** Files to write to the host's data folder before `prepare`, as `{ relativePath: content }`. */
   readonly files?: Texts | ((context: HostContext) => Texts);
   /**
-   * The working directory. `test` (the default) is the folder of the test file; what a host writes there goes to its
-   * own disk. `data` is the host's data folder. A path, such as `./backend`, is relative to the test file.
+   * The working directory: `test` (default) for the test file's folder, `data` for the host's data folder, or a path
+   * relative to the test file, such as `./backend`. Writes to the test folder go to the host's own disk.
    */
   readonly cwd?: string;
   /** Runs the program as `nobody`. Set it for programs that refuse to run as root. */
   readonly refusesRoot?: boolean;
-  /** Makes the node a fake of an outside service with these host names, as for `node()`. */
+  /** Makes the node a fake for the external service with these host names. See `NodeOptions.aliases`. */
   readonly aliases?: readonly string[];
-  /** The time between SIGTERM and the kill, in the faults `shutdown` and `rolling-upgrade`. Default: 5,000. */
+  /** How long `shutdown` and `rolling-upgrade` faults wait after SIGTERM before killing. Default: 5,000. */
   readonly graceMillis?: number;
-  /** The command of the next version, which the fault `rolling-upgrade` deploys host by host. */
+  /** The next version's command, which the `rolling-upgrade` fault deploys one host at a time. */
   readonly upgrade?: Commands;
 }
 
@@ -57,12 +58,12 @@ const OPTIONS = {
 };
 
 /**
- * A program in any language, unmodified. It must stay in the foreground: an exit fails the run, unless it is expected.
- * docs/reference/simulated-commands.md describes how it is simulated.
+ * Defines a node that runs an unmodified program in any language. The program must stay in the foreground, since an
+ * unexpected exit fails the run. See docs/reference/simulated-commands.md for how it is simulated.
  *
- * @param argv the program and its arguments; or a function that returns them, or one such list for each process of a host
- * @throws TypeError if `argv` or `upgrade` is neither; RangeError if `count`, `graceMillis` or `diskMebibytes` is not a
- *   positive integer; UnknownNameError for an unknown option
+ * @param argv the program and its arguments, or a function that returns them (or one list per process on the host)
+ * @throws TypeError if `argv` or `upgrade` is not a list or function; RangeError if `count`, `graceMillis` or
+ *   `diskMebibytes` is not a positive integer; UnknownNameError for an unknown option
  *
  * @example
  * ```ts

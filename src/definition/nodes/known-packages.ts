@@ -1,6 +1,6 @@
 // Facts about common packages and stores, for `init` and for error messages.
 
-/** The way out for whatever `node()` refuses, as part of a sentence. */
+/** The workaround for anything that `node()` does not support, as a sentence fragment. */
 export const USE_COMMAND = "run the service with command(['node', …]) instead of node()";
 
 /** SQLite runs inside the service, where its statements cannot be held. */
@@ -13,7 +13,7 @@ export const PURE_REPLACEMENTS: Readonly<Record<string, string>> = {
   '@node-rs/bcrypt': 'bcryptjs',
 };
 
-/** Common native add-ons without such a package. */
+/** Common native add-ons that have no JavaScript replacement. */
 export const OTHER_ADD_ONS: readonly string[] = [
   'argon2',
   '@node-rs/argon2',
@@ -47,7 +47,7 @@ export const OTHER_STORES: readonly OtherStore[] = [
   { name: 'Memcached', port: 11211 },
 ];
 
-/** A sentence about how a test gets the store. */
+/** Explains how to add the store to a test. */
 export function adviseOnStore({ name, factory }: OtherStore): string {
   return `${name} needs a ${factory ?? 'command'}() node in the test, and the service needs that node's host name in env.`;
 }

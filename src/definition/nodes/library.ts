@@ -12,15 +12,13 @@ import { defineNode, type LibraryNode } from './node-definition.ts';
 const PORT = 7411;
 
 /**
- * A Node process that loads a module, and calls its exported functions for the clients. Each takes the input of the
- * operation with its name, and returns JSON data or throws, like a client function. A test with one such role needs no
- * `client`. Otherwise, call a function with `http.post('http://HOST:7411/NAME', input)`; `Refused` is the status 409.
+ * Defines a Node process that loads a module and lets clients call its exported functions. Like a client function, each
+ * export takes the input of the operation with the same name, and returns JSON data or throws. A test with one library
+ * role needs no `client`. Otherwise, use `http.post('http://HOST:7411/NAME', input)`, where status 409 means `Refused`.
+ * Outputs are typed `any` unless you pass the module's type: `library<typeof import('./notes.js')>('./notes.js')`.
  *
- * Its outputs are `any`, unless you name the module's type: `library<typeof import('./notes.js')>('./notes.js')`.
- *
- * @param module relative to the test file: CommonJS, ESM or TypeScript
- * @throws RangeError if `count` is not a positive integer; UnknownNameError for an unknown option
- *
+ * @param module a CommonJS, ESM or TypeScript file, relative to the test file
+ * @throws RangeError if `count` is not a positive integer, or UnknownNameError for an unknown option
  * @experimental
  * @example
  * ```ts
@@ -63,7 +61,7 @@ export function libraryClient(
     );
 }
 
-/** With `fetch`, loading and running it in each client process would take a fifth of a simulated run. */
+/** Avoids `fetch`, which would take a fifth of a simulated run to load and run in each client process. */
 function post(url: string, body: string | undefined): Promise<{ readonly status: number; readonly text: string }> {
   return new Promise((resolve, reject) => {
     const request = process.getBuiltinModule('node:http').request(url, { method: 'POST' }, (response) => {
@@ -81,6 +79,6 @@ async function call(host: string, name: string, input: unknown): Promise<unknown
   if (status === 200) return output;
   if (status === 409) throw new Refused(String(output));
   if (status === 422) throw new InvalidResultError(String(output));
-  // A TypeError marks a bug of the test.
+  // A TypeError signals a bug in the test.
   throw status === 404 ? new TypeError(String(output)) : new Error(String(output));
 }

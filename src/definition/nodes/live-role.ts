@@ -6,27 +6,27 @@ export const DISK_MEBIBYTES = 1_024;
 
 /** A host that runs real processes, live or under the supervisor. */
 export interface LiveHost {
-  /** Such as `db` or `api1`. It resolves to `address`, for nodes and clients. */
+  /** The host name, such as `db` or `api1`. Nodes and clients resolve it to `address`. */
   readonly name: string;
   /** IPv4 address for connections from other hosts and clients. */
   readonly address: string;
-  /** Address on which its servers listen. It differs from `address` only with proxies. */
+  /** The address that servers on this host listen on. Equal to `address` unless proxies are used. */
   readonly bind: string;
-  /** Absolute path of a folder on its disk, empty at the start of a run. */
+  /** The absolute path of the host's data folder, which is empty at the start of a run. */
   readonly data: string;
-  /** The port on which its server must listen, so that others reach it under the given one. They differ only with proxies. */
+  /** Returns the port to listen on so that others can connect to `port`. The two differ only with proxies. */
   readonly port: (port: number) => number;
-  /** Where its programs must connect to reach a port of another host. It differs from the arguments only with proxies. */
+  /** Returns the address to connect to for another host's port. Without proxies, returns its arguments. */
   readonly route: (host: string, port: number) => { readonly host: string; readonly port: number };
 }
 
-/** The part of a `LiveHost` that has a network of its own. */
+/** `port` and `route` for a host with its own network, where nothing needs translating. */
 export const OWN_PORTS: Pick<LiveHost, 'port' | 'route'> = {
   port: (port) => port,
   route: (host, port) => ({ host, port }),
 };
 
-/** The argument of the functions that concern a whole role. They run where the clients do, and reach every host. */
+/** The context passed to role-wide hooks. They run alongside the clients and can reach every host. */
 export interface RoleContext {
   /** The hosts of this role, except those that a `fail-over` has removed. */
   readonly hosts: readonly LiveHost[];
@@ -36,23 +36,23 @@ export interface RoleContext {
   readonly directory: string;
 }
 
-/** The argument of the functions that concern one host. */
+/** The context passed to per-host hooks. */
 export interface HostContext extends RoleContext {
   readonly host: LiveHost;
 }
 
-/** The argument of the functions that are called at each start of a host. */
+/** The context passed to functions that are called every time a host starts. */
 export interface StartContext extends HostContext {
   /** False after a crash, a power loss or an exit. */
   readonly isFirstStart: boolean;
-  /** 1, or 2 once the fault `rolling-upgrade` has reached the host. */
+  /** 1 at first, and 2 once the `rolling-upgrade` fault has upgraded this host. */
   readonly version: number;
-  /** The latest mode with which a fault has called `restart` for the host. */
+  /** The `mode` that a fault most recently passed to `restart` for this host. */
   readonly mode?: string | undefined;
 }
 
 /**
- * The argument of a fault's functions. `host` is its target.
+ * The context passed to a fault's `start` and `stop`. `host` is the fault's target.
  *
  * @experimental
  */
@@ -63,11 +63,11 @@ export interface FaultContext extends HostContext {
   readonly kill: (host: LiveHost) => Promise<void>;
   /** Kills a host that runs as a command, and resets its disk to the state after `prepare`. */
   readonly wipe: (host: LiveHost) => Promise<void>;
-  /** Starts a host again, after killing it if it runs. From then on, the `argv` and `env` of its command get `mode`. */
+  /** Restarts a host, killing it first if needed. From then on, its `argv` and `env` functions receive `mode`. */
   readonly restart: (host: LiveHost, mode?: string) => Promise<void>;
   /**
-   * Runs a program in a host's data folder, on its machine, and returns the standard output. It rejects with the error
-   * output if the program fails. Only live runs support it.
+   * Runs a program in the host's data folder, on the host's machine, and returns its standard output. Rejects with the
+   * error output if the program fails. Available only in live runs.
    */
   readonly exec: (host: LiveHost, argv: Argv) => Promise<string>;
 }
@@ -80,19 +80,19 @@ export interface FaultContext extends HostContext {
 export interface FaultOptions<Started = unknown> {
   /** A noun such as `cache-flush`, for `--faults`, scenarios and reports. */
   readonly name: string;
-  /** The roles of which it hits one host, or always the leader. Default: the `targets` of the test. */
+  /** The roles to choose the target host from, or `leader` to always hit the leader. Default: the test's `targets`. */
   readonly targets?: readonly string[] | 'leader';
-  /** For a fault without `stop`: calls `start` repeatedly while the fault lasts, with pauses of this mean length. */
+  /** Calls `start` repeatedly while the fault lasts, with this mean pause. Only for faults without `stop`. */
   readonly repeatMillis?: number;
   /** Timeout for one call of `start` or `stop`. Default: 30,000. */
   readonly timeoutMillis?: number;
-  /** For a fault that makes its host exit: the exits that do not fail the run while it lasts, as for `command()`. */
+  /** Exits of the target host that are allowed while the fault lasts. Same format as in `command()`. */
   readonly expectedExits?: true | readonly ExpectedExit[];
   /** Begins the fault. If it throws, times out or returns `false`, the fault does not count as tested. */
   readonly start: (context: FaultContext) => Promise<Started | false> | Started | false;
   /**
-   * Ends the fault, unless `start` returned `false`. Called until it neither throws nor returns `false`, at most until
-   * two minutes after the heal. `started` is undefined if `start` failed, which may have been halfway.
+   * Ends the fault. Skipped if `start` returned `false`. Retried while it throws or returns `false`, for up to two
+   * minutes after the heal. `started` is undefined if `start` failed, possibly partway through.
    */
   readonly stop?: (context: FaultContext, started: Started | undefined) => unknown;
 }
@@ -106,7 +106,7 @@ export interface DefinedFault extends FaultOptions {
   readonly format: 'capcheck-fault/1';
 }
 
-/** A required program, by name or by its path from the test file, or a required npm package. */
+/** A required npm package or program. Give a program's name, or its path relative to the test file. */
 export type Requirement = ({ readonly program: string } | { readonly package: string }) & {
   /** Command that installs it. */
   readonly install: string;
@@ -119,7 +119,7 @@ export type Argv = readonly (string | number)[];
 export interface ProcessCommand {
   readonly argv: Argv;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Set if `env` is added to the environment of capcheck, or in the simulation to the part of it that locates runtimes. */
+  /** Adds `env` to capcheck's environment. The simulation inherits only the variables that locate runtimes. */
   readonly inheritsEnv?: true;
   /** The working directory: the folder of the `test` file, a path from there, or the host's `data`. */
   readonly cwd: string;
@@ -128,12 +128,12 @@ export interface ProcessCommand {
   readonly quitSignal?: NodeJS.Signals;
 }
 
-/** Takes the connections to a store, and passes them on to its server. */
+/** Accepts connections to a store and forwards them to its server. */
 export interface Front {
   accept(client: { write(bytes: Uint8Array): void; close(): void }): { receive(bytes: Buffer): void; close(): void };
 }
 
-/** A server that runs without capcheck. A process, the gateway, confines the test to a database of its own there. */
+/** A server that capcheck did not start. A gateway process confines the test to its own database on it. */
 export interface RunningServer {
   /** Its name in the catalogue of stores. */
   readonly store: string;
@@ -151,29 +151,29 @@ export interface ServerAddress {
 /** A message from a gateway: the port of 127.0.0.1 on which it serves, or an error that must end the run. */
 export type GatewayReport = { readonly port: number } | { readonly error: string };
 
-/** The steps in the life of a role's hosts. The order is `prepare`, `migrate`, start, `ready`, `afterReady`; then the next role begins. */
+/** A role's lifecycle hooks. Roles start one at a time: `prepare`, `migrate`, start, `ready`, `afterReady`. */
 export interface RoleHooks {
   /** Programs and packages that must be installed, including those that the clients import. */
   readonly requires?: readonly Requirement[];
   /** Size of each host's disk, in MiB. Disks are in memory, and take only the space in use. Default: 1,024. */
   readonly diskMebibytes?: number;
   /**
-   * Ports that the program cannot change. With proxies, they are not translated, and must be free. Without this option,
-   * such ports are found through /proc or `lsof`.
+   * Ports that are hard-coded in the program. Proxies don't translate them, so they must be free. By default, they are
+   * detected through /proc or `lsof`.
    */
   readonly fixedPorts?: readonly number[];
   /** Fills the data folders before the first start. */
   prepare?(context: RoleContext): unknown;
   /**
-   * Called repeatedly after the start and after the last fault, until it neither throws nor returns `false`. Default:
-   * the host listens on some TCP port.
+   * A readiness check, polled after startup and after the last fault until it stops throwing or returning `false`.
+   * Default: the host is ready once it listens on any TCP port.
    */
   ready?(context: HostContext): unknown;
-  /** Called once, when all hosts of the role are ready: to form a cluster, await an election, or create tables. */
+  /** Called once when all of the role's hosts are ready. Use it to form a cluster or create tables, for example. */
   afterReady?(context: RoleContext): unknown;
-  /** Name of the current leader; undefined if there is none. With it, most faults target the leader. */
+  /** Returns the leader's host name, or undefined if there is none. With this hook, most faults target the leader. */
   leader?(context: RoleContext): Promise<string | undefined> | string | undefined;
-  /** Promotes one of `hosts` after the fault `fail-over` has removed the leader, as an operator would. */
+  /** Promotes one of `hosts`, as an operator would, after the `fail-over` fault removes the leader. */
   promote?(context: RoleContext): unknown;
 }
 
@@ -181,7 +181,7 @@ export interface RoleHooks {
 export interface KeptData {
   /** The entries of its data folder that hold all data once SIGTERM has ended the server. */
   readonly entries: readonly string[];
-  /** Changes with the data on which the migrations begin, such as the schema. */
+  /** A fingerprint of the data that the migrations start from, such as the schema. */
   fingerprint(directory: string): string;
   beforeStop?(host: LiveHost): Promise<unknown>;
   /** Called when the server is ready again with the migrated data. */
@@ -194,11 +194,11 @@ export interface LiveRole extends RoleHooks {
   processes(context: StartContext): readonly ProcessCommand[];
   /** The commands of the option `migrate`, for the role's first host. */
   readonly migrations?: (context: StartContext) => readonly ProcessCommand[];
-  /** Set if the program may never listen, as a queue worker. It then also counts as ready once it is idle. */
+  /** Set if the program may never listen, like a queue worker. It then also counts as ready once it is idle. */
   readonly mayNotListen?: true;
-  /** For a store that proxies can move to another port: its usual one. Other stores need an address for each host. */
+  /** The store's usual port, if proxies can move it to another. Other stores need one address per host. */
   readonly storePort?: number;
-  /** For a store that is reached through a front. That is a process in a host's own network, and else a part of the proxy. */
+  /** The store's front, if any. It runs as a process if the host has its own network, or else inside the proxy. */
   readonly front?: { readonly port: number; readonly argv: Argv; open(dataFolder: string): Front };
   /** For a store that has no processes, since its server already runs. */
   readonly server?: RunningServer;
@@ -206,16 +206,16 @@ export interface LiveRole extends RoleHooks {
   readonly keptData?: KeptData;
   /** For a store: the programs that it starts by name, apart from the system's basic ones. */
   readonly tools?: readonly string[];
-  /** For a store: further arguments of its first process, in a run in which no disk fails. */
+  /** For a store: extra arguments for its first process in runs without disk faults. */
   readonly noSyncFlags?: Argv;
-  /** For a store: terminates each session of a client with a probability, from 0 to 1. */
+  /** For a store: terminates each client session with the given probability (0 to 1). */
   terminateSessions?(host: LiveHost, probability: number): Promise<unknown>;
   /** For a store: makes it refuse writes as a replica does, or accept them again. */
   demote?(host: LiveHost, isDemoted: boolean): Promise<unknown>;
-  /** For a store: the faults that any test of it can name. */
+  /** For a store: extra faults that any test using it can select. */
   readonly faults?: readonly DefinedFault[];
   /** For a store that needs an operator after two failures at once. */
   readonly assumesSingleFaults?: boolean;
-  /** Limits of a verdict with this role, as sentences. Printed with the verdict. */
+  /** Caveats to print with the verdict of any test that uses this role. */
   readonly caveats?: readonly string[];
 }

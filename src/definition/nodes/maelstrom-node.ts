@@ -5,7 +5,7 @@ import { defineNode, type NodeDefinition } from './node-definition.ts';
 export interface MaelstromNodeOptions {
   /** Number of nodes that run the program. Default: 1, or the number of `ids`. */
   readonly count?: number;
-  /** The ids of the nodes. Default: the role or, for several nodes, the role with a number from 1. */
+  /** The node ids. Default: the role name, numbered from 1 if there are several nodes. */
   readonly ids?: readonly string[];
   readonly args?: readonly string[];
 }

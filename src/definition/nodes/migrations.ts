@@ -9,9 +9,9 @@ const MAX_SHOWN_CHARACTERS = 80;
 
 export interface MigrationOptions {
   /**
-   * Migrations and fixtures: commands such as `[['python', 'manage.py', 'migrate']]`, which must exit with code 0. They run
-   * in order on the role's first host, with its `env` and working directory, when the stores are ready. Their result
-   * is cached until a file that they have read changes.
+   * Migration and fixture commands, such as `[['python', 'manage.py', 'migrate']]`. Each must exit with code 0. Once
+   * the stores are ready, they run in order on the role's first host, with its `env` and working directory. The result
+   * is cached until a file that they read changes.
    */
   readonly migrate?: readonly Argv[];
 }
@@ -26,7 +26,7 @@ export function checkMigrations(callee: string, migrate: unknown): void {
     );
 }
 
-/** The roles with migrations. Those of all of them run before the first of them starts. */
+/** The roles that have migrations. All migrations run before any of these roles starts. */
 export function migratingRolesOf({
   nodes,
 }: {

@@ -12,7 +12,7 @@ export interface NodeDefinition {
 }
 
 /**
- * A node that may have the type of the exports of a `library()`. Every `NodeDefinition` is one.
+ * A node that can carry the type of a `library()`'s exports. Any `NodeDefinition` is assignable to it.
  *
  * @experimental
  */

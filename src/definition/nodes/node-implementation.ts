@@ -12,15 +12,15 @@ export const HOME = '/home/simulated';
 
 /** The content of a `NodeDefinition`: how its hosts are simulated, and how they run live. */
 export interface NodeImplementation extends ServerOptions {
-  /** Number of hosts. Role `api` gives the host `api` if this is 1, and `api1`, `api2` and so on otherwise. */
+  /** The number of hosts. For the role `api`, one host is named `api`, and several are `api1`, `api2` … */
   readonly count: number;
-  /** The names of the hosts, instead of those that follow from the role. */
+  /** Explicit host names, instead of names derived from the role. */
   readonly ids?: readonly string[];
   /** Set for a program that speaks Maelstrom's protocol: its path and arguments as the user gave them. */
   readonly program?: { readonly path: string; readonly args: readonly string[] };
   /** Its variables, arguments and other settings, as plain data of any shape. The secrets in them are redacted in results. */
   readonly configuration?: unknown;
-  /** Set for a database. By default, only the faults of the network and of sessions hit it. */
+  /** Set for a database. By default, only network and session faults affect it. */
   readonly isStore?: true;
   /** Host names of an outside service that this node fakes. By default, only network faults hit it. */
   readonly aliases?: readonly string[];
@@ -32,17 +32,17 @@ export interface NodeImplementation extends ServerOptions {
   readonly isLibrary?: true;
   /** Set for a store that answers the `sql` of invariants. */
   readonly query?: Querier;
-  /** Splits the traffic to this node into calls, and makes it readable on pages. Default: HTTP/1. */
+  /** Splits this node's incoming traffic into calls, and makes it readable in reports. Default: HTTP/1. */
   readonly protocol?: Protocol;
   /** Set if atomicity tests can restore its data. Called in the process of the experiments, in either runner. */
   readonly save?: (host: string) => Promise<Snapshot>;
-  /** Matches the requests whose effect a restart loses, or that make the server read a file. Such migrations are not cached. */
+  /** Matches requests that prevent caching migrations: their effect is lost on restart, or the server reads a file. */
   readonly uncacheable?: RegExp;
   /** Set for a store that the faults `terminated-session` and `read-only` can hit. */
   readonly hasSessions?: true;
   /** Set for a program that the fault `shutdown` can hit: the time between SIGTERM and the kill. */
   readonly graceMillis?: number;
-  /** Set if the fault `rolling-upgrade` starts other code: its name for pages. */
+  /** The new version's name for reports, if the `rolling-upgrade` fault starts different code. */
   readonly upgrade?: string;
   /**
    * Called once per thread, before any run, to load modules or start a real server. Paths are relative to `directory`,
@@ -77,7 +77,7 @@ export interface QueryRows {
   readonly tables?: Readonly<Record<string, boolean>>;
 }
 
-/** After a `failure`, another attempt may succeed; an `invalid` query is an error of the test. */
+/** A `failure` may succeed on retry. An `invalid` query is a bug in the test. */
 export type QueryResult = QueryRows | { readonly failure: string } | { readonly invalid: string };
 
 /** Gets each absolute path that a program uses, and whether the program lists it as a folder. */
@@ -95,17 +95,17 @@ export interface PreparedNode {
   record?(onPath?: PathListener): void;
   /** Returns the data that the last run has left, for later runs. It may be cached on disk, unless it is a function. */
   keep?(): unknown;
-  /** Changes with the data on which a run begins without `keep`, such as with the schema. */
+  /** A fingerprint of the data that a run starts from without `keep`, such as the schema. */
   fingerprint?(): string;
   /** Called when the thread has finished its runs. */
   close?(): void;
-  /** Limits of a verdict with this node, as sentences. Printed with the verdict. */
+  /** Caveats to print with the verdict of any test that uses this node. */
   readonly caveats?: readonly string[];
-  /** Called after each run, for limits of that run alone. */
+  /** Returns the caveats that apply only to the run that just ended. */
   caveatsOfRun?(): readonly string[];
   /**
-   * Name and version of the software behind a store, such as `PostgreSQL 15.4`. A case file records it, and is refused
-   * with software of another name.
+   * The store's software and version, such as `PostgreSQL 15.4`. Case files record it, and are rejected if the
+   * software's name differs.
    */
   readonly engine?: string;
   /** Its part of `Run.environment`. */
@@ -165,11 +165,11 @@ export interface Connection {
   write(bytes: Uint8Array): void;
   /** Ends this direction after the bytes written so far. The peer can still send. */
   end(): void;
-  /** Like `end`, but the handler gets no further calls, and further data from the peer resets the connection. */
+  /** Like `end`, but the handler is not called again, and any more data from the peer resets the connection. */
   close(): void;
   /** Aborts the connection: the peer gets `ECONNRESET`. */
   reset(): void;
-  /** Probes the peer after each idle period of this length, and fails if the peer is gone. Never for 0. */
+  /** Probes the peer after each idle period of this length, and fails if the peer is gone. 0 disables probes. */
   setKeepAlive(idleMicros: number): void;
 }
 
@@ -190,7 +190,7 @@ export interface ProcessOptions {
   readonly entry?: string;
   /** Runs in the process, after `entry` has loaded. A rejection is an uncaught error. */
   main?(process: SimulatedProcess): unknown;
-  /** The whole environment, beside `HOME`, `HOSTNAME` and `NODE_ENV=production`. */
+  /** Environment variables, added to `HOME`, `HOSTNAME` and `NODE_ENV=production`. */
   readonly env?: Readonly<Record<string, string>>;
   /** Replaces `process.env`, and gets the name of each variable that the program reads or sets. */
   readonly inherited?: { readonly variables: Record<string, string | undefined>; onUse(name: string): void };

@@ -22,40 +22,41 @@ const JITI_PATHS = { JITI_TSCONFIG_PATHS: 'true' };
 export interface NodeOptions extends MigrationOptions, ServerOptions {
   /** Number of hosts that run the program. Default: 1. */
   readonly count?: number;
-  /** The whole environment, beside `HOME`, `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
+  /** Environment variables, added to `HOME`, `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
   readonly env?: Readonly<Record<string, string>>;
-  /** The working directory, as a path from the test file, such as `./backend`. Default: the folder of that file. */
+  /** The working directory, relative to the test file, such as `./backend`. Default: the test file's folder. */
   readonly cwd?: string;
   /** Command-line arguments after the entry file. */
   readonly args?: readonly string[];
-  /** The time between SIGTERM and the kill, in the faults `shutdown` and `rolling-upgrade`. Default: 5,000. */
+  /** How long `shutdown` and `rolling-upgrade` faults wait after SIGTERM before killing. Default: 5,000. */
   readonly graceMillis?: number;
-  /** The main module of the next version, which the fault `rolling-upgrade` deploys host by host. */
+  /** The next version's main module, which the `rolling-upgrade` fault deploys one host at a time. */
   readonly upgrade?: string;
   /**
-   * Makes the node a fake of an outside service with these host names, such as `api.stripe.com`. It must serve plain HTTP
-   * on port 80, which also gets the requests for `https` URLs. By default, only network faults hit it.
+   * Makes the node a fake for the external service with these host names, such as `api.stripe.com`. It must serve plain
+   * HTTP on port 80, which also receives `https` requests. By default, only network faults affect it.
    */
   readonly aliases?: readonly string[];
   /**
-   * Modules to load in place of others in the simulation, such as `{ bcrypt: 'bcryptjs' }` for a native add-on. Keys and
-   * values are package names, or paths relative to the test file. A run notes each entry that had no effect.
-   * `capcheck live` loads the originals, as production does, and says so.
+   * Module substitutions for the simulation, such as `{ bcrypt: 'bcryptjs' }` to avoid a native add-on. Keys and values
+   * are package names, or paths relative to the test file. Unused entries are reported. `capcheck live` loads the
+   * original modules, as in production, and prints a note about it.
    */
   readonly replace?: Readonly<Record<string, string>>;
   /**
-   * The steps after which one event of the simulation counts as an endless loop. A turn of a loop is one step.
-   * Default: 1,000,000,000.
+   * How many steps (loop iterations) one simulated event may take before it is reported as an infinite loop. Default:
+   * 1,000,000,000.
    */
   readonly maxSteps?: number;
 }
 
 /**
- * A Node program, unmodified. An exit fails the run, unless it is expected; the program restarts half a second later.
+ * Defines a node that runs an unmodified Node program. If the program exits, it restarts half a second later, and the
+ * run fails unless the exit was expected.
  *
- * @param entry the main module, relative to the test file: CommonJS, ESM or TypeScript
- * @throws RangeError if `count`, `graceMillis` or `maxSteps` is not a positive integer; TypeError if `upgrade` is not a path, or
- *   `replace` not a map of strings; UnknownNameError for an unknown option
+ * @param entry the main module (CommonJS, ESM or TypeScript), relative to the test file
+ * @throws RangeError if `count`, `graceMillis` or `maxSteps` is not a positive integer; TypeError if `upgrade` is not a
+ *   path or `replace` is not a map of strings; UnknownNameError for an unknown option
  *
  * @example
  * ```ts
@@ -105,7 +106,7 @@ export function nodeProcess(
   )
     throw new TypeError(`${callee}("${entry}"): replace must map modules to modules, as in { bcrypt: 'bcryptjs' }`);
   const replaced = Object.keys(replace);
-  /** The main modules of the versions 1 and 2. Both are looked up at once, since a run may never reach the second. */
+  /** Finds the main modules of versions 1 and 2. Both are checked up front, since a run may never upgrade. */
   const find = (directory: string, who: string): readonly string[] =>
     [entry, upgrade ?? entry].map((path) => {
       const file = resolve(directory, path);

@@ -8,7 +8,7 @@ import type { Snapshot } from './snapshot.ts';
 
 /** @experimental */
 export interface PaymentProviderOptions {
-  /** The host names under which it answers, besides that of its role. Default: `api.stripe.com`. */
+  /** Host names that the fake answers to, in addition to its role name. Default: `api.stripe.com`. */
   readonly aliases?: readonly string[];
 }
 

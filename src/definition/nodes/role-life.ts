@@ -8,7 +8,7 @@ export const READY_MILLIS = 120_000;
 /** Timeout for one call of `ready` or `leader`. */
 export const PROBE_MILLIS = 5_000;
 export const POLL_MILLIS = 100;
-/** A host that exits this often while it is awaited will not become ready. */
+/** If a host exits this many times while we wait for it, we assume that it will never become ready. */
 export const MAX_EXITS = 3;
 
 /** Timeout for a host to become ready, and for `prepare`, `afterReady` and `promote`. */
@@ -20,7 +20,7 @@ export function describeSlowStart(test: Pick<Test, 'startTimeoutMillis'>, reason
   return `is not ready after ${startTimeoutOf(test) / 1000} s: ${reason}. If it needs longer, raise "startTimeoutMillis" in the test`;
 }
 
-/** The roles in the order of their start: stores and fakes first, otherwise as in the test. */
+/** The roles in start order: stores and fakes first, and otherwise as listed in the test. */
 export function startOrderOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
   const rank = (role: string): number => (isDependency(nodes[role]!) ? 0 : 1);
   return Object.keys(nodes).sort((a, b) => rank(a) - rank(b));
@@ -56,7 +56,7 @@ export function hookFailure(role: string, hook: string, error: unknown, output: 
   return new ServiceError(message, { cause: error });
 }
 
-/** The note on a run that has gone on without a damaged host. */
+/** The note for a run that continued without a damaged host. */
 export function describeAbandoned(host: string): string {
   return `${host} did not start with its damaged disk, so the other hosts answered the final operations.`;
 }

@@ -6,14 +6,14 @@ import type { Capabilities } from './capabilities.ts';
 /** The saved data of a store. Calls must not overlap. */
 export interface Snapshot {
   readonly capabilities: Partial<Capabilities>;
-  /** Returns how the data differs from the saved data, and undoes that. Redis leaves out the keys that are to be kept. */
+  /** Restores the saved data, and returns the changes that were undone. Redis skips keys for which `isKept` is true. */
   restore(isKept?: (key: string) => boolean): Promise<readonly RowChange[]>;
 }
 
 /** Two versions of the rows of an SQL table, or of one of its partitions. Rows that are in both may be left out. */
 export interface TableVersions {
   readonly table: string;
-  /** Only if another schema has a table of this name. */
+  /** Set only if another schema has a table with the same name. */
   readonly schema: string | null;
   /** See `RowChange.fullName`. */
   readonly fullName?: string | null;
@@ -22,7 +22,7 @@ export interface TableVersions {
   readonly now: readonly Row[] | null;
 }
 
-/** Calls name tables without their schema, so that becomes a column. */
+/** Calls refer to tables without their schema, so the schema becomes a column. */
 export function compareTables(tables: readonly TableVersions[]): readonly RowChange[] {
   return [...groupBy(tables, ({ schema, table }) => `${schema}.${table}`).values()].flatMap((partitions) => {
     const { table, schema, fullName, key } = partitions[0]!;

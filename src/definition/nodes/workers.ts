@@ -1,4 +1,4 @@
-// Tells a queue worker, which never listens, from a server that does not listen yet. Both runners use these rules.
+// Distinguishes a queue worker, which never listens, from a server that isn't listening yet. Used by both runners.
 import { readFileSync } from 'node:fs';
 import { hostsOf, isDependency, isSupervised, type Test } from '../tests/test.ts';
 
@@ -6,8 +6,8 @@ import { hostsOf, isDependency, isSupervised, type Test } from '../tests/test.ts
 export const WORKER_IDLE_MILLIS = 3_000;
 
 /**
- * The commands that need not listen. An idle server looks just like a worker, so a role is left out if the test shows
- * its address. If the test shows no address of any service, the first service is taken to be the server.
+ * The command roles that need not listen. An idle server looks just like a worker, so a role is excluded if the test
+ * mentions its address. If the test mentions no service's address, the first service is assumed to be the server.
  */
 export function possibleWorkersOf(test: Test): readonly string[] {
   const { nodes, file } = test;

@@ -1,20 +1,20 @@
 import { checkOptionNames } from '../../support/unknown-name-error.ts';
 import { MIN_SECRET_LENGTH, normalizeName } from './secret-names.ts';
 
-/** The secrets of a test, besides those with common names such as `password`. See docs/reference/secrets.md. */
+/** Extra secrets to redact, beyond those with common names such as `password`. See docs/reference/secrets.md. */
 export interface Secrets {
   /** Columns, fields and variables whose values are secret. Case, hyphens and underscores do not matter. */
   readonly names?: readonly string[];
-  /** Texts of at least 8 characters that are secret wherever they appear. */
+  /** Strings to redact wherever they appear. Each must have at least 8 characters. */
   readonly values?: readonly string[];
 }
 
-/** Fields of histories and traces, which would become unreadable. */
+/** Redacting these fields would make histories and traces unreadable. */
 const RESERVED_NAMES =
   `actor actors after before body caller calls changes drawn error experiment f from index instance job key kind message method name node operation outcome
   process reply request response rows source status table text time to type url value`.split(/\s+/);
 
-/** @throws TypeError or UnknownNameError for an invalid option `secrets`; the message never has a value */
+/** @throws TypeError or UnknownNameError if `secrets` is invalid. The message never includes a secret value. */
 export function checkSecrets(secrets: Secrets | false = false): void {
   if (secrets === false) return;
   if (Object(secrets) !== secrets || Array.isArray(secrets))

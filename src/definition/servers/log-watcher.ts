@@ -1,4 +1,4 @@
-// Logs are too large for a history. So the runners search them as they are written, and record what they have found.
+// Logs are too large to store in a history, so runners search them as they are written and record only the results.
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
@@ -60,14 +60,14 @@ interface Stream {
 /** Searches the logs of one host for the patterns of `noLogLine`, in either runner. */
 export class LogWatcher {
   readonly files: readonly string[];
-  /** The reason for each log that has not been read, by its source. */
+  /** Why each unread log could not be read, by source. */
   readonly gaps: Map<string, string>;
   readonly #patterns: readonly LogPattern[];
   readonly #sink: LogSink;
   readonly #streams = new Map<string, Stream>();
   readonly #matches = new Map<number, { readonly stream: Stream; readonly following: string[] }>();
 
-  /** @param hasOutput false for a store whose output the runner does not get. Only a pattern that names its role needs it. */
+  /** @param hasOutput false if the runner can't see a store's output. Matters only to patterns that list its role. */
   constructor(test: Logged, host: string, hasOutput: boolean, sink: LogSink) {
     const role = roleOf(test, host);
     const patterns = logPatternsOf(test).filter(({ roles }) => roles?.includes(role) ?? true);
@@ -79,7 +79,7 @@ export class LogWatcher {
       this.gaps.set('stderr', `the output of ${host} is not available in this run`);
   }
 
-  /** @param writer keeps the unfinished lines of several writers apart. With it, the lines of a file are not shown. */
+  /** @param writer separates partial lines from different writers. If set, a file's lines are not shown. */
   write(source: string, data: Buffer | string, writer = ''): void {
     if (this.#patterns.length + this.files.length === 0) return;
     const key = source + writer;
@@ -91,7 +91,7 @@ export class LogWatcher {
     for (const line of lines) this.#search(key, stream, line);
   }
 
-  /** Ends the unfinished lines, since the process that wrote them has ended. */
+  /** Flushes partial lines after the process that wrote them has exited. */
   flush(): void {
     for (const [key, stream] of this.#streams)
       if (stream.unfinished !== '') this.#search(key, stream, stream.unfinished);

@@ -9,7 +9,7 @@ import { LOG_MATCH, LOG_SEARCH, type LogGuarantee, type LogMatch, type LogSearch
 import { stateless } from './server-options.ts';
 
 export interface NoLogLineOptions {
-  /** The name in results, in kebab case. Each guarantee of a test needs its own. Default: `no-log-line`. */
+  /** The name shown in results, in kebab case. Must be unique within the test. Default: `no-log-line`. */
   readonly name?: string;
   /** The roles whose logs are checked. Default: all. */
   readonly roles?: readonly string[];

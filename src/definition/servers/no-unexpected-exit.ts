@@ -18,16 +18,16 @@ type Servers = Pick<TestContent, 'nodes' | 'faults'>;
 export const NO_UNEXPECTED_EXIT = 'no-unexpected-exit';
 
 const IO_ERRORS: readonly string[] = ['full-disk', 'sync-error'] satisfies FaultKind[];
-/** Such a fault is only a restart if it finds no file to damage. */
+/** If one of these faults finds no file to damage, it is just a restart. */
 const FILE_DAMAGE: readonly string[] = ['bit-rot', 'truncated-file', 'misdirected-write'] satisfies FaultKind[];
-/** SIGFPE and SIGSEGV. A server may stop or abort when its disk fails, but it never chooses to end like this. */
+/** SIGFPE and SIGSEGV. A server may exit or abort when its disk fails, but these signals are never deliberate. */
 const ACCIDENT_CODES = [136, 139];
-/** A server that meets an error at the very end of a fault needs some time to stop. */
+/** A server that hits an error at the very end of a fault needs some time to stop. */
 const STOPPING_NANOS = 1e9;
 
-/** The guarantee of every test of services that no process dies by itself. Its notes list the excused exits. */
+/** Guarantees that no process exits on its own. Part of every service test. Its notes list the tolerated exits. */
 export function noUnexpectedExit(test: Servers): Guarantee {
-  /** A crash loop has many exits, so those with the same host, code and excuse are reported together. */
+  /** A crash loop has many exits, so group them by host, exit code and the reason they are tolerated. */
   const groupsOf = (history: History) => {
     const exits = history
       .observations('exit')
@@ -104,7 +104,7 @@ function anomalyOf(test: Servers, entry: Operation): Anomaly {
   };
 }
 
-/** The option that expects this exit. It quotes the longest phrase of the error, since numbers and ids vary between runs. */
+/** Suggests an `expectedExits` entry. It quotes the error's longest phrase, since numbers and ids vary between runs. */
 function declarationOf({ code, error, stderr, output = [] }: Exit): string {
   const phrases = (error ?? stderr ?? output.at(-1))?.match(/\b[a-z][a-z _-]+[a-z]\b/gi) ?? [];
   const [longest] = phrases

@@ -2,11 +2,11 @@ import { posix } from 'node:path';
 import { types } from 'node:util';
 import { checkOptionNames } from '../../support/unknown-name-error.ts';
 
-/** A way in which a process ends on purpose. An exit must match all fields that are given. */
+/** Describes an intentional process exit. An exit must match every field that is set. */
 export interface ExpectedExit {
   /** The exit code, from 0 to 255. For a signal, it is 128 plus the signal's number, as in a shell. */
   readonly code?: number;
-  /** Must match a line of the last output, as the violation shows it. */
+  /** Must match a line of the process's final output, as shown in the violation. */
   readonly output?: RegExp;
 }
 
@@ -18,8 +18,8 @@ export interface ServerOptions {
    */
   readonly expectedExits?: true | readonly ExpectedExit[];
   /**
-   * Log files, as paths within the host's data folder, which a program finds in the variable `CAPCHECK_DATA`. Their
-   * lines appear in the run's logs and on its page, and `noLogLine` checks them.
+   * Log files, relative to the host's data folder (available to the program as `CAPCHECK_DATA`). Their lines appear in
+   * the run's logs and in the run report, and `noLogLine` checks them.
    */
   readonly logFiles?: readonly string[];
 }

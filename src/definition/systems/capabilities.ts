@@ -1,12 +1,12 @@
 /**
- * The properties of a runner to which the search, the commands and the pages adapt.
+ * Properties of a runner that affect the search, the CLI and the reports.
  *
  * @experimental
  */
 export interface Capabilities {
-  /** A run takes seconds, so commands make fewer by default, and skip optional ones. */
+  /** Runs take seconds, so commands perform fewer runs by default and skip optional ones. */
   readonly isSlow: boolean;
-  /** Although `replay` is `exact`, a program can defeat it. So the first history of each failure is kept. */
+  /** A program can be nondeterministic even though `replay` is `exact`, so each failure's first history is kept. */
   readonly mayDiverge: boolean;
   /** It runs the nodes as real processes, as `--live` requests. */
   readonly isLive: boolean;
@@ -16,19 +16,19 @@ export interface Capabilities {
   readonly simulatesFiles: boolean;
   /** `replay --inspect` stops in the code under test. */
   readonly canInspect: boolean;
-  /** A node that hangs blocks the calling thread until a timeout. So Ctrl-C exits at once, and one error ends a search. */
+  /** A hung node blocks the thread until a timeout, so Ctrl-C exits immediately and any error ends the search. */
   readonly mayBlock: boolean;
   /** Faults do not affect the links of clients. */
   readonly hasReliableClientLinks: boolean;
-  /** The numbers of the servers must have no gaps, so shrinking removes only the last one. */
+  /** Servers must be numbered consecutively, so shrinking removes only the last server. */
   readonly needsConsecutiveServers: boolean;
-  /** Requests race within their latency, so shrinking keeps the start time of each operation, not its think time. */
+  /** Races depend on request timing, so shrinking preserves each operation's start time, not its think time. */
   readonly keepsStartTimes: boolean;
   /** Each run loads the code under test again, so V8 should spend little time on optimizing it. */
   readonly reloadsCode: boolean;
   /** `tryOut` runs the first plan of a command, and `run` returns that result in the same thread. */
   readonly triesFirstPlan: boolean;
-  /** One run performs all experiments of an atomicity test, and repeats its own findings. Each of them gets a case. */
+  /** One run performs all atomicity experiments and reproduces its own findings. Each finding gets a case. */
   readonly runsExperiments: boolean;
 }
 

@@ -13,9 +13,9 @@ import type { Override } from './overrides.ts';
 import type { Runner, System, SystemPlan, Variant } from './system.ts';
 
 /**
- * A claim with defaults: no trade-offs, no `outsideFaultModel` faults, and one second to recover. The default fault model
- * allows partitions, crashes, power losses, pauses, and lost, duplicated, reordered and delayed messages; clocks are
- * exact and disks survive. That of a system with a `runner` allows whatever the runner supports.
+ * A claim with defaults: no trade-offs, no `outsideFaultModel` faults, and one second to recover. The default fault
+ * model allows partitions, crashes, power losses, pauses, and lost, duplicated, reordered and delayed messages. Clocks
+ * are exact and disks survive. With a `runner`, the default is to allow every fault that the runner supports.
  */
 export interface ClaimDefinition
   extends
@@ -28,7 +28,7 @@ export interface ClaimDefinition
 export interface VariantDefinition<Mechanisms = object> extends Pick<Variant, 'name'>, Partial<Omit<Variant, 'name'>> {
   /** A bug in the code: subclasses whose methods replace the correct ones. */
   readonly overrides?: readonly Override[];
-  /** A bug in the configuration: the values that it replaces. */
+  /** A bug in the configuration: values that replace the correct ones. */
   readonly mechanisms?: Partial<Mechanisms>;
 }
 
@@ -50,10 +50,10 @@ type Nodes<Mechanisms> =
   | { build(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void }
   | { readonly runner: Runner };
 
-/** The operations of a system: drawn one at a time, or as a complete schedule. */
+/** A system's operations, generated either one at a time or as a complete schedule. */
 type Operations =
   | {
-      /** Draws an operation. `id` is unique in the plan, so writing it makes each value traceable to its write. */
+      /** Generates an operation. `id` is unique in the plan, so use it as a value to make each write traceable. */
       generate(random: Random, id: number): DrawnOperation;
       /** Operations that each client performs after recovery, such as a read of everything. */
       readonly finalOperations?: readonly DrawnOperation[];
@@ -74,7 +74,7 @@ interface Basics<Mechanisms>
   extends
     Pick<System, 'name'>,
     Partial<Omit<System, 'name' | 'claim' | 'variants' | 'presets' | 'drawOperations' | 'build'>> {
-  /** The configuration in which variants differ, with the values of the correct system. */
+  /** Configuration that variants can override, set to the correct system's values. */
   readonly mechanisms?: Mechanisms;
   readonly variants?: readonly VariantDefinition<NoInfer<Mechanisms>>[];
   /** Presets in addition to the built-in ones. */

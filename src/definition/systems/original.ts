@@ -4,7 +4,7 @@ import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 /** The real system that a model follows, and what the model adds to its description. Reports show it. */
 export interface Original {
   readonly company: string;
-  /** Whether the description of the real system names the CAP choice of the claim, or the model's author concluded it. */
+  /** Whether the real system's description states the CAP choice, or the model's author inferred it. */
   readonly choice: 'stated' | 'inferred';
   readonly exaggerations: readonly Exaggeration[];
 }
@@ -19,7 +19,7 @@ export interface Exaggeration {
   readonly real?: string;
   /** One sentence. */
   readonly reason: string;
-  /** Set if only some plans have it. The page of a run leaves it out if this returns false. */
+  /** Set if only some plans use this setting. The run report omits it if this returns false. */
   appliesTo?(plan: { readonly settings: Settings; readonly operations: readonly PlannedOperation[] }): boolean;
   /** The settings that remove it from a plan. Shrinking tries them, so a case keeps it only if the failure needs it. */
   readonly without?: Settings;

@@ -95,11 +95,11 @@ export interface Timing {
   readonly maxRestarts?: number;
   /** Whether runs have been lengthened to pay for their boot. Fewer of them then cover all kinds of faults. */
   readonly isLong?: boolean;
-  /** Set if faults take turns. */
+  /** Set if faults are injected one after another. */
   readonly turns?: Turns;
 }
 
-/** A system under test: its claim, how to draw its plans, and how to build it in a simulation. */
+/** A system under test: its claim, how to generate its plans, and how to build it in a simulation. */
 export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'faultLimits'> {
   readonly name: string;
   /** One-line description. */
@@ -116,7 +116,7 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly presets?: readonly Preset[];
   /** Scripts of real outages, which `--scenario NAME` runs. Variants can name them like presets. */
   readonly incidents?: readonly Scenario[];
-  /** False for a system that commands run only when it is named. */
+  /** Set to false to run the system only when it is selected by name. */
   readonly runsByDefault?: boolean;
   /**
    * For a model: the number of events and waits after which a run fails as a livelock. Default: 5,000 for each operation,
@@ -127,7 +127,7 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly defaults?: { readonly preset: string; readonly operations: number };
   /** Conditions that `capcheck explain` removes in turn, besides faults and operations. */
   readonly conditions?: readonly Condition[];
-  /** The verdict that a test expects. Commands point out the opposite one, and then do not exit with 0. */
+  /** The verdict that the test expects. Commands report the opposite verdict and exit with a non-zero code. */
   readonly expectedVerdict?: ExpectedVerdict;
   /** If set, these secrets and those with common names are redacted in the results of its runs. */
   readonly secrets?: Secrets;
@@ -135,21 +135,21 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly runner?: Runner;
   /** For a test: the flags that changed it. Plans record them. */
   readonly options?: RecordedOptions;
-  /** How the user named its code. `loadCatalog` sets it. */
+  /** How the user referred to the system's code. Set by `loadCatalog`. */
   readonly source?: CodeSource | undefined;
   /** Identifies code that is not among the sources of its module, such as a compiled program. */
   readonly codeHash?: string;
-  /** The names of a test's `faults`, which are its preset `default`. */
+  /** The names in a test's `faults`, which make up its `default` preset. */
   readonly defaultFaults?: readonly string[];
   /** Declares a second version of a simulated system. Most runs of `everything` deploy it. */
   readonly upgrade?: Upgrade;
-  /** Set if a node of a test has a second version. A run whose faults never deploy it says so. */
+  /** Set if one of the test's nodes has a second version. Runs that never deploy it print a note. */
   readonly hasUpgrade?: true;
-  /** Set if the values in its plans only stand for the inputs of operations. See `Workload.inputs`. */
+  /** Set if the values in plans are placeholders for inputs computed at run time. See `Workload.inputs`. */
   readonly hasComputedInputs?: true;
-  /** How faults are drawn that are named by kind. Default: as in most presets, about every 1.5 seconds. */
+  /** How to generate faults that are selected by kind. Default: about every 1.5 seconds, as in most presets. */
   readonly faultStyle?: FaultStyle;
-  /** Set if faults take turns. */
+  /** Set if faults are injected one after another. */
   readonly turns?: Turns;
   /** The servers by role, for scenarios. */
   readonly roles?: FaultField['roles'];
@@ -165,18 +165,18 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   fitOperations?(): number;
   /** The servers that a fault kind may affect, if not all: clock faults may affect only time masters, for example. */
   faultTargets?(kind: FaultKind, topology: Topology): readonly string[];
-  /** Draws a set of servers that suffices for progress. Default: a majority of the voters and all non-voters. */
+  /** Chooses a random set of servers that can make progress. Default: a majority of voters, plus all non-voters. */
   drawCore?(random: Random, topology: Topology): readonly string[];
   drawTopology(random: Random): Topology;
   drawSettings(random: Random): Settings;
-  /** The values for which the claim holds. A plan with another value or an unlisted setting is refused. Default: any. */
+  /** The values that the claim covers. Plans with other values or unlisted settings are rejected. Default: any. */
   readonly settingRanges?: SettingRanges;
   /**
-   * True if the claim covers a topology with these settings, which are within their ranges. Otherwise the reason for which
-   * the plan is refused, such as `a quorum of 4 exceeds the 3 replicas`. Default: true.
+   * Returns true if the claim covers this topology and these settings, which are already within range. Otherwise
+   * returns the reason to reject the plan, such as `a quorum of 4 exceeds the 3 replicas`. Default: true.
    */
   supports?(this: void, cluster: Cluster): true | string;
-  /** Draws about `count` operations for the fault phase, and the final ones. */
+  /** Generates about `count` operations for the fault phase, plus the final operations. */
   drawOperations(
     this: void,
     random: Random,
@@ -193,7 +193,7 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
 }
 
 /**
- * Executes plans. Planning, seeds, cases, shrinking, pages and reporters work with any runner.
+ * Executes plans. Planning, seeds, cases, shrinking, reports and reporters work with any runner.
  *
  * @experimental
  */
@@ -201,30 +201,30 @@ export interface Runner {
   /** Recorded in plans. */
   readonly name?: string;
   /**
-   * `exact`: a plan always gives the same run. `repeat`: runs of one plan differ, so each is saved when it happens, runs
-   * don't overlap, and replay and shrinking make several attempts.
+   * `exact`: a plan always produces the same run. `repeat`: runs of the same plan can differ, so each is saved as it
+   * happens, runs don't overlap, and replay and shrinking make several attempts.
    */
   readonly replay: 'exact' | 'repeat';
-  /** The ways in which it differs from a plain runner, for which all are false. */
+  /** The runner's capabilities. Each defaults to false. */
   readonly capabilities?: Partial<Capabilities>;
-  /** Additions to the messages about a replay that differs from its case. */
+  /** Extra advice to print when a replay differs from its case. */
   readonly advice?: {
     /** A sentence about the inputs that a case does not record. Without it, a difference is an internal error. */
     readonly divergence?: string;
     /** How to select the engine that a case names. */
     readonly engine?: string;
   };
-  /** True if it can inject this kind of fault, otherwise the reason why not. Plans have only supported kinds. */
+  /** Returns true if the runner can inject this fault kind, or else the reason. Plans use only supported kinds. */
   supports(kind: FaultKind): true | string;
   /**
-   * Executes the plan's operations and faults. The history must have the entries `start-KIND` and `stop-KIND` of the
-   * process `nemesis` for each fault, with the value `{ fault: id }`; a fault without them counts as skipped.
+   * Executes the plan's operations and faults. For each fault, record `start-KIND` and `stop-KIND` entries with the
+   * process `nemesis` and the value `{ fault: id }`. A fault without these entries counts as skipped.
    */
   run(plan: Plan, context: RunContext): RunOutput | Promise<RunOutput>;
   /**
-   * Throws if the system does not work even with this plan, which has no faults. Commands call it before the first seed.
+   * A smoke test, called before the first seed. Throws if the system fails even on this fault-free plan.
    *
-   * @param drawFirst draws the plan that the command will run first, if it knows that
+   * @param drawFirst generates the plan that the command will run first, if known
    */
   tryOut?(plan: Plan, context: RunContext, drawFirst?: () => Plan): void;
 }
@@ -236,6 +236,6 @@ export interface Runner {
  */
 export interface RunContext extends RunOptions {
   readonly system: System;
-  /** For `tryOut`: the time of `Date.now()` after which it should start no further run. */
+  /** For `tryOut`: don't start another run once `Date.now()` passes this value. */
   readonly deadline?: number;
 }

@@ -12,7 +12,7 @@ import type { TestOrigin } from './test.ts';
 import { variantName } from './test-names.ts';
 
 const FORMAT = 'capcheck-baseline/2';
-/** It lists each difference as an entry of `accept`. */
+/** The old format lists each difference as an `accept` entry. */
 const OLD_FORMAT = 'capcheck-baseline/1';
 
 interface StoredFinding {
@@ -75,7 +75,7 @@ function parseFinding(field: string, stored: StoredFinding): readonly KnownDiffe
   });
 }
 
-/** Each difference is one line, so that a review shows which have come and gone. */
+/** Writes one difference per line, so that a diff shows which were added and removed. */
 export function writeBaseline({ file, entries, columns = {} }: Baseline): void {
   const findings = [...byFinding(entries)].map(([finding, own]) =>
     block('{}', [

@@ -126,7 +126,7 @@ export function defineTest<
     ClientCalls<Calls, Client, Library>,
     Setup
   >;
-  // A function that returns nothing must be refused, and not count as a test without guarantees.
+  // Reject a function that returns nothing, rather than treating it as an empty list of guarantees.
   const list = typeof guarantees === 'function' ? (guarantees(factories) ?? null) : guarantees;
   const test = {
     format: 'capcheck-test/1',
@@ -262,7 +262,7 @@ function checkFaults(definition: TestContent): void {
     throw new TypeError(`cannot inject ${lacking}: ${NOT_DEFINED}.`);
 }
 
-/** Experiments replace clients and faults, and no invariant could follow data that is restored all the time. */
+/** Experiments replace clients and faults, and invariants can't track data that is constantly restored. */
 function checkAtomicOptions(definition: TestContent): void {
   const given = Object.keys(definition).find((option) => !ATOMIC_OPTIONS.includes(option));
   if (given !== undefined)

@@ -20,7 +20,7 @@ export type TestBasics = Required<
 > &
   Pick<System, 'expectedVerdict' | 'hasUpgrade' | 'faults' | 'faultLimits'>;
 
-/** The operations of a run, unless its test or a costly boot decides. */
+/** The default number of operations per run, unless the test sets it or a slow boot changes it. */
 export const TEST_OPERATIONS = 120;
 const NO_GUARANTEES =
   'results are not checked, because the test has no "guarantees"; add some, or pass an empty list to check only recovery';
@@ -72,8 +72,8 @@ export function buildTestTopology(test: Test): Topology {
 }
 
 /**
- * The guarantees of a workload and those of the test itself. A test passes only if it has exercised each of its own, and the
- * workload's first, which is its main one.
+ * Combines the workload's guarantees with the test's own. To pass, a test must exercise all of its own guarantees, and
+ * the workload's first (main) guarantee.
  */
 function guaranteesOf(workload: Workload, own: readonly Guarantee[]): readonly Guarantee[] {
   if (own.length === 0) return workload.guarantees;

@@ -12,43 +12,44 @@ import type { LibraryNode } from '../nodes/node-definition.ts';
 import type { Secrets } from '../secrets/secrets.ts';
 import type { ClientCalls, TestGuarantee } from './call-types.ts';
 
-/** The argument of a test's `client`. */
+/** The context passed to a test's `client`. */
 export interface ClientContext<Role extends string = string, Setup = unknown> {
   /**
-   * The host name of a random node of a role, as a load balancer would choose it. The node may be down or unreachable.
-   * Simulated clients avoid a node for a while after it has failed them; live runs prefer the nodes with the fewest operations in progress.
+   * Returns the host name of a random node in the role, like a load balancer. The node may be down or unreachable.
+   * Simulated clients briefly avoid a node after a failure. Live clients prefer the nodes with the fewest operations in
+   * progress.
    *
    * @throws UnknownNameError for an unknown role, which also ends the test
    */
   readonly pick: (role: Role) => string;
   /**
-   * The node of a role to which this client is assigned; clients are spread evenly. In live runs, its operations are
-   * then recorded with that node, so a client that is redirected should use `hosts`.
+   * Returns the host name of this client's assigned node in the role. Clients are spread evenly. Live runs attribute
+   * the client's operations to that node, so use `hosts` instead if the client may be redirected.
    */
   readonly home: (role: Role) => string;
   /** The host names of all nodes of a role. */
   readonly hosts: (role: Role) => readonly string[];
-  /** The number of this client, from 0. */
+  /** This client's zero-based index. */
   readonly index: number;
-  /** A copy of the result of the test's `setup`; undefined without one. */
+  /** A copy of the value returned by the test's `setup`, or undefined if the test has no `setup`. */
   readonly setup: Setup;
 }
 
-/** The argument of a test's `setup`. */
+/** The context passed to a test's `setup`. */
 export interface SetupContext<Role extends string = string> extends Pick<ClientContext<Role>, 'pick' | 'hosts'> {
   /** The number of clients in this run. */
   readonly clients: number;
 }
 
 /**
- * One function for each operation of a workload, by the operation's name in camel case. A client that also has `close`
- * is closed and created again after a timeout or an error, except for a `Refused` without a cause.
+ * One function per workload operation, named in camel case. If the client also defines `close`, it is closed and
+ * recreated after a timeout or any error other than a `Refused` without a cause.
  */
 export type ClientFunctions<Calls> = keyof Calls extends never
   ? UntypedFunctions
   : Expanded<TypedFunctions<Calls> & { close?(): unknown }>;
 
-/** The same type, but messages of the compiler list its fields. */
+/** Expands a type so that compiler errors list its fields. */
 type Expanded<Type> = Type extends unknown ? { [Name in keyof Type]: Type[Name] } : never;
 
 /** Parameters of methods are bivariant, so each function may declare the type of its argument. */
@@ -71,33 +72,36 @@ export interface TestDefinition<
   Client = ClientFunctions<Calls>,
   Library = unknown,
 > {
-  /** Appears in results and names of case files. Default: the file's name. */
+  /** The name used in results and case file names. Default: the test file's name. */
   readonly name?: string;
-  /** One line about this test, for a file that exports several. */
+  /** A one-line description, useful when a file exports several tests. */
   readonly description?: string;
-  /** The verdict that the documentation of the system implies. With the opposite one, no command exits with 0. */
+  /** The verdict that the system's documentation implies. The opposite verdict causes a non-zero exit code. */
   readonly expect?: ExpectedVerdict;
-  /** The servers by role. A role with one node is also its host name; several are numbered: `api1`, `api2`. */
+  /** The servers, by role. A single node's host name is its role. Multiple nodes are numbered: `api1`, `api2`. */
   readonly nodes: Readonly<Record<Role, LibraryNode<Library>>>;
-  /** A workload such as `workloads.payments()`, or the name of one in the catalogue. Programs have Maelstrom's messages for a name. */
+  /**
+   * A workload such as `workloads.payments()`, or the name of a built-in workload. Given a name, Maelstrom programs
+   * receive Maelstrom's standard messages.
+   */
   readonly workload: Workload<Calls> | string;
   /**
-   * Creates accounts, logs in or loads fixtures. Called once in each run, when the services are ready and before any
-   * operation or fault. Its result must be JSON data; clients get it as `setup`. An error, or a minute without a result,
-   * ends the test.
+   * Use this to create accounts, log in or load fixtures. Called once per run, after the services are ready and before
+   * any operation or fault. The result must be JSON data, and is passed to clients as `setup`. The test stops if this
+   * throws or takes more than a minute.
    */
   setup?(context: SetupContext<NoInfer<Role>>): Setup | Promise<Setup>;
   /**
-   * Creates the functions that perform the workload's operations. Called once for each client. A function's
-   * result must be JSON data; a write may return nothing. If it throws `Refused`, the operation definitely had no
-   * effect. After any other error, or the timeout, its outcome is unknown. Required, except for programs and a `library()`.
+   * Creates the functions that perform the workload's operations. Called once per client. Each function must return
+   * JSON data, though a write may return nothing. Throw `Refused` if the operation definitely had no effect. Any other
+   * error, or a timeout, leaves the outcome unknown. Required except with Maelstrom programs or a `library()`.
    */
   client?(context: ClientContext<NoInfer<Role>, NoInfer<Setup>>): Client | Promise<Client>;
-  /** For programs, instead of `client`: the request of each of the workload's operations, and the result in its reply. */
+  /** Replaces `client` for Maelstrom programs: how to build each operation's request and read its reply. */
   readonly messages?: Readonly<Record<string, OperationMessages>>;
   /**
-   * Whether each client function has no effect but one request. If so, one that cannot connect and has written nothing
-   * to any socket is recorded as `fail`. Default: not known, so a verdict that depends on it is `unknown`.
+   * Set this if each client function sends one request and has no other effect. An operation that fails to connect
+   * before writing to any socket is then recorded as `fail`. By default, a verdict that depends on this is `unknown`.
    */
   readonly singleRequests?: boolean;
   /**
@@ -114,47 +118,54 @@ export interface TestDefinition<
         factories: GuaranteeFactories<NoInfer<Role>, NoInfer<ClientCalls<Calls, Client, Library>>, NoInfer<Setup>>,
       ) => readonly Guarantee[]);
   /**
-   * The faults to inject, as for `--faults`: one preset, or kinds, partition shapes and aliases. Default: crash,
-   * power-loss, pause, partition, reset, lost-reply, delay, broken-reply and, if some node can have them, shutdown,
-   * terminated-session, rolling-upgrade and (simulated) lost-call and stalled-call. Results name the kinds that did not occur.
-   * The list may also have results of `defineFault`, and the names of faults that the test's stores define.
+   * The faults to inject, as in `--faults`: either one preset, or any fault kinds, partition shapes and aliases. You
+   * can also include `defineFault` results, and names of faults that the test's stores define. Default: crash,
+   * power-loss, pause, partition, reset, lost-reply, delay and broken-reply, plus, where a node supports them,
+   * shutdown, terminated-session, rolling-upgrade and (in the simulation) lost-call and stalled-call. Results list any
+   * kinds that did not occur.
    */
   readonly faults?: readonly (FaultName | 'compaction' | 'defragmentation' | 'peer-removal' | DefinedFault)[];
-  /** The limits of random faults, such as `{ powerLossHosts: 1 }`. */
+  /** Limits on random faults, such as `{ powerLossHosts: 1 }`. */
   readonly faultLimits?: TestFaultLimits;
-  /** The roles that faults may hit, except those of the network and of a store's sessions. Default: all but stores and fakes. */
+  /** The roles that faults may hit. Network and store-session faults ignore it. Default: all but stores and fakes. */
   readonly targets?: readonly NoInfer<Role>[];
-  /** Number of clients. Each performs one operation at a time. Default: 2 to 30, by the seed; 4 in live runs; for programs, two for each node. */
+  /**
+   * The number of clients, each performing one operation at a time. Default: 2 to 30 depending on the seed, 4 in live
+   * runs, or two per node for Maelstrom programs.
+   */
   readonly clients?: number;
-  /** Number of operations in a simulated run, without the final ones. Default: 120; for programs, see `rate`. */
+  /** Operations per simulated run, excluding final ones. Default: 120. For Maelstrom programs, see `rate`. */
   readonly operations?: number;
-  /** Duration of the operations and faults. Default: 15,000, or more for slow starts; 60,000 for programs; 45,000 or more in live runs. */
+  /**
+   * How long each run performs operations and injects faults. Default: 15,000 (more if nodes start slowly), 60,000 for
+   * Maelstrom programs, and at least 45,000 in live runs.
+   */
   readonly timeLimitMillis?: number;
   /**
-   * Makes faults take turns, each for this long; the pause after it is half as long. Choose twice the time of an
-   * election. Default: 2,000 in live runs; 5,000 in the simulation of a cluster; otherwise simulated faults vary and overlap.
+   * Injects faults in turn, each lasting this long and followed by a pause half as long. Use twice the election time.
+   * Default: 2,000 in live runs and 5,000 for simulated clusters. Other simulated faults vary in length and overlap.
    */
   readonly faultMillis?: number;
   /**
-   * The promises of the simulated disks at a power loss; see docs/reference/disk.md. `posix`, the default, keeps only what
-   * was synced. With `ordered`, as on ext4, the sync of a new file also saves its name. With `safe-append`, appends
-   * also leave no zeros, which ext4 does not promise.
+   * What simulated disks preserve after a power loss (see docs/reference/disk.md). `posix` (default) guarantees only
+   * synced data. With `ordered`, syncing a new file also persists its name, as on ext4. `safe-append` additionally
+   * ensures that appends never leave zeros, which ext4 does not promise.
    */
   readonly fileSystem?: FileSystemName;
-  /** Time after which a client gives up on an operation. Default: 2,000. Programs have Maelstrom's timeouts. */
+  /** How long a client waits for an operation. Default: 2,000. Maelstrom programs use Maelstrom's timeouts. */
   readonly timeoutMillis?: number;
-  /** Timeout for each host to become ready, and for the hooks of its start. Default: 120,000; 60,000 for a simulated `node()`. */
+  /** Timeout for each host to become ready, and for startup hooks. Default: 120,000 (simulated `node()`: 60,000). */
   readonly startTimeoutMillis?: number;
   /** Time between the last fault and the final operations, to reconnect and finish queued work. Default: 10,000. */
   readonly recoveryMillis?: number;
-  /** Further secrets to redact in all results, or false to show even those with common names. */
+  /** Extra secrets to redact from all results, or `false` to turn off redaction entirely. */
   readonly secrets?: Secrets | false;
   readonly live?: LiveSettings<NoInfer<Role>>;
-  /** The settings that only programs use. */
+  /** Settings that apply only to Maelstrom programs. */
   readonly maelstrom?: MaelstromSettings;
 }
 
-/** The functions `invariant` and `linearizableModel`, with the types of one test. */
+/** `invariant` and `linearizableModel`, typed for a specific test. */
 export interface GuaranteeFactories<Role extends string, Calls, Setup> {
   readonly invariant: (
     name: string,
@@ -165,36 +176,36 @@ export interface GuaranteeFactories<Role extends string, Calls, Setup> {
 }
 
 /**
- * An operation of a program that is one request.
+ * Maps an operation to a single request to a Maelstrom program.
  *
  * @experimental
  */
 export interface OperationMessages {
-  /** The body of the request, from the value of the invocation. */
+  /** Builds the request body from the invocation's value. */
   request(value: unknown): { readonly type: string; readonly [field: string]: unknown };
-  /** The value of the completion, from the reply of type `<type>_ok`. Default: the value of the invocation. */
+  /** Extracts the result from the `<type>_ok` reply. Default: the invocation's value. */
   result?(reply: Readonly<Record<string, unknown>>, value: unknown): unknown;
 }
 
 /**
- * The flags of `maelstrom test` that a test of programs can set, in camel case and with Maelstrom's units.
+ * The `maelstrom test` flags that a test can set, in camel case and in Maelstrom's units.
  *
  * @experimental
  */
 export interface MaelstromSettings {
-  /** Operations per second, of all clients together. Default: 5. */
+  /** Operations per second across all clients. Default: 5. */
   readonly rate?: number;
   /** Mean latency between nodes, in milliseconds. Default: 0. */
   readonly latency?: number;
-  /** Default: `constant`. */
+  /** The latency distribution. Default: `constant`. */
   readonly latencyDist?: 'constant' | 'uniform' | 'exponential';
-  /** Mean seconds for which a fault lasts, and between two faults of one kind. Default: 10, at most half of the time limit. */
+  /** Mean fault duration and gap between faults of a kind, in seconds. Default: 10, at most half the time limit. */
   readonly nemesisInterval?: number;
-  /** Maximum milliseconds for which a request waits, to reach its node together with other input. Default: 20. */
+  /** How many milliseconds a request may be delayed so that it arrives together with other input. Default: 20. */
   readonly burst?: number;
-  /** Default: the first that can run the program here. */
+  /** How to run the program. Default: the first engine that can run it on this machine. */
   readonly engine?: 'wasi' | 'supervisor' | 'real-time';
-  /** For `broadcast`: the neighbors that are suggested to each node. */
+  /** For `broadcast`: the neighbours suggested to each node. */
   readonly topology?: 'grid' | 'line' | 'total' | 'tree' | 'tree2' | 'tree3' | 'tree4';
   /** For transactions: the isolation levels to check. */
   readonly consistencyModels?: readonly IsolationLevel[];
@@ -207,20 +218,20 @@ export interface MaelstromSettings {
 
 /** The settings that only `capcheck live` uses. */
 export interface LiveSettings<Role extends string = string> {
-  /** Replaces the test's `timeLimitMillis`. Default: 45,000, or as long as the scenario or one fault of each kind takes. */
+  /** Overrides the test's `timeLimitMillis`. Default: 45,000, or enough for the scenario or one fault of each kind. */
   readonly timeLimitMillis?: number;
   /** Replaces the test's `faultMillis`. */
   readonly faultMillis?: number;
-  /** Mean pause of a client between two operations; 0 for none. Default: 20. */
+  /** The mean pause between a client's operations, or 0 for no pause. Default: 20. */
   readonly paceMillis?: number;
   /**
    * The links that partitions cut, as `[caller, callee]`, such as `['clients', 'api']`. Other network faults then hit
    * only the callees. Default: all links.
    */
   readonly links?: readonly (readonly [from: Role | 'clients', to: Role])[];
-  /** Connects hosts by loopback proxies. Default: in a test of atomicity, or if network namespaces are not available. */
+  /** Connects hosts through loopback proxies. On by default in atomicity tests, or without network namespaces. */
   readonly proxies?: boolean;
-  /** Runs the servers on other machines, one for each host name. The clients stay here. See docs/reference/machines.md. */
+  /** Runs servers on remote machines, keyed by host name. Clients run locally. See docs/reference/machines.md. */
   readonly machines?: Readonly<Record<string, MachineSettings>>;
 }
 
@@ -232,6 +243,6 @@ export interface LiveSettings<Role extends string = string> {
 export interface MachineSettings {
   /** One of the machine's own IPv4 addresses, which the clients and the other machines can reach. */
   readonly address: string;
-  /** A command prefix that runs a program there as root and passes input to it, such as `['ssh', 'root@10.0.0.1']`. */
+  /** A command prefix that runs programs on the machine as root and forwards stdin: `['ssh', 'root@10.0.0.1']`. */
   readonly via: readonly string[];
 }

@@ -12,7 +12,7 @@ export interface TestContent extends Omit<TestDefinition, 'nodes' | 'guarantees'
   readonly faults?: readonly (string | DefinedFault)[];
 }
 
-/** Changes of a test by flags. Plain data. */
+/** Changes that flags make to a test. Plain data. */
 export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'paceMillis' | 'proxies'> {
   /** A number, or a number for each node such as `2n`. */
   readonly clients?: string;
@@ -38,11 +38,11 @@ type Defaulted = 'name' | 'guarantees' | 'faults' | 'targets' | 'clients' | 'tim
 
 /** A definition with the defaults that don't depend on the runner. */
 export interface Test extends Omit<TestContent, Defaulted>, Required<Pick<TestContent, Defaulted>>, TestOrigin {
-  /** Whether the test or a flag gives `clients`. */
+  /** Whether the test or a flag sets `clients`. */
   readonly hasFixedClients: boolean;
-  /** Whether the test gives `guarantees`, even as an empty list. */
+  /** Whether the test sets `guarantees`, even to an empty list. */
   readonly statesGuarantees: boolean;
-  /** Whether the test gives `faults`. */
+  /** Whether the test sets `faults`. */
   readonly statesFaults: boolean;
 }
 
@@ -67,7 +67,7 @@ export function roleOf(test: Pick<Test, 'nodes'>, host: string): string {
   return Object.keys(test.nodes).find((role) => hostsOf(test, role).includes(host))!;
 }
 
-/** The host of each alias, which is in lower case. */
+/** Maps each lower-case alias to its host. */
 export function aliasesOf(test: Pick<Test, 'nodes'>): ReadonlyMap<string, string> {
   return new Map(
     Object.entries(test.nodes).flatMap(([role, { aliases = [] }]) =>

@@ -9,7 +9,7 @@ const KEPT_CHARACTERS = 2 ** 21;
 export const PANIC: RegExp = /^(?:panic: |fatal error: |SIG[A-Z]+: |thread '.*panicked at)/;
 /** The middle of a long stack trace or of a printed object, which would push the error out of the last lines. */
 const LONG_INDENTATION = /((?:\n[ \t].*){5})(?:\n[ \t].*){2,}((?:\n[ \t].*){4})/g;
-/** A shell reports the death by a signal as 128 plus the signal's number. These numbers are the same on every Unix. */
+/** Shells report death by signal as 128 plus the signal number. These numbers are the same on every Unix. */
 const SIGNALS: Readonly<Record<number, string>> = {
   132: 'SIGILL',
   134: 'SIGABRT',
@@ -20,22 +20,22 @@ const SIGNALS: Readonly<Record<number, string>> = {
   143: 'SIGTERM',
 };
 
-/** The value of the observation `exit`: a process has ended by itself. */
+/** The value of an `exit` observation, recorded when a process exits on its own. */
 export interface Exit {
   readonly code: number;
-  /** The uncaught error that ended it. Only the simulation knows it. */
+  /** The uncaught error that ended the process. Available only in the simulation. */
   readonly error?: string;
-  /** Otherwise, if the code is not 0: the last line of its standard error that mentions an error. */
+  /** For a non-zero exit without `error`: the last line on standard error that mentions an error. */
   readonly stderr?: string;
-  /** Its last lines on both streams. */
+  /** The last lines of standard output and standard error. */
   readonly output?: readonly string[];
-  /** Set if its host had never been ready. */
+  /** Set if the host had not become ready yet. */
   readonly starting?: true;
-  /** Set if it had got SIGTERM, but did not end in an orderly way. */
+  /** Set if the process received SIGTERM but did not shut down cleanly. */
   readonly terminated?: true;
 }
 
-/** Whether a process that got SIGTERM has reported success, or has left the signal to its default action. */
+/** Whether an exit after SIGTERM was clean: either code 0, or the signal's default action. */
 export function isOrderly(code: number): boolean {
   return code === 0 || SIGNALS[code] === 'SIGTERM';
 }
@@ -68,7 +68,7 @@ export function quotedLine(line: string): string {
   return printable(clipped(line, MAX_QUOTED_LENGTH).replace(/^\t/, '    '));
 }
 
-/** Such as `code 1` or `code 139 (SIGSEGV)`. */
+/** Formats an exit code, for example `code 1` or `code 139 (SIGSEGV)`. */
 export function describeCode(code: number): string {
   return `code ${code}${code in SIGNALS ? ` (${SIGNALS[code]})` : ''}`;
 }
@@ -78,7 +78,7 @@ export function oneLine(message: string): string {
   return clipped(message.replaceAll(/\s+/g, ' ').trim(), MAX_LENGTH);
 }
 
-/** The last line of some output that mentions an error. What follows an error is indented or in parentheses. */
+/** The last line that mentions an error. Indented and parenthesized lines are skipped, since they are details. */
 function errorLineOf(output: string): string | undefined {
   const line = output.split('\n').findLast((each) => /^[^\s(]/.test(each) && /error|exception|fatal|panic/i.test(each));
   return line && oneLine(line);

@@ -59,12 +59,12 @@ export class LastOutput {
     this.lines.push({ node, text, stream, micros, operation: -1 });
   }
 
-  /** Gives negative times to the lines so far, when the clients start. */
+  /** Called when the clients start. Shifts all earlier lines to negative times. */
   endStartUp(elapsedMicros = 0): void {
     this.lines = this.lines.map((line) => ({ ...line, micros: Math.min(-1, line.micros - elapsedMicros) }));
   }
 
-  /** The end of a progress line, with the latest line of a host; empty if it has written none. */
+  /** A host's latest line of output, as a suffix for a progress message. Empty if it has written nothing. */
   latestOf(host: string): string {
     const line = this.lines.findLast(({ node }) => node === host);
     return line === undefined

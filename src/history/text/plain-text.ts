@@ -4,12 +4,12 @@ export const CLOCKS_BEGIN_MICROS = 1_000_000_000;
 const LONG_MILLIS = 120_000;
 const MICROS_PER_HOUR = 3600 * MICROS_PER_SECOND;
 
-/** Such as `12,345`. */
+/** Formats a count: `12,345`. */
 export function countText(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** Such as `1 run`, `2 crashes` or `3 entries`. */
+/** Formats a count with its noun: `1 run`, `2 crashes` or `3 entries`. */
 export function countOf(count: number, noun: string, plural: string = pluralOf(noun)): string {
   return `${countText(count)} ${count === 1 ? noun : plural}`;
 }
@@ -19,12 +19,12 @@ function pluralOf(noun: string): string {
   return /[^aeiou]y$/.test(noun) ? `${noun.slice(0, -1)}ies` : `${noun}s`;
 }
 
-/** Such as `3 of 40 runs`. */
+/** Formats part of a total: `3 of 40 runs`. */
 export function partOf(part: number, whole: number, noun: string): string {
   return `${countText(part)} of ${countOf(whole, noun)}`;
 }
 
-/** Such as `12.3 %`. Never rounds to 0 or 100 %; `–` if `whole` is 0. */
+/** Formats a percentage: `12.3 %`. Never rounds to 0 or 100 %. Returns `–` if `whole` is 0. */
 export function shareText(part: number, whole: number): string {
   if (whole === 0) return '–';
   const percent = (100 * part) / whole;
@@ -33,7 +33,7 @@ export function shareText(part: number, whole: number): string {
   return `${percent === 0 || percent === 100 ? percent : percent.toFixed(1)} %`;
 }
 
-/** Such as `850 µs`, `12.5 ms`, `3.20 s` or `9.5 h`. */
+/** Formats a duration: `850 µs`, `12.5 ms`, `3.20 s` or `9.5 h`. */
 export function durationText(micros: number): string {
   if (Math.abs(micros) < MICROS_PER_MILLI) return `${micros} µs`;
   if (Math.abs(micros) < MICROS_PER_SECOND) return `${trimmed(micros / MICROS_PER_MILLI, 1)} ms`;
@@ -76,13 +76,13 @@ export function asSentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`;
 }
 
-/** Such as `a`, `a and b` or `a, b and c`. */
+/** Formats a list: `a`, `a and b` or `a, b and c`. */
 export function listText(items: readonly string[]): string {
   if (items.length < 2) return items.join('');
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`;
 }
 
-/** A text of at most `max` characters. An ellipsis marks a cut. */
+/** Truncates text to at most `max` characters, marking the cut with an ellipsis. */
 export function clipped(text: string, max: number): string {
   const characters = Array.from(text.slice(0, 2 * max + 2));
   return characters.length <= max ? text : `${characters.slice(0, max - 1).join('')}…`;
@@ -116,7 +116,7 @@ export function countedWords(count: number, name: string): string {
 /** Control characters, direction marks and lone surrogates, which are invisible or make values look different. */
 const UNPRINTABLE = /(?![\t\n])[\p{Cc}\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]|\p{Surrogate}/gu;
 
-/** Replaces such characters by escapes. */
+/** Replaces unprintable characters with escapes. */
 export function printable(text: string): string {
   return text.replace(
     UNPRINTABLE,

@@ -5,7 +5,7 @@ import { formatParts, type Part } from './part.ts';
 
 /** A statement about a history, as data. Build it with {@link sentence}. */
 export interface Sentence {
-  /** Fixed text and the facts that it cites, in order. Programs and pages read these. */
+  /** The fixed text and cited facts, in order. Used by programs and HTML reports. */
   readonly parts: readonly Part[];
   /** The parts as plain text, for humans. Its wording is not stable, so never parse it. */
   readonly message: string;
@@ -79,7 +79,7 @@ export interface Cite {
 type Entry = Pick<Operation, 'index' | 'process'>;
 
 /**
- * Typed facts for a {@link sentence}. The console, pages and JSON each format them in their own way.
+ * Typed facts for a {@link sentence}. The console, HTML reports and JSON each format them in their own way.
  *
  * @example
  * ```ts

@@ -2,12 +2,12 @@ import { EFFECT_MARK } from '../../history/effects.ts';
 import { jsonOf } from '../../support/json-data.ts';
 
 /**
- * Records in the history that something happened, such as a charge or a sent mail. Invariants read it with
- * `effects(name)`. It prints the line `capcheck:effect NAME JSON`, which a program in any language can do instead.
+ * Records a side effect in the history, such as a charge or a sent email. Invariants read it with `effects(name)`. This
+ * just prints the line `capcheck:effect NAME JSON`, so programs in other languages can do the same.
  *
- * @param name without white space
- * @param value JSON data
- * @throws TypeError for an invalid name; Error for a value that is not JSON data
+ * @param name must not contain whitespace
+ * @param value JSON data. Default: null.
+ * @throws TypeError if the name is invalid, or Error if the value is not JSON data
  *
  * @example
  * ```ts

@@ -28,9 +28,9 @@ export interface Isolation {
   readonly diskMebibytes: number;
   /** An absolute path without links. The host sees its real files, and keeps its changes to itself. */
   readonly folder: string;
-  /** The entries of the real temporary folders that the host's own show too. */
+  /** Entries of the real temporary folders that are also visible in the host's temporary folders. */
   readonly visible: readonly string[];
-  /** Further folders like `folder`. */
+  /** Additional folders that are treated like `folder`. */
   readonly stateFolders: readonly string[];
 }
 
@@ -75,7 +75,7 @@ export class Session {
     });
   }
 
-  /** Call it before anything else. Returns the path at which this process finds the host's root folder. */
+  /** Call this first. Returns the path at which this process can access the host's root folder. */
   isolate({ name, address, diskMebibytes, folder, visible, stateFolders }: Isolation): string {
     const bytes = encodeStrings([name, folder, ...visible, ...stateFolders]);
     this.send({ type: 'isolate', values: [address, diskMebibytes, visible.length], bytes });

@@ -45,7 +45,7 @@ export class TcpStack implements EndpointOwner {
   /** Whether this boot has tried to connect to another host. */
   hasConnected = false;
   onSend: ((to: string, packet: Packet) => void) | undefined = undefined;
-  /** The layer of calls for a connection from a host, if it is to have one. */
+  /** Returns the call layer's tap for a connection from a host, if the connection should have one. */
   tapFor: (peer: string) => Tap | undefined = () => undefined;
   readonly address: string;
   readonly listeners: PortTable<Listener>;
@@ -61,7 +61,7 @@ export class TcpStack implements EndpointOwner {
   /** The names that this host has failed to resolve. */
   readonly unresolved: Set<string> = new Set();
   #program: Program | undefined = undefined;
-  /** Each delivers a packet that waits for the first listener. */
+  /** Pending packet deliveries, held until the host first listens. */
   #held: (() => void)[] | undefined = undefined;
   #connects = 0;
   #isPowered = true;
@@ -196,7 +196,7 @@ export class TcpStack implements EndpointOwner {
     const substitute = this.#node.role === 'client' ? this.#simulation.substitutes.get(found ?? '') : undefined;
     const host = substitute ?? named;
     const peer = substitute ?? found;
-    // TLS is left out, so a fake's one server gets both kinds of requests.
+    // TLS is not simulated, so a fake's single server receives both HTTP and HTTPS requests.
     const port = wanted === HTTPS_PORT && this.isFake(peer ?? '') ? HTTP_PORT : wanted;
     const route = this.route(
       { address: bound?.address ?? ANY_IPV4, port: bound?.port || this.listeners.allocate() },

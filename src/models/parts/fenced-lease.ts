@@ -27,7 +27,7 @@ interface LeaseRenewal extends Message<'lease-renewal', VoterReply> {
 /** The holder is idle, and serves nothing before its next renewal. Nobody needs to replace it meanwhile. */
 interface LeaseQuiesce extends Message<'lease-quiesce'> {
   readonly token: number;
-  /** That of the last renewal. */
+  /** The round of the last renewal. */
   readonly round: number;
   /** The time of the holder's next timer, if it has one. */
   readonly until: number | null;
@@ -101,7 +101,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     return this.#until;
   }
 
-  /** Must be called for each request, also if this server cannot serve it: the holder may have failed while idle. */
+  /** Call this for every request, even one that this server can't serve: the holder may have failed while idle. */
   wake(): void {
     this.#quiescence.wake();
     this.#unanswered = 0;

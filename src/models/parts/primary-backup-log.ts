@@ -195,7 +195,7 @@ interface Pair {
 /** A server's role as primary, under one fencing token. */
 class Primary {
   readonly token: number;
-  /** Whether it ever had a standby. Only then does it certainly have every acknowledged record. */
+  /** Whether this primary ever had a standby. Only then is it sure to have every acknowledged record. */
   isOpen = false;
   readonly #log: PrimaryBackupLog;
   readonly #kept: StoredValue | undefined;
@@ -204,7 +204,7 @@ class Primary {
   /** Lengths of the durable logs here and at the standby. */
   #synced = 0;
   #replicated = 0;
-  /** Where the next records for the standby begin. What it has before them may not be on its disk yet. */
+  /** The position to send from next. The standby may not have synced the earlier records yet. */
   #sendFrom = 0;
   #isSyncing = false;
   /** Whether the voters have stored the current standby. Until then, its acknowledgements do not count. */

@@ -70,10 +70,7 @@ interface AnyDefinition extends Omit<FaultDefinition<BuiltInFault['kind'], Fault
   begin(simulation: Simulation, fault: Fault): Effect;
 }
 
-/**
- * All kinds of faults. Add new ones at the end: a swarm draws in this order, so a new order would change the plans of
- * existing seeds.
- */
+/** All fault kinds. Add new ones at the end: swarms choose in this order, so reordering changes existing plans. */
 export const FAULTS: readonly AnyDefinition[] = [
   partition.PARTITION,
   process.CRASH,

@@ -25,11 +25,11 @@ export interface CustomFaultDefinition {
   /** `custom-` and a noun, such as `custom-cache-flush`. Reports call the fault by that noun. */
   readonly kind: CustomKind;
   /**
-   * Set if the targets are down or paused from the beginning of the fault to its end. Availability checks then expect no
-   * answers from them, and pages draw the gap.
+   * Set this if the targets are down or paused for the whole fault. Availability checks then expect no answers from
+   * them, and reports show the gap.
    */
   readonly serverState?: 'down' | 'paused';
-  /** Draws integer parameters. Shrinking moves them towards 0, and removes targets. */
+  /** Generates random integer parameters. Shrinking moves them towards 0, and removes targets. */
   drawAmounts?(random: Random): CustomFault['amounts'];
   /**
    * Begins the fault on one target. `node.program` is undefined while the node is down.
@@ -71,7 +71,7 @@ export function isCustomKind(kind: string): kind is CustomKind {
 /** The properties of a fault that don't depend on the code of a system. */
 export type FaultFacts = Omit<FaultDefinition<string, FaultFields>, 'draw' | 'begin' | 'effect' | 'end'>;
 
-/** Derives them from the name and the history alone, so that a page needs no definition. */
+/** Derives a custom fault's properties from its name and the history, so that reports don't need its definition. */
 export function factsOfCustom(kind: CustomKind): FaultFacts {
   const noun = nounOf(kind);
   return {

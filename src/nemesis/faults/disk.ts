@@ -146,7 +146,7 @@ function failSyncs(simulation: Simulation, node: Node, id: number, onlySync: num
     // A program that has ignored the error answers from its memory, until it must read its files again.
     const outage = new Outage(simulation, node, id);
     outage.begin();
-    // Two of three restarts are those of the machine. After the others, the program may build on data that the disk lacks.
+    // Two out of three restarts reboot the machine. After the rest, the program may rely on data that isn't on disk.
     if (simulation.kernel.random.below(3, mix(id, node.label), AFTERMATH) > 0) disk.files?.evictFailedPages();
     outage.end();
   };

@@ -21,7 +21,7 @@ const WRITE_WAIT_MICROS = 300_000;
 /** A strike ends after this time even if it causes no election. */
 const STRIKE_MICROS = [1_200_000, 2_400_000] as const;
 
-/** `perMillion` is the share of restarts that are power losses. The others are crashes. */
+/** `perMillion` is the fraction of restarts that are power losses. The rest are crashes. */
 const FIELDS = { targets: 'names', perMillion: 'perMillion' } as const;
 type PlannedChase = PlannedFault<'leader-chase', typeof FIELDS>;
 
@@ -54,7 +54,7 @@ class Chase implements Effect {
   readonly #fault: PlannedChase;
   readonly #random: Random;
   readonly #heals: (() => void)[] = [];
-  /** Incrementing it cancels all pending waits. */
+  /** Increment this to cancel all pending waits. */
   #step = 0;
   #isAiming = false;
   /** Servers may replicate several logs. Following only one of them makes the strikes add up. */
@@ -100,7 +100,7 @@ class Chase implements Effect {
   }
 
   #strike(leader: string): void {
-    // The restart comes first, while a slow disk of the last strike still has unsynced records.
+    // Restart first, while a disk slowed by the previous strike still has unsynced records.
     if (this.#random.percent(30)) this.#restartVoters();
     this.#endStrike();
     this.#delayVoters();

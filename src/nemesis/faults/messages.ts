@@ -16,7 +16,7 @@ const MESSAGE_FIELDS = { targets: 'names', perMillion: 'perMillion', micros: 'mi
 
 type Range = readonly [low: number, high: number];
 
-/** The fields of a message fault, which are drawn from these ranges. A range with equal ends fixes its field. */
+/** A message fault's fields, chosen at random from these ranges. If both ends are equal, the field is constant. */
 export function messageFields(share: Range, micros: Range): Pick<MessageFault<string>, 'fields' | 'fixed' | 'draw'> {
   return {
     fields: MESSAGE_FIELDS,
@@ -37,7 +37,7 @@ interface Disturbing<Kind extends string> extends Pick<
   MessageFault<Kind>,
   'kind' | 'nouns' | 'effect' | 'family' | 'frequency' | 'isForServices' | 'describe'
 > {
-  /** Ranges of the drawn share and time. */
+  /** The ranges from which the share and time are chosen. */
   readonly share: Range;
   readonly micros: Range;
   disturb(perMillion: number, micros: number): Omit<Disturbance, 'key' | 'from' | 'to'>;
@@ -197,7 +197,7 @@ export const MALFORMED_RESPONSE: MessageFault<'malformed-response'> = disturbing
   describe: ({ who }) => `Responses from ${who} are malformed and dropped.`,
 });
 
-/** For services. It belongs to no family, so a fault model has it only by name. */
+/** For services. It belongs to no family, so a fault model must list it by name. */
 export const LOST_REPLY: MessageFault<'lost-reply'> = disturbing({
   kind: 'lost-reply',
   nouns: ['burst of lost replies', 'bursts of lost replies'],

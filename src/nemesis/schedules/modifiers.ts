@@ -121,7 +121,7 @@ const PERMANENT: Modifier = {
   },
 };
 
-/** Each wraps those before it. */
+/** Each modifier wraps the ones before it. */
 export const MODIFIERS: readonly Modifier[] = [SWARM, SAME_TARGETS, ONE_REGION, IDLE, LONG_OUTAGE, PERMANENT];
 
 function withoutKinds(field: FaultField, isExcluded: (kind: FaultKind) => boolean): FaultField {
@@ -133,7 +133,7 @@ function withoutLostCopies(field: FaultField): FaultField {
   return withoutKinds(field, (kind) => kind === 'membership-change' || isDiskDamage(kind));
 }
 
-/** Spares all other servers. Any of those may be a primary, so no fault is aimed at the primaries. */
+/** Limits faults to `servers`. A spared server may be a primary, so no fault is aimed at the primaries. */
 function confine(field: FaultField, servers: readonly string[]): FaultField {
   return {
     ...field,
@@ -143,8 +143,8 @@ function confine(field: FaultField, servers: readonly string[]): FaultField {
 }
 
 /**
- * Extends a partition within a region to its links with other regions, through which its sides would still be connected.
- * The shape `replicas` is meant to leave them so.
+ * Extends a partition within a region to its links to other regions, which would otherwise still connect the two sides.
+ * The `replicas` shape deliberately leaves them connected.
  */
 function withoutUplinks(fault: Fault, inside: readonly string[], outside: readonly string[]): Fault {
   if (fault.kind !== 'partition' || fault.shape === 'replicas') return fault;

@@ -6,7 +6,7 @@ import type { TracedAnnotation, TracedMessage, TracedRun } from '../../simulatio
 import type { Point } from './linearization/linearization.ts';
 import type { FailureCase, CheckedHistory, SystemFacts } from './report-view.ts';
 
-/** The data of a case page. The page contains it, so that its script can draw everything again. */
+/** A run report's data. It is embedded in the HTML, so that the script can redraw everything. */
 export interface PageSubject {
   readonly checked: FailureCase | CheckedHistory;
   readonly system: SystemFacts | undefined;
@@ -193,7 +193,7 @@ function unpackTrace(columns: TraceColumns): TracedRun {
   return { messages, annotations: columns.annotations };
 }
 
-/** Numbers equal plain values equally, in the order of their first appearance. */
+/** Assigns the same number to equal plain values, in order of first appearance. */
 class Interner<T> {
   readonly items: T[] = [];
   readonly #numbers = new Map<unknown, number>();

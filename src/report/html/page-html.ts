@@ -15,7 +15,7 @@ export function documentText(title: string, children: ComponentChildren): string
   return renderDocument(pageAssets(), title, children);
 }
 
-/** The page of a failing run as HTML. If `isAlone`, it has no links to the report. */
+/** Renders a failure report as HTML. If `isAlone`, it has no links to the campaign's other pages. */
 export function casePage(
   failure: FailureCase,
   system: SystemFacts | undefined,
@@ -24,7 +24,7 @@ export function casePage(
   return htmlOf(caseContent(failure, system, options));
 }
 
-/** The page of any checked history as HTML. */
+/** Renders the report for any checked history as HTML. */
 export function historyPage(checked: CheckedHistory): string {
   return htmlOf(historyContent(checked));
 }

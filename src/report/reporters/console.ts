@@ -14,7 +14,7 @@ import { count, paintVerdict, withCap } from './text/words.ts';
 
 export interface ReporterOptions {
   readonly isVerbose?: boolean;
-  /** Their claims explain the numbers. */
+  /** The systems, whose claims are used to explain the numbers. */
   readonly systems?: readonly System[];
 }
 
@@ -34,7 +34,7 @@ export function reportOnConsole(
       known.find(({ name }) => name === system.system),
     ),
   );
-  // The notes of a single system follow the cause of its failure. Those of several stay under their names.
+  // With one system, notes follow the cause of its failure. With several, they stay under each system's name.
   const notes = systems.map(({ score }) => (isVerbose ? [] : notesOf(score)));
   const isSingle = systems.length === 1;
   const overview = systems.flatMap((system, i) => [...summarize(system, summary), ...(isSingle ? [] : notes[i]!)]);
@@ -67,7 +67,7 @@ function explainVacuous(systems: readonly SystemScore[]): readonly string[] {
     : [];
 }
 
-/** The page of a failure has been named already. */
+/** A failure report's path has already been printed, so it is not repeated here. */
 function describeLastRun({ lastRun, failures }: CampaignSummary): readonly string[] {
   if (lastRun === null) return [];
   const { page, directory } = lastRun;
@@ -123,7 +123,7 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
   return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : [])];
 }
 
-/** For each system, its variant's anomaly or else its most frequent failure with a page of its own; or all its causes. */
+/** For each system: its variant's anomaly, or else its most frequent failure with a report, or all its causes. */
 function describeExamples(
   { systems, failures, report }: CampaignSummary,
   known: readonly System[],

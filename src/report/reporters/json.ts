@@ -37,7 +37,7 @@ export interface RunDocument {
   readonly ended: StopReason;
   /** Whether the user ended it early. */
   readonly interrupted: boolean;
-  /** Why nothing is said to hold, such as an interruption or runs that ended in an error; otherwise null. */
+  /** Why no guarantee is reported as holding, such as an interruption or runs that errored. Otherwise null. */
   readonly incomplete: string | null;
   readonly expected: CampaignSummary['expected'];
   /** A sentence for each test whose verdict is the opposite of its `expect`. */

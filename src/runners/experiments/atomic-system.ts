@@ -6,7 +6,7 @@ import type { ServiceTest } from '../../definition/tests/test.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
 import { type RunCopy, runCopies } from './copies.ts';
 
-/** The system of an atomicity test. Its plans have neither operations nor faults, since a run derives its experiments. */
+/** Builds the system for an atomicity test. Plans have no operations or faults, since runs derive their experiments. */
 export function atomicSystem(
   test: ServiceTest,
   runner: Omit<Runner, 'supports' | 'run'> & { readonly run: RunCopy },

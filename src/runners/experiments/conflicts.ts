@@ -9,16 +9,16 @@ export interface Side {
   readonly asSecond: readonly DataCall[];
 }
 
-/** A position in `callsOf` each side. */
+/** A pair of indexes, one into each side's `callsOf`. */
 export type Conflict = readonly [number, number];
 
-/** The meaning of one call for the other actor. */
+/** How one call can interact with the other actor. */
 interface Access {
   /** The tables in which a change by the other actor may alter the call's result. */
   readonly observes: Tables;
   /** The tables whose changes become visible with this call. */
   readonly publishes: Tables;
-  /** The tables that it writes or locks, and those in which it may meet a lock. A commit has those of its transaction. */
+  /** The tables that the call writes or locks, and where it may wait for a lock. A commit covers its transaction. */
   readonly locks: Tables;
   readonly waitsFor: Tables;
   readonly isInTransaction: boolean;
@@ -27,7 +27,7 @@ interface Access {
 const ANY = '*';
 const ADVISORY_LOCK = '(lock)';
 
-/** The calls that an actor makes first, followed by those that it only makes after the other one. */
+/** The calls that an actor makes when it runs first, followed by any that it makes only when it runs second. */
 export function callsOf({ asFirst, asSecond }: Side): readonly DataCall[] {
   return [...asFirst, ...asSecond.filter((call) => !asFirst.some((one) => isSamePoint(one, call)))];
 }
@@ -49,10 +49,10 @@ export function readsThenWrites(own: readonly DataCall[], others: readonly DataC
 }
 
 /**
- * Whether a call that followed all calls of an intruder could as well have preceded them.
+ * Whether a call that ran after all of the intruder's calls could equally have run before them.
  *
- * @param own all calls of its actor in that race
- * @param undisturbed the same call in a serial run that its actor begins
+ * @param own all calls that the call's actor made in the race
+ * @param undisturbed the same call in a serial run where its actor goes first
  */
 export function commutesWith(
   intruder: readonly DataCall[],
@@ -60,7 +60,7 @@ export function commutesWith(
   own: readonly DataCall[],
   undisturbed: DataCall,
 ): boolean {
-  // A transaction's snapshot and its commit concern all of its tables.
+  // A transaction's snapshot and commit involve all of its tables.
   if (!shareData(transactionOf(call, { asFirst: own, asSecond: [] }), intruder)) return true;
   const { kind, transaction, locks, isCompound, runsCode, reply } = call;
   const isPlainRead = kind === 'read' && transaction === undefined && !locks && !isCompound && !runsCode;
@@ -77,7 +77,7 @@ export function conflictsOf(sides: readonly [Side, Side], ordered: Tables): read
   const ones = accessesOf(sides[0], sides[1]);
   const others = accessesOf(sides[1], sides[0]);
   const sees = (own: Access, other: Access): boolean => overlap(own.observes, other.publishes);
-  // From its first affected call on, an actor may write values that no serial order has shown.
+  // After its first affected call, an actor may write values that appear in no serial order.
   const isDerived = (own: readonly Access[], rest: readonly Access[]): readonly boolean[] => {
     const first = own.findIndex((access) => rest.some((other) => sees(access, other)));
     return own.map((_, i) => first >= 0 && i >= first);
@@ -100,7 +100,7 @@ function accessesOf(side: Side, other: Side): readonly Access[] {
   const calls = callsOf(side);
   const published = callsOf(other).map((call) => publishedBy(call, other));
   const own = calls.map((call) => publishedBy(call, side));
-  // Once the other actor has seen a change of this one, it may write what it does not write when it runs first.
+  // Once the other actor sees one of this actor's changes, it may write differently than when it runs first.
   const seen = callsOf(other).flatMap((call) => (isAffected(call, other, own) ? readsOf(call) : []));
   const influence = own.findIndex((tables) => overlap(tables, seen));
   const observed = (call: DataCall): Tables =>
@@ -125,10 +125,10 @@ function isAffected(call: DataCall, { asFirst, asSecond }: Side, published: read
   const at = asFirst.findIndex((one) => isSamePoint(one, call));
   const first = asFirst[at]?.reply;
   const second = asSecond.find((one) => isSamePoint(one, call))?.reply;
-  // Only the replies to SQL are known in full, and they do not show what a subquery or a trigger has read.
+  // Only SQL replies are known in full, and even they don't show what a subquery or trigger read.
   if (first?.rows === undefined || call.isCompound || call.runsCode) return true;
   if (first.rows !== second?.rows || first.checksum !== second.checksum) return true;
-  // Two changes of the other actor may cancel out, and an own write may have covered one.
+  // Two of the other actor's changes may cancel out, or this actor's own write may have hidden one.
   const reads = readsOf(call);
   return (
     published.filter((tables) => overlap(tables, reads)).length > 1 ||
@@ -136,7 +136,7 @@ function isAffected(call: DataCall, { asFirst, asSecond }: Side, published: read
   );
 }
 
-/** The calls of a call's transaction, in either order of the actors. */
+/** All calls in the same transaction as `call`, from both serial orders. */
 function transactionOf(call: DataCall, { asFirst, asSecond }: Side): readonly DataCall[] {
   if (call.transaction === undefined) return [call];
   const twin = asSecond.find((one) => isSamePoint(one, call))?.transaction ?? call.transaction;

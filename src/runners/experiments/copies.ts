@@ -49,7 +49,7 @@ export function runCopies(test: ServiceTest, plan: Plan, context: RunContext, ru
 
 function refuseSharedResources({ nodes }: ServiceTest): void {
   for (const [role, { live }] of Object.entries(nodes)) {
-    // Only PostgreSQL keeps the locks and the channels of its databases apart.
+    // Only PostgreSQL isolates locks and channels per database.
     const server = live?.server && live.server.store !== 'postgres' ? 'the existing server' : undefined;
     const shared = live?.fixedPorts?.length ? `the fixed port ${live.fixedPorts[0]}` : server;
     if (shared !== undefined)

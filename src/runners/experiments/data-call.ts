@@ -3,7 +3,7 @@ import type { TrialCall } from '../../checkers/atomicity/trial.ts';
 import type { Footprint } from '../../definition/nodes/capabilities.ts';
 import type { Call } from '../../history/call.ts';
 
-/** A call that has read, written or committed, with all the tables that it may touch. */
+/** A read, write or commit, with all the tables that it may touch. */
 export type DataCall = Omit<TrialCall, 'actor'> & Footprint;
 
 export function usesData({ kind }: Pick<Call, 'kind'>): boolean {
@@ -14,12 +14,12 @@ export function mayWrite({ kind, runsCode }: DataCall): boolean {
   return kind === 'write' || runsCode;
 }
 
-/** The tables that some calls name as written, with `*` for a write that names none. */
+/** The tables that the calls write, with `*` for a write whose tables are unknown. */
 export function writtenBy(calls: readonly DataCall[]): readonly string[] {
   return calls.flatMap((call) => (mayWrite(call) && call.writes.length === 0 ? ['*'] : call.writes));
 }
 
-/** Whether a call makes writes permanent, so that the loss of its connection no longer undoes them. */
+/** Whether a call makes writes permanent, so that losing the connection no longer rolls them back. */
 export function isDurable(call: DataCall, all: readonly DataCall[]): boolean {
   if (call.kind !== 'commit') return mayWrite(call) && call.transaction === undefined;
   return all.some((one) => mayWrite(one) && one.transaction === call.transaction);

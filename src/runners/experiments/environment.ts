@@ -1,16 +1,16 @@
 import type { CallSource } from '../../definition/calls/interceptor.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 
-/** All that experiments need from a runner, besides the timers and sockets of the process in which they run. */
+/** Everything that experiments need from a runner, apart from their own process's timers and sockets. */
 export interface Environment {
   readonly calls: CallSource;
   /** Whether time is virtual, so that waiting costs almost nothing. */
   readonly isSimulated: boolean;
   /** A monotonic clock that also works in the callbacks of `calls`. */
   nowMillis(): number;
-  /** The user's clock, for estimates. It must not influence the experiments. */
+  /** Real time, for progress estimates only. It must not influence the experiments. */
   realMillis(): number;
-  /** Calls a function in the process of the experiments. In the simulation, the callbacks of `calls` run outside of it. */
+  /** Runs a function in the experiments' process. In the simulation, `calls` callbacks run outside that process. */
   enter(action: () => void): void;
   record(
     process: number | string,
@@ -21,7 +21,7 @@ export interface Environment {
   ): void;
   /** The effects that were recorded since the last call. */
   takeEffects(): readonly Pick<Operation, 'f' | 'value'>[];
-  /** Waits for services that have exited, and are being restarted. */
+  /** Waits for any services that exited to finish restarting. */
   awaitReady(): Promise<void>;
   /**
    * Waits until all nodes and the test's own client have stopped reacting: every call that was sent has reached `calls`,
@@ -36,14 +36,14 @@ export interface Environment {
    * @throws ServiceError if a host does not become ready
    */
   restart(): Promise<void>;
-  /** The hosts of services that have an SQLite file open, or have written one. It searches their files, so call it once. */
+  /** The service hosts that have an SQLite file open, or wrote one. This scans their files, so call it only once. */
   sqliteHosts(): readonly string[];
   progress(message: string): void;
-  /** Whether the user has interrupted the run. A runner that can end the process of the experiments does not need it. */
+  /** Whether the user interrupted the run. Not needed if the runner can kill the experiments' process. */
   isStopped?(): boolean;
 }
 
-/** Lets the one task of the experiments wait for a condition that callbacks make true. */
+/** Lets the experiments wait for a condition that callbacks make true. Supports one waiting task at a time. */
 export class Waiter {
   readonly #environment: Environment;
   #check: (() => void) | undefined;
@@ -52,7 +52,7 @@ export class Waiter {
     this.#environment = environment;
   }
 
-  /** Returns whether the condition holds, as soon as it does or the time is up. */
+  /** Waits until the condition holds or the time is up, and returns whether it holds. */
   async until(isMet: () => boolean, millis: number): Promise<boolean> {
     if (isMet()) return true;
     let timer: NodeJS.Timeout | undefined;
@@ -73,7 +73,7 @@ export class Waiter {
     await this.until(() => false, millis);
   }
 
-  /** To be called after each change on which a condition may depend. */
+  /** Call this after every change that could affect the condition. */
   notify(): void {
     this.#check?.();
   }

@@ -37,15 +37,15 @@ import type { Contest } from './search/contests.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { PAUSE_MILLIS, TICK_MILLIS } from './timing.ts';
 
-/** The most trials of one experiment, and of a serial order that does not repeat. */
+/** The maximum number of trials per experiment, and of runs for a serial order whose outcome keeps changing. */
 const MAX_TRIALS = 8;
-/** The runs that a serial order gets to show an outcome that may be due to chance. */
+/** How many times to run a serial order to see whether it can produce a suspect outcome by chance. */
 const MAX_RANDOM_RUNS = 16;
 
 /** Thrown to end the experiments when the user has interrupted the run. */
 export class Stopped extends Error {}
 
-/** Performs and records trials, and adds those that the checker will need to decide about them. */
+/** Runs and records trials, along with the serial runs and repeats that the checker needs to judge them. */
 export class Experimenter {
   readonly service: ServiceUnderTest;
   readonly specification: Specification;
@@ -54,18 +54,18 @@ export class Experimenter {
   /** See `Limits.untested`. */
   readonly untested: Set<string> = new Set();
   readonly progress: Progress;
-  /** The number of races and interruptions so far, without their serial orders and repetitions. */
+  /** The number of races and interruptions so far, excluding serial runs and repeats. */
   experimentCount = 0;
   /** See `Limits.skipped`. */
   skipped = 0;
-  /** The plain serial runs in which the search has not looked for actors to race yet, by their order's key. */
+  /** Plain serial runs that have not been searched for races yet, by order key. */
   readonly #unexplored = new Map<string, { readonly names: readonly string[]; readonly result: TrialResult }>();
   /** The latest run of each serial order. */
   readonly #latest = new Map<string, TrialResult>();
   readonly #serialCalls = new Set<string>();
-  /** The differences that need no further confirmation. */
+  /** The differences that are already confirmed. */
   readonly #confirmed = new Set<string>();
-  /** The operations and the subjects' kinds of each race that has differed from all serial orders, even if only in accepted ways. */
+  /** Races that matched no serial order, even if only in accepted ways. Keyed by operations and subject kinds. */
   readonly #differing = new Set<string>();
 
   constructor(scheduler: Scheduler, scope: Scope) {
@@ -74,7 +74,7 @@ export class Experimenter {
     const accepted = this.service.test.workload.atomic!;
     this.specification = new Specification(accepted, scope.tickingTables);
     this.progress = new Progress(this.service.environment);
-    // Only the baseline can tell which of the pairs that this copy does not test would have differed.
+    // For pairs that this copy does not test, rely on the baseline to know which ones would have differed.
     const isOwn = coveredBy([scope]);
     for (const { operations: names, needsFault } of accepted.baseline?.entries ?? [])
       if (names && !needsFault && !isOwn(names)) this.#differing.add(nameRace(names, names));
@@ -82,7 +82,7 @@ export class Experimenter {
 
   async runOrder(order: Experiment): Promise<TrialResult> {
     const result = await this.#run(order);
-    // The calls of a single operation show what its interrupted jobs should have done.
+    // Keep a single operation's calls, since they show what its interrupted jobs should have done.
     this.#record(result.trial, operationsOf(order).length === 1 && result.trial.actors.some(isJob));
     if (!order.isCold && !order.repairMillis && order.steps.every(({ until }) => !until))
       this.#unexplored.set(keyOf(order), { names: operationsOf(order), result });
@@ -91,7 +91,7 @@ export class Experimenter {
     return result;
   }
 
-  /** The latest run of a serial order. It runs only if it has none. */
+  /** Returns a serial order's latest run, running it first if necessary. */
   async observe(order: Experiment): Promise<TrialResult> {
     return this.#latest.get(keyOf(order)) ?? this.runOrder(order);
   }
@@ -106,7 +106,7 @@ export class Experimenter {
     return undefined;
   }
 
-  /** Whether such an actor has made this call in some serial run. */
+  /** Whether an actor of this kind made this call in any serial run. */
   isOnSerialPath(actor: Actor, call: DataCall): boolean {
     return this.#serialCalls.has(nameCall(actor, call));
   }
@@ -130,7 +130,7 @@ export class Experimenter {
     const isStable = (): boolean => specification.repeats(order) && !whyNotRepeatable(specification, order);
     const limit = Math.max(MAX_TRIALS, specification.repeats(order) ? count() + 1 : 0);
     for (let runs = count(); !isStable() && runs < limit && !specification.isImpossible(order); runs++) {
-      // If two runs differ in a duration in seconds, a third one at once would make it look constant.
+      // If two runs differ in a duration in whole seconds, an immediate third run would make it look constant.
       if (count() === 2) await this.service.waiter.sleep(TICK_MILLIS);
       await this.runOrder(order);
     }
@@ -144,7 +144,7 @@ export class Experimenter {
     const first = await this.#compareAndRecord(result.trial);
     if (first === undefined || first.differences.length + first.accepted.length === 0) return result;
     const { kind, actors, subjects } = experiment;
-    // The name of an anomaly depends on what each actor does without the other.
+    // Classifying the anomaly requires knowing what each actor does on its own.
     if (kind === 'race' && first.differences.length > 0)
       for (const order of ordersAlone(experiment)) await this.observe(order);
     const isKnown = (): boolean => this.#keysOf(first).every((key) => this.#confirmed.has(key));
@@ -171,7 +171,7 @@ export class Experimenter {
     const repeat = async (again: Experiment): Promise<void> => {
       trials.push((await this.#run(again)).trial);
       service.environment.calls.findsSources = false;
-      // Live, each run with a repair takes seconds.
+      // In live runs, every trial with repair time takes seconds, so don't repeat its serial orders.
       await this.#compareAndRecord(trials.at(-1)!, again === experiment || service.environment.isSimulated);
     };
     for (const repairMillis of this.#repairTimes(first))
@@ -198,12 +198,12 @@ export class Experimenter {
     if (groupByCause(this.findings).length > causes) service.environment.progress(`found ${summarize(finding)}`);
   }
 
-  /** Runs serial orders until one explains a trial: first those that have never run, and then again, to learn what varies. */
+  /** Runs serial orders until one explains the trial: new orders first, then repeats to learn what varies. */
   async #compareAndRecord(trial: Trial, mayRepeat = true): Promise<Comparison | undefined> {
     const ordersOf = (): readonly Experiment[] => (isComparable(trial) ? this.specification.ordersOf(trial) : []);
     let comparison = isComparable(trial) ? this.specification.compare(trial) : undefined;
     for (const step of mayRepeat ? (['observe', 'stabilize'] as const) : (['observe'] as const)) {
-      // A run may rule out its own order, or add further ones.
+      // A run may rule out its own order, or add new ones.
       const tried = new Set<Experiment>();
       const next = (): Experiment | undefined => ordersOf().find((order) => !tried.has(order));
       for (let order = next(); order && !(comparison && this.#isExplained(comparison)); order = next()) {
@@ -220,7 +220,7 @@ export class Experimenter {
     return comparison;
   }
 
-  /** Any word that has not repeated is masked in a random text, so one run of an order is not enough to compare such a text. */
+  /** In random text, every word is masked until it repeats, so comparing it takes more than one serial run. */
   #isExplained({ serial, differences, accepted }: Comparison): boolean {
     if (differences.length + accepted.length > 0) return false;
     const { rows, replies } = this.specification.outcomeOf(serial);
@@ -229,7 +229,7 @@ export class Experimenter {
     return isCertain || this.specification.runsOf(serial.experiment).length > 1;
   }
 
-  /** The times that background work gets to finish or undo an interrupted request, or to retry a job. Live, a short one comes first. */
+  /** How long to let background work repair an interrupted request or retry a job. Live runs try a short wait first. */
   #repairTimes({ trial, differences }: Comparison): readonly number[] {
     const { experiment, actors } = trial;
     const { repairMillis } = this.service.test.workload.atomic!;
@@ -259,7 +259,7 @@ export class Experimenter {
     return result;
   }
 
-  /** The calls of all trials would be most of the history. */
+  /** Records a trial. Calls are dropped unless needed, since they would make up most of the history. */
   #record(whole: Trial, needsCalls: boolean): void {
     const { calls: _calls, exchanges: _exchanges, ...rest } = whole;
     const trial = needsCalls ? whole : rest;

@@ -10,7 +10,7 @@ import type { Operation } from './search/operations.ts';
 import { hasIntruded } from './search/races.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 
-/** The parts that the experiments could not cover. */
+/** Reports what the experiments could not cover. */
 export async function limitsOf(
   experimenter: Experimenter,
   operations: readonly Operation[],
@@ -27,7 +27,7 @@ export async function limitsOf(
   const preempted = complete.filter(({ trial }) => trial.actors.some(({ heldTurn }) => heldTurn));
   const sequential = namesOf(preempted).filter((name) => !interleaved.includes(name));
   const ofRequests = namesOf(preempted.filter(({ trial }) => trial.experiment.actors.every(isRequest)));
-  // In Node, handling one request at a time takes a deliberate lock. Other servers often have a single thread by default.
+  // Node handles requests concurrently unless it uses a lock, but other servers often default to a single thread.
   const mayLackThreads =
     ofRequests.length > 0 && Object.values(test.nodes).some((node) => isSupervised(node) && !isDependency(node));
   const isConcurrent = ofRequests.some((name) => !sequential.includes(name));

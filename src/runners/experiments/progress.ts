@@ -7,7 +7,7 @@ const MILLIS_BETWEEN_LINES = 5_000;
 /** One step of a phase, such as the races of one pair. */
 export interface Task {
   readonly name: string;
-  /** A rough number of its trials, for the estimate. */
+  /** The approximate number of trials, used to estimate the remaining time. */
   readonly size: number;
   readonly run: () => Promise<unknown>;
 }
@@ -19,7 +19,7 @@ interface Phase {
   done: number;
 }
 
-/** Tells the user how far the experiments are, and records it in the history in case they are stopped. */
+/** Prints the experiments' progress, and records it in the history in case they are stopped. */
 export class Progress {
   readonly #environment: Environment;
   readonly #startMillis: number;
@@ -45,7 +45,7 @@ export class Progress {
     this.#phase = undefined;
   }
 
-  /** To be called after each trial. */
+  /** Call this after each trial. */
   countTrial(): void {
     this.#trials++;
     if (this.#phase && this.#environment.realMillis() - this.#printedMillis >= MILLIS_BETWEEN_LINES)
@@ -55,7 +55,7 @@ export class Progress {
   #print({ name, tasks, startMillis, done }: Phase): void {
     const now = (this.#printedMillis = this.#environment.realMillis());
     const sizeOf = (some: readonly Task[]): number => some.reduce((sum, { size }) => sum + size, 0);
-    // Until a task of this phase has ended, the earlier trials give the pace.
+    // Until this phase's first task finishes, estimate the pace from earlier trials.
     const pace =
       done > 0 ? (now - startMillis) / sizeOf(tasks.slice(0, done)) : (now - this.#startMillis) / this.#trials;
     const estimate = `; ${countOf(this.#trials, 'trial')} so far, about ${roughDuration(pace * sizeOf(tasks.slice(done)))} left in this phase`;

@@ -7,7 +7,7 @@ import type { Exchange } from '../../history/exchange.ts';
 
 export type Ending = Pick<Reply, 'outcome' | 'status' | 'body'>;
 
-/** @param exchanges receives a `Response`, for which `fetch` does not throw whatever its status is */
+/** @param exchanges a returned `Response` is added here. Note that `fetch` does not throw on error statuses. */
 export async function describeResult(result: unknown, exchanges: Exchange[]): Promise<Ending> {
   if (Object.prototype.toString.call(result) !== '[object Response]') return { outcome: 'ok', body: toData(result) };
   const { status, url } = result as Response;

@@ -12,16 +12,16 @@ import type { ServiceUnderTest } from './service-under-test.ts';
 import { TICK_MILLIS } from './timing.ts';
 
 /**
- * Performs the experiments of a plan or, if it lists none, all that the operations give. Simulated and live runs share this.
+ * Runs the plan's experiments, or derives them from the operations if it lists none. Used by both runners.
  *
- * @throws ServiceError if the test is invalid, or data cannot be saved or restored; Stopped if the run was interrupted
+ * @throws ServiceError if the test is invalid or data cannot be saved or restored, or Stopped if interrupted
  */
 export async function runExperiments(service: ServiceUnderTest, plan: Plan): Promise<void> {
   const { test, environment } = service;
   const all = Object.keys(test.workload.operations);
   const { operations: names = all, touching, isExhaustive = false } = test.overrides;
   const scheduler = new Scheduler(service);
-  // The work that `setup` has caused belongs to the saved data.
+  // Let background work triggered by `setup` finish, so that it is part of the saved data.
   await scheduler.stage.runFreely(() => service.waiter.sleep(TICK_MILLIS));
   await service.save();
   environment.progress(
@@ -50,22 +50,22 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   const search = new Search(experimenter, combinations, { operations, isExhaustive, timestampWrites });
   await search.race();
   if (scope.hasInterruptions) await search.interrupt(scope.hasSlowCalls);
-  // If a session has expired or a rate limit was reached meanwhile, the later experiments have tested nothing.
+  // If a session expired or a rate limit was reached along the way, the later experiments tested nothing.
   await experimenter.progress.perform(
     'checking that each operation still works',
     operations.map(({ name }) => ({ name, size: 1, run: () => experimenter.runOrder(inOrder(requestOf(name, 0))) })),
   );
   for (const order of experimenter.specification.orders)
     if (experimenter.specification.variantsOf(order).length > 1) await experimenter.stabilize(order);
-  // A restart may end the sessions of `setup`, so it comes last.
+  // Restarts come last, since they may end the sessions that `setup` created.
   if (plan.experiments?.some(({ isCold }) => isCold) ?? true)
     await search.raceColdStarts((race) => combinations.some((own) => own.join() === operationsOf(race).join()));
   environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await limitsOf(experimenter, operations, search.races));
 }
 
 /**
- * Performs the experiments that a plan lists, and returns the combinations to test afterwards. A fix usually changes the statements, so
- * that the schedule of a case proves little. If it finds nothing, all experiments of its operations follow.
+ * Runs a case's experiments, and returns the combinations to test next. A fix usually changes the statements, so
+ * replaying the old schedule proves little. If the replay finds nothing, its operations are tested in full.
  */
 async function performCase(
   experimenter: Experimenter,

@@ -21,7 +21,7 @@ const NOTIFICATION = /^(notify [^;]*|s?publish .*|select pg_notify ?\([^();]*\))
 
 /** Collects what a request does. */
 interface Sender {
-  /** The hosts that `pick` has passed over. */
+  /** The hosts that `pick` did not choose. */
   readonly avoided: Set<string>;
   readonly exchanges: Exchange[];
   readonly calls: readonly unknown[];
@@ -33,19 +33,19 @@ export class ServiceUnderTest {
   readonly environment: Environment;
   readonly waiter: Waiter;
   readonly queues: Queues;
-  /** Gets each HTTP request that an operation sends. */
+  /** Called with each HTTP request that an operation sends. */
   onExchange: ((exchange: Exchange) => void) | undefined = undefined;
   readonly #atomic: AtomicOperations;
   readonly #contract: ClientContract;
   readonly #setup: unknown;
   readonly #snapshots = new Map<string, Snapshot>();
-  /** The process of each caller in the history. */
+  /** Each caller's process number in the history. */
   readonly #processes = [0, 1, 2];
   readonly #footprints = new WeakMap<Call, Footprint>();
   readonly #listen = (exchange: unknown): void => this.onExchange?.(exchange as Exchange);
   #running = 0;
 
-  /** @param atomic the operations as the calling process has loaded them */
+  /** @param atomic the operations, as loaded by the calling process */
   constructor(test: ServiceTest, atomic: AtomicOperations, setup: unknown, environment: Environment) {
     this.test = test;
     this.environment = environment;
@@ -60,7 +60,7 @@ export class ServiceUnderTest {
     return this.#atomic.repairMillis ?? REPAIR_MILLIS;
   }
 
-  /** The longest period of a poller that is raced. Waiting is free in the simulation. */
+  /** The longest polling interval that is still raced. Longer in the simulation, where waiting is free. */
   get longestPeriodMillis(): number {
     return Math.max(this.repairMillis, this.environment.isSimulated ? LEASE_MILLIS : 0);
   }
@@ -84,7 +84,7 @@ export class ServiceUnderTest {
     this.environment.takeEffects();
   }
 
-  /** Returns how the stores differ from their saved data, and undoes that. */
+  /** Restores the stores' saved data, and returns the changes that were undone. */
   async restore(): Promise<Pick<Trial, 'changes' | 'drawn'>> {
     const restoring = [...this.#snapshots].map(([host, snapshot]) =>
       this.#attempt(`restoring the data of ${host}`, () => snapshot.restore((key) => this.queues.isWorkerKey(key))),
@@ -110,7 +110,7 @@ export class ServiceUnderTest {
       .map(({ f, value }) => ({ table: f, key: [], before: null, after: isPlainObject(value) ? value : { value } }));
   }
 
-  /** Empty for a host whose data is not saved. */
+  /** The capabilities of a host's store. Empty if the host's data is not saved. */
   capabilitiesOf(host: string): Partial<Capabilities> {
     return this.#snapshots.get(host)?.capabilities ?? {};
   }
@@ -123,7 +123,7 @@ export class ServiceUnderTest {
     return this.#footprints.get(call) ?? this.#footprints.set(call, this.#findFootprint(call)).get(call)!;
   }
 
-  /** Another service counts as one table, and so do the notifications of a store. */
+  /** Treats another service as a single table, and does the same for a store's notifications. */
   #findFootprint(call: Call): Footprint {
     const { to, kind, name } = call;
     if (!this.isStore(to)) return { reads: [to], writes: kind === 'write' ? [to] : [], runsCode: false };
@@ -137,7 +137,7 @@ export class ServiceUnderTest {
     return { reads: [...own.reads, table], writes: kind === 'write' ? [...own.writes, table] : [], runsCode: false };
   }
 
-  /** @throws ServiceError if an operation has used an unknown role */
+  /** @throws ServiceError if an operation used an unknown role */
   assertValid(): void {
     this.#contract.assertValid();
   }

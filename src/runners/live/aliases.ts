@@ -8,17 +8,17 @@ import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { execute } from '../../support/processes.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 
-/** The variables that name trusted certificates, for Node, for OpenSSL and Go, for Python's `requests`, and for curl. */
+/** The variables that point to trusted certificates: for Node, OpenSSL and Go, Python's `requests`, and curl. */
 const TRUST = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'REQUESTS_CA_BUNDLE', 'CURL_CA_BUNDLE'];
 
-/** Creates a certificate for the aliases of a test. Returns the environment of the driver; empty without aliases. */
+/** Creates a certificate for the test's aliases. Returns the driver's variables, or `{}` if there are no aliases. */
 export async function certifyAliases(test: Test): Promise<Readonly<Record<string, string>>> {
   const names = [...aliasesOf(test).keys()].map((alias) => `DNS:${alias}`);
   if (names.length === 0) return {};
   const certificate = join(makeTemporaryFolder('capcheck-tls-'), 'aliases.pem');
   await execute([
     ...['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '7'],
-    // The LibreSSL of macOS would spell out the curve, which clients refuse.
+    // LibreSSL on macOS would otherwise write explicit curve parameters, which clients reject.
     ...['-pkeyopt', 'ec_param_enc:named_curve'],
     // Proxies put their own address into URLs.
     ...['-subj', '/CN=capcheck', '-addext', `subjectAltName=${names.join()},IP:127.0.0.1`],
@@ -27,12 +27,12 @@ export async function certifyAliases(test: Test): Promise<Readonly<Record<string
   return Object.fromEntries(TRUST.map((name) => [name, certificate]));
 }
 
-/** In the driver: the environment with which a process trusts that certificate. */
+/** Returns the variables that make a process trust the alias certificate. Call it in the driver. */
 export function trustFor(test: Test): NodeJS.ProcessEnv {
   return aliasesOf(test).size === 0 ? {} : Object.fromEntries(TRUST.map((name) => [name, process.env[name]]));
 }
 
-/** In the driver: the context with which a proxy ends TLS for a fake. */
+/** Returns the context that a proxy uses to terminate TLS for a fake. Call it in the driver. */
 export function secureContextFor(test: Test): SecureContext | undefined {
   const path = trustFor(test)[TRUST[0]!];
   return path === undefined
@@ -40,7 +40,7 @@ export function secureContextFor(test: Test): SecureContext | undefined {
     : createSecureContext({ cert: readFileSync(path), key: readFileSync(`${path}.key`) });
 }
 
-/** In the driver: the process that passes the `https` requests for a fake to its port 80, in its namespace. */
+/** The command that forwards a fake's `https` requests to port 80 inside its namespace. Call it in the driver. */
 export function tlsFront(): Argv {
   return [process.execPath, fileURLToPath(entryFile(PROGRAMS.tlsFront)), process.env[TRUST[0]!]!];
 }

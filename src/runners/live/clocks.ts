@@ -107,8 +107,8 @@ export function writeGoOverlay(folder: string): string {
 const DYNAMIC_LOADER = /\/ld[^/\n]*\.so/;
 
 /**
- * Why the clock of one of these processes cannot be shifted; undefined if all can. It examines running processes, since
- * the command of a host may be a script.
+ * Explains why a process's clock cannot be shifted, or returns undefined if they all can. Inspects the running
+ * processes, since a host's command may be a wrapper script.
  */
 export function whyClockIsFixed(pids: readonly number[]): string | undefined {
   const pidOf = new Map(pids.map((pid) => [unlessExited(() => readlinkSync(`/proc/${pid}/exe`)), pid]));

@@ -10,7 +10,7 @@ import { needsOwnAddress } from './proxies/layout.ts';
 import { hasLoopbackAddresses } from './proxies/socket-table.ts';
 import { missingForDelay, missingOnMachine } from './remote/inspect.ts';
 
-/** The kinds of faults in live runs. */
+/** The fault kinds that live runs support. */
 export const LIVE_KINDS = [
   'partition',
   'reset',
@@ -64,13 +64,13 @@ const FAULT_REQUIREMENTS: Partial<Record<FaultKind, Requirement>> = {
   'clock-offset': { program: 'cc', install: 'apt-get install gcc' },
 };
 
-/** The requirements of a test that are not installed, here or on its machines, each with a command that installs it. */
+/** Lists the test's missing requirements, locally and on its remote machines, with commands to install them. */
 export function missingFor(test: Test): readonly string[] {
   const hosts = Object.keys(test.live.machines ?? {});
   return [...missingHere(test), ...byLack(hosts, (host) => missingOnMachine(test, host))];
 }
 
-/** Names each lack once, with the hosts that have it. */
+/** Lists each missing requirement once, with the hosts that are missing it. */
 function byLack(hosts: readonly string[], lacksOf: (host: string) => readonly string[]): readonly string[] {
   return [...new Set(hosts.flatMap(lacksOf))].map(
     (lack) => `${lack} on ${hosts.filter((host) => lacksOf(host).includes(lack)).join(', ')}`,
@@ -141,10 +141,10 @@ function whyNotHere(kind: FaultKind, test: Settings): string | undefined {
 }
 
 /**
- * Checks this machine: one line about network namespaces, one for each fault that it doesn't support, and one for each
- * test file, with its missing requirements its variants, and their remote machines.
+ * Checks this machine. Returns one line about network namespaces, one per unsupported fault, and one per test file with
+ * its missing requirements, its variants and their remote machines.
  *
- * @param files the tests of each file, by variant
+ * @param files each file's tests, by variant
  */
 export function examine(files: readonly ReadonlyMap<string, Test>[]): readonly string[] {
   const reason = whyNoNamespaces();

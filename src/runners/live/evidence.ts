@@ -12,12 +12,12 @@ import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
 import { monotonicNanos, type StampedLine } from './driver/messages.ts';
 
-/** The history and the logs of a run, in memory and in files that grow with it. After a failed write, only in memory. */
+/** A run's history and logs, kept in memory and appended to files. After a write fails, they stay in memory only. */
 export class Evidence {
   readonly #directory: string;
   readonly #operations: Operation[] = [];
   readonly #lines: StampedLine[] = [];
-  /** It learns nothing, since a value must look the same in all entries, including those that are written already. */
+  /** Never learns new secrets, since a value must look the same in every entry, including those already written. */
   readonly #historyRedactor: Redactor | undefined;
   readonly #logRedactor: Redactor | undefined;
   /** Time 0 of the history. Until it is known, lines cannot be written with their times. */

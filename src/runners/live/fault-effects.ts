@@ -1,7 +1,6 @@
-// Whether clients noticed the faults of a real run. A busy machine causes timeouts and slow responses too, so one error
-// during a fault proves nothing: the time during faults is compared with the time between them.
-//
-// The samples are slices of time, not operations, since one stall of the machine hits all clients at once.
+// Decides whether clients noticed a live run's faults. A busy machine also causes timeouts and slow responses, so one
+// error during a fault proves nothing. Instead, we compare the time during faults with the time between them. Samples
+// are time slices rather than operations, since a single machine stall hits all clients at once.
 import type { FaultEffect } from '../../checkers/core/claims/claim-result.ts';
 import { finalPhaseStart } from '../../checkers/core/cluster/final-phase.ts';
 import type { RunOutput } from '../../definition/run.ts';
@@ -14,14 +13,14 @@ import { NANOS_PER_MILLI } from '../../support/units.ts';
 import { countErrors, groupErrors, messageOf } from './client-error-counts.ts';
 
 const SLICE_NANOS = 100 * NANOS_PER_MILLI;
-/** The probability of a difference by chance must be below this. It is low, since a run makes dozens of comparisons. */
+/** The significance level. It is low because a run makes dozens of comparisons. */
 const SIGNIFICANCE = 0.001;
 /** A symptom must be this many times as frequent during faults as between them. */
 const MIN_RATIO = 2;
 /** A slice is slow if an operation took this many times as long as usual in it, and at least `MIN_SLOW_NANOS`. */
 const SLOW_FACTOR = 4;
 const MIN_SLOW_NANOS = 50 * NANOS_PER_MILLI;
-/** Kinds of errors that are compared separately, so that a constant one, such as a conflict, does not hide the others. */
+/** How many error kinds are compared separately, so that a steady one, such as a conflict, doesn't hide the rest. */
 const MAX_ERROR_GROUPS = 8;
 /** Errors that a busy machine does not cause. */
 const DISCONNECTED = /ECONNRESET|ECONNREFUSED|connection (?:reset|refused|terminated unexpectedly)/i;
@@ -34,8 +33,8 @@ const MAX_ERRORS = 5;
 export function withClientView(output: RunOutput): RunOutput {
   const { history } = output;
   const faultEffects = measureFaultEffects(history);
-  // A correct system gives clients no sign of a wrong clock, and a defined fault reports its own effect. That does not
-  // excuse other faults without one.
+  // Clients of a correct system can't notice a wrong clock, and custom faults report their own effect. If the run has
+  // any other faults, clients must have noticed something.
   const isNoticed =
     faultEffects.some(({ effect }) => effect !== 'none') ||
     faultEffects.every(({ kind }) => findFault(kind)?.group === 'clock' || isCustomKind(kind));
@@ -61,7 +60,7 @@ export function measureFaultEffects(history: History): readonly FaultEffect[] {
     latency: [slowSlices(slices, load.map(spanOf), faults)],
   };
   const disconnects = errors.flat().filter((one) => DISCONNECTED.test(messageOf(one)));
-  // The crashes within a defined fault are a part of it.
+  // Crashes caused by a custom fault count as part of that fault.
   const defined = faults.filter(({ kind }) => isCustomKind(kind)).map(({ id }) => id);
   const counted = faults.filter(
     (one) => recordedMiss(one) === undefined && (isCustomKind(one.kind) || !defined.includes(one.id)),
@@ -106,7 +105,7 @@ function slowSlices(slices: Slices, operations: readonly Span[], faults: readonl
 
 /** The time from the first operation to the last, in equal slices. */
 class Slices {
-  /** Whether an operation was in progress. Other slices are no evidence, since the driver makes clients wait. */
+  /** Whether any operation was in progress in each slice. Other slices prove nothing: the driver paused the clients. */
   readonly isActive: readonly boolean[];
   readonly #fromNanos: number;
   readonly #count: number;
@@ -132,7 +131,7 @@ class Slices {
     return this.longestOf(spans).map((nanos) => nanos >= 0);
   }
 
-  /** The slices of these faults, and of the recovery from them: it lasts while the symptom continues. */
+  /** The slices covered by these faults and their recovery, which lasts as long as the symptom does. */
   during(faults: readonly Span[], symptom: readonly boolean[]): readonly boolean[] {
     const during = [...this.touchedBy(faults)];
     for (let i = 1; i < during.length; i++) during[i] ||= during[i - 1]! && (symptom[i]! || !this.isActive[i]);

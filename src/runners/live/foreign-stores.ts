@@ -1,6 +1,6 @@
 // Keeps the processes of a run away from stores that it did not start, such as a developer's own.
 
-/** The default port of each scheme of a store's URL. */
+/** The default port for each store URL scheme. */
 export const STORE_PORTS: ReadonlyMap<string, number> = new Map([
   ...['postgres', 'postgresql', 'postgis', 'pgsql', 'psql'].map((scheme) => [scheme, 5432] as const),
   ...['mysql', 'mariadb', 'trilogy'].map((scheme) => [scheme, 3306] as const),
@@ -25,7 +25,7 @@ export function forgetForeignStores(env: NodeJS.ProcessEnv): void {
       Reflect.deleteProperty(env, name);
 }
 
-/** The variables with which the C clients of PostgreSQL and MySQL find no server, unless they are given a port. */
+/** Variables that stop the PostgreSQL and MySQL C clients from finding a server unless they are given a port. */
 export function deadDefaults(closedPort: number): Readonly<Record<string, string>> {
   return { PGPORT: String(closedPort), MYSQL_TCP_PORT: String(closedPort), MYSQL_UNIX_PORT: '/nonexistent/mysql.sock' };
 }

@@ -4,11 +4,11 @@ import type { Test } from '../../definition/tests/test.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 
 /**
- * The processes that lead to the running servers of a test. Each removes its database when its channel to this process
- * closes, so also if this process is killed.
+ * The gateway processes for a test's already running servers. Each gateway drops its database when its channel to this
+ * process closes, so cleanup happens even if this process is killed.
  */
 export class Gateways {
-  /** By role. It stays pending if a gateway fails. */
+  /** Gateway ports by role. The promise never settles if a gateway fails. */
   readonly ports: Promise<Readonly<Record<string, number>>>;
   readonly #children: ChildProcess[] = [];
   readonly #exits: Promise<unknown>[] = [];
@@ -26,7 +26,7 @@ export class Gateways {
       this.#children.push(child);
       this.#exits.push(new Promise((resolve) => child.on('exit', resolve).on('error', resolve)));
       child.on('disconnect', () => this.#isClosing || onFailure(`${role}: the gateway to its server has exited.`));
-      // Other users could read an argument, with its password.
+      // Send this as a message, since other users could read the password from the command line.
       child.send(live.server);
       return new Promise<[string, number]>((resolve) => {
         child.on('message', (report: GatewayReport) =>

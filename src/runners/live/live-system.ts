@@ -19,8 +19,8 @@ import { runLive } from './run-live.ts';
 const DEFAULTS = { timeLimitMillis: 45_000, faultMillis: 2_000 };
 
 /**
- * The system that runs a test with real processes. Its plans have no operations: clients draw them from the seed as they
- * go. The times of its faults count from the end of the warm-up.
+ * Builds the system that runs a test with real processes. Its plans contain no operations, since clients generate them
+ * from the seed as they go. Fault times are measured from the end of the warm-up.
  *
  * @param run executes one plan
  */
@@ -73,7 +73,7 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
 }
 
 function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
-  // Each answer may take a few processes.
+  // Cached, since each check may spawn several processes.
   const support = new Map<FaultKind, true | string>();
   return {
     name: 'live',

@@ -18,14 +18,15 @@ import { Evidence } from './evidence.ts';
 import { withClientView } from './fault-effects.ts';
 import { Gateways } from './gateways.ts';
 
-/** Time that the driver has to obey a request to stop or exit. A client function may be blocking it. */
+/** How long the driver gets to stop or exit on request. A client may be blocking it. */
 const GRACE_MILLIS = 5_000;
 
 /**
- * Runs a plan against real processes, and leaves none of them behind, even if this process is killed. Hosts and clients
- * belong to a separate process, the driver, which loads the test file again. So the evidence survives whatever they do.
- * Every failure is reported in `ending`. The folder of the run receives `history.jsonl` and `logs/HOST.log` as they grow,
- * and with `--archive-data`, after a violation, the disks as `data.tar.gz`.
+ * Runs a plan against real processes, and cleans them all up even if this process is killed.
+ *
+ * Hosts and clients run under a separate driver process, which reloads the test file, so the evidence survives whatever
+ * they do. Every failure is reported in `ending`. `history.jsonl` and `logs/HOST.log` are streamed to the run's folder.
+ * With `--archive-data`, a violation also saves the disks as `data.tar.gz`.
  */
 export async function runLive(test: ServiceTest, plan: Plan, options: RunContext): Promise<RunOutput> {
   const { signal, onOperation, onProgress, isViolated } = options;
@@ -120,7 +121,7 @@ function startDriver(isIsolated: boolean, env: NodeJS.ProcessEnv): ChildProcess 
   // Without a process namespace, the driver must live long enough to kill the descendants of its hosts.
   const cancel = killAfterThisProcess([-pid], 'SIGTERM');
   return driver.on('exit', () => {
-    // Its hooks may have started processes.
+    // The test's hooks may have started processes of their own.
     unlessExited(() => process.kill(-pid, 'SIGKILL'));
     cancel();
   });

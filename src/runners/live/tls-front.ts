@@ -1,4 +1,4 @@
-// Entry point of the process that ends TLS for a node with aliases. Its argument is the path of the certificate.
+// Entry point of the process that terminates TLS for a node with aliases. Takes the certificate path as its argument.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -17,7 +17,7 @@ async function isListening(): Promise<boolean> {
   return result.status === 'fulfilled';
 }
 
-// A host counts as ready once anything on it listens.
+// Wait for the fake first, since a host counts as ready as soon as anything on it listens.
 while (!(await isListening())) await sleep(POLL_MILLIS);
 
 createServer({ cert: readFileSync(certificate), key: readFileSync(`${certificate}.key`), noDelay: true }, (client) =>

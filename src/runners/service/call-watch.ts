@@ -8,7 +8,7 @@ import { hashText } from '../../simulation/hash.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 
 const MAX_NAME_LENGTH = 200;
-/** The ways of Redis and HTTP to say that there is nothing, such as no job. */
+/** Matches Redis and HTTP replies that mean "nothing", such as no job. */
 const EMPTY_REPLY = /^(?:(?:nil|0|[[\]{}, ])*$|204 )/;
 
 /** Offers the calls of a run to its faults, and counts those that fail. */
@@ -80,7 +80,7 @@ export class CallWatch {
   }
 }
 
-/** Tells the reply that hands out a job from the many replies to idle polls. */
+/** Distinguishes a reply that hands out a job from the many replies to idle polls. */
 function sortOf({ isError, rows, text }: CallReply): string {
   if (isError) return 'error reply';
   return (rows === undefined ? EMPTY_REPLY.test(text) : rows === 0) ? 'empty reply' : 'reply';

@@ -16,7 +16,7 @@ import type { Simulation } from '../../simulation/simulation.ts';
 import { describeWaits } from './describe-waits.ts';
 
 export interface ClusterOptions {
-  /** Whether a program that never starts is a possible result of faults, and so no error of the test. */
+  /** Whether faults may keep a program from ever starting, so that this is not a test error. */
   readonly mayNeverStart?: boolean;
   /** See `SimulateOptions.interrupt`. */
   readonly isInterrupted?: boolean;
@@ -24,7 +24,7 @@ export interface ClusterOptions {
   readonly onOutput?: Chassis['onOutput'];
   /** By server. */
   readonly logs?: ReadonlyMap<string, LogWatcher>;
-  /** The hosts that fake outside services, by their further names in lower case. */
+  /** Maps lower-case aliases to the hosts that fake those external services. */
   readonly aliases?: ReadonlyMap<string, string>;
   /** Gets the traffic between servers. It runs in events of the kernel that belong to no host, and drain no promise jobs. */
   readonly calls?: CallLayer | undefined;
@@ -34,7 +34,7 @@ export interface ClusterOptions {
 
 /** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
 export class Cluster {
-  /** The server that the hook `leader` has named last. */
+  /** The server that the `leader` hook last returned. */
   leader: string | undefined = undefined;
   readonly #simulation: Simulation;
   readonly #options: ClusterOptions;
@@ -97,12 +97,12 @@ export class Cluster {
     return this.#boot(host);
   }
 
-  /** Records no further effects. Those of recovery probes have no operation that explains them. */
+  /** Stops recording effects, since effects caused by recovery probes have no operation to explain them. */
   ignoreEffects(): void {
     for (const chassis of this.#chassis.values()) chassis.recordsEffects = false;
   }
 
-  /** Ends the first start of some servers, which excuses their exits. */
+  /** Ends the servers' first startup, during which exits are tolerated. */
   markReady(servers: readonly string[]): void {
     for (const { node, processes, tcp } of this.#chassis.values())
       if (servers.includes(node.name)) processes.markReady(tcp.isListening);
@@ -136,7 +136,7 @@ export class Cluster {
     return [...this.#stacks].flatMap(([name, { isListening }]) => (isListening ? [name] : []));
   }
 
-  /** The addresses and ports on which a host has listened only for itself. */
+  /** The addresses and ports that a host listened on but that other hosts could not reach. */
   hiddenListenersOf(name: string): readonly string[] {
     const { history, address } = this.#stacks.get(name)!;
     return history.hiddenFrom(address);
@@ -216,7 +216,7 @@ export class Cluster {
     }
   }
 
-  /** Such a host has started, however soon the fault came. If it then keeps exiting, it has failed to recover. */
+  /** A host that ran until a fault counts as started. If it keeps exiting afterwards, it has failed to recover. */
   #ranUntilFault({ name }: Node): boolean {
     // During the setup, whose time is 0, a service may exit until its database is ready.
     const first = this.#simulation.recorder.operations.find((entry) =>

@@ -29,7 +29,7 @@ import { prepareSupervised } from './commands/supervised-role.ts';
 import { RoleOperator } from './role-operator.ts';
 import { loadSharedModules } from './test-process.ts';
 
-/** Runs begin this long after the migrations, so that their timestamps lie in the past and their leases have expired. */
+/** Runs begin this long after the migrations, so that migration timestamps are in the past and leases have expired. */
 const MIGRATED_AGE_MICROS = 3_600_000_000;
 
 /** The data with which a simulation begins. */
@@ -49,7 +49,7 @@ export interface Watcher {
 }
 
 interface AssemblyOptions extends Pick<ClusterOptions, 'calls'>, Pick<SimulateOptions, 'interrupt'> {
-  /** Absent while a test is prepared. */
+  /** Undefined while the test is being prepared. */
   readonly plan?: Plan;
 }
 
@@ -84,14 +84,14 @@ export class Deployment {
   readonly test: ServiceTest;
   /** By role. */
   readonly nodes: ReadonlyMap<string, PreparedNode>;
-  /** Those of `nodes` that are commands, and the hosts for the migrations of the others. */
+  /** The command nodes, plus the hosts that run other nodes' migrations. */
   readonly supervised: ReadonlyMap<string, SupervisedHosts>;
   readonly sharedModules: Readonly<Record<string, unknown>>;
   readonly watcher: Watcher;
   /** Removes the nodes' temporary files. This also happens when the thread exits. */
   readonly close: () => void;
   readonly #possibleWorkers: readonly string[];
-  /** That of the latest simulation. */
+  /** The output of the latest simulation. */
   output: LastOutput = new LastOutput();
 
   constructor(parts: Pick<Deployment, 'test' | 'nodes' | 'supervised' | 'sharedModules' | 'watcher' | 'close'>) {
@@ -124,7 +124,7 @@ export class Deployment {
     };
     const cluster = new Cluster(simulation, {
       logs: new Map(allHosts(test).map((host) => [host, watchLogs(host)])),
-      // The operator has seen its hosts ready, however soon a fault follows.
+      // With an operator, hosts are already known to have become ready, however soon a fault follows.
       mayNeverStart: plan !== undefined && (plan.isColdStart === true || hasOperator),
       isInterrupted: interrupt,
       aliases: aliasesOf(test),
@@ -162,7 +162,7 @@ export class Deployment {
     return { cluster, operator: new RoleOperator(simulation, cluster, options) };
   }
 
-  /** Changes with all that determines the start of some roles, except for the files that they read. */
+  /** A fingerprint of everything that affects the roles' startup, except the files that they read. */
   fingerprint(roles: readonly string[]): readonly string[] {
     const parts = roles.flatMap((role) => {
       const node = this.supervised.get(role) ?? this.nodes.get(role)!;

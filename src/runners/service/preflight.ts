@@ -14,7 +14,7 @@ import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError, ModuleError } from '../../support/module-error.ts';
 
-/** A plan whose operations before the final ones are spread over a number of clients, so that it overloads nothing. */
+/** Spreads a plan's non-final operations over `count` clients, so that it doesn't overload the service. */
 function withClients(plan: Plan, count: number): Plan {
   const names = plan.topology.clients.map(({ name }) => name);
   const operations = plan.operations.map((operation) =>
@@ -23,7 +23,7 @@ function withClients(plan: Plan, count: number): Plan {
   return { ...plan, operations };
 }
 
-/** Spares most commands the run without faults: a test that works under the faults of its first seed works without them. */
+/** Usually saves a fault-free run: a test that works under its first seed's faults also works without them. */
 export class Preflight {
   readonly #test: ServiceTest;
   readonly #run: (plan: Plan, options: SimulateOptions) => RunOutput;

@@ -120,7 +120,7 @@ export class PreparedTest {
     const test = this.#test;
     const isColdStart = plan.isColdStart === true;
     if (isColdStart) checkColdStart(test);
-    // The plans of a cluster are not fitted to its start, and its roles say themselves when they are ready.
+    // A cluster's plans are not fitted to its startup time, and its roles report their own readiness.
     const isCluster = turnsOf(test) !== undefined && Object.values(test.nodes).every(isSupervised);
     const { survey, state } = isCluster ? { survey: undefined, state: this.#migrated() } : this.#surveyed();
     const system = { ...this.#system, phases: phasesFor(test.workload, servicePhases(test, plan.durationMicros)) };
@@ -180,7 +180,7 @@ export class PreparedTest {
     };
   }
 
-  /** A service that misses its store, for example because it reads another variable, may still answer. */
+  /** A service may still answer without reaching its store, for example if it reads a different variable. */
   #noteWiring({ recorder }: Simulation, cluster: Cluster): void {
     const unused = Object.entries(this.#test.nodes)
       .flatMap(([role, { isStore }]) => (isStore === true ? hostsOf(this.#test, role) : []))

@@ -65,7 +65,7 @@ interface Failure {
   readonly isTimeout: boolean;
 }
 
-/** Runs the life of the roles of a test with supervised nodes: their start in order, failovers, and their recovery. */
+/** Manages role lifecycles in a test with supervised nodes: ordered startup, failovers and recovery. */
 export class RoleOperator implements Operator {
   /** Resolves when the final operations may begin. */
   readonly finalPhase: Future<true>;
@@ -76,7 +76,7 @@ export class RoleOperator implements Operator {
   readonly #options: OperatorOptions;
   /** The hosts that need not listen. A host is removed once it has listened. */
   readonly #possibleWorkers: Set<string>;
-  /** Since when each possible worker has been connected, and its number of exits at that time. */
+  /** When each possible worker connected, and its exit count at that time. */
   readonly #connected = new Map<string, { readonly micros: number; readonly exits: number }>();
   #host!: Host;
   #hooks!: HookProcess;
@@ -233,7 +233,7 @@ export class RoleOperator implements Operator {
     const roles = startOrderOf(this.#test).filter((role) => isHealed && isSupervised(this.#test.nodes[role]!));
     for (const role of roles) {
       const failure = yield* this.#awaitSurvivors(role);
-      // A host may keep exiting within the time for recovery, for example until a lease expires.
+      // A host may keep exiting during the recovery time, for example until a lease expires.
       if (failure?.isTimeout === true) return failure;
     }
     yield* this.#host.sleep(this.#test.recoveryMillis * MICROS_PER_MILLI);
@@ -245,7 +245,7 @@ export class RoleOperator implements Operator {
     return undefined;
   }
 
-  /** Gives up damaged hosts that do not start, as long as a majority remains. */
+  /** Gives up on damaged hosts that don't start, as long as a majority remains. */
   *#awaitSurvivors(role: string): Task<Failure | undefined> {
     const failure = yield* this.#awaitRole(role);
     if (failure === undefined || !isDamaged(this.#simulation, failure.host)) return failure;

@@ -1,4 +1,4 @@
-// Which faults a simulated test of services can have, and on which hosts.
+// Decides which faults a simulated service test can have, and on which hosts.
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { leadingRoleOf } from '../../definition/nodes/role-life.ts';
 import type { System } from '../../definition/systems/system.ts';

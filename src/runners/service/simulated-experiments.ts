@@ -81,7 +81,7 @@ export function withEnvironment(
     const roles = startOrderOf(test).filter((role) => !isDependency(test.nodes[role]!));
     const services = roles.flatMap((role) => hostsOf(test, role));
     for (const name of services) simulation.crash(simulation.nodeNamed(name));
-    // As in the first start, only an operator lets a role wait for the one before it.
+    // As at first startup, roles wait for each other only if there is an operator.
     for (const group of operator === undefined ? [roles] : roles.map((role) => [role])) {
       const hosts = group.flatMap((role) => hostsOf(test, role));
       for (const name of hosts) simulation.restart(simulation.nodeNamed(name));

@@ -15,7 +15,7 @@ import { CODE_ROOT, entryFile, publicEntries } from '../../support/package-files
 
 /** The entries that test files use. */
 const SHARED_ENTRIES = ['capcheck', 'capcheck/unstable/checkers', 'capcheck/unstable/simulation'];
-/** Client libraries obey these by themselves, and would look for a developer's own database or proxy. */
+/** Client libraries read these automatically, and would connect to the developer's own database or proxy. */
 const REDIRECTING_VARIABLE = /^PG[A-Z]+$|_proxy$/i;
 
 /** The names of the environment variables that the test processes of this thread have used. */
@@ -46,7 +46,7 @@ export interface TestProcess {
   load(): Promise<TestContent>;
 }
 
-/** Starts such a process. Its exit ends the run with a ServiceError. */
+/** Starts a `TestProcess`. If it exits, the run ends with a ServiceError. */
 export function spawnTestProcess(
   machine: Machine,
   test: ServiceTest,

@@ -151,7 +151,7 @@ function whyRefused(system: System, faults: string): Error | undefined {
   try {
     const preset = presetNamed(system, faults);
     if (preset.steps !== undefined) return undefined;
-    // A name that is longer than that of its preset includes a schedule, which may refuse the system.
+    // A name longer than its preset's name includes a schedule, which may not support the system.
     if (preset.name !== faults) drawPlan(system, { seed: 1, preset: faults });
     if (presetsOf(system).some(({ name }) => name === preset.name))
       return isSupported(system, preset)
@@ -181,8 +181,8 @@ function isScenarioFile(scenario: string | undefined): scenario is string {
 }
 
 /**
- * The settings for a scenario file. Options take precedence over the file. Draws one plan for each setting, to report
- * errors of the file before the first run.
+ * The settings for a scenario file. Options take precedence over the file. Generates one plan per setting, so that
+ * errors in the file are reported before the first run.
  */
 function settingsOfFile(
   catalog: Catalog,

@@ -19,8 +19,8 @@ import type { MarkCount } from './mark-counts.ts';
 export type StopReason = 'complete' | 'interrupted' | 'time-limit' | 'bail' | 'incomplete';
 
 /**
- * Why the finished runs are no proof that a guarantee holds; undefined if they are. A time limit asks for as many runs as
- * fit, so it is a reason only if it leaves a system without any.
+ * Why the finished runs don't show that a guarantee holds, or undefined if they do. A time limit asks for as many runs
+ * as fit, so it counts as a reason only if some system got no runs at all.
  */
 export function whyIncomplete(runs: {
   readonly ended: StopReason;
@@ -75,15 +75,15 @@ export interface SystemScore extends Pick<RunResult, 'system' | 'variant' | 'out
 export interface KeptGroup extends FailureGroup {
   /** The kinds of faults that the shrunk case needs, sorted; null if they are not known. */
   readonly necessary: readonly FaultKind[] | null;
-  /** Set if the run was shrunk. The message, the page and `reproduce` are then those of the smaller case. */
+  /** Set if the run was shrunk. The message, failure report and `reproduce` then refer to the smaller case. */
   readonly shrunk?: Pick<ShrunkFrom, 'before' | 'after' | 'runs' | 'end'> & { readonly caseFile: string };
   /** The command that continues shrinking, if the budget did not suffice. */
   readonly shrinkCommand?: string;
-  /** False if its run was not repeated for a page, for example after `--max-time`. */
+  /** False if the run was not repeated to build a failure report, for example after `--max-time`. */
   readonly hasPage?: false;
   /** Null if the file could not be written. */
   readonly caseFile: string | null;
-  /** The first sentence on the page of its case; absent if that page is about another violation in the same run. */
+  /** The failure report's headline. Undefined if that report is about another violation in the same run. */
   readonly headline?: string;
   readonly reproduce: string;
 }
@@ -108,7 +108,7 @@ export interface CampaignSummary {
   readonly ended: StopReason;
   /** Why the runs do not prove that anything holds, such as an interruption or errors; null if they do. */
   readonly incomplete: string | null;
-  /** The `expect` of the tests; null if they have none, or differ in it. */
+  /** The tests' `expect` value. Null if they have none, or if they disagree. */
   readonly expected: ExpectedVerdict | null;
   /** A sentence for each test whose verdict is the opposite of its `expect`. */
   readonly unexpected: readonly string[];

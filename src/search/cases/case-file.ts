@@ -39,9 +39,9 @@ interface Recording {
   readonly codeVersion: string;
   /** Hash of the plan as it was recorded. */
   readonly planHash?: string;
-  /** For a test of services: name and version of the software behind each store, by role. For a program: its engine and its hash. */
+  /** For a service test: each store's software and version, by role. For a program: its engine and hash. */
   readonly engines?: Readonly<Record<string, string>>;
-  /** The versions, files and variables that the run depends on, by name. A replay that differs lists those that have changed. */
+  /** The versions, files and variables that the run depends on. A diverging replay reports which ones changed. */
   readonly environment?: Readonly<Record<string, string>>;
   readonly digest: string;
   readonly checkpoints: readonly string[];

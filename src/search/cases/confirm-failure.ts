@@ -13,15 +13,15 @@ import { findDivergence } from './replay.ts';
 
 const MAX_ENTRY_LENGTH = 200;
 
-/** Whether a run is a failure that the same plan should give again, but might not. */
+/** Whether a run is a failure that its plan should reproduce, but might not. */
 export function needsConfirmation(system: System, { run, result }: CheckedRun): boolean {
   const { mayDiverge, runsExperiments } = capabilitiesOf(system);
-  // The cases of a run of all experiments have other plans than the run itself.
+  // A run of all experiments produces cases whose plans differ from its own.
   if (runsExperiments && run.plan.experiments === undefined) return false;
   return mayDiverge && isExact(system) && result.claimResult.verdict === 'violated';
 }
 
-/** Whether a failing run is kept whole, since its plan might not give it again, or only after minutes. */
+/** Whether to keep a whole failing run, because its plan might not reproduce it, or might take minutes to. */
 export function keepsOriginal(system: System): boolean {
   const { mayDiverge, runsExperiments } = capabilitiesOf(system);
   return mayDiverge || runsExperiments;

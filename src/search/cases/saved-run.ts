@@ -35,7 +35,7 @@ export interface SaveOptions extends Pick<RunOptions, 'signal' | 'onOperation' |
   readonly monitored?: readonly string[];
   /** Whether the plan comes from `drawPlan`, so that requested faults can be missing. */
   readonly isDrawn?: boolean;
-  /** How the experiments of an atomicity test are divided. It becomes a part of each plan that is drawn. */
+  /** How an atomicity test's experiments are divided. Added to each generated plan. */
   readonly division?: Pick<Plan, 'shard' | 'copies'>;
   /** Called before the run. */
   readonly onStart?: (plan: Plan) => void;
@@ -115,7 +115,7 @@ function watch(guarantees: readonly Guarantee[]): (entry: Operation) => string |
 
 interface ReservedFolder {
   readonly directory: string;
-  /** The folders of the runs that had passed when it began. Those of concurrent runs are not among them. */
+  /** The folders of runs that had already passed when this run began. Excludes concurrent runs. */
   readonly earlierPasses: readonly string[];
 }
 

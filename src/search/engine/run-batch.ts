@@ -15,7 +15,7 @@ import { runPlan } from '../plans/run-plan.ts';
 import type { RunResult } from '../plans/run-result.ts';
 import { withSkippedFaults } from '../plans/skipped-faults.ts';
 
-/** The result of a run that was drawn from a request, with all fields of the request. */
+/** The result of a run generated from a request, including all of the request's fields. */
 export interface SeedResult extends RunResult {
   readonly operations: number;
   /** The run itself, for a failure of a system that `keepsOriginal`. */
@@ -47,7 +47,7 @@ const KINDS_SHOWN = 3;
 const LONG_RUN_MICROS = 60 * MICROS_PER_SECOND;
 
 /**
- * Draws, runs and checks several plans sequentially. The outcomes are plain data, so they can be sent between threads.
+ * Generates, runs and checks plans sequentially. The outcomes are plain data, so they can be sent between threads.
  *
  * @param saving if given, each run is saved
  */

@@ -26,8 +26,8 @@ export interface CheckedRun {
 }
 
 /**
- * Checks a run against its system's claim, however it ended. All that commands print or save about a run comes from
- * the result, so this is where its secrets are redacted.
+ * Checks a run against its system's claim, however the run ended. Everything that commands print or save comes from
+ * this result, so secrets are redacted here.
  */
 export function checkRun(system: System, original: Run): CheckedRun {
   const check = (history: History): ClaimResult => {
@@ -42,7 +42,7 @@ export function checkRun(system: System, original: Run): CheckedRun {
       : checkAndRedact(original, system.secrets, check);
   const { plan, digest, checkpoints, events, coverage, faultEffects, clientErrors, ending } = run;
   const { whyUntested = whyNotAsPlanned(system, run) } = run;
-  // The errors of a model are part of its design, and experiments provoke theirs.
+  // Client errors are part of a model's design, and experiments provoke them on purpose.
   const areErrorsExpected = system.runner === undefined || capabilitiesOf(system).runsExperiments;
   const errorsWithoutFaults = areErrorsExpected ? [] : countErrorsWithoutFaults(run.history);
   const { variant, preset, outsideFaultModel, seed, scenario } = plan;
@@ -95,7 +95,7 @@ function describeExcess({ runner, claim: { faultModel } }: System, plan: Run['pl
   return excess === undefined ? [] : [`a ${excess.kind} exceeds the fault model, so the claim does not cover this run`];
 }
 
-/** Adds to a failed recovery what each process waits for. The history does not show that, so no checker can. */
+/** Annotates a failed recovery with what each process is waiting for. Checkers can't see that in the history. */
 function withWaits(claimResult: ClaimResult, { waits }: Run): ClaimResult {
   if (waits === undefined) return claimResult;
   const explained = (anomaly: Anomaly): Anomaly => ({
@@ -114,8 +114,7 @@ function withWaits(claimResult: ClaimResult, { waits }: Run): ClaimResult {
 }
 
 /**
- * The claim of a system, adapted to a run that ended early or cannot be repeated. The error of a checker would lose such
- * a run, so it gives `unknown`.
+ * Adapts a claim to a run that ended early or can't be repeated. Checker errors become `unknown`, so the run is kept.
  */
 export function claimFor(system: System, { ending }: Pick<Run, 'ending'>): Claim {
   const { claim } = system;

@@ -44,12 +44,12 @@ const AFTER_COLD_START_MICROS = 2_000_000;
 export type DrawOptions = Omit<PartialRequest, 'system'>;
 
 /**
- * Draws the whole plan from the seed, including which fault kinds are enabled and whether links have priorities (swarm
- * testing, Groce et al., ISSTA 2012). The variant doesn't influence the plan, so the correct system and its variants
- * run the same plans.
+ * Generates the whole plan from the seed, including which fault kinds are enabled and whether links have priorities
+ * (swarm testing, Groce et al., ISSTA 2012). The variant doesn't affect the plan, so the correct system and its
+ * variants run the same plans.
  *
- * @throws UnknownNameError for an unknown variant, preset, setting or `outsideFaultModel` fault; StepError for a scenario
- *   that is impossible in this cluster
+ * @throws UnknownNameError for an unknown variant, preset, setting or `outsideFaultModel` fault; StepError for a
+ *   scenario that is impossible in this cluster
  */
 export function drawPlan(system: System, given: DrawOptions): Plan {
   const request = completeRequest({ ...given, system: system.name });
@@ -124,7 +124,7 @@ function fitOperations(
     const instants = edges.map((micros) => ({ atMicros: Math.min(micros, healMicros), durationMicros: 0 }));
     return scheduleBursts(random, operations, instants, [0, healMicros]);
   }
-  // A fault at calls waits for operations, so they need no aim.
+  // Call faults wait for operations, so operations need not be timed around them.
   const timed = faults.filter(({ kind }) => !isCallFault(kind));
   const drains = timed.every(({ kind }) => kind === 'shutdown');
   const outages = timed.map(({ kind, atMicros, durationMicros }) => ({
@@ -166,8 +166,9 @@ function drawFaultsFor(system: System, field: FaultField, random: Random, reques
 }
 
 /**
- * Draws link priorities, if the preset draws faults and the fault model allows delays. Scripts have none, since they
- * define their faults exactly. A test has them only together with the fault `delay`, since its fault model allows all.
+ * Generates link priorities if the preset has random faults and the fault model allows delays. Scripts get none, since
+ * they define their faults exactly. A test's fault model allows everything, so it gets them only with the `delay`
+ * fault.
  */
 function drawPriorities(
   system: System,
@@ -194,7 +195,7 @@ function drawPriorities(
   return { stepMicros: random.pick(STEP_MICROS), changes: changes.sort((a, b) => a.atMicros - b.atMicros) };
 }
 
-/** The drawn settings, replaced by those that the scenario gives. */
+/** The generated settings, overridden by the scenario's. */
 function chooseSettings(system: System, drawn: Settings, { scenario, preset }: PlanRequest): Settings {
   const given = Object.entries(scenario?.workload?.settings ?? presetNamed(system, preset).settings ?? {});
   if (system.settingRanges !== undefined) return { ...drawn, ...Object.fromEntries(given) };

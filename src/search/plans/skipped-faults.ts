@@ -139,7 +139,7 @@ function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
   if (takesEffect !== undefined && run.isSimulated)
     return (coverage[takesEffect.mark] ?? 0) > 0 ? undefined : takesEffect.otherwise;
   if (kind !== 'partition') return undefined;
-  // A runner of the user's may record only the id of a fault.
+  // A custom runner may record only a fault's id.
   const plannedGrudge = (id: unknown) =>
     begun.flatMap((one) => (one.id === id && 'grudge' in one ? [one.grudge] : []))[0];
   const grudges = starts.map((start) => recordedGrudge(start) ?? plannedGrudge(start['fault']));

@@ -41,7 +41,7 @@ export interface DetectTask {
   readonly sample: number;
   /** Maximum number of runs for shrinking the first failing seed; 0 disables shrinking. */
   readonly shrinkBudget: number;
-  /** Searches on until the anomaly is the one that the variant names, and shrinks only by removing, as `run` does. */
+  /** Keeps searching until it finds the variant's declared anomaly, and shrinks only by removal, like `run`. */
   readonly isExample?: boolean;
   /** Whether to search the range a second time, with the black-box guarantees alone. */
   readonly blackBox: boolean;
@@ -51,7 +51,7 @@ export interface DetectTask {
 export interface Detection {
   /** The first seed that shows the bug; null if none does. */
   readonly seed: number | null;
-  /** Number of seeds up to and including this one, and the CPU time for drawing, running and checking them. */
+  /** The number of seeds up to and including this one, and the CPU time to generate, run and check them. */
   readonly seedsRun: number;
   readonly cpuMicros: number;
   /** Detections per 100 runs of the sample; absent without one. */
@@ -119,7 +119,7 @@ function measureRate(system: System, task: DetectTask, { seed, seedsRun }: Detec
   return (100 * detections) / sample;
 }
 
-/** The search of a tester who cannot look into the servers. */
+/** Searches using only the black-box guarantees, like a tester who cannot see inside the servers. */
 function detectBlackBox(system: System, task: DetectTask): NonNullable<Detection['blackBox']> | null {
   const { firstSeed, seeds, variant, preset, operations } = task;
   const guarantees = system.claim.guarantees.filter(({ evidence }) => evidence === 'black-box');
@@ -174,10 +174,7 @@ function runClean(system: System, { firstSeed, seeds, ...request }: CleanTask): 
   return { runs: seeds, violatedSeeds, cpuMicros: threadCpuMicros() - begun };
 }
 
-/**
- * CPU time of the calling thread in microseconds, from the Linux kernel's accounting. On other systems, that of the
- * whole process.
- */
+/** The calling thread's CPU time in microseconds, as reported by Linux. Elsewhere, the whole process's CPU time. */
 export function threadCpuMicros(): number {
   try {
     const [nanos = ''] = readFileSync('/proc/thread-self/schedstat', 'utf8').split(' ');

@@ -235,7 +235,7 @@ function mergedFaults(one: Fault, other: Fault): readonly Fault[] {
   });
 }
 
-/** The union of two lists or maps of names. Of two numbers, the first. */
+/** The union of two lists or maps of names. For two numbers, returns the first. */
 function union(one: unknown, other: unknown): unknown {
   if (Array.isArray(one) && Array.isArray(other)) return [...new Set<unknown>([...one, ...other])];
   if (typeof one !== 'object' || one === null || typeof other !== 'object' || other === null) return one;

@@ -46,7 +46,7 @@ export function splitBySector({ from, to }: Range): readonly Range[] {
   return parts;
 }
 
-/** Gives a truncated or emptied file its old size and bytes. */
+/** Restores a truncated or emptied file's old size and bytes. */
 export function restoreContents(file: DiskFile, size: number, extents: readonly Extent[]): void {
   file.resize(size);
   for (const { offset, bytes } of extents) file.overwrite(offset, bytes);

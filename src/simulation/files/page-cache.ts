@@ -359,7 +359,7 @@ export abstract class PageCache implements DiskFiles {
 
 const pathOf = ({ folder, name }: Entry): string => `${folder.path === '/' ? '' : folder.path}/${name}`;
 
-/** Files that differ only in numbers, such as segments of a log, are of one kind. */
+/** Files whose names differ only in numbers, such as log segments, count as one kind. */
 function kindOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1).replaceAll(/[\da-f]*\d[\da-f]*/g, '');
 }

@@ -10,8 +10,8 @@ export interface Fate {
 }
 
 /**
- * Turns a file as programs saw it into the file that the disk has, by undoing whatever `DiskProgress` excludes.
- * Changes are undone from newest to oldest, because each one records only the bytes that it replaced.
+ * Turns a file as programs saw it into what is actually on disk, by undoing whatever `DiskProgress` excludes. Changes
+ * are undone from newest to oldest, because each one records only the bytes that it replaced.
  */
 export class Rollback {
   readonly #file: DiskFile;
@@ -92,7 +92,7 @@ export class Rollback {
     return index === sizeVersion ? Math.max(oldSize, tornSize) : oldSize;
   }
 
-  /** Whether the part of a write that lies in one sector is on the disk. */
+  /** Whether a write's part within one sector reached the disk. */
   #survives({ oldSize, hasFailed }: UnsyncedWrite, index: number, part: Range): boolean {
     const sector = floorTo(SECTOR_BYTES, part.from);
     if (part.from >= this.#finalSize) return false;

@@ -129,7 +129,7 @@ export class UnsyncedWrites {
   }
 }
 
-/** Returns the part of a write that lies in a range, or an empty list if there is none. */
+/** Returns the part of a write that falls within a range, or an empty list if there is none. */
 function clip(write: UnsyncedWrite, range: Range): readonly UnsyncedWrite[] {
   const from = Math.max(write.from, range.from);
   const to = Math.min(write.to, range.to);

@@ -7,7 +7,7 @@ import type { Workload } from '../../workloads/workload.ts';
 import { waitUntil } from '../requests.ts';
 
 /**
- * A test of a database without its nodes. Spread it into `defineTest`; options after it replace its own.
+ * Everything that a database test needs except `nodes`. Spread it into `defineTest`, then override any options.
  *
  * @experimental
  */
@@ -25,7 +25,7 @@ export interface DatabaseClient<Calls> {
  * @experimental
  */
 export interface ConnectionOptions {
-  /** Default: the usual port of the protocol. */
+  /** The port to connect to. Default: the protocol's standard port. */
   readonly port?: number;
   /** Chooses the host of each new connection, for example the current primary. Default: the client's `home`. */
   readonly host?: (context: ClientContext) => string | Promise<string>;

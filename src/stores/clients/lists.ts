@@ -10,7 +10,7 @@ import type { DatabaseClient } from './database-client.ts';
 
 /** The first append inserts a row, which takes other paths in a database than an update. So keys are replaced often. */
 const WORKLOAD = { maxWritesPerKey: 6, skewPercent: 50 };
-/** Some anomalies need other transactions to begin and end within one. So a few stalls are long, and most steps have none. */
+/** Some anomalies need whole transactions to run inside another, so stalls are few but long. */
 const STALL_PERCENT = 50;
 const MAX_STALL_MILLIS = 250;
 /** Share of the stalls that follow the first step, which takes the snapshot. All other steps then see old data. */
@@ -25,7 +25,7 @@ export type ListClient = DatabaseClient<
 
 /** @experimental */
 export interface ListOptions {
-  /** The level that the database promises, and that is checked. Default: `serializable`. */
+  /** The isolation level that the database promises, and that the test checks. Default: `serializable`. */
   readonly isolation?: IsolationLevel;
 }
 
@@ -40,12 +40,12 @@ export type Step =
  */
 export interface ListSession {
   begin(): Promise<unknown> | void;
-  /** An empty list for a key without a value. */
+  /** Returns the key's list, or an empty list if the key has no value. */
   read(key: number): Promise<readonly number[]>;
   append(key: number, element: number): Promise<unknown>;
   commit(): Promise<unknown>;
   rollBack(): Promise<unknown>;
-  /** Called after an unknown outcome or a timeout. The next transaction has a new connection. */
+  /** Called after an unknown outcome or a timeout. The next transaction opens a new connection. */
   close(): unknown;
 }
 

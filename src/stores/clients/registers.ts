@@ -13,17 +13,17 @@ export type RegisterClient = DatabaseClient<CasRegisterCalls<true>>;
  * @experimental
  */
 export interface RegisterSession {
-  /** Null for a key without a value. */
+  /** Returns the key's value, or null if it has none. */
   read(key: string): Promise<number | null>;
   write(key: string, value: number): Promise<unknown>;
   /** Writes `to` if the key has the value `from`, and returns whether it did. */
   cas(key: string, from: number, to: number): Promise<boolean>;
-  /** With it, the connection is replaced after an error or a timeout. */
+  /** If defined, the connection is closed and replaced after an error or a timeout. */
   close?(): unknown;
 }
 
 /**
- * Checks that the keys `x`, `y` and `z` of any store are linearizable, and lose no write. Every second client only reads.
+ * Checks that the keys `x`, `y` and `z` in any store are linearizable and lose no writes. Half the clients only read.
  *
  * @experimental
  * @example

@@ -6,18 +6,18 @@ import { type RegisterClient, registers } from './registers.ts';
 
 /** @experimental */
 export interface SqlOptions extends ConnectionOptions {
-  /** Default: `postgres`, or for MySQL `root`. */
+  /** Default: `postgres` for PostgreSQL, `root` for MySQL. */
   readonly user?: string;
   readonly password?: string;
-  /** Default: `postgres`, or for MySQL `test`, which is created if it is missing. */
+  /** Default: `postgres` for PostgreSQL. For MySQL, `test`, which is created if it is missing. */
   readonly database?: string;
-  /** Statements for the start of each connection, such as `set lock_timeout = 1000`. */
+  /** Statements to run on each new connection, such as `set lock_timeout = 1000`. */
   readonly onConnect?: readonly string[];
 }
 
 /** @experimental */
 export interface SqlListOptions extends SqlOptions, ListOptions {
-  /** The level that transactions request, in the words of SQL. Default: `serializable`. Any other requires `isolation`. */
+  /** The SQL isolation level to request. Default: `serializable`. With any other level, also set `isolation`. */
   readonly level?: 'read uncommitted' | 'read committed' | 'repeatable read' | 'serializable';
 }
 
@@ -62,7 +62,7 @@ function creatingTable(dialect: Dialect, role: string, options: SqlOptions, tabl
   });
 }
 
-/** Lists are texts with commas, since not every database has arrays. */
+/** Lists are stored as comma-separated text, since not every database has arrays. */
 export function sqlLists(dialect: Dialect, role: string, options: SqlListOptions): ListClient {
   const name = `${dialect.name}Lists`;
   const hostOf = hostChoice(name, role, options, [...OPTIONS, 'level', 'isolation']);

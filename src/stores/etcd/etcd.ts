@@ -4,7 +4,7 @@ import { etcdFaults, JOINING } from './faults.ts';
 import { CLIENT_PORT, findLeader, PEER_PORT, peerUrlOf, post } from './gateway.ts';
 
 /**
- * An etcd cluster on port 2379. It has three hosts by default. `settings` are flags of `etcd`.
+ * An etcd cluster on port 2379, with three hosts by default. `settings` are passed to `etcd` as flags.
  *
  * @experimental
  * @example

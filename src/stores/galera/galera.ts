@@ -47,7 +47,7 @@ export function galera(options: StoreOptions = {}): NodeDefinition {
       `--wsrep-node-address=${host.address}`,
       `--wsrep-provider-options=${PROVIDER_OPTIONS}`,
       `--wsrep-cluster-address=gcomm://${hosts.map(({ address }) => address).join()}`,
-      // After a restart, this flag would found a second cluster.
+      // After a restart, this flag would bootstrap a second cluster.
       ...(isFirstStart && host.name === hosts[0]!.name ? ['--wsrep-new-cluster'] : []),
       ...formatFlags(options.settings),
     ],

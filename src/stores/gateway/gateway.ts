@@ -34,7 +34,7 @@ export function newDatabaseName(): string {
   return `capcheck_${randomBytes(6).toString('hex')}`;
 }
 
-/** Returns a function that refuses a second name for the only database. Services would otherwise share data that they keep apart. */
+/** Returns a function that rejects a second database name. Services would otherwise share data that they keep apart. */
 export function oneDatabase(): (name: string) => void {
   let first: string | undefined;
   return (name) => {
@@ -104,7 +104,7 @@ export class Link {
     process.nextTick(() => this.socket.uncork());
   }
 
-  /** Passes all that this server sends to a client, and sends it requests until either side closes. */
+  /** Forwards this server's output to a client, and the client's requests to the server, until either side closes. */
   async relay(client: Link, nextRequest: () => Promise<Buffer>): Promise<never> {
     client.write(this.#input);
     this.socket.removeAllListeners('data').on('data', (bytes: Buffer) => client.socket.write(bytes));

@@ -19,7 +19,7 @@ async function serve(gateway: Gateway): Promise<void> {
     clients.add(socket.on('close', () => clients.delete(socket)));
     gateway.serve(new Link(socket)).then(
       () => socket.end(),
-      // The client gets no answer, so that the run ends with this error, and not with a consequence.
+      // Don't answer the client, so that the run ends with this error rather than a follow-on error.
       (error: Error) => (error instanceof ConnectionClosed ? socket.end() : report({ error: error.message })),
     );
   });

@@ -5,8 +5,9 @@ import { NotSimulatedError } from '../../definition/tests/service-error.ts';
 
 export interface UrlOption {
   /**
-   * A server that already runs, for `capcheck live`. The test gets a database of its own there, which is removed afterwards.
-   * Services still connect to the node's name. See docs/how-to/running-database.md. If undefined, capcheck starts a server.
+   * The URL of an already running server, for `capcheck live`. The test gets its own database there, which is removed
+   * afterwards. Services still connect by node name. See docs/how-to/running-database.md. Default: capcheck starts a
+   * server.
    */
   readonly url?: string | undefined;
 }

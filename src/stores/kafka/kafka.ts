@@ -50,8 +50,7 @@ function buildFiles({ host, hosts }: HostContext, { settings }: StoreOptions): R
 }
 
 /**
- * Kafka brokers in KRaft mode on port 9092. There are three by default, and at least three.
- * `settings` go to server.properties.
+ * Kafka brokers in KRaft mode on port 9092. `count` defaults to the minimum, 3. `settings` go in server.properties.
  *
  * @experimental
  * @example

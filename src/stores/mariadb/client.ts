@@ -40,7 +40,7 @@ const DIALECT: Dialect = {
 };
 
 /**
- * Checks the isolation of transactions over MySQL's protocol, in the table `lists`. Requires the package `mysql2`.
+ * Checks transaction isolation over the MySQL protocol, using a `lists` table. Requires the `mysql2` package.
  *
  * @experimental
  * @example
@@ -58,7 +58,7 @@ export function mysqlLists(role: string, options: SqlListOptions = {}): ListClie
 }
 
 /**
- * Checks that the rows of the table `registers` are linearizable, over MySQL's protocol. Requires the package `mysql2`.
+ * Checks that rows in a `registers` table are linearizable, over the MySQL protocol. Requires the `mysql2` package.
  *
  * @experimental
  * @example

@@ -58,15 +58,15 @@ export async function createData({ hosts: [first, ...others] }: RoleContext): Pr
 
 export interface MariadbOptions extends Omit<StoreOptions, 'count'>, UrlOption {
   /**
-   * SQL files, dumps of `mariadb-dump` or `mysqldump`, or folders of migrations, relative to the test file. They are applied
-   * to the database `test`, in order. Each run begins with the result.
+   * SQL files, `mariadb-dump` or `mysqldump` output, or migration folders, relative to the test file. They are applied
+   * in order to the `test` database, and every run starts from the result.
    */
   readonly schema?: string | readonly string[];
 }
 
 /**
- * One MariaDB server on port 3306. It accepts any user and password, and has the database
- * `test`. `settings` are options of `mariadbd`.
+ * A single MariaDB server on port 3306, with a database named `test`. It accepts any user and password. `settings` are
+ * passed to `mariadbd` as options.
  *
  * @example
  * ```ts

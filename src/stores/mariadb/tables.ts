@@ -1,4 +1,4 @@
-// Saves and restores the rows of a running server. A database of its own has a copy of each table.
+// Saves and restores a running server's rows, using a separate database that holds a copy of each table.
 import type { Row } from '../../checkers/atomicity/trial.ts';
 import { hasSteps } from '../../definition/nodes/capabilities.ts';
 import { compareTables, type Snapshot } from '../../definition/nodes/snapshot.ts';
@@ -81,7 +81,7 @@ async function openSession(host: string): Promise<Session> {
   });
   const query = async <Result>(sql: string): Promise<Result[]> => (await connection.query(sql))[0] as Result[];
   await query(SETTINGS);
-  // The gateway to a server that capcheck has not started selects the only database that belongs to the test.
+  // For a server that capcheck did not start, the gateway selects the one database that belongs to the test.
   const { name } = (await query<{ name: string | null }>('select database() as name'))[0]!;
   if (name !== null) return { query, isTested: `= '${name}'`, own: companionOf(name) };
   await query('create database capcheck');
@@ -95,7 +95,7 @@ async function hasLockWait(session: Session): Promise<boolean> {
     where coalesce(db, '') ${isTested} and info is not null and id <> connection_id() and ${waitsAtGate(session)} is not true`);
   if (running.some(({ state }) => /^User lock|^Waiting for .*lock/.test(String(state)))) return true;
   if (running.length === 0 || Number(waits![0]!['Value']) === 0) return false;
-  // The waiting session may be one of another database. The table `innodb_trx` would be up to 100 ms old.
+  // The waiting session may belong to another database. Avoid `innodb_trx`, which can be 100 ms out of date.
   const status = await unlessRefused(query('show engine innodb status'), ERROR.lacksPrivilege);
   if (status === undefined) return true;
   const [, ...transactions] = String(status[0]!['Status']).split('\n---TRANSACTION');

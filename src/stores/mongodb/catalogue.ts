@@ -13,7 +13,7 @@ export interface Listing {
   readonly options: Mongo.Document;
   /** Changes when it is dropped and created again. */
   readonly uuid: string | undefined;
-  /** Changes with its documents. A time series has none. */
+  /** Changes whenever the documents do. Undefined for a time series. */
   readonly hash: string | undefined;
 }
 

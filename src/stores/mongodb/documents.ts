@@ -37,7 +37,7 @@ export function textOf(value: unknown): string {
   return `{${fields.join(', ')}}`;
 }
 
-/** A filter or an update without its data, so that it is equal in all runs. Field names can be data too, as in `votes.17`. */
+/** A filter or update without its data, so it is the same in every run. Field names can be data too: `votes.17`. */
 export function shapeOf(value: unknown): string {
   if (Array.isArray(value)) return value.some(isPlainObject) ? `[${[...new Set(value.map(shapeOf))].join(', ')}]` : '?';
   if (!isPlainObject(value)) return '?';

@@ -12,7 +12,7 @@ const SINGLE_HOST_FLAGS = ['--networkMessageCompressors=disabled', '--setParamet
 const refuseReplicas = (): Promise<never> =>
   Promise.reject(new Error('an atomicity test does not control replication; use mongodb({ count: 1 }).'));
 
-// All versions know `isMaster`, but its newer name `hello` only those from 4.2.10 on.
+// Every version supports `isMaster`. Its newer name, `hello`, requires 4.2.10 or later.
 const isPrimary = async (host: string): Promise<boolean> => (await run(host, { isMaster: 1 }))['ismaster'] === true;
 
 async function initiate({ hosts }: RoleContext): Promise<void> {

@@ -17,7 +17,7 @@ export function mongodbProtocol(): Conversation {
       if (message.expectsReply) unanswered.set(frame.readInt32LE(4), request);
       else request.reply = { text: 'not acknowledged' };
       if (request.kind !== 'write') return { length, request };
-      // A fail point can pick a command only by its comment, and it also stops every command that has none.
+      // Fail points can select a command only by its comment, and they also stop any command without a comment.
       return { length, request, replacement: withComment(frame, message, sessionOf(message.body)) };
     },
     readServer(input) {

@@ -40,7 +40,7 @@ export function replyOf(body: Body, isWrite: boolean): CallReply {
   if (body.n !== undefined || nErrors !== undefined) return counting(body);
   // `$merge` and `$out` return an empty batch, whatever they have written.
   if (batch === undefined || isWrite) return { text: 'OK' };
-  // An open cursor may have read more than it has returned, so its reply has no count that could be relied on.
+  // An open cursor may have read more than it returned, so don't report a row count.
   return cursor!.id === 0 ? listing(batch) : { text: listing(batch, `a batch of ${batch.length}`).text };
 }
 

@@ -5,7 +5,7 @@ import { type Document, shapeOf, textOf } from './documents.ts';
 import { stepsOf } from './stall.ts';
 import { assignedBy, collectionsIn, INPUT_STAGES, type Statement, statementsOf } from './statements.ts';
 
-/** Drivers send these by themselves. Holding a `hello` would make the server look dead. */
+/** Drivers send these automatically. Holding a `hello` would make the server look dead. */
 const HOUSEKEEPING = /^(hello|isMaster|buildInfo|sasl\w+|authenticate|(end|refresh)Sessions|killCursors)$/i;
 
 /** Any other command counts as a write to unknown collections. */
@@ -22,7 +22,7 @@ export function sessionOf({ lsid }: Document): string {
   return (lsid as { id: string } | undefined)?.id ?? 'none';
 }
 
-/** The call that a command makes; undefined if it makes none. */
+/** Converts a command to a call. Returns undefined for commands that don't count as calls. */
 export function requestOf(command: Document): Request | undefined {
   const verb = Object.keys(command)[0]!;
   if (HOUSEKEEPING.test(verb)) return undefined;
@@ -44,7 +44,7 @@ export function requestOf(command: Document): Request | undefined {
     writes: kind === 'write' ? unique(collectionsOf(used)) : outputs,
     ...(statements.some(({ document, upsert }) => document ?? upsert) && { inserts: true }),
     ...(assigns.length > 0 && { assigns }),
-    // Nobody sees the steps of a command in a transaction, and it sees only its snapshot.
+    // In a transaction, a command's steps are invisible to others, and it sees only its snapshot.
     ...(autocommit === false ? { transactionKey: key } : stepsOf(verb, statements, sessionOf(command))),
     ...(autocommit !== false && txnNumber !== undefined && { retryId: key }),
   };

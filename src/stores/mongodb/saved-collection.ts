@@ -1,4 +1,4 @@
-// Restores one collection exactly: with the BSON types of its values, and the order in which a query without a sort sees it.
+// Restores one collection exactly, including its BSON types and the order that unsorted queries return.
 import type * as Mongo from 'mongodb';
 import { importPackage } from '../../support/machine.ts';
 import { bson } from './documents.ts';

@@ -8,7 +8,7 @@ import { decode } from './documents.ts';
 import { changedIds, type Documents, readDocuments, undoChanges } from './saved-collection.ts';
 import { stallCommand } from './stall.ts';
 
-/** A new document that a TTL index removes within this time is like a key that expires. A longer TTL is a retention period. */
+/** A new document with a TTL below this is treated like an expiring key. A longer TTL is a retention period. */
 const MAX_LEASE_MILLIS = 3_600_000;
 
 type Indexes = Mongo.IndexDescriptionInfo[];
@@ -21,7 +21,7 @@ interface Saved extends Listing {
 export async function saveCollections(host: string): Promise<Snapshot> {
   const client = await connect(host, 1);
   const admin = client.db('admin');
-  // It would delete saved documents in the middle of some trial.
+  // Disable the TTL monitor, which could delete saved documents in the middle of a trial.
   await admin.command({ setParameter: 1, ttlMonitorEnabled: false });
   await endTransactions(admin);
   const saved = new Map<string, Saved>();
@@ -39,7 +39,7 @@ export async function saveCollections(host: string): Promise<Snapshot> {
     async restore() {
       await endTransactions(admin);
       listings = await listCollections(client);
-      // A collection is created by its first write. It stays, since the service may remember having created its indexes.
+      // The first write creates a collection. Keep it, since the service may remember having created its indexes.
       for (const [namespace, listing] of listings)
         if (!listing.isView && !saved.has(namespace))
           saved.set(namespace, { ...listing, hash: undefined, documents: new Map(), indexes: [] });
@@ -61,7 +61,7 @@ export async function saveCollections(host: string): Promise<Snapshot> {
     capabilities: {
       catalogue: { footprintOf: (call) => footprintOf(call, listings.values()) },
       locks: {
-        // A write that meets an open transaction takes no lock, but tries again until the transaction ends.
+        // A write that conflicts with an open transaction takes no lock, but retries until the transaction ends.
         hasWaiter: async () =>
           (await findOperations(admin, [{ waitingForLock: true }, { active: true, writeConflicts: { $gt: 0 } }]))
             .length > 0,
@@ -79,9 +79,9 @@ function findOperations(admin: Mongo.Db, filters: readonly Mongo.Document[]): Pr
 }
 
 /**
- * A transaction outlives its connection by a minute, and would block the restore.
+ * Ends open transactions, which outlive their connection by a minute and would block the restore.
  *
- * @throws Error if a service follows changes, since it would take each restore for new work
+ * @throws Error if a service watches for changes, since it would mistake each restore for new work
  */
 async function endTransactions(admin: Mongo.Db): Promise<void> {
   const open = await findOperations(admin, [
@@ -106,7 +106,7 @@ async function recreate(client: Mongo.MongoClient, old: Saved): Promise<Saved> {
   return { ...old, uuid: (await listCollections(client)).get(namespace)!.uuid };
 }
 
-/** Calls name collections without their database, so that becomes a column for all but the first collection of a name. */
+/** Calls omit the database name, so it becomes a column for all but the first collection with a given name. */
 function compare(old: Saved, now: Documents, all: readonly Saved[]): readonly RowChange[] {
   const { collectionName, dbName } = old.collection;
   const isFirst = all.find(({ collection }) => collection.collectionName === collectionName) === old;
@@ -129,7 +129,7 @@ function withExpiry(change: RowChange, indexes: Indexes): RowChange {
   return change;
 }
 
-/** The first requests ran without a unique index that all later trials had, so their races were not tested. */
+/** Reports unique indexes created mid-test. The first requests ran without them, so those races went untested. */
 async function describeChangedIndexes(saved: ReadonlyMap<string, Saved>): Promise<readonly string[]> {
   const uniqueIn = (indexes: Indexes): string =>
     indexes

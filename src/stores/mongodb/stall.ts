@@ -15,7 +15,7 @@ const BEFORE_OUTPUT = {
   $out: 'hangWhileBuildingDocumentSourceOutBatch',
 };
 const BEFORE_UPSERT_INSERTS = 'hangBeforeUpsertPerformsInsert';
-/** This one ignores comments. It holds only the scans that began while each step was made to yield. */
+/** This fail point ignores comments. It holds only scans that began while every step was forced to yield. */
 const AT_YIELD = 'setYieldAllLocksHang';
 const NEVER = 2 ** 31 - 1;
 

@@ -1,9 +1,9 @@
-// Brings MongoDB's commands into one form. A bulk write has several statements, and any other command has one.
+// Normalizes MongoDB commands into statements. A bulk write has several, and any other command has one.
 import { isPlainObject } from '../../history/canonical.ts';
 import type { Document } from './documents.ts';
 
 export interface Statement {
-  /** The drivers' word for it, such as `updateMany`, or else the name of its command. */
+  /** The drivers' name for the statement, such as `updateMany`, or else the command name. */
   readonly verb: string;
   readonly database: string;
   readonly collection: string | undefined;
@@ -56,7 +56,7 @@ function bulkStatement(
   return { ...place, verb, filter, update: updateMods, upsert, document };
 }
 
-/** The collections that some stages of a pipeline name, at any depth. */
+/** The collections referenced by the given pipeline stages, at any depth. */
 export function collectionsIn(pipeline: unknown, stages: readonly string[]): readonly string[] {
   const nameIn = (stage: unknown): unknown =>
     isPlainObject(stage) ? nameIn(stage['from'] ?? stage['into'] ?? stage['coll']) : stage;

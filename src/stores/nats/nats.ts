@@ -18,8 +18,8 @@ function formatConfig({ host: { name, bind, address }, hosts }: HostContext, { s
 }
 
 /**
- * A NATS cluster with JetStream on port 4222. It has three hosts by default, and at least two.
- * `settings` go to the block `jetstream` of the configuration.
+ * A NATS cluster with JetStream on port 4222. `count` defaults to 3 and must be at least 2. `settings` go in the
+ * configuration's `jetstream` block.
  *
  * @experimental
  * @example

@@ -34,7 +34,7 @@ const DIALECT: Dialect = {
 };
 
 /**
- * Checks the isolation of transactions over PostgreSQL's protocol, in the table `lists`. Requires the package `pg`.
+ * Checks transaction isolation over the PostgreSQL protocol, using a `lists` table. Requires the `pg` package.
  *
  * @experimental
  * @example
@@ -52,7 +52,7 @@ export function postgresLists(role: string, options: SqlListOptions = {}): ListC
 }
 
 /**
- * Checks that the rows of the table `registers` are linearizable, over PostgreSQL's protocol. Requires the package `pg`.
+ * Checks that rows in a `registers` table are linearizable, over the PostgreSQL protocol. Requires the `pg` package.
  *
  * @experimental
  * @example

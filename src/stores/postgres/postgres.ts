@@ -27,30 +27,30 @@ const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
 
 export interface PostgresOptions extends StoreOptions, UrlOption {
   /**
-   * SQL files, dumps of `pg_dump`, or folders of migrations, relative to the test file. They are applied once, in order.
-   * Each run begins with the result.
+   * SQL files, `pg_dump` output or migration folders, relative to the test file. They are applied once, in order, and
+   * every run starts from the result.
    */
   readonly schema?: string | readonly string[];
   /**
-   * `server` is the installed PostgreSQL, on Linux. `embedded` is the package PGlite, which runs one transaction at a
-   * time and so hides races between them. Default: the variable `CAPCHECK_POSTGRES`, or `server` if it is available.
+   * `server` uses the installed PostgreSQL (Linux only). `embedded` uses PGlite, which runs one transaction at a time
+   * and so hides races between transactions. Default: `$CAPCHECK_POSTGRES` if set, or else `server` if available.
    */
   readonly engine?: 'server' | 'embedded';
   /**
-   * Whether simulated runs may begin with the data that a slow first start of the services has left, so that their
-   * migrations run only once. Set it to false if that start also writes elsewhere, such as to Redis. Default: true.
+   * Lets simulated runs reuse the data from the services' slow first start, so that migrations run only once. Set it to
+   * false if startup also writes elsewhere, such as to Redis. Default: true.
    */
   readonly keepMigrated?: boolean;
 }
 
 /**
- * A PostgreSQL server on port 5432, which accepts any user, password and database name. A crash aborts open
- * transactions and keeps committed ones. See docs/reference/service-stores.md.
+ * A PostgreSQL server on port 5432 that accepts any user, password and database name. A crash aborts open transactions
+ * and keeps committed ones. See docs/reference/service-stores.md.
  *
- * With a `count` above 1, the other hosts are standbys of the first, and the fault `fail-over` promotes one. With that or
- * `settings`, the simulation runs the installed server as a command.
+ * If `count` is above 1, the first host is the primary and the others are standbys, which the `fail-over` fault can
+ * promote. With standbys or `settings`, the simulation runs the installed server as a command.
  *
- * @throws UnknownNameError for an unknown option or engine; TypeError for an invalid value
+ * @throws UnknownNameError for an unknown option or engine, or TypeError for an invalid value
  *
  * @example
  * ```ts

@@ -6,7 +6,7 @@ import { cached, cacheEntryAt } from '../../support/disk-cache.ts';
 import { readImage, writeImage } from '../../support/folder-image.ts';
 import { SEARCH_PATH, spawnAsNobody, versionedPrograms } from '../../support/machine.ts';
 
-/** The folders with the versions of Debian, of Red Hat and of Postgres.app. */
+/** Where Debian, Red Hat and Postgres.app install their PostgreSQL versions. */
 const INSTALLATIONS = ['/usr/lib/postgresql', '/usr', '/Applications/Postgres.app/Contents/Versions'];
 const INITDB_FLAGS = ['-A', 'trust', '-U', 'postgres', '--no-sync', '-E', 'UTF8', '--locale=C', '--wal-segsize=1'];
 

@@ -22,7 +22,7 @@ const SETTINGS = {
   timezone: 'UTC',
   // A crash ends the processes but not the real machine, so written data survives it.
   fsync: 'off',
-  // The first process takes no turns, so it must create no other processes than those of connections.
+  // The first process takes no turns, so it must not start any processes except for connections.
   autovacuum: 'off',
   max_worker_processes: '0',
   max_logical_replication_workers: '0',

@@ -1,5 +1,5 @@
-// Saves and restores the rows of a running server. A schema of its own has a copy of each table, and triggers mark the
-// tables that change, so that the others cost nothing. In a large table, they also note the first column of each changed row's key.
+// Saves and restores a running server's rows. A separate schema holds a copy of each table, and triggers mark changed
+// tables, so that unchanged ones cost nothing. In large tables, they also record each changed row's first key column.
 import { quoteLongNumbers } from '../../checkers/atomicity/values.ts';
 import { hasSteps } from '../../definition/nodes/capabilities.ts';
 import { compareTables, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
@@ -111,7 +111,7 @@ const NEW_TABLES = `select json_agg(relname) from (${USER_TABLES}) t where oid n
 export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);
   const hasOneSession = /emscripten/i.test(await query('select version()'));
-  // The estimated cost of the query would have it compiled, which takes longer than running it.
+  // The query's estimated cost would trigger JIT compilation, which takes longer than running it.
   const catalogue = JSON.parse(await query(`set local jit = off; ${CATALOGUE}`)) as Catalogue;
   const sequences = new Sequences(JSON.parse(await query(saveScript(!hasOneSession))) as Sequence[], (id, next) =>
     query(`select setval(${id}, ${next}, false)`).then(() => true),
@@ -127,7 +127,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
     capabilities: {
       catalogue: { footprintOf: footprintsIn(catalogue) },
       sequences: { issuedRanges: () => sequences.issuedRanges },
-      // In PGlite, the question would itself wait for the session.
+      // In PGlite, this query would itself have to wait for the only session.
       locks: { hasWaiter: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't' },
       // PGlite refuses advisory locks, and its statements cannot overlap anyway.
       ...(!hasOneSession && { lockstep: inTriggers, preemption: inTriggers }),

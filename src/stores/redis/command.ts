@@ -96,7 +96,7 @@ function keysOf(command: string, args: string[]): readonly string[] {
 function showCommand(command: string, words: readonly Buffer[]): string {
   const args = words.slice(1, MAX_WORDS).map((bytes) => quote(bytes, /^[^\s"]+$/.test(bytes.toString()) ? '' : '"'));
   const shown = [command, ...args, ...(words.length > MAX_WORDS ? ['…'] : [])];
-  // Pages are shared, and a test may use a real password.
+  // Reports get shared, and a test may use a real password.
   const auth = command === 'AUTH' || command === 'HELLO' ? shown.findIndex((word) => /^auth$/i.test(word)) : -1;
   return abbreviate((auth < 0 ? shown : [...shown.slice(0, auth + 1), '…']).join(' '), MAX_CALL_LENGTH);
 }

@@ -11,7 +11,7 @@ import { streamCommands, type StreamEntry } from './stream-commands.ts';
 const SHORT_TTL_MILLIS = 5_000;
 /** A restored key outlasts the next experiment. */
 const MIN_RESTORED_TTL_MILLIS = 30_000;
-/** A smaller change of a saved key's lifetime cannot be told from the passing of time. */
+/** A smaller change in a saved key's TTL is indistinguishable from time passing. */
 const TTL_TOLERANCE_MILLIS = 45_000;
 
 type Words = readonly string[];
@@ -178,7 +178,7 @@ function compareEntries(
   return changes.map((change) => ({ ...change, fullName: decode(name), ...(expires && { expires }) }));
 }
 
-/** The commands that turn a key back. Its time to live begins again, so that no later experiment misses it. */
+/** The commands that restore a key. Its TTL is reset, so that it doesn't expire before a later experiment. */
 function undo(key: string, old: Entry | undefined, now: Entry | undefined): readonly Words[] {
   if (old === undefined) return [['DEL', key]];
   const ttl = String(Math.max(old.ttlMillis, MIN_RESTORED_TTL_MILLIS));

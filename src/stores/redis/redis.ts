@@ -27,15 +27,15 @@ const URL_FORM = {
 
 export interface RedisOptions extends StoreOptions, UrlOption {
   /**
-   * `server` is the installed `redis-server`: Redis or Valkey, version 7 or later, on Linux. `embedded` is the package
-   * js-redis-server, which lacks some commands. Default: the variable `CAPCHECK_REDIS`, or `server` if it is available.
+   * `server` uses the installed `redis-server` (Redis or Valkey 7 or later, Linux only). `embedded` uses
+   * js-redis-server, which lacks some commands. Default: `$CAPCHECK_REDIS` if set, or else `server` if available.
    */
   readonly engine?: 'server' | 'embedded';
-  /** The setting `requirepass`. By default, clients need no password. */
+  /** Sets `requirepass`. By default, clients need no password. */
   readonly password?: string;
   /**
-   * With `none` (the default), a crash loses all data. Otherwise writes go to an append-only file on the simulated
-   * disk, and this is the setting `appendfsync`: with `everysec`, a power loss can lose the last second.
+   * With `none` (default), a crash loses all data. The other values enable an append-only file on the simulated disk
+   * and set `appendfsync`. With `everysec`, a power loss can lose the last second of writes.
    */
   readonly persistence?: 'none' | 'everysec' | 'always';
   /**
@@ -127,7 +127,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
 }
 
 /**
- * The replica of the `redis({ replica })` node that names it. It serves no clients under its own name.
+ * A replica for a `redis({ replica })` node. It does not serve clients under its own host name.
  *
  * @experimental
  * @example

@@ -1,7 +1,7 @@
 import { commonTableAt } from './tables.ts';
 import { keywords, type Token } from './tokens.ts';
 
-/** Keywords and types that may stand before a parenthesis. */
+/** Keywords and types that may appear before a parenthesis. */
 const SYNTAX = keywords(`
   against all and any array as between binary by case cast char character columns cube decimal distinct div else escape except
   exists explain fetch filter first for from group grouping having ilike in index intersect interval is join key lateral like

@@ -1,5 +1,5 @@
-// Stalls statements inside of an SQL server, with three named locks of the snapshot's session. While that session has the
-// lock `ENABLED`, triggers make statements wait at the one of two gates that is locked.
+// Stalls statements inside an SQL server, using three named locks held by the snapshot's session. While that session
+// holds `ENABLED`, triggers make statements wait at whichever of the two gates is locked.
 import type { StatementStall } from '../../definition/nodes/capabilities.ts';
 
 export const ENABLED = 0;

@@ -3,7 +3,7 @@ import { entryFile, PROGRAMS } from '../package-files.ts';
 
 /** The global function that the sampler's thread calls through the inspector. */
 const HOOK = 'capcheckSampleStack';
-/** The model's frames can lie below many frames of the kernel or a library. */
+/** The model's frames can be buried under many kernel or library frames. */
 const MAX_FRAMES = 50;
 
 export interface SamplerData {

@@ -6,7 +6,7 @@ import { StuckError } from './stuck-error.ts';
 
 /** A model handles an event in microseconds, so this is generous even on a busy machine. */
 const DEFAULT_SECONDS = 5;
-/** Some steps, such as drawing the workload, take longer in a larger run. */
+/** Some steps, such as generating the workload, take longer in a larger run. */
 const OPERATIONS_PER_TIMEOUT = 10_000;
 const MAX_TIMEOUT_MILLIS = 2 ** 32 - 1;
 

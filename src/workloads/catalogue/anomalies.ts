@@ -23,11 +23,11 @@ export interface LevelOptions {
 
 export interface BankWorkloadOptions extends LevelOptions {
   /**
-   * The opening balances by account, as integers. Default: the generator uses the accounts 0 to 4, and the balances are
-   * those of a read that precedes all transfers. Without either, only totals and overdrafts are checked.
+   * Opening balances by account, as integers. By default, the generator uses accounts 0 to 4, and balances come from a
+   * read that precedes all transfers. If there is no such read, only totals and overdrafts are checked.
    */
   readonly initial?: unknown;
-  /** The sum of all balances, an integer. Default: the sum of `initial`, or else it is assumed from the reads. */
+  /** The sum of all balances, as an integer. Default: the sum of `initial`, or else inferred from the reads. */
   readonly total?: number | bigint;
   /** Whether accounts may be overdrawn. Default: false. */
   readonly negativeBalances?: boolean;
@@ -46,10 +46,10 @@ const BAD_READS: Guarantee['anomalies'] = {
 };
 
 /**
- * Jepsen's bank: `transfer` of `{ from, to, amount }`, which may fail with `insufficient funds`, and `read` (or
- * `balances`), which returns `{ account: balance, … }`.
+ * Jepsen's bank workload. `transfer` takes `{ from, to, amount }` and may fail with `insufficient funds`. `read` (or
+ * `balances`) returns `{ account: balance, … }`.
  *
- * @throws IsolationError for an unknown level or invalid balances, or a total that is not their sum
+ * @throws IsolationError if the level is unknown, the balances are invalid, or `total` is not their sum
  *
  * @example
  * ```ts
@@ -223,8 +223,8 @@ export function causalReverse(
 }
 
 /**
- * Jepsen's adya workload: `insert` of `[key, [id, null]]` or `[key, [null, id]]` adds a row to the first or the second
- * of two tables, and fails with `already exists` if a predicate query finds the key in either.
+ * Jepsen's adya workload. `insert` takes `[key, [id, null]]` to add a row to the first table, or `[key, [null, id]]`
+ * for the second. It fails with `already exists` if a predicate query finds the key in either table.
  *
  * @example
  * ```ts

@@ -12,28 +12,30 @@ import type { AtomicContext, AtomicOperation, Workload } from '../workload.ts';
  * @experimental
  */
 export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
-  /** Differences that do not fail the test, like those of its baseline. The result points out each that has matched nothing. */
+  /** Differences that should not fail the test, in addition to the baseline. Unused entries are reported. */
   readonly accept?: readonly AcceptedDifference<Name>[];
-  /** Job queues that capcheck does not recognize by itself. One that matches nothing makes the verdict unknown. */
+  /** Job queues that capcheck does not detect automatically. If an entry matches nothing, the verdict is `unknown`. */
   readonly queues?: readonly JobQueue[];
-  /** Operations that only read, although they send no `http.get`. Any other operation that never changes data counts as not tested. */
+  /** Read-only operations that don't use `http.get`. Other operations that never change data count as untested. */
   readonly readers?: readonly Name[];
-  /** Tables that timers may write too rarely to be raced. The result then lists those timers as not tested, instead of being unknown. */
+  /**
+   * Tables that timers may write too rarely for a race to be tested. Those timers are then listed as untested, instead
+   * of making the verdict `unknown`.
+   */
   readonly untestedTimers?: readonly string[];
-  /** The time that background work gets to finish or undo an interrupted request, or to retry a job. Default: 10,000. */
+  /** How long background work may take to finish or undo an interrupted request, or retry a job. Default: 10,000. */
   readonly repairMillis?: number;
-  /** Called each time the data has been restored, to clear a cache or other state that the service keeps in memory. */
+  /** Called after each data restore. Use it to clear caches or other state that the service keeps in memory. */
   readonly reset?: (context: AtomicContext<Setup>) => unknown;
 }
 
 /**
- * Finds races and partial writes without an invariant: the service is its own specification. Each pair of operations runs in
- * both orders and then interleaved, and each operation is interrupted and retried. The replies, rows and effects must be
- * those of one serial order. The test needs no `client`. See docs/reference/atomicity.md.
+ * Finds races and partial writes without needing an invariant: the service is its own specification. Each pair of
+ * operations runs in both orders and then interleaved, and each operation is interrupted and retried. The replies, rows
+ * and effects must match some serial order. The test needs no `client`. See docs/reference/atomicity.md.
  *
- * @param operations each sends one request, the same one each time, and returns its reply or throws
- * @throws UnknownNameError for an unknown option or operation; TypeError for an invalid value
- *
+ * @param operations functions that each send one request (the same every time), and return its reply or throw
+ * @throws UnknownNameError for an unknown option or operation, or TypeError for an invalid value
  * @experimental
  * @example
  * ```ts

@@ -55,7 +55,7 @@ export interface CatalogueEntry {
   readonly create: (options: WorkloadOptions) => Workload;
   /** Set if operations with different values of `key` are checked separately. */
   readonly hasKeys?: true;
-  /** Set if its spec refuses unknown operations, and applies `fs`. */
+  /** Set if the workload's spec rejects unknown operations and applies `fs`. */
   readonly hasSpec?: true;
   /** Whether it checks an invocation that it does not declare. Default: that is an error. */
   readonly accepts?: (invoke: Operation, options: WorkloadOptions) => boolean;

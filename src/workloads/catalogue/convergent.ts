@@ -9,17 +9,17 @@ import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
 export interface ConvergentOptions {
-  /** Whether a list is a set, so that the order of its elements does not matter. Lists inside a list keep theirs. Default: false. */
+  /** Compares lists as sets, ignoring order. Lists nested inside a list stay ordered. Default: false. */
   readonly unordered?: boolean;
-  /** Makes the reads final that begin this many microseconds after the last update and fault. Default: see `final?`. */
+  /** Reads that begin this many microseconds after the last update and fault count as final. Default: see `final?`. */
   readonly settleMicros?: number;
 }
 
 const READS: readonly string[] = ['read', 'get'];
 
 /**
- * Replicas of any value, such as a document or a CRDT, whose final reads must all be equal. `read` (or `get`) returns the
- * whole value. Every other operation is an update, whatever its name and value; the generator uses `write` of a number.
+ * Checks that replicas of any value, such as a document or CRDT, agree in their final reads. `read` (or `get`) returns
+ * the whole value. Every other operation counts as an update. The generator calls `write` with a number.
  *
  * @example
  * ```ts

@@ -8,9 +8,9 @@ import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts
 import type { Workload } from '../workload.ts';
 
 export interface LeasedLockOptions extends BudgetOptions {
-  /** The least duration of a lease. Subtract any allowance for clock drift. With 0, it may end at any time. */
+  /** The minimum lease duration, less any allowance for clock drift. With 0, a lease may expire at any time. */
   readonly ttlMillis: number;
-  /** The effect of an `acquire` by the current holder. Default: `renew`. */
+  /** What happens when the current holder calls `acquire` again. Default: `renew`. */
   readonly reentry?: Reentry;
 }
 

@@ -17,17 +17,17 @@ export interface LimitOptions {
 
 /** The value of a `take`. */
 export interface Take {
-  /** The coupon, event or user whose uses are limited. Each is used for a short while, so most are new to the service. */
+  /** The coupon, event or user being limited. Each key is used only briefly, so most are new to the service. */
   readonly key: string;
-  /** Names the request. The same id is counted once. */
+  /** Identifies the request. Requests with the same id count once. */
   readonly id: string;
 }
 
 const takeOf = ({ invoke }: Invocation): Take => invoke.value as Take;
 
 /**
- * A limit of "at most N", such as the uses of a coupon, seats, or a quota: `take` of a {@link Take} succeeds at most `max`
- * times for each key, and otherwise fails with `limit reached`.
+ * Checks an "at most N" limit, such as coupon uses, seats or a quota. `take` receives a {@link Take}. It may succeed at
+ * most `max` times per key, and otherwise fails with `limit reached`.
  *
  * @throws RangeError if `max` is not a positive integer
  *

@@ -24,9 +24,9 @@ export interface QueueOptions {
 }
 
 /**
- * A work queue without an order: `enqueue` of an item, `dequeue`, which returns an item, a list of items or `null`, and
- * `drain`, which removes all remaining items and returns them as a list. With `atLeastOnce`, recorded histories may
- * also have `ack` and `nack` of dequeued items. The generator draws neither, since it never sees results.
+ * An unordered work queue. `enqueue` takes an item. `dequeue` returns an item, a list of items or `null`. `drain`
+ * removes all remaining items and returns them as a list. With `atLeastOnce`, recorded histories may also `ack` and
+ * `nack` dequeued items. The generator produces neither, since it never sees results.
  *
  * @example
  * ```ts
@@ -76,9 +76,9 @@ export function queue(options: QueueOptions = {}): Workload<{
 const FINAL_FETCHES = 4;
 
 /**
- * A stream or watch that every consumer reads in full: `publish` of a unique item, and `fetch`, which returns a list of
- * the next items. A fetch of `null` continues at the consumer's position; `{ from: 'start' }`, `{ from: 'end' }` and `{
- * after: item }` move it first. The last fails with `unknown item` if the stream does not have that item. With
+ * A stream or watch that every consumer reads in full. `publish` takes a unique item, and `fetch` returns a list of the
+ * next items. `fetch(null)` continues from the consumer's position, while `{ from: 'start' }`, `{ from: 'end' }` and `{
+ * after: item }` seek first. `{ after: item }` fails with `unknown item` if the item is not in the stream. With
  * `atLeastOnce`, a fetch may also return items at or before the consumer's position.
  *
  * @example
@@ -128,7 +128,7 @@ export interface KafkaOptions extends Pick<KeyOptions, 'maxWritesPerKey'> {
   readonly partitions?: number;
   /** Whether clients poll only at the end. Default: false. */
   readonly onlyFinalReads?: boolean;
-  /** The number of polls of each client at the end. Default: 4. */
+  /** How many times each client polls at the end. Default: 4. */
   readonly finalPolls?: number;
 }
 
@@ -147,9 +147,10 @@ export interface KafkaCalls {
 export const KAFKA_OPTIONS = ['partitions', 'maxWritesPerKey', 'onlyFinalReads', 'finalPolls'] as const;
 
 /**
- * The Kafka workload of Jepsen and Maelstrom. `assign` takes a list of partitions. `send` of `[["send", partition,
- * value]]` returns `[["send", partition, [offset, value]]]`, and `poll` of `[["poll"]]` returns `[["poll", { partition:
- * [[offset, value], …] }]]`. Recorded histories may also have `txn`, `subscribe` and Jepsen's client-side operations.
+ * The Kafka workload from Jepsen and Maelstrom. `assign` takes a list of partitions. `send` takes `[["send", partition,
+ * value]]` and returns `[["send", partition, [offset, value]]]`. `poll` takes `[["poll"]]` and returns `[["poll", {
+ * partition: [[offset, value], …] }]]`. Recorded histories may also contain `txn`, `subscribe` and Jepsen's client-side
+ * operations.
  *
  * @example
  * ```ts

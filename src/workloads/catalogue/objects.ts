@@ -17,11 +17,11 @@ import { checkOptionNames, checkOptions, type NoOptions } from '../../support/un
 import type { Workload } from '../workload.ts';
 
 export interface SetOptions<Broadcast extends boolean = boolean> {
-  /** Whether the set is read only at the end. In a long run, reads are most of the history otherwise. Default: false. */
+  /** Reads the set only at the end. Otherwise, reads make up most of a long run's history. Default: false. */
   readonly onlyFinalReads?: boolean;
   /** The percentage of operations that are reads. Default: 20. */
   readonly readPercent?: number;
-  /** Whether additions are named `broadcast`. Default: false. */
+  /** Renames the `add` operation to `broadcast`. Default: false. */
   readonly broadcast?: Broadcast;
 }
 
@@ -31,7 +31,7 @@ export type SetCalls<Broadcast extends boolean = false> = Broadcast extends true
   : { add(element: number): unknown; read(): readonly number[] };
 
 /**
- * A set whose reads may be stale until the end: `add` (or `broadcast`) of an element, and `read` of all as a list.
+ * A set whose reads may be stale until the end. `add` (or `broadcast`) takes an element, and `read` lists them all.
  *
  * @example
  * ```ts
@@ -82,7 +82,8 @@ export interface CounterOptions {
 }
 
 /**
- * A counter, initially 0: `add` of an integer, and `read`. A recorded history may also have `increment` and `decrement`.
+ * A counter that starts at 0. `add` takes an integer, and `read` returns the total. Recorded histories may also contain
+ * `increment` and `decrement`.
  *
  * @example
  * ```ts
@@ -127,7 +128,7 @@ export function counter(options: CounterOptions = {}): Workload<{
 }
 
 /**
- * A server that returns each text that it is sent: `echo` of a string.
+ * An echo server: `echo` takes a string and must return it unchanged.
  *
  * @example
  * ```ts
@@ -151,7 +152,7 @@ export function echo(options: NoOptions = {}): Workload<{ echo(text: string): st
 }
 
 /**
- * A source of ids: `generate` returns a value that it never returned before.
+ * An id generator: `generate` must never return the same value twice.
  *
  * @example
  * ```ts
@@ -175,8 +176,8 @@ export function uniqueIds(options: NoOptions = {}): Workload<{ generate(): strin
 }
 
 /**
- * A lock that does not expire and is not reentrant: `acquire` and `release`, each with the name of the owner. An
- * acquire fails with `held` unless the lock is free, and a release with `not held` unless that owner holds it.
+ * A non-reentrant lock that never expires. `acquire` and `release` both take the owner's name. `acquire` fails with
+ * `held` unless the lock is free, and `release` fails with `not held` unless that owner holds the lock.
  *
  * @example
  * ```ts

@@ -25,8 +25,8 @@ export interface PaymentsOptions {
   /** The percentage of retries with a different amount, which must fail with `idempotency key reused`. Default: 0. */
   readonly conflictPercent?: number;
   /**
-   * Whether the service passes each amount on to `paymentProvider()`. If so, charges are also checked there, by their
-   * amounts, which are then unique. Default: false.
+   * Set this if the service forwards each amount to `paymentProvider()`. Every charge then gets a unique amount, which
+   * is used to check it at the provider too. Default: false.
    */
   readonly provider?: boolean;
 }

@@ -47,18 +47,18 @@ const WITH_SYNONYMS: Workload['operations'] = {
   delete: { access: 'write' },
 };
 
-/** `KeyOptions` apply to independent registers, and make their keys integers. By default they are `x`, `y` and `z`. */
+/** `KeyOptions` apply only to independent registers, and replace the default keys `x`, `y` and `z` with integers. */
 export interface RegisterOptions<Independent extends boolean = boolean> extends KeyOptions, LinearizableOptions {
   /** Whether there are several registers, so that each value is a pair `[key, value]`. Default: false. */
   readonly independent?: Independent;
   /**
-   * Whether every second client only reads. A node that is cut off may serve stale reads, but a client that also writes
-   * is blocked there most of the time. Default: false.
+   * Makes half the clients read-only. This helps find stale reads on an isolated node, where a client that also writes
+   * would be blocked most of the time. Default: false.
    */
   readonly readers?: boolean;
 }
 
-/** A value, or with independent registers a pair of a key and a value. */
+/** A plain value, or `[key, value]` for independent registers. */
 export type Keyed<Independent extends boolean, Value> = Independent extends true
   ? readonly [key: string | number, value: Value]
   : Value;
@@ -75,7 +75,7 @@ export interface CasRegisterCalls<Independent extends boolean = false> extends R
 }
 
 /**
- * A linearizable register, initially `null`: `read`, and `write` of a unique value.
+ * A linearizable register, initially `null`. `write` takes a unique value, and `read` returns the current one.
  *
  * @example
  * ```ts
@@ -104,7 +104,7 @@ export function register<Independent extends boolean = false>(
 }
 
 /**
- * {@link register} with `cas` of `[expected, value]`, which fails with `precondition failed` if it finds another value.
+ * {@link register} plus `cas`, which takes `[expected, value]` and fails with `precondition failed` on a mismatch.
  *
  * @example
  * ```ts
@@ -155,12 +155,12 @@ export interface ReplicaReadOptions {
 }
 
 export interface SessionsOptions extends ReplicaReadOptions {
-  /** Default: all four. */
+  /** The session guarantees to check. Default: all four. */
   readonly guarantees?: readonly SessionGuarantee[];
 }
 
 /**
- * Registers with the session guarantees (default: all four): `read` and `write` of `[key, value]`.
+ * Registers with session guarantees (default: all four). `read` and `write` use `[key, value]` pairs.
  *
  * @example
  * ```ts
@@ -192,7 +192,7 @@ export interface StalenessWorkloadOptions extends ReplicaReadOptions {
 }
 
 /**
- * Registers whose reads may lag by a bound: `read` and `write` of `[key, value]`.
+ * Registers whose reads may lag by up to `maxStaleness`. `read` and `write` use `[key, value]` pairs.
  *
  * @example
  * ```ts

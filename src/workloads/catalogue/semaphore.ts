@@ -18,7 +18,7 @@ import type { Workload } from '../workload.ts';
 export interface SemaphoreOptions {
   /** The number of simultaneous holders. Default: 1, a lock or lease. */
   readonly permits?: number;
-  /** The running time for which a holder may continue after it has lost its permit. Pauses do not count. Default: 300. */
+  /** How long a holder may keep running after it loses its permit, not counting pauses. Default: 300. */
   readonly toleranceMillis?: number;
 }
 
@@ -30,13 +30,13 @@ export interface Hold {
 }
 
 const STEP_MILLIS = 100;
-/** The most steps of a holder beyond the tolerance. */
+/** The maximum number of steps that a holder takes beyond the tolerance. */
 const MAX_STEPS = 9;
 
 /**
- * A semaphore, lock or lease, as its holders see it. `hold` of a {@link Hold} acquires a permit, or fails with `busy`. Up to
- * `steps` times, while it believes that it has the permit, it calls `recordEffect('held', holder)` and waits for
- * `stepMillis`. Then it releases the permit. See docs/reference/workloads.md.
+ * A semaphore, lock or lease, as seen by its holders. `hold` takes a {@link Hold}, and acquires a permit or fails with
+ * `busy`. While it believes it holds the permit, it calls `recordEffect('held', holder)` and waits `stepMillis`, up to
+ * `steps` times. It then releases the permit. See docs/reference/workloads.md.
  *
  * @throws RangeError if an option is not a positive integer
  *

@@ -14,7 +14,7 @@ import type { Workload } from '../workload.ts';
 export interface TransactionOptions extends KeyOptions, TransactionCheckOptions {
   /** The maximum number of steps in a transaction. Default: 4. */
   readonly maxTxnLength?: number;
-  /** The share of transactions that write one key and then read another. Two of them suffice for write skew. Default: 0. */
+  /** The percentage of transactions that write one key, then read another. Two can cause write skew. Default: 0. */
   readonly skewPercent?: number;
 }
 
@@ -46,13 +46,14 @@ export type ReadStep<Value = null> = readonly ['r', key: number, value: Value | 
 /** A step that writes a register. */
 export type WriteStep = readonly ['w', key: number, value: number];
 
-/** The client function of a transactional workload. It returns its steps, with the values that it has read. */
+/** A transactional workload's client function. It returns the steps with the read values filled in. */
 export interface TransactionCalls<Update, Value = number> {
   txn(steps: readonly (ReadStep | Update)[]): readonly (ReadStep<Value> | Update)[];
 }
 
 /**
- * Elle's list-append: `txn` of the steps `["append", key, element]` and `["r", key, null]`, which returns the list.
+ * Elle's list-append workload. `txn` takes `["append", key, element]` and `["r", key, null]` steps. Reads return the
+ * key's list.
  *
  * @example
  * ```ts
@@ -73,7 +74,7 @@ export function listAppend(
 }
 
 /**
- * Elle's rw-register: `txn` of the steps `["w", key, value]` with unique values and `["r", key, null]`.
+ * Elle's rw-register workload. `txn` takes `["w", key, value]` and `["r", key, null]` steps. Values are unique.
  *
  * @example
  * ```ts

@@ -1,15 +1,15 @@
 /**
- * Where a job queue keeps its data. A "table" is an SQL table or a Redis key, and `*` in its name stands for any text. Tables
- * that no field lists belong to the service, even if they have the prefix. See docs/reference/job-queues.md.
+ * Describes where a job queue stores its data. A "table" is an SQL table or a Redis key, and `*` is a wildcard. Tables
+ * not listed in any field belong to the service, even if they share the prefix. See docs/reference/job-queues.md.
  *
  * @experimental
  */
 export interface JobQueue {
-  /** With the name of a known queue, such as `pg-boss`, the omitted fields have that queue's values. */
+  /** The queue's name. For a known queue such as `pg-boss`, omitted fields default to its built-in values. */
   readonly name: string;
-  /** The start of all the following names, with its separator: `rq:`, or `pgboss.` for a schema. */
+  /** The prefix of all names below, including the separator: `rq:`, or `pgboss.` for a schema. */
   readonly prefix?: string;
-  /** Without a `prefix`, this finds it in a call that only this queue sends. The first group is the prefix. */
+  /** Detects the prefix if `prefix` is not set. Must match a call unique to this queue, with the prefix in group 1. */
   readonly signature?: RegExp;
   /** The tables with one row for each job. A missing or extra job is a finding. */
   readonly jobs?: readonly JobTable[];
@@ -18,15 +18,16 @@ export interface JobQueue {
   /** The Redis keys that are neither compared nor restored, since a running worker would not write them again. */
   readonly workerKeys?: readonly string[];
   /**
-   * The calls that are never held, raced or lost, such as heartbeats and acknowledgements. A pattern is matched against the
-   * call without its values, then its tables, and then the plain words among its values: `HSET rq:job:* rq:job:17 status started`.
+   * Calls that are never held, raced or lost, such as heartbeats and acknowledgements. Patterns match a string made of
+   * the call without its values, its tables, and any plain words in its values: `HSET rq:job:* rq:job:17 status
+   * started`.
    */
   readonly bookkeeping?: readonly RegExp[];
-  /** The bookkeeping calls after whose reply a worker may start a job. Blocking calls such as `BRPOP` need no entry. */
+  /** Bookkeeping calls whose reply may make a worker start a job. Blocking calls such as `BRPOP` need no entry. */
   readonly dequeues?: readonly RegExp[];
   /**
-   * If each named queue has its own poll, the first group finds that name in the text of the call. Such a poll is held only
-   * once a job has had the name in some column, since the held polls of many queues would use up a connection pool.
+   * If each named queue is polled separately, group 1 extracts the name from the call. A poll is held only after its
+   * name has appeared in a job's columns, since holding every queue's poll would exhaust the connection pool.
    */
   readonly polledName?: RegExp;
 }
@@ -40,10 +41,10 @@ export interface JobTable {
   readonly table: string;
   /** The columns that are compared. Default: all. */
   readonly columns?: readonly string[];
-  /** A row is a job only if each of these columns has a value that matches. Default: every row that is not among the `records`. */
+  /** A row counts as a job only if all of these columns match. Default: every row not covered by `records`. */
   readonly where?: Readonly<Record<string, RegExp>>;
-  /** A job's key with one of these suffixes, such as `:lock`, is a record. */
+  /** Job keys ending in one of these suffixes, such as `:lock`, are treated as `records`. */
   readonly suffixes?: readonly string[];
-  /** Conditions like `where`, of which the first match counts. Any other job is waiting. */
+  /** Conditions for each job state, in the format of `where`. The first match wins. Unmatched jobs are waiting. */
   readonly states?: Readonly<Partial<Record<'finished' | 'failed' | 'retrying', Readonly<Record<string, RegExp>>>>>;
 }

@@ -1,11 +1,11 @@
-// All that capcheck knows about particular job queues. An entry applies only once its signature has been seen.
+// Everything that capcheck knows about specific job queues. An entry applies only once its signature is seen.
 import type { JobQueue } from './job-queue.ts';
 
 const PRESENT = /^/;
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
-/** BullMQ has kept the layout of Bull. A script that names the key `stalled` is a worker's. */
+/** BullMQ uses the same layout as Bull. A script that mentions the `stalled` key comes from a worker. */
 const BULL_LAYOUT = {
   jobs: [
     {
@@ -100,7 +100,7 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
     jobs: [
       {
         table: 'celery-task-meta-*',
-        // Other serializers than JSON have these words too.
+        // These words also appear with serializers other than JSON.
         where: { value: /status\W+(SUCCESS|FAILURE|RETRY)/ },
         columns: ['value.result.exc_type'],
         states: {

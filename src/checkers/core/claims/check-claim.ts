@@ -51,7 +51,7 @@ function listedGuarantees({ guarantees }: CheckedClaim, history: History): reado
   return withInvariants(listed, history);
 }
 
-/** @throws TypeError if a check, which may be a user's, returned something else than a consistent verdict */
+/** @throws TypeError if a check, possibly a user's, returned anything other than a consistent verdict */
 function requireVerdict({ name }: Guarantee, verdict: Verdict): Verdict {
   const { verdict: kind, anomalies = [], exercised } = Object(verdict) as Record<string, unknown>;
   const hasAnomalies = Array.isArray(anomalies) && anomalies.length > 0;
@@ -62,7 +62,7 @@ function requireVerdict({ name }: Guarantee, verdict: Verdict): Verdict {
   );
 }
 
-/** The messages of V8 for a misspelled name or a missing value. A history does not have the classes of errors. */
+/** V8's messages for a misspelled name or a missing value. Histories don't record error classes. */
 const CODING_ERROR = / is not (a function|a constructor|defined|iterable)|Cannot (read|set|destructure) propert/;
 
 /**
@@ -139,7 +139,7 @@ function findUnreadable(operations: readonly Operation[], check: Guarantee['chec
   return unreadable - 1;
 }
 
-/** Drops the certificate, which is as long as the history. Callers of a checker and of `checkGuarantees` get it. */
+/** Drops the certificate, which is as long as the history. Checkers and `checkGuarantees` still return it. */
 function withoutCertificate(verdict: Verdict): Verdict {
   if (!('certificate' in verdict)) return verdict;
   const { certificate: _, ...rest } = verdict;

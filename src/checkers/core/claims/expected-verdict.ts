@@ -1,9 +1,9 @@
 import type { VerdictKind } from '../verdict.ts';
 
-/** The `expect` of a test. */
+/** The verdict that a test declares in `expect`. */
 export type ExpectedVerdict = 'holds' | 'violated';
 
-/** A sentence if the verdict is the opposite of a test's `expect`. `unknown` and `vacuous` contradict neither. */
+/** Returns a message if the verdict contradicts the test's `expect`. `unknown` and `vacuous` never do. */
 export function describeUnexpected(
   expected: ExpectedVerdict | null | undefined,
   verdict: VerdictKind,

@@ -3,13 +3,13 @@ import type { History, Invocation } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 
-/** One fault, as the history records it. Amounts that its kind lacks are 0. */
+/** One fault, as recorded in the history. Amounts that don't apply to its kind are 0. */
 export interface FaultSpan {
   readonly kind: string;
   readonly start: Operation;
-  /** Absent if the fault never ended. */
+  /** Undefined if the fault never ended. */
   stop?: Operation;
-  /** Undefined if the fault names no servers, in which case it may affect all of them. */
+  /** Undefined if the fault lists no servers, in which case it may affect all of them. */
   readonly targets: readonly string[] | undefined;
   /** For a partition: the servers from which each server receives nothing. */
   readonly grudge: Readonly<Record<string, readonly string[]>> | undefined;
@@ -17,7 +17,7 @@ export interface FaultSpan {
   readonly micros: number;
 }
 
-/** Kinds that neither stop a server nor lose or delay anything, so they excuse no missing or late answer. */
+/** Kinds that neither stop a server nor lose or delay anything, so they never justify a missing or late answer. */
 const HARMLESS_KINDS = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second', 'duplication'];
 
 /**
@@ -53,7 +53,7 @@ function spanOf(kind: string, start: Operation): FaultSpan {
   });
 }
 
-/** The faults that can make an answer late or missing. A fault with empty targets is only waiting for its occasion. */
+/** The faults that can delay or prevent an answer. A fault with empty targets is still waiting for its trigger. */
 function readDisruptions(history: History): readonly FaultSpan[] {
   return history
     .view(readFaultSpans)

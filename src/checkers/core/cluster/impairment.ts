@@ -1,8 +1,8 @@
 import type { FaultSpan } from './fault-spans.ts';
 
-/** How much the active faults hinder a running server. As a tolerance: the amounts from which it counts as unusable. */
+/** How much the active faults hinder a running server. Also used for the thresholds at which it counts as unusable. */
 export interface Impairment {
-  /** The share of its messages that are lost or far too late, from 0 to 1. */
+  /** The fraction of the server's messages that are lost or far too late, from 0 to 1. */
   readonly loss: number;
   /** The mean extra delay of its messages, in microseconds; infinite during a clog. */
   readonly delayMicros: number;
@@ -10,7 +10,7 @@ export interface Impairment {
   readonly syncMicros: number;
 }
 
-/** Clients must cope with smaller amounts, by repeating their requests and waiting for late answers. */
+/** Clients must cope with anything below these thresholds, by retrying and waiting for late answers. */
 export const CLIENT_TOLERANCE: Impairment = { loss: 0.5, delayMicros: 250_000, syncMicros: 500_000 };
 
 /** The history records no queue lengths, so a message is assumed to wait for this many others on a slow link or CPU. */

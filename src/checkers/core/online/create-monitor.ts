@@ -7,12 +7,11 @@ import type { Guarantee } from '../guarantee.ts';
 import { type Monitor, OperationMonitor } from './monitor.ts';
 
 /**
- * Creates a monitor, which checks a history while it is recorded and does not keep it. As in a file, an entry needs
- * only `process`, `type` and `f`, and clients may have names. See docs/how-to/online.md.
+ * Creates a monitor, which checks a history as it is recorded, without storing it. As in a history file, an entry needs
+ * only `process`, `type` and `f`, and clients may be named. See docs/how-to/online.md.
  *
- * @param checked the options of `checkLinearizability`, or a guarantee that has an `online` check
- * @throws TypeError for a guarantee that needs the whole history
- *
+ * @param checked options for `checkLinearizability`, or a guarantee with an `online` check
+ * @throws TypeError if the guarantee needs the complete history
  * @experimental
  * @example
  * ```ts

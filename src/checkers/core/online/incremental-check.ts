@@ -2,12 +2,12 @@ import type { History, Invocation } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import type { Verdict, Violated } from '../verdict.ts';
 
-/** The form of a check that takes a history one entry at a time. */
+/** A version of a check that consumes a history one entry at a time. */
 export interface OnlineCheck {
   /** The data that the check keeps in memory, as a noun phrase. */
   readonly keeps: string;
   readonly start: () => IncrementalCheck;
-  /** Set if `foldEntries` gives it the result of the guarantee's `check`, so that a file need not be loaded into memory. */
+  /** Set if `foldEntries` produces the same result as `check`, so that files need not be loaded into memory. */
   readonly isExact?: boolean;
 }
 
@@ -33,9 +33,9 @@ export interface IncrementalCheck {
    * @param hasFinalMarks whether a read of another key of the history was marked `final?`
    */
   end(hasFinalMarks?: boolean): Verdict;
-  /** Releases the entries before an index, as far as only explanations need them. */
+  /** Releases entries before an index, if they were kept only for explanations. */
   forget?(before: number): void;
-  /** The reason why the check keeps more than usual, if it does. */
+  /** Set if the check is keeping more in memory than usual. Explains why. */
   readonly warning?: string | undefined;
 }
 
@@ -48,8 +48,8 @@ export interface OpenCall {
 }
 
 /**
- * Runs an incremental check on all entries of a valid history. They wait until all earlier calls have completed, so the
- * check knows each outcome at the invocation, and finds every anomaly instead of only the first.
+ * Runs an incremental check over a valid history. Entries are buffered until all earlier calls have completed, so the
+ * check knows each outcome at invocation time, and finds every anomaly instead of only the first.
  */
 export function foldEntries(check: IncrementalCheck): { add(entry: Operation): void; end(): Verdict } {
   const calls = new Map<unknown, OpenCall>();
@@ -83,7 +83,7 @@ export function foldEntries(check: IncrementalCheck): { add(entry: Operation): v
   };
 }
 
-/** The two forms of a guarantee's check, from the incremental one. */
+/** Derives a guarantee's `check` and `online` from an incremental check. */
 export function checkedOnline(
   keeps: string,
   start: () => IncrementalCheck,

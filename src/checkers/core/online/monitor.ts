@@ -10,17 +10,17 @@ import type { IncrementalCheck, OpenCall } from './incremental-check.ts';
  */
 export interface Monitor<Entry = Operation> {
   /**
-   * Takes the next entry of the history, and returns a violation that no later entry can undo. To keep its cost low, it
-   * may report a violation some entries late, usually when the concurrent operations have completed.
+   * Adds the next history entry, and returns a violation if there is one that no later entry can undo. To save work, it
+   * may report the violation a few entries late, usually once the concurrent operations have completed.
    *
-   * @throws HistoryError for an entry that is malformed, contradicts earlier ones, or is unknown to the check
+   * @throws HistoryError if the entry is malformed, contradicts earlier entries, or is unknown to the check
    */
   add(entry: Entry): Violated | undefined;
   /** Checks all entries so far, including those that `add` has postponed. Call it when no entry is waiting. */
   check(): Violated | undefined;
   /** The verdict on the complete history. Operations that are still open have an unknown outcome. */
   end(): Verdict;
-  /** The reason why memory grows with the history, if it does although the check usually avoids that. */
+  /** Set if a check that normally uses bounded memory is growing with the history. Explains why. */
   readonly warning: string | undefined;
 }
 
@@ -32,7 +32,7 @@ export class OperationMonitor implements Monitor {
   readonly #check: IncrementalCheck;
   readonly #window: number;
   readonly #processes = new Processes();
-  /** By the number of the client in `#processes`. */
+  /** Indexed by the client's number in `#processes`. */
   readonly #open: (OpenCall | undefined)[] = [];
   #length = 0;
   /** The index at which the current window began. */

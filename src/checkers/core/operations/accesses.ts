@@ -32,7 +32,7 @@ export type EntryAccessor = (operation: Operation, invocation: Invocation) => En
 export interface KeyOperations {
   readonly reads: Readonly<Record<string, EntryAccessor>>;
   readonly writes: Readonly<Record<string, EntryAccessor>>;
-  /** Operations that do not concern the check. Any operation that is not listed at all is an error. */
+  /** Operations that the check should skip. An operation that is not listed anywhere causes an error. */
   readonly ignore?: readonly string[];
 }
 
@@ -111,7 +111,7 @@ export const REGISTER_OPERATIONS: KeyOperations = {
 };
 
 /**
- * The same operations for a cache, which may drop any entry: reads that find nothing are not checked.
+ * Adapts `operations` for a cache, which may evict any entry: reads that find nothing are not checked.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
-// A result that a check cannot read is either the store's anomaly or a sign of another workload or format. The other
-// results tell which: if one of the same kind is well formed, the client knows the format.
+// An unreadable result is either an anomaly in the store, or a sign of the wrong workload or format. The other results
+// decide which: if any result of the same kind is well formed, the client must know the format.
 import { History, type Invocation } from '../../../history/history.ts';
 import { HistoryError } from '../../../history/history-error.ts';
 import { cite, sentence, sentenceOf } from '../../../history/text/sentence.ts';
@@ -15,10 +15,10 @@ export const MALFORMED_RESULTS = { 'malformed-result': 'An operation succeeded w
 const HINT = 'to check the other operations, record each operation that has a malformed result as info';
 
 /**
- * The same guarantee, but violated by a malformed result if another result of its kind is well formed. Online, that must
- * be an earlier one. The guarantee must throw a `HistoryError` for such a result; only then is the history searched.
+ * Wraps a guarantee so that a malformed result is a violation, provided that another result of its kind (online, an
+ * earlier one) is well formed. The history is searched only if the guarantee throws a `HistoryError` for the result.
  *
- * @param partsOf called for operations that succeeded
+ * @param partsOf called for successful operations
  * @param validate throws for any other invalid input
  */
 export function reportingMalformedResults(
@@ -39,14 +39,14 @@ export function reportingMalformedResults(
       const rest = withFailed(history, malformed);
       if (malformed.flatMap(partsOf).every(({ isRead }) => isRead === true))
         return results.verdict(guarantee.check(rest));
-      // The other operations would be blamed for the effects of the missing ones.
+      // Only validate the rest. A full check would blame them for the effects of the removed operations.
       validate(rest);
       return withHints(results.verdict(), [HINT]);
     }
   };
   const checkStreamed: Guarantee['checkFile'] = async (file) => {
     try {
-      // A pipe could not be read again.
+      // Stream only regular files, since a pipe can't be read a second time.
       if (file.isRegular) return await checkFile!(file);
     } catch (error) {
       if (!(error instanceof HistoryError) || error.place.field !== 'value') throw error;
@@ -95,7 +95,7 @@ class Results {
     this.#partsOf = (call) => (call.outcome === 'ok' ? partsOf(call) : []);
   }
 
-  /** An empty result shows no format: a client may return 0 for a missing counter, and strings otherwise. */
+  /** Empty results don't reveal the format: a client may return 0 for a missing counter, but otherwise strings. */
   learn(call: Invocation): void {
     for (const { kind, value, shape } of this.#partsOf(call))
       if (!this.#wellFormed.has(kind) && !isEmpty(value) && shape.fits(value)) this.#wellFormed.add(kind);

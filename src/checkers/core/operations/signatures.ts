@@ -1,4 +1,4 @@
-// The values that operations take and return. A value that a check would not read is refused or named, never dropped.
+// The values that operations take and return. A value that a check would ignore is rejected or reported, never dropped.
 import { sameValue } from '../../../history/canonical.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import { isPair } from '../../../history/text/values.ts';
@@ -22,7 +22,7 @@ export interface CallShape {
   readonly argument?: Shape;
   /** The shape of the `ok` completion's value. */
   readonly result?: Shape;
-  /** For a result that repeats a part of the argument: whether it does. Both have their shapes. */
+  /** Checks that a result echoes the right part of its argument. Both already match their shapes. */
   repeats?(argument: unknown, result: unknown): boolean;
 }
 
@@ -112,7 +112,7 @@ function invalid(part: InvalidValue['part'], value: unknown, reason: string): In
   return { part, problem: `invalid value ${show(value)}: ${reason}` };
 }
 
-/** Whether a value says nothing. Go records an unused field as the zero value of its type, and Jepsen as a tuple of nulls. */
+/** Whether a value carries no information. Go records unused fields as zero values, and Jepsen as tuples of nulls. */
 export function isEmpty(value: unknown): boolean {
   if (typeof value === 'object' && value !== null) return Object.values(value).every((item) => item === null);
   return value === null || value === undefined || value === 0 || value === '' || value === false;
@@ -129,7 +129,7 @@ export function hasUncheckedResult(
   return returnsNothing?.includes(f) === true && !sameValue(argument, result);
 }
 
-/** The assumption of a verdict on an operation that {@link hasUncheckedResult}. */
+/** The caveat to add to a verdict when {@link hasUncheckedResult} is true. */
 export function describeUncheckedResult(f: string): string {
   return `every result of ${f} is an acknowledgement, whatever its value`;
 }

@@ -12,7 +12,7 @@ const SYNONYMS: Readonly<Record<string, string>> = {
   unlock: 'release',
 };
 
-/** Advice on an unknown operation. It suggests `--rename` only for a synonym, since any other would change the verdict. */
+/** Advice for an unknown operation. Suggests `--rename` only for synonyms, since other renames change the verdict. */
 export function adviceOnName(f: string, known: readonly string[]): string | undefined {
   const synonym = known.find((name) => meaningOf(name) === meaningOf(f));
   // Where values are also generated, a `get` may well fetch a fresh one.

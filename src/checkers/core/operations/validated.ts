@@ -15,15 +15,15 @@ import {
 
 /** The values and keys that the operations of a workload may have. */
 export interface CallRules extends Signatures {
-  /** Set if the guarantee does not know the field `key`: where an operation names its objects instead. */
+  /** Set if the guarantee doesn't support the `key` field. Says how operations identify their objects instead. */
   readonly insteadOfKey?: string;
   /** Operations that change nothing, not even a consumer's position. Default: `read`. */
   readonly readOnly?: readonly string[];
 }
 
 /**
- * The same guarantee for histories whose operations follow the rules. Its checks throw a `HistoryError` for one that does
- * not, and if only some operations have a `key`. For results, see {@link reportingMalformedResults}.
+ * Wraps a guarantee with input validation. Its checks throw a `HistoryError` if an operation breaks the rules, or if
+ * only some operations have a `key`. For results, see {@link reportingMalformedResults}.
  */
 export function validated(guarantee: Guarantee, rules: CallRules): Guarantee {
   const { online } = guarantee;

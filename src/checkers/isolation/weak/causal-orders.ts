@@ -64,7 +64,7 @@ export function emitCausalOrders(
         emittedFor = undefined;
       }
       const source = sources[r]!;
-      // A writer that the source has seen already precedes it.
+      // If the source has seen this writer, the two are already ordered.
       if (seen < (source === INITIAL ? 0 : clocks[source * width + session]!)) continue;
       if (rowOf[byRank[seen]!] === source || source === emittedFor) continue;
       emittedFor = source;

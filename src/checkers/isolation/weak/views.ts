@@ -68,7 +68,7 @@ export function observe(dependencies: Dependencies): Observations {
       if (previousAppend === undefined || source === INITIAL) continue;
       for (let append = previousAppend(source); append !== INITIAL; append = previousAppend(append)) {
         const writer = opTransaction[append]!;
-        // A writer that was excluded is on no cycle with the reader, and neither are those before it.
+        // An excluded writer shares no cycle with the reader, and neither do the writers before it.
         if (present[writer] === 0) break;
         if (writer === t || seenBy[writer] === t) continue;
         seenBy[writer] = t;

@@ -1,4 +1,4 @@
-// A declaration that a spec lacks can make a search exponential. The states that the search has met suggest which.
+// A missing spec declaration can make a search exponential. The states visited so far suggest which one is missing.
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
 import { hasReorderedStates } from './reordered-states.ts';
 

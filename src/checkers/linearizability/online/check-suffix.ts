@@ -14,8 +14,8 @@ const HINT_ON_SUFFIX =
   'older operations were no longer in memory. For an explanation that includes them, save the history and check the file';
 
 /**
- * Checks the calls on one object after a cut with the offline checker. If the calls before the cut are linearizable,
- * the verdict is that on the object's whole history.
+ * Checks one object's calls after a cut with the offline checker. If the calls before the cut are linearizable, the
+ * verdict applies to the object's whole history.
  *
  * @throws HistoryError with the index of an operation that does not fit the spec
  */

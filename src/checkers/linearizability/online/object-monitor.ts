@@ -108,7 +108,7 @@ export class ObjectMonitor {
   invoke(call: TrackedCall): void {
     this.#window.add(call);
     this.#queue.push({ call, isReturn: false });
-    // Such a call stands for several of the spec's operations, and only the offline checker can split it.
+    // This call represents several of the spec's operations, and only the offline checker can split it.
     if (!this.#rules.spec.operations.includes(call.f)) this.#frontier = undefined;
   }
 

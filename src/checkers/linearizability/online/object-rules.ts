@@ -13,7 +13,7 @@ export type OnlineOptions = LinearizabilityOptions & { readonly independent?: bo
 export interface ObjectRules {
   readonly options: OnlineOptions;
   readonly spec: Spec;
-  /** If not, no call counts as overwriting, and the frontier verifies that reads change nothing. */
+  /** If false, no call counts as overwriting, and the frontier verifies that reads change nothing. */
   readonly trustsHints: boolean;
   /** The spec with the rejections as reads, and without the hints that are not trusted. */
   readonly observingSpec: Spec;

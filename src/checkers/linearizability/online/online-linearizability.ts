@@ -32,15 +32,15 @@ class LinearizabilityCheck implements IncrementalCheck {
   readonly #rules: ObjectRules;
   readonly #findRejection: ReturnType<typeof rejectionFinder>;
   readonly #keys = new ValueTable();
-  /** By the number of the key. */
+  /** Indexed by key number. */
   readonly #objects: (ObjectMonitor | QuietObject)[] = [];
-  /** By the number of the key: the only open call on a quiet object. */
+  /** The only open call on each quiet object, by key number. */
   readonly #alone: (TrackedCall | undefined)[] = [];
-  /** By the number of the key: whether it has a call that did not fail, or that failed with a checked error. */
+  /** Whether each key has a call that did not fail, or that failed with a checked error. */
   readonly #isUsed: boolean[] = [];
   readonly #start: QuietObject;
   readonly #recent = new RecentCalls();
-  /** Until `#canBreak`, by the number of the key: its completed calls, and the fewest with which one can be wrong. */
+  /** Per key: the completed calls, and how many are needed for one to be wrong. Kept until `#canBreak`. */
   readonly #evidence = new Map<number, { completed: number; needed: number }>();
   /** The objects whose backlog has changed since the last thorough check. */
   readonly #unchecked = new Set<ObjectMonitor>();
@@ -129,7 +129,7 @@ class LinearizabilityCheck implements IncrementalCheck {
     return this.violation(false) ?? this.#verdictWithout(undecided);
   }
 
-  /** The verdict on a history without a violation. A linearization would be as long as the history, so there is none. */
+  /** The verdict when there is no violation. It omits the linearization, which would be as long as the history. */
   #verdictWithout(undecided: readonly string[]): Verdict {
     const evidence = { canBreak: this.#canBreak, hasEffect: this.#hasEffect };
     const names = {

@@ -4,7 +4,7 @@ import { isTooLarge } from './frontier.ts';
 import type { ObjectRules } from './object-rules.ts';
 import { type Cut, isInert, returnOf, type TrackedCall } from './tracked-call.ts';
 
-/** All that is stored for an object while its state is certain and none of its calls can still take effect. */
+/** The minimal record kept for an object whose state is certain and which has no calls that can still take effect. */
 export interface QuietObject extends Cut {
   /** The number of its updates that crashed. `OverlapCounter` treats them as running for ever. */
   readonly unknownWrites: number;

@@ -55,7 +55,7 @@ export function checkUntrusted(
         throw HintError.contradiction(spec, 'step allows an order that the search has ruled out');
       return state === 'violation';
     };
-    // A search cannot get past the first violation of an object, so it cannot confirm later ones in other components.
+    // A search stops at an object's first violation, so it cannot confirm later violations in other components.
     const latestFirst = proposed.violations.toSorted((a, b) => b.end - a.end);
     const firstByKey = new Map(latestFirst.map((violation) => [violation.key, violation]));
     const suspects = proposed.violations.filter((violation) => firstByKey.get(violation.key) === violation);

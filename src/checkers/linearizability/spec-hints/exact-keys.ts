@@ -34,7 +34,7 @@ export class ExactKeys {
     const numbers = new Map([[state, 0]]);
     for (const object of numbers.keys()) {
       const { parts, isComplete } = visibleContentOf(object);
-      // Without all of its content, an object can only be said to equal itself.
+      // If we can't see all of an object's content, it can only be compared by identity.
       const name = isComplete ? this.#names.get(object) : this.#nameOf(object);
       const prototype = Object.getPrototypeOf(object) as object | null;
       key.push(name ?? (prototype && this.#nameOf(prototype)), parts.length);
@@ -55,7 +55,7 @@ export class ExactKeys {
   }
 }
 
-/** Precedes the number of another object of the same state. */
+/** Marks a reference to another object in the same state. The object's number follows. */
 const REFERENCE = Symbol();
 
 function isObject(value: unknown): value is object {

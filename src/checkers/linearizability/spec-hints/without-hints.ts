@@ -32,7 +32,7 @@ export function trustsHints({
   return trustHints === true || typeof spec === 'string' || isBuiltIn(spec);
 }
 
-/** The hints that a custom spec gives, as a list for messages. Empty if it gives none. */
+/** Lists a custom spec's hints for use in messages. Empty if the spec has no hints. */
 export function listHints(spec: Spec): string {
   const isGiven = (hint: unknown): boolean => (Array.isArray(hint) ? hint.length > 0 : hint !== undefined);
   return HINTS.filter((name) => isGiven(spec[name]))

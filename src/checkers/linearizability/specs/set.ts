@@ -9,7 +9,7 @@ type Items = readonly unknown[];
 
 const readOnly: readonly string[] = ['contains', 'read'];
 
-/** Redis counts the changed items instead, and a count could not be told from a repeated argument. */
+/** Redis returns the number of changed items instead, which would be indistinguishable from an echoed argument. */
 const CHANGE: CallShape = {
   result: { expected: 'true or false for whether the set changed, not a count', fits: () => true },
   repeats: (argument, result) =>

@@ -3,7 +3,7 @@ import { clipped } from '../../../history/text/plain-text.ts';
 const MAX_BODY_CHARACTERS = 160;
 
 /**
- * Thrown for a response whose status is neither a success nor a declared refusal.
+ * Thrown when a response's status is neither 2xx nor listed in `refusals`.
  *
  * @example
  * ```ts
@@ -19,7 +19,7 @@ export class HttpError extends Error {
   override readonly name = 'HttpError';
   readonly status: number;
 
-  /** @param body that of the response. For a status below 500, which usually blames the request, the message has its start. */
+  /** @param body the response body. Its start is quoted for statuses below 500, which usually mean a bad request. */
   constructor(method: string, url: string, status: number, body = '') {
     const reason =
       status >= 500 || body.startsWith('<') ? '' : clipped(body.replaceAll(/\s+/g, ' ').trim(), MAX_BODY_CHARACTERS);
@@ -28,7 +28,7 @@ export class HttpError extends Error {
   }
 }
 
-/** The status in the message of an `HttpError`, which is all that a history has of it. */
+/** Parses the status from an `HttpError` message, since histories record only the message. */
 export function statusOf(message: string): number | undefined {
   const status = /^[A-Z]+ \S+ returned (\d{3})\b/.exec(message)?.[1];
   return status === undefined ? undefined : Number(status);

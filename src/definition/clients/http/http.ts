@@ -3,13 +3,13 @@ import { CookieJar } from './cookie-jar.ts';
 import { encodeForm, type FormFields, mergeHeaders } from './request-body.ts';
 import { type HttpRequest, REQUEST_OPTIONS, type RequestOptions, send } from './send.ts';
 
-/** One function for each HTTP method. */
+/** One request function per HTTP method. */
 export interface HttpMethods {
   /**
-   * Sends a GET request with `fetch`, and follows redirects. Returns the body: parsed if it is JSON, otherwise as text;
-   * undefined if it is empty. The type argument is the type of the body, and is not checked.
+   * Sends a GET request with `fetch` and follows redirects. Returns the response body as parsed JSON or as text, or
+   * undefined if it is empty. The `Body` type is not checked at run time.
    *
-   * @throws Refused for a status in `refusals`; HttpError for any other status outside 200 to 299
+   * @throws Refused if the status is listed in `refusals`, or HttpError for any other non-2xx status
    *
    * @example
    * ```ts
@@ -66,15 +66,15 @@ export interface HttpMethods {
   readonly delete: HttpMethods['get'];
 }
 
-/** Options of `http.client`. Its `headers` and `refusals` are defaults, to which a request can add. */
+/** Options for `http.client`. `headers` and `refusals` are defaults that each request can extend. */
 export interface HttpClientOptions extends RequestOptions {
-  /** The start of each URL, such as `http://api:3000/v1`. A function is called for each request, so it can `pick` a host. */
+  /** The URL prefix, such as `http://api:3000/v1`. A function is called on every request, so it can `pick` a host. */
   readonly baseUrl: string | (() => string);
-  /** The cookies at the start, such as the `cookies` of the client that has logged in during `setup`. */
+  /** Initial cookies, for example the `cookies` of a client that logged in during `setup`. */
   readonly cookies?: Readonly<Record<string, string>>;
 }
 
-/** A session with one application. Its methods take paths. */
+/** A session with one application. Its methods take paths relative to `baseUrl`. */
 export interface HttpClient extends HttpMethods {
   /** The current cookies by name, with their values as the application sent them. */
   readonly cookies: Readonly<Record<string, string>>;
@@ -83,9 +83,9 @@ export interface HttpClient extends HttpMethods {
 /** The type of `http`. */
 export interface Http extends HttpMethods {
   /**
-   * Creates a client that keeps cookies. All hosts of its `baseUrl` share them, as behind a load balancer that ends TLS.
+   * Creates a client with a cookie jar. All `baseUrl` hosts share the jar, as if behind a TLS-terminating proxy.
    *
-   * @throws TypeError without a `baseUrl`; UnknownNameError for an unknown option
+   * @throws TypeError if `baseUrl` is missing, or UnknownNameError for an unknown option
    *
    * @example
    * ```ts
@@ -98,9 +98,9 @@ export interface Http extends HttpMethods {
    */
   readonly client: (options: HttpClientOptions) => HttpClient;
   /**
-   * A body of the type `application/x-www-form-urlencoded`. A list repeats its name.
+   * Builds an `application/x-www-form-urlencoded` body. An array value repeats the field once per item.
    *
-   * @throws TypeError for any other value than those of `FormFields`
+   * @throws TypeError if a value is not a string, number, boolean, or an array of these
    *
    * @example
    * ```ts
@@ -113,7 +113,7 @@ export interface Http extends HttpMethods {
 }
 
 /**
- * HTTP requests for the `setup` and the client functions of a test.
+ * HTTP helpers for a test's `setup` and client functions.
  *
  * @example
  * ```ts

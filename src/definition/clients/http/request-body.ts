@@ -1,12 +1,12 @@
 /** The fields of a form. */
 export type FormFields = Readonly<Record<string, string | number | boolean | readonly (string | number | boolean)[]>>;
 
-/** Headers by name. The case of a name does not matter. */
+/** HTTP headers. Names are case-insensitive. */
 export type HttpHeaders = Readonly<Record<string, string>>;
 
 const FORM_TYPE = 'application/x-www-form-urlencoded';
 
-/** Of headers with the same name, the last one counts. */
+/** Merges headers. If a name occurs more than once, the last value wins. */
 export function mergeHeaders(...all: readonly (HttpHeaders | undefined)[]): HttpHeaders {
   // A `Headers` object has no own fields.
   const entries = all.flatMap((headers = {}) => (headers instanceof Headers ? [...headers] : Object.entries(headers)));
@@ -47,7 +47,7 @@ export function encodeBody(
   headers: HttpHeaders,
 ): { body: NonNullable<RequestInit['body']> | null; headers: HttpHeaders } {
   if (body === undefined) return { body: null, headers };
-  // A form has its own type, also if its client has another default. For `FormData`, only `fetch` knows the boundary.
+  // A form's content type overrides the client's default. For `FormData`, only `fetch` knows the boundary.
   if (body instanceof URLSearchParams || body instanceof FormData)
     return { body, headers: withoutHeaders(headers, 'content-type') };
   if (body instanceof Uint8Array) return { body: new Uint8Array(body), headers };

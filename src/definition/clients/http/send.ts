@@ -5,13 +5,13 @@ import { EXCHANGES } from './exchanges.ts';
 import { HttpError } from './http-error.ts';
 import { encodeBody, headerOf, type HttpHeaders, mergeHeaders, withoutHeaders } from './request-body.ts';
 
-/** Options of one request. */
+/** Options for a single request. */
 export interface RequestOptions {
   readonly headers?: HttpHeaders;
   /**
-   * The status codes that prove that the request had no effect, each with the reason for the history, as in
-   * `{ 402: 'card declined' }`. A path stands for a redirect to it, as in `{ '/login': 'not logged in' }`. After any other
-   * error status, or if a write redirects to a page that fails, the outcome is unknown.
+   * Status codes that prove the request had no effect, mapped to the reason to record: `{ 402: 'card declined' }`. A
+   * path matches redirects to that path: `{ '/login': 'not logged in' }`. After any other error status, or if a write
+   * redirects to a page that fails, the outcome is unknown.
    */
   readonly refusals?: Readonly<Record<number | `/${string}`, string>>;
 }
@@ -29,8 +29,8 @@ const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
 const MAX_REDIRECTS = 20;
 
 /**
- * Performs a request, and returns the body of its response. It follows redirects itself, by the rules of the Fetch
- * standard, since `fetch` would hide the cookie that a login sets in one.
+ * Sends a request and returns the response body. Redirects are followed manually, as the Fetch standard specifies,
+ * because `fetch` would hide a cookie that a login sets while redirecting.
  */
 export async function send(request: HttpRequest, jar: CookieJar): Promise<unknown> {
   let { method, refusals } = request;
@@ -68,7 +68,7 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
     const next = new URL(location, url);
     const refusal = refusals?.[next.pathname as `/${string}`];
     if (refusal !== undefined) throw new Refused(refusal);
-    // Only 307 and 308 say that the write was not performed, so after any other, no status proves that.
+    // Only 307 and 308 mean that the write was not performed. After other redirects, it may have taken effect.
     if (method !== 'GET' && status < 307) refusals = undefined;
     if (status === 303 || (method === 'POST' && status < 303))
       [method, body, headers] = [
@@ -86,7 +86,7 @@ function parseUrl(url: string): URL {
   throw new TypeError(`invalid URL "${url}": expected a URL such as http://api:3000/orders`);
 }
 
-/** A cookie in the headers replaces a stored one of its name. */
+/** A cookie in the headers overrides a stored cookie with the same name. */
 function withCookies(headers: HttpHeaders, stored: readonly string[]): HttpHeaders {
   if (stored.length === 0) return headers;
   const given = headerOf(headers, 'cookie')?.split(/;\s*/) ?? [];

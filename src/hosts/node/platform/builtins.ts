@@ -54,7 +54,7 @@ function createOs(process: ProcessContext, real: object): object {
   });
 }
 
-/** A hook belongs to the thread. Unless it ends with its process, it also runs in all later runs. */
+/** Hooks belong to the thread, so they must be disabled with their process, or they would run in later runs too. */
 function createAsyncHooks(process: ProcessContext, real: typeof AsyncHooks): object {
   return copyModule(real, {
     createHook(callbacks: AsyncHooks.HookCallbacks) {

@@ -16,11 +16,11 @@ export interface Cancellable {
 /** A machine as its processes see it. */
 export interface Hardware extends Machine {
   readonly logs: LogWatcher | undefined;
-  /** Records the end of a process that has got SIGTERM. */
+  /** Records the exit of a process that received SIGTERM. */
   recordShutdown(exit: ProcessExit, cwd: string): void;
   readonly tcp: TcpStack;
   readonly disk: Disk;
-  /** Whether writes to sockets are to name the line of code that causes them, which is slow. */
+  /** Whether socket writes should record the line of code that caused them. This is slow. */
   readonly findsSources: () => boolean;
   /** @param leadMicros an additional delay, on which the random decisions of the event do not depend */
   after(micros: number, action: () => void, leadMicros?: number): Cancellable;

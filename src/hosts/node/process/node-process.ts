@@ -105,7 +105,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     return this.machine.wallClockMicros() + this.#leadMicros();
   }
 
-  /** How far the events that were due at once have moved the clocks of the process ahead of its machine's. */
+  /** How far simultaneous events have pushed the process's clocks ahead of its machine's. */
   #leadMicros(): number {
     return this.#startMicros + this.uptimeMicros() - this.machine.monotonicMicros();
   }
@@ -115,7 +115,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     this.after(0, () => {
       this.#hasGotSignal = true;
       if (this.builtin<EventEmitter>('process').emit('SIGTERM', 'SIGTERM', 15)) return;
-      // The default action runs no listener of `exit`.
+      // The default action does not run `exit` listeners.
       this.#isExiting = true;
       this.#exit({ code: TERMINATED });
     });

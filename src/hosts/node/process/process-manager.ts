@@ -42,13 +42,13 @@ export class ProcessManager {
     this.#output.add(stream, text);
   }
 
-  /** Ends the first start of the host. If it listens, a later exit is a death, and no failure to start. */
+  /** Ends the host's first startup. If it is listening, later exits count as crashes rather than failed starts. */
   markReady(isListening: boolean): void {
     this.#wasReady = true;
     this.#hasEverStarted ||= isListening;
   }
 
-  /** Records an exit after SIGTERM as a death, unless it was orderly. */
+  /** Records an exit after SIGTERM, unless the shutdown was clean. */
   recordShutdown(exit: ProcessExit, cwd: string): void {
     if (!isOrderly(exit.code)) this.#record({ ...this.#summaryOf(exit, cwd), terminated: true });
   }
@@ -69,7 +69,7 @@ export class ProcessManager {
       else if (!this.#hasEverStarted) {
         this.#failedStarts++;
         this.#lastFailure = this.#failureOf(machine, options, exit);
-        // No message and no timer has reached it, and its disk is empty, so no fault can be the cause.
+        // No message or timer has reached the process, and its disk is empty, so a fault cannot be the cause.
         if (isFirst && process.uptimeMicros() === 0) throw this.#lastFailure;
       }
       machine.after(RESTART_MICROS, () => this.keepRunning(machine, options, start));
@@ -99,7 +99,7 @@ export class ProcessManager {
   }
 
   #summaryOf({ code, error }: ProcessExit, cwd: string): Exit {
-    // The history must be equal in another folder.
+    // Keep the history independent of the folder that the test runs in.
     const portable = (text: string): string => stripVTControlCharacters(text).replaceAll(cwd, '.');
     const { stderr, output } = this.#output.exitWith(code);
     const cause =

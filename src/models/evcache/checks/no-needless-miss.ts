@@ -32,7 +32,7 @@ export type MissTolerances = {
   readonly aftermathMicros: number;
 };
 
-/** The general checkers must allow a cache any miss, so they miss `timeout-is-a-miss` and `no-warm-up`. */
+/** The general checkers must allow any cache miss, so they can't find `timeout-is-a-miss` or `no-warm-up`. */
 export function noNeedlessMiss(tolerances: MissTolerances): Guarantee {
   return {
     name: 'no-needless-miss',
@@ -209,8 +209,8 @@ function couldServe(cluster: Cluster, node: unknown, earlier: Invocation, read: 
 }
 
 /**
- * In the end, each zone must have every current entry, if at most one zone has failed; with several regions none, since a
- * value may be gone before another region reads it. Returns the number of such copies.
+ * Checks that every zone ends up with every current entry, provided that at most one zone failed (or none, with several
+ * regions, since a value may be gone before another region reads it). Returns the number of copies checked.
  */
 function checkZones(
   history: History,

@@ -17,7 +17,7 @@ import { readStreams, type Stream } from './streams.ts';
 /** A line is promised the highest of these bitrates that it could carry twice. */
 const PROMISED_KBPS = [300, 1_500, 6_000];
 
-/** No general checker knows bitrates: only this one finds `fixed-bitrate` and `steers-by-distance`. */
+/** The general checkers ignore bitrates, so only this one finds `fixed-bitrate` and `steers-by-distance`. */
 export function smoothPlayback({ aftermathMicros }: { readonly aftermathMicros: number }): Guarantee {
   return {
     name: 'smooth-playback',

@@ -64,7 +64,7 @@ export class Appliance implements Program {
     this.filling.delete(url);
   }
 
-  /** The origin releases versions on the strength of this list, so a power loss must not shorten it. */
+  /** The origin releases versions based on this list, so a power loss must not shorten it. */
   *#listDurableFiles(): Task<readonly Url[]> {
     const urls = [...this.files.keys()];
     yield* this.#log.settle();

@@ -34,7 +34,7 @@ export class Leadership {
   readonly #inherited: readonly unknown[];
   readonly #proposed = new Map<number, unknown>();
   readonly #chosen = new Set<number>();
-  /** Whether a reconfiguration is its last command. It then has no lease, which would not bind the new voters. */
+  /** Whether the last command is a reconfiguration. If so, there is no lease, since it wouldn't bind the new voters. */
   #isEnding: boolean;
   #nextSlot: number;
   #leaseFrom: number;

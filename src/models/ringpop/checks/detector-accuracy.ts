@@ -70,7 +70,7 @@ function checkDetectorAccuracy(history: History, tolerances: Tolerances): Verdic
   return verdictOf([...anomalies, ...findPrematureDeaths(history)], exercised, whyVacuous);
 }
 
-/** For how much of an interval at least one fault could delay probes. */
+/** How much of an interval was covered by faults that could delay probes. */
 function disruptedNanos(history: History, from: number, until: number): number {
   let total = 0;
   let countedUntil = from;

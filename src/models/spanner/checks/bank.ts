@@ -33,7 +33,7 @@ export const CONSTANT_TOTAL: Guarantee = {
     'other-accounts': 'Two reads of all balances have different accounts.',
   },
   check(history) {
-    // `checkBank` would take the reads of registers for reads of balances.
+    // Filter first, since `checkBank` would mistake register reads for balance reads.
     const bank = new History(history.operations.filter(({ f }) => f === 'transfer' || f === 'balances'));
     const verdict = checkBank(bank, { level: 'serializable', negativeBalances: true });
     if ('reason' in verdict) return verdict;

@@ -23,7 +23,7 @@ import { Story } from './story.tsx';
 import { SpaceTime, Timelines } from './timelines.tsx';
 import { Traffic } from './traffic.tsx';
 
-/** The content of the page of a run or a history. */
+/** The content of the HTML report for a run or a history. */
 export interface PageContent {
   readonly title: string;
   readonly body: VNode;
@@ -31,7 +31,7 @@ export interface PageContent {
   readonly data?: PageData;
 }
 
-/** The page of a run. If `isAlone`, it has no links to the report. */
+/** The run report. If `isAlone`, it has no links to the campaign's other pages. */
 export function caseContent(
   failure: FailureCase,
   system: SystemFacts | undefined,
@@ -55,7 +55,7 @@ export function caseContent(
   );
 }
 
-/** The page of any checked history: the violation or, without one, how often each guarantee was exercised. */
+/** The report for any checked history: the violation or, if there is none, how often each guarantee was exercised. */
 export function historyContent(checked: CheckedHistory): PageContent {
   const view = caseViewOf(checked, undefined);
   const what = view.witness === undefined ? 'history' : `${words(view.witness.anomaly.kind)} in`;

@@ -8,8 +8,8 @@ import { neededFaults, type ReportedFailure, type Witness, witnessOf } from './c
 import { sentenceText } from './citation-text.ts';
 
 /**
- * The headline of a failing run, on its page and on the console: the violation, and the faults that it needs. Before
- * these are known, the incident that the run follows, if any.
+ * A failing run's headline, for the failure report and the console: the violation and the faults that it needs. If
+ * those faults are not known yet, it mentions the incident that the run follows, if any.
  */
 export function failureHeadline(failure: ReportedFailure, system: SystemFacts | undefined): string {
   const witness = witnessOf(failure, system);
@@ -37,7 +37,7 @@ export function violationSentence(
   return anomalySentence(guarantee, kind, claim) ?? `${words(guarantee)} is violated: ${words(kind)}.`;
 }
 
-/** Such as `triggered by a partition and 2 crashes`, if each fault was tested. Undefined if nothing is known. */
+/** For example, `triggered by a partition and 2 crashes`, if each fault was tested. Undefined if nothing is known. */
 function causeText(failure: ReportedFailure, system: SystemFacts | undefined): string | undefined {
   const {
     run: { plan },

@@ -35,9 +35,9 @@ export function violationEnd({ citations }: CaseView): number {
 }
 
 /**
- * Operations that are not cited, but explain the violation: those that were tested as necessary; otherwise all of a
- * small run; otherwise those in the first sentences; otherwise, if only one entry or only servers are cited, the last
- * ones on the keys that the checker names.
+ * Operations that explain the violation but are not cited. In order of preference: operations shown to be necessary,
+ * all operations of a small run, operations in the opening sentences, or (if only one entry or only servers are cited)
+ * the last operations on the keys that the checker mentions.
  */
 export function relatedOperations(view: CaseView): readonly Invocation[] {
   const { history, citations, failure } = view;
@@ -79,7 +79,7 @@ export function requiredFaults(view: CaseView): readonly FaultInterval[] {
   return oneOfEach(view).filter((fault) => fault.fromNanos < end && isNeeded(view, fault));
 }
 
-/** One interval for each fault, if possible of the planned kind: a restart loop has one for each of its crashes, too. */
+/** One interval per fault, preferably of the planned kind. A restart loop also has an interval for each crash. */
 export function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval[] {
   const planned = new Map(failure?.run.plan.faults.map(({ id, kind }) => [id, kind]));
   const chosen = new Map<number | undefined, FaultInterval>();

@@ -14,7 +14,7 @@ import { oneOfEach, relatedOperations, requiredFaults, violationEnd } from './re
 
 const TEXT_LENGTH = 260;
 const MAX_STEPS = 26;
-/** More faults than these are summarized in one step. */
+/** If there are more faults than this, they are summarized in one step. */
 const MAX_FAULTS = 4;
 
 interface StoryEntry {

@@ -14,8 +14,8 @@ interface TimelinesProps {
 }
 
 /**
- * The run as a picture of the time around the violation, and an interactive one, which the script draws. Readers see both
- * only if they differ: the still one gives way unless it skips pauses, and a small run has nothing else to explore.
+ * A static timeline around the violation, and an interactive one that the script draws. Both are shown only if they
+ * differ: the static one is hidden unless it skips pauses, and a small run has nothing more to explore.
  */
 export function Timelines({ view, windows }: TimelinesProps): VNode {
   const lanes = lanesOf(view);

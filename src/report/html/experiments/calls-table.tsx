@@ -79,7 +79,7 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
   );
 }
 
-/** The whole responses to a request or, if it did not use HTTP, the result of its operation. */
+/** The full responses to a request, or the operation's result if it did not use HTTP. */
 function Ending({ trial, position }: { readonly trial: Trial; readonly position: number }): VNode | null {
   const actor = trial.actors[position]!;
   if (!('outcome' in actor)) return null;

@@ -26,7 +26,7 @@ interface Props {
   readonly analysis: TestAnalysis;
 }
 
-/** The page of a run of an atomicity test: each cause with its calls and rows, and then all that was tested. */
+/** The run report for an atomicity test: each cause with its calls and rows, then everything that was tested. */
 export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlone: boolean }): VNode {
   const { view, failure, analysis } = props;
   const { result } = failure;

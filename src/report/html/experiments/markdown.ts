@@ -50,7 +50,7 @@ function actorLines(trial: Trial, position: number): readonly string[] {
   return [titleOf(trial, position), ...lines.map((line) => `   ${clipped(line, MAX_BODY_LENGTH)}`)];
 }
 
-/** The fence is longer than any in the data. */
+/** Wraps lines in a code fence that is longer than any fence in the data. */
 function fenced(lines: readonly string[]): string {
   const text = lines.join('\n');
   let fence = '```';

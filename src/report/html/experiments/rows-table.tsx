@@ -12,17 +12,17 @@ import { letterOf } from './steps.ts';
 
 const MAX_LINES = 12;
 const MAX_NEW_ROWS = 6;
-/** Columns in which the outcomes differ are shown in any case. */
+/** Columns in which the outcomes differ are always shown, even beyond this limit. */
 const MAX_COLUMNS = 5;
 
-/** The part of one outcome in a line of the table. */
+/** One outcome's cell in a line of the table. */
 interface Content {
   /** Such as `2 new rows`, `deleted` or `409`. */
   readonly summary: string;
   readonly rows: readonly MaskedRow[];
 }
 
-/** The rows and replies in which a trial differs, beside the same ones before it and after each serial order. */
+/** The rows and replies that differ in a trial, next to their values before the trial and after each serial order. */
 export function RowsTable({ finding }: { readonly finding: Finding }): VNode {
   const { trial, specification } = finding;
   const serial = specification
@@ -99,7 +99,7 @@ function contentOf({ rows, replies }: Outcome, example: MaskedRow): Content {
 interface LineProps {
   readonly trial: Trial;
   readonly example: MaskedRow;
-  /** That of the trial comes first. */
+  /** The trial's own outcome comes first. */
   readonly outcomes: readonly Outcome[];
 }
 

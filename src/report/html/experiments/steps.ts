@@ -1,4 +1,4 @@
-// The calls of a trial, as pages and the console show them.
+// Formats a trial's calls for reports and the console.
 import type { Finding } from '../../../checkers/atomicity/findings.ts';
 import { mainDifferences } from '../../../checkers/atomicity/causes.ts';
 import { inData, tablesOf } from '../../../checkers/atomicity/differences.ts';
@@ -23,7 +23,7 @@ const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
   'reply-lost': 'connection lost before this reply',
 };
 
-/** The remark on a call that the experiment has disturbed. */
+/** The note shown next to a call that the experiment disturbed. */
 export function describeFate({ fate, retryId }: TrialCall): string | undefined {
   return fate === 'lost' && retryId !== undefined
     ? `${FATES.lost}, and before the driver's retry`
@@ -62,7 +62,7 @@ export function callLines(finding: Finding): readonly string[] {
   );
 }
 
-/** Whether a reply only repeats its command, as that to COMMIT does. */
+/** Whether a reply merely echoes its command, like the reply to COMMIT. */
 export function isEcho({ kind, text, reply }: TrialCall): boolean {
   return kind !== 'read' && kind !== 'write' && [text.toUpperCase(), 'OK'].includes(reply?.text ?? '');
 }
@@ -107,7 +107,7 @@ function relevantCalls(finding: Finding): readonly TrialCall[] {
   return [...main, ...calls.filter(isBoundary)];
 }
 
-/** Without the quotes that an ORM puts around each name, and without a table's name before its columns if it is the only one. */
+/** Shortens SQL by removing ORM quotes around names, and table prefixes on columns if there is only one table. */
 export function shortText({ text, reads, writes }: Pick<TrialCall, 'text' | 'reads' | 'writes'>): string {
   if (!/^(select|insert|update|delete|with) /i.test(text)) return text;
   const hasOneTable = new Set([...reads, ...writes]).size === 1 && !/ join |\(select /i.test(text);

@@ -155,7 +155,7 @@ function Evidence({ name, section, verdict }: EvidenceProps): VNode {
   );
 }
 
-/** The cases within the fault model whose page is about a violation of the property. */
+/** The cases within the fault model whose failure report shows a violation of the property. */
 function caughtBy({ cases, factsOf }: ReportView, property: Property): readonly CaseLink[] {
   return cases.filter(({ failure }) => {
     const system = factsOf(failure.result.system);

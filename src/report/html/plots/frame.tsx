@@ -28,7 +28,7 @@ export class TimeScale extends ElasticScale {
   }
 }
 
-/** The least distance between two labels of the time axis, in pixels. */
+/** The minimum distance between labels on the time axis, in pixels. */
 const LABEL_WIDTH = 56;
 
 interface FrameProps {

@@ -86,7 +86,7 @@ function ThroughputPlot({ view, x }: { readonly view: CaseView; readonly x: Time
   );
 }
 
-/** Maximum number of dots, for the size of the page. */
+/** The maximum number of dots, to keep the report small. */
 const MAX_DOTS = 1500;
 const DECADES = [10, 100, 1000, 10_000, 100_000, 1_000_000, 10_000_000];
 
@@ -214,7 +214,7 @@ interface Belief {
   readonly latest: number;
 }
 
-/** The servers' intervals for the true time, relative to it. An interval without 0 was wrong. */
+/** Plots each server's bounds on the true time, relative to the true time. Bounds that exclude 0 were wrong. */
 function ClockPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
   const beliefs = (view.trace?.annotations ?? []).flatMap(({ name, node, micros, value, clockOffsetMicros }) => {
     if (name !== 'clock') return [];

@@ -9,7 +9,7 @@ export function paintVerdict(verdict: VerdictKind): string {
   return pc.isColorSupported ? paint(colours[verdict], verdict) : verdict;
 }
 
-/** These say how a checker reached its verdict, not what was tested. JSON results and pages have them. */
+/** These describe how a checker worked rather than what was tested, so only JSON and HTML reports show them. */
 const INTERNAL_COUNTERS: readonly string[] = ['polynomialKeys', 'searchedKeys', 'searchSteps'];
 
 /** Such as `1234 reads, 56 writes`: how often a guarantee was exercised, in the checker's order and without zeros. */

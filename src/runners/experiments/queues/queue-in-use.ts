@@ -7,12 +7,12 @@ import type { JobQueue, JobTable } from '../../../workloads/job-queues/job-queue
 export class QueueInUse {
   readonly layout: JobQueue;
   readonly prefix: string;
-  /** Names its tables of jobs: `mails` for the prefix `bull:mails:`. */
+  /** The name used for the queue's job tables, such as `mails` for the prefix `bull:mails:`. */
   readonly label: string;
   readonly #jobs: readonly (JobTable & { readonly pattern: RegExp })[];
   readonly #records: readonly RegExp[];
   readonly #workerKeys: readonly RegExp[];
-  /** For each name that has been polled, whether a job has had it. */
+  /** Maps each polled queue name to whether any job has used it. */
   readonly #polledNames = new Map<unknown, boolean>();
 
   constructor(layout: JobQueue, prefix: string) {
@@ -31,7 +31,7 @@ export class QueueInUse {
     return this.#jobs.some(({ pattern }) => pattern.test(name));
   }
 
-  /** A script may get only the prefix, and derive its keys from that. */
+  /** Also matches the bare prefix, since a script may receive only that and derive its keys from it. */
   isNamedBy(name: string): boolean {
     return this.#isRecord(name) || this.hasJobsIn(name) || [name, `${name}:`].includes(this.prefix);
   }
@@ -50,7 +50,7 @@ export class QueueInUse {
     return this.#polledNames.get(polledName)!;
   }
 
-  /** Returns whether some polled name has had its first job. */
+  /** Returns whether any polled queue just received its first job. */
   learnNames(changes: readonly RowChange[]): boolean {
     const values = changes.flatMap((change) => Object.values(this.#jobOf(change, 'after') ?? {}));
     const names = values.filter((value) => this.#polledNames.get(value) === false);
@@ -58,7 +58,7 @@ export class QueueInUse {
     return names.length > 0;
   }
 
-  /** The changes of its jobs and its records. */
+  /** Selects the changes to this queue's jobs and records. */
   ownAmong(changes: readonly RowChange[]): readonly RowChange[] {
     const tableOf = (change: RowChange): JobTable | undefined =>
       this.#tableOf(nameOf(change), change.after ?? change.before!);
@@ -68,7 +68,7 @@ export class QueueInUse {
     return changes.filter((change) => this.#isRecord(nameOf(change)) || parts.has(nameOf(change)) || tableOf(change));
   }
 
-  /** Reduces the changes of its rows to the jobs that have come or gone. Finished jobs are only counted. */
+  /** Reduces the queue's row changes to the jobs that were added or removed. Finished jobs are only counted. */
   jobsIn(changes: readonly RowChange[]): readonly RowChange[] {
     const isFinished = (job: Row | undefined): boolean => job?.['(state)'] === 'finished';
     const open = (version: 'before' | 'after'): readonly Row[] =>

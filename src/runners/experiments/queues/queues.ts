@@ -13,17 +13,17 @@ export interface QueueCall {
   readonly table: string;
   /** A `lookup` reads jobs, and is bookkeeping unless a request sends it. A `use`, such as adding a job, is raced. */
   readonly role: 'use' | 'lookup' | 'bookkeeping' | 'dequeue';
-  /** The plain words among its values, such as the name of the queue that it polls. */
+  /** The plain words in the call's values, such as the name of the polled queue. */
   readonly words: string;
 }
 
-/** The job queues of a service: the declared ones, and the known ones whose signatures it has sent. */
+/** A service's job queues: the declared ones, plus known queues detected by their signatures. */
 export class Queues {
-  /** The declarations that no call and no row has matched yet. */
+  /** Declared queues that have not matched any call or row yet. */
   readonly unmatched: Set<JobQueue>;
-  /** One call of each name that belongs to no queue. */
+  /** Calls that belong to no queue, with one example per call name. */
   readonly otherCalls: Map<string, Call> = new Map();
-  /** Set when a named queue has had its first job, so that its polls are held from now on. */
+  /** Set when a named queue receives its first job. Its polls are held from then on. */
   hasNewPolls = false;
   readonly #sought: readonly JobQueue[];
   readonly #inUse: QueueInUse[];
@@ -37,7 +37,7 @@ export class Queues {
     );
   }
 
-  /** Undefined if the call touches any data of the service. */
+  /** Classifies a queue call. Returns undefined if the call touches any of the service's own data. */
   classify(call: Call): QueueCall | undefined {
     if (!this.#calls.has(call)) this.#calls.set(call, this.#classify(call));
     return this.#calls.get(call);
@@ -47,7 +47,7 @@ export class Queues {
     return this.#inUse.some((queue) => queue.isWorkerKey(name));
   }
 
-  /** Replaces the changes of each queue's rows by the changes of its jobs. */
+  /** Replaces each queue's row changes with job changes. */
   withoutRecords(changes: readonly RowChange[]): readonly RowChange[] {
     const rest = new Set(changes);
     const jobs = this.#inUse.flatMap((queue) => {

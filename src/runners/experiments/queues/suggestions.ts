@@ -1,4 +1,4 @@
-// Drafts the declaration of an unknown job queue. It keeps every row that comes or goes, so it cannot hide a lost or repeated job.
+// Drafts a declaration for an unknown job queue. Added and removed rows stay compared, so lost or repeated jobs show.
 import { rowOf } from '../../../checkers/atomicity/differences.ts';
 import { isJob, isPoll, isRequest } from '../../../checkers/atomicity/experiment.ts';
 import type { Finding } from '../../../checkers/atomicity/findings.ts';
@@ -11,17 +11,17 @@ import type { ActorRun } from '../scheduler/trial-run.ts';
 import type { Operation } from '../search/operations.ts';
 import { fullNamesOf } from './queues.ts';
 
-/** A library has several tables, keys or functions. A service's own outbox has fewer. */
+/** A queue library uses at least this many tables, keys or functions. A hand-written outbox uses fewer. */
 const MIN_NAMES = 3;
 
-/** The calls and rows whose names have one stem, such as `huey` in `huey.results`. */
+/** Calls and rows whose names share a stem, such as `huey` in `huey.results`. */
 interface Family {
   readonly stem: string;
   readonly calls: readonly Call[];
   readonly rows: readonly MaskedRow[];
 }
 
-/** A queue shows as a family from which workers take work that lies outside of it, and that no other operation updates. */
+/** Suspects a family if workers take jobs from it that change other data, and no other operation updates it. */
 export function suspectedQueuesOf(
   experimenter: Experimenter,
   operations: readonly Operation[],
@@ -85,7 +85,7 @@ function declare(family: Family, experimenter: Experimenter, runs: readonly Acto
   return `{ name: ${quote(family.stem)}, prefix: ${quote(prefix)}${lists} }`;
 }
 
-/** The calls that neither add a job nor take one. Without a job that was seen at work, that cannot be told. */
+/** The calls that neither add nor take a job. Empty if no job was seen working, since we then can't tell. */
 function bookkeepingIn({ calls }: Family, runs: readonly ActorRun[]): readonly Call[] {
   const workOf = (run: ActorRun): number =>
     run.calls.findIndex((call) => call.kind !== 'commit' && !isAmong(call, calls));
@@ -115,7 +115,7 @@ function hasWrongValueIn({ stem }: Family, { differences }: Finding): boolean {
   return differences.some((one) => one.column !== undefined && stemOf(nameOf(rowOf(one).change)) === stem);
 }
 
-/** Whether workers have raced, and nothing outside of the family differs. */
+/** Whether only workers raced, and all differences are within the family. */
 function staysWithin({ stem }: Family, { differences, trial: { experiment } }: Finding): boolean {
   return (
     experiment.subjects.every((i) => isJob(experiment.actors[i]!)) &&
@@ -123,7 +123,7 @@ function staysWithin({ stem }: Family, { differences, trial: { experiment } }: F
   );
 }
 
-/** Whether a fault has hit a worker's call to the queue, or a job whose failure the queue has then recorded. */
+/** Whether a fault hit a worker's call to the queue, or hit a job whose failure the queue then recorded. */
 function hasDisturbed({ stem, calls }: Family, { trial, differences }: Finding): boolean {
   const faulty = trial.calls?.find(({ fate }) => fate === 'lost' || fate === 'slow');
   if (faulty === undefined || !isJob(trial.actors[faulty.actor]!)) return false;

@@ -5,14 +5,14 @@ import type { Exchange } from '../../../history/exchange.ts';
 import type { Habit } from './habit.ts';
 import type { WakeUp } from './traffic.ts';
 
-/** A data call of a trial that is in progress. */
+/** A data call in the current trial. */
 export interface ActiveCall {
   readonly held: HeldCall;
   readonly isGuessed: boolean;
-  /** The state of its actor when it arrived. */
+  /** The actor's habit at the time the call arrived. */
   readonly habit: Habit;
   owner: ActiveActor;
-  /** Both are set when it is released. */
+  /** `turn` and `occurrence` are set when the call is released. */
   turn: number;
   occurrence: number;
   hasEnded: boolean;
@@ -22,34 +22,34 @@ export interface ActiveCall {
   fate?: TrialCall['fate'];
 }
 
-/** Something that the scheduler can let happen. */
+/** A held call, reply or wake-up that the scheduler can release. */
 export type Event =
   | { readonly kind: 'call'; readonly call: ActiveCall }
   | { readonly kind: 'reply'; readonly call: ActiveCall; readonly message: HeldMessage }
   | { readonly kind: 'wake-up'; readonly call?: undefined; readonly message: HeldMessage };
 
-/** How an actor has started. A `fork` is work that another actor has begun without waiting for it. */
+/** How an actor started. A `fork` is work that another actor started without waiting for it. */
 export type Origin = 'request' | 'notification' | 'queue' | 'fork' | 'timer';
 
-/** The chain of calls that follow from one start. */
+/** A running actor: the chain of calls that follows from one request, wake-up, fork or timer. */
 export class ActiveActor {
   readonly origin: Origin;
   readonly sinceMillis: number;
-  /** A job gets its identity with its first call. Many wake-ups lead to none. */
+  /** A job is identified by its first call. Many wake-ups never lead to a call, and so have no identity. */
   identity: Actor | undefined = undefined;
   caller = 0;
-  /** Its next event comes first. */
+  /** Pending events, with the next one first. */
   readonly events: Event[] = [];
   /** The calls that have been released. */
   readonly calls: ActiveCall[] = [];
   readonly exchanges: Exchange[] = [];
-  /** The hosts on which it runs, and the hosts that `pick` has passed over. */
+  /** The hosts that the actor runs on, and the hosts that `pick` did not choose. */
   readonly hosts: Set<string> = new Set();
   readonly avoided: Set<string> = new Set();
   reply: Reply | undefined = undefined;
-  /** Names its start, for as long as it has made no call. */
+  /** Describes how the actor started. Used as its state until its first call. */
   start = '';
-  /** The number of jobs and effects that have followed its latest event, and the time of that event. */
+  /** The number of jobs and effects since the actor's latest event, and that event's time. */
   consequences = 0;
   eventMillis: number;
   hasEffects = false;
@@ -60,11 +60,11 @@ export class ActiveActor {
   heldTurn: number | undefined = undefined;
   isLate = false;
   isPreempted = false;
-  /** Set once the scheduler has waited for all that follows its latest turn. */
+  /** Set once the scheduler has waited for everything that follows the actor's latest turn. */
   hasEnded = false;
-  /** Set once a step of the schedule refers to it. */
+  /** Set once a schedule step refers to this actor. */
   isListed = false;
-  /** Why it last had to stop while another actor was under way. */
+  /** What the actor last had to wait for while another actor was running. */
   waitedFor: 'lock' | 'connection' | 'memory' | undefined = undefined;
 
   constructor(origin: Origin, nowMillis: number) {
@@ -92,22 +92,22 @@ export class ActiveActor {
     return this.origin === 'request' && this.reply === undefined;
   }
 
-  /** Whether none of its calls is held or under way. */
+  /** Whether the actor has no held or unanswered calls. */
   get isSilent(): boolean {
     return this.events.length === 0 && this.unanswered.length === 0;
   }
 
-  /** Whether it could begin, but has not. */
+  /** Whether the actor is ready to begin but has not been run yet. */
   get isParked(): boolean {
     return this.turns === undefined && this.events.length > 0 && !this.isPreempted;
   }
 
-  /** Whether it was parked for so long that its client has given up. */
+  /** Whether the actor was parked for so long that its client gave up. */
   get isAbandoned(): boolean {
     return this.isParked && this.events.every(({ call }) => call?.held.isAbandoned());
   }
 
-  /** Whether its worker has got work, and has shown no reaction at all. */
+  /** Whether the worker received a job but has not reacted at all. */
   get isUnresponsive(): boolean {
     return (
       this.wakeUp?.answers?.kind === 'wait' && this.identity === undefined && this.isSilent && this.consequences === 0
@@ -118,13 +118,13 @@ export class ActiveActor {
     return this.turns !== undefined && (this.awaitsReply || !this.isSilent);
   }
 
-  /** A service that it has called works on its behalf. */
+  /** Includes any service that the actor is currently calling, since that service works on its behalf. */
   mayRunOn(host: string): boolean {
     if (this.hosts.size === 0) return !this.avoided.has(host);
     return this.hosts.has(host) || this.unanswered.some(({ held }) => held.call.to === host);
   }
 
-  /** The point of a call that it has not released yet. */
+  /** The call point of a call that has not been released yet. */
   pointOf({ held: { call } }: ActiveCall): CallPoint {
     return { name: call.name, occurrence: this.calls.filter(({ held }) => held.call.name === call.name).length };
   }

@@ -1,5 +1,5 @@
-// Nothing in a call names its sender. Since one event happens at a time, a call belongs to the actor of the event that it
-// follows. This file has all the cases in which it does not, and so all the guessing.
+// Calls don't identify their sender. Since events happen one at a time, a call normally belongs to the actor whose
+// event preceded it. This file handles every exception to that rule, so all the guesswork is here.
 import type { HeldCall } from '../../../definition/calls/interceptor.ts';
 import type { Call } from '../../../history/call.ts';
 import type { ActiveActor, ActiveCall } from './active-actor.ts';
@@ -16,20 +16,20 @@ interface Scene {
   latestBefore(call: Call): ActiveCall | undefined;
 }
 
-/** The sender of a call, or the way in which the call starts a new actor. */
+/** The actor that sent a call, or how the call starts a new actor. */
 export type Sender =
   { readonly actor: ActiveActor; readonly isGuessed: boolean } | { readonly forkOf: ActiveActor } | 'timer';
 
 /**
  * @param cause the actor in whose turn the call was sent
- * @param isPrompt whether it was sent in direct reaction to an event, and so not by a timer
+ * @param isPrompt whether the call was a direct reaction to an event, rather than sent by a timer
  */
 export function senderOf(held: HeldCall, cause: ActiveActor | undefined, isPrompt: boolean, scene: Scene): Sender {
   const { call, turn } = held;
   const previous = scene.latestBefore(call);
   if (call.transaction !== undefined && previous?.held.call.transaction === call.transaction)
     return { actor: previous.owner, isGuessed: false };
-  // A request that has replied makes no further calls, and no actor changes its host.
+  // A request makes no more calls after it replies, and actors never change hosts.
   const own = cause?.reply === undefined && cause?.mayRunOn(call.from) ? cause : undefined;
   const poller = scene.pollers.get(scene.jobOf(call));
   if (poller !== undefined) {
@@ -54,16 +54,16 @@ export function senderOf(held: HeldCall, cause: ActiveActor | undefined, isPromp
   if (own === undefined) return { forkOf: requestOwing(call, scene) ?? cause };
   const earlier = own.identity === undefined || fitsOwn ? undefined : requestOwing(call, scene);
   if (earlier !== undefined || claimsAgain(own, held)) return { forkOf: earlier ?? own };
-  // If neither has made a call yet, this one begins a new job in any case.
+  // If neither actor has made a call yet, this call starts a new job either way.
   return { actor: own, isGuessed: fitsRival && (own.identity ?? rival.identity) !== undefined };
 }
 
-/** Whether such an actor has made this call at this point before. */
+/** Whether an actor of this kind has made this call from this state before. */
 function expects(actor: ActiveActor, { name }: Call, { habits }: Scene): boolean {
   return habits.afterCall(actor).next.has(name);
 }
 
-/** Other code may send the same statement as a poller. It has, if it still lacks a call, or all the poller's loops are held. */
+/** Other code may send a poller's statement. Assume so if it owes a call, or all the poller's loops are held. */
 function beginsRound(
   poller: Poller,
   call: Call,
@@ -85,7 +85,7 @@ function beginsRound(
   return hasFreeLoop || !(isPrompt || poller.isShared);
 }
 
-/** An actor that may have been waiting for a mutex, a pooled connection or a worker, which the event has freed. */
+/** Finds an actor that may have been waiting for a mutex, pooled connection or worker that the event freed. */
 function rivalFor(call: Call, cause: ActiveActor | undefined, scene: Scene): ActiveActor | undefined {
   const waiting = scene.actors.filter((one) => one !== cause && mayWaitInMemory(one) && one.mayRunOn(call.from));
   return (
@@ -99,7 +99,7 @@ function isKnownFork({ call, turn }: HeldCall, cause: ActiveActor, { actors, hab
   return !hasForked && (cause.reply === undefined ? forks : afterReply).has(call.name);
 }
 
-/** A request whose usual job begins with this call, and has not appeared. That job may have waited in a queue in memory. */
+/** Finds a request whose usual job starts with this call but hasn't run yet, perhaps due to an in-memory queue. */
 function requestOwing(call: Call, scene: Scene): ActiveActor | undefined {
   const { actors, habits } = scene;
   const served = actors.filter(({ kind }) => kind === scene.jobOf(call)).map(({ caller }) => caller);
@@ -109,8 +109,8 @@ function requestOwing(call: Call, scene: Scene): ActiveActor | undefined {
 }
 
 /**
- * A busy worker takes its next job in the turn of the previous one, and nothing says whose job that is. It goes to the first
- * request that has had fewer such jobs than it has alone.
+ * A busy worker takes its next job during the previous job's turn, so we can't see which request queued it. Assign it
+ * to the first request that has had fewer of these jobs than when it runs alone.
  */
 export function callerOfQueued(job: string, callerOfTurn: number, { actors, habits }: Scene): number {
   const requests = actors.filter(({ origin }) => origin === 'request').sort((a, b) => a.turns![1] - b.turns![1]);
@@ -124,12 +124,12 @@ export function callerOfQueued(job: string, callerOfTurn: number, { actors, habi
   return owed.some(({ caller }) => caller === callerOfTurn) ? callerOfTurn : (owed[0]?.caller ?? callerOfTurn);
 }
 
-/** A job has no reply, so it may be waiting if it fell silent beside another actor, or before its first call. */
+/** Jobs have no reply, so assume one may be waiting if it went silent next to another actor, or has made no call. */
 function mayWaitInMemory({ isSilent, origin, awaitsReply, identity, waitedFor }: ActiveActor): boolean {
   return isSilent && (origin === 'request' ? awaitsReply : identity === undefined || waitedFor === 'memory');
 }
 
-/** A worker that drains its queue begins its next job by repeating the claim of the last one. */
+/** A worker that drains its queue starts the next job by repeating the previous job's claim. */
 function claimsAgain({ origin, calls }: ActiveActor, { call }: HeldCall): boolean {
   const isClaim = origin !== 'request' && (call.kind === 'write' || call.skipsLocked === true);
   return isClaim && calls[0]?.held.call.text === call.text && calls.some(({ held }) => held.call.name !== call.name);

@@ -7,10 +7,10 @@ import { dataCallsOf } from './record.ts';
 import type { Scheduler } from './scheduler.ts';
 import { deliverWakeUp } from './starts.ts';
 
-/** The rounds of an interval timer pile up while they are held, and would use all connections of a pool. */
+/** An interval timer's rounds pile up while they are held, and would exhaust the connection pool without a limit. */
 const MAX_PARKED_ROUNDS = 2;
 
-/** Watches the idle service. It does so in several periods, since a client would give up on a call that is held for a minute. */
+/** Watches the idle service for pollers. Uses several short periods, since a call held for a minute would time out. */
 export async function findPollers(scheduler: Scheduler): Promise<void> {
   const { stage, service } = scheduler;
   service.queues.hasNewPolls = false;
@@ -32,13 +32,13 @@ export async function findPollers(scheduler: Scheduler): Promise<void> {
   }
 }
 
-/** Holds the calls that arrive. Each begins the round of a poller. */
+/** Holds incoming calls. The service is idle, so each one starts a poller's round. */
 async function parkRounds(scheduler: Scheduler, millis: number): Promise<void> {
   const deadline = scheduler.nowMillis + millis;
   while (scheduler.nowMillis < deadline) {
     if (!(await deliverWakeUp(scheduler))) await scheduler.idle(deadline - scheduler.nowMillis);
     registerPollers(scheduler);
-    // These rounds must not wait for a pause of their own, since the first call of a slower poller would look like one.
+    // Don't wait for these rounds to resume after a pause: a slower poller's first call would be mistaken for that.
     for (const round of surplusRounds(scheduler))
       while (round.nextEvent) await scheduler.advance(round, round.nextEvent);
   }
@@ -57,7 +57,7 @@ function registerPollers({ stage }: Scheduler): void {
   }
 }
 
-/** Runs the work that is left from earlier trials, and the polls that might time out if they were held any longer. */
+/** Runs work left over from earlier trials, and polls that might time out if held any longer. */
 export async function runLeftovers(scheduler: Scheduler): Promise<void> {
   const { stage, nowMillis } = scheduler;
   noteRareJobs(scheduler);

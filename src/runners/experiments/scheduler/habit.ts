@@ -1,24 +1,24 @@
-// A quiescent actor may have ended, or may sleep. The scheduler finds out by waiting once, and remembers the answer.
+// A quiet actor may be finished or just sleeping. The scheduler waits once to find out, and remembers the answer.
 import { STEP_MILLIS } from '../timing.ts';
 
-/** An actor may go on after one reply and end after another. Replies with generated values never repeat, so only this many are tried. */
+/** Whether an actor ends can depend on the reply. Replies with generated values never repeat, so try only this many. */
 const MAX_REPLIES = 3;
 
 /** The observed behaviour of one kind of actor in one state. */
 export class Habit {
-  /** The names of the calls with which the actor has continued. */
+  /** The names of the calls that the actor has made next. */
   readonly next: Set<string> = new Set();
-  /** The names of the calls that have begun work for which it does not wait. */
+  /** The names of the calls that started work which the actor does not wait for. */
   readonly forks: Set<string> = new Set();
-  /** The names of the calls that have followed its reply. */
+  /** The names of the calls that followed the actor's reply. */
   readonly afterReply: Set<string> = new Set();
-  /** The replies after which nothing has happened, however long the scheduler waited. */
+  /** The replies after which nothing happened, however long the scheduler waited. */
   readonly #finalReplies = new Set<string>();
   #pauseMillis = 0;
-  /** Pauses minus silences. An unrelated timer looks like a pause too, but only once. */
+  /** Observed pauses minus observed silences. An unrelated timer can look like a pause, but only once. */
   #evidence = 0;
 
-  /** The time within which the actor's known pause ends; 0 if it has none. */
+  /** How long to wait for the actor's known pause to end, or 0 if it is not known to pause. */
   get waitMillis(): number {
     return this.#evidence > 0 ? 2 * this.#pauseMillis + STEP_MILLIS : 0;
   }

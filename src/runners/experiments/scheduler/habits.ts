@@ -1,9 +1,9 @@
 import type { ActiveActor } from './active-actor.ts';
 import { Habit } from './habit.ts';
 
-/** All that the scheduler has learned about the actors of a service. */
+/** Everything that the scheduler has learned about a service's actors. */
 export class Habits {
-  /** For an operation and a job, the number of such jobs that one request queues. */
+  /** How many jobs one request queues, keyed by operation and job name. */
   readonly jobCounts: Map<string, number> = new Map();
   readonly #all = new Map<string, Habit>();
 
@@ -12,7 +12,7 @@ export class Habits {
     return this.#get(stateOf(actor));
   }
 
-  /** Like `afterCall`, but the state also has what has happened since: the reply, and any jobs and effects. */
+  /** Like `afterCall`, but also accounts for what happened since the call: the reply, and any jobs and effects. */
   current(actor: ActiveActor): Habit {
     return this.#get([stateOf(actor), actor.reply?.outcome, actor.consequences, actor.unanswered.length].join());
   }

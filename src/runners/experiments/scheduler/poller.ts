@@ -6,16 +6,16 @@ export interface Poller {
   readonly job: string;
   /** For each host, the number of rounds that can be under way at once. */
   readonly loops: Map<string, number>;
-  /** The calls of a round on the saved data. */
+  /** The calls that one round makes on the saved data. */
   calls: readonly DataCall[];
-  /** The tables that such a round changes. */
+  /** The tables that a round changes even when the service is idle. */
   tickingTables: readonly string[];
-  /** Set once an experiment has listed it. */
+  /** Set once an experiment lists this poller. */
   isRaced?: true;
-  /** Set if other actors send its first call too. */
+  /** Set if other actors also send the poller's first call. */
   isShared?: true;
-  /** Whether its first call asks for the work that is due when it is sent; undefined until that is known. */
+  /** Whether the first call asks only for work that is due at the time it is sent. Undefined until known. */
   readsClock?: boolean;
-  /** Set once a trial has waited in vain for its next round. */
+  /** Set once a trial times out waiting for the poller's next round. */
   isRare?: true;
 }

@@ -19,7 +19,7 @@ export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): Fini
   } as FinishedActor;
 }
 
-/** The calls of some actors in the order of execution, with the boundaries of their transactions. */
+/** The actors' calls in execution order, including transaction boundaries. */
 export function trialCallsOf(actors: readonly (ActiveActor | undefined)[], { stage }: Scheduler): readonly TrialCall[] {
   const boundaries = groupBy(stage.traffic.boundaries, ({ transaction }) => transaction);
   const calls = [...stage.log].flatMap((call): TrialCall[] =>
@@ -50,7 +50,7 @@ export function dataCallsOf({ calls }: ActiveActor, { service }: Scheduler): rea
   });
 }
 
-/** Redis does not say whether a command has changed anything. A poll has not if it got nothing, or the replies of an idle round. */
+/** Redis doesn't report changes, so assume a poll wrote nothing if it got nil, or the same replies as when idle. */
 export function hasWritten(active: ActiveActor, scheduler: Scheduler): boolean {
   const calls = dataCallsOf(active, scheduler);
   const poller = active.isPoll ? scheduler.stage.pollers.get(active.kind!) : undefined;
@@ -64,7 +64,7 @@ export function hasWritten(active: ActiveActor, scheduler: Scheduler): boolean {
 }
 
 function plainCall({ held, turn, occurrence, isGuessed, reply, fate }: ActiveCall): Omit<TrialCall, 'actor'> {
-  // An exact key may contain a secret.
+  // Drop the exact keys, since they may contain secrets.
   const { fullNames: _fullNames, ...call } = held.call;
   return {
     ...call,

@@ -31,7 +31,7 @@ export class Schedule {
   async perform(): Promise<void> {
     const scheduler = this.#scheduler;
     const { kind, steps, actors, subjects, repairMillis } = this.#experiment;
-    // Without any call to hold, requests can only start at once.
+    // With no call to hold, the only way to race requests is to start them simultaneously.
     if (steps.length === 0 && kind === 'race') {
       await Promise.all(subjects.map(async (i) => (this.listed[i] = await start(scheduler, actors[i]!))));
       this.hasIntervened = true;
@@ -74,7 +74,7 @@ export class Schedule {
     if (!scheduler.stage.actors.some(({ isPreempted }) => isPreempted)) await this.#finish();
   }
 
-  /** Preempts an actor at its next call, or lets that call be slow or lost. */
+  /** Preempts an actor at its next call, or delays or drops that call. */
   async #disturb(actor: ActiveActor, { holdsReply, stallPoint, delayMillis, loses, overlaps }: Step): Promise<void> {
     const scheduler = this.#scheduler;
     const event = actor.nextEvent!;
@@ -98,7 +98,7 @@ export class Schedule {
     return this.listed.some((one) => one?.turns && one.turns[1] >= sent && hasWritten(one, this.#scheduler));
   }
 
-  /** A poll that was sent before the last write may ask only for the work that was due back then. The next round replaces it. */
+  /** A poll sent before the last write may ask only for work that was due back then, so use the next round instead. */
   async #refresh(poll: ActiveActor, step: Step): Promise<void> {
     const scheduler = this.#scheduler;
     const poller = scheduler.stage.pollers.get(poll.kind!)!;
@@ -119,7 +119,7 @@ export class Schedule {
     return attempt;
   }
 
-  /** A failure may have ended a service. The calls with which it starts again must not be held like jobs. */
+  /** A failure may have crashed a service. Let its startup calls through instead of holding them like jobs. */
   async #finish(isDue?: (actor: ActiveActor) => boolean): Promise<void> {
     const { stage, service } = this.#scheduler;
     await this.#scheduler.finish(isDue);

@@ -7,22 +7,22 @@ import type { ActiveActor, Event } from './active-actor.ts';
 import { Stage } from './stage.ts';
 import type { Sending } from './traffic.ts';
 
-/** An actor is spinning once it has had the same reply this often, with or without a sleep in between. */
+/** An actor counts as spinning after this many identical replies, depending on whether it sleeps in between. */
 const MAX_REPEATS = { sleeping: 5, busy: 300 };
-/** Frequent polls make time expensive, so a wait beyond the repair time ends after this many jobs. */
+/** Frequent polls make waiting expensive, so stop after this many jobs once the repair time has passed. */
 const MAX_LATE_JOBS = 150;
 
-/** Why an actor has stopped running. */
+/** Why an actor stopped running. */
 type Stop = 'reached' | 'waiting' | 'spinning' | 'ended';
 
 export class Scheduler {
   readonly service: ServiceUnderTest;
   readonly stage: Stage;
-  /** The names of the jobs that have not ended within the test's timeout. */
+  /** The names of jobs that did not finish within the test's timeout. */
   readonly endless: Set<string> = new Set();
-  /** The background work that has run outside of all trials, with the tables that it may write. */
+  /** Background work that ran outside any trial, with the tables that it may write. */
   readonly rareJobs: Map<string, readonly string[]> = new Map();
-  /** From then on, unknown work may be a retry, or the start of a service that has crashed. */
+  /** Once a call has been lost, unknown work may be a retry, or a crashed service starting up. */
   hasLostCall = false;
   #silentMillis = 0;
 
@@ -35,12 +35,12 @@ export class Scheduler {
     return this.service.environment.nowMillis();
   }
 
-  /** A clock for timeouts. It leaves out the time spent on making sure that actors have ended. */
+  /** The clock used for timeouts. It excludes time spent confirming that actors have ended. */
   get busyMillis(): number {
     return this.nowMillis - this.#silentMillis;
   }
 
-  /** Lets one event happen, and waits until the service is quiescent. */
+  /** Releases one event, and waits until the service is quiescent. */
   async advance(actor: ActiveActor, event: Event, sending?: Sending): Promise<void> {
     this.hasLostCall ||= sending !== undefined;
     this.stage.perform(actor, event, sending);
@@ -48,7 +48,7 @@ export class Scheduler {
     else await this.stage.settle(true);
   }
 
-  /** Runs an actor until it has reached a call, has ended, or cannot go on without another actor. */
+  /** Runs an actor until it reaches the `until` call, ends, or is blocked by another actor. */
   async run(actor: ActiveActor, until?: CallPoint | 'first call'): Promise<Stop> {
     const startMillis = this.nowMillis;
     const firstCall = actor.calls.length;
@@ -77,7 +77,7 @@ export class Scheduler {
     }
   }
 
-  /** Runs the actors that are under way to their end, and then the parked ones that are `isDue`. */
+  /** Runs all started actors to completion, and then the parked actors for which `isDue` is true. */
   async finish(isDue: (actor: ActiveActor) => boolean = () => false): Promise<void> {
     const { stage, service } = this;
     const deadline = this.busyMillis + service.test.timeoutMillis + PAUSE_MILLIS;
@@ -92,7 +92,7 @@ export class Scheduler {
       const stops: Stop[] = [];
       for (const actor of next) stops.push(await this.run(actor));
       if (next.some((actor, i) => stops[i] !== 'spinning' && (actor.nextEvent ?? !actor.isUnderWay))) continue;
-      // They may need a mutex or a pooled connection that a parked job has. Lock waits end by themselves, even in a deadlock.
+      // A parked job may hold a mutex or connection they need. Store lock waits end by themselves, even in a deadlock.
       const isLocked = next.every(({ unanswered }) => unanswered.some(({ fate }) => fate === 'blocked'));
       const parked = stage.actors.find(({ isParked }) => isParked);
       if (next.length === 1 && stops[0] === 'spinning' && this.#adoptJob(next[0]!)) continue;
@@ -128,7 +128,7 @@ export class Scheduler {
     return true;
   }
 
-  /** Waits in no actor's turn, until something happens or the time is up. */
+  /** Waits, outside any actor's turn, until something happens or the time is up. */
   async idle(millis: number): Promise<void> {
     const { stage } = this;
     const watched = stage.actors.filter(({ isUnderWay }) => isUnderWay);
@@ -142,7 +142,7 @@ export class Scheduler {
     return this.stage.actors.every((other) => other === actor || !(other.isPreempted || other.isUnderWay));
   }
 
-  /** Observing a live service costs more than a read does. A read wakes nobody, so its one known successor is proof enough. */
+  /** Skips the costly live quiescence check after a read. Reads wake nobody, so the usual next call is enough. */
   async #continuesAsUsual(actor: ActiveActor, { kind, call }: Event): Promise<boolean> {
     const { stage, service } = this;
     const isPlainRead = kind === 'call' && call.held.call.kind === 'read' && !call.held.call.locks && !call.isHeld;
@@ -154,17 +154,17 @@ export class Scheduler {
     return service.waiter.until(() => stage.traffic.calls.some((held) => next.has(held.call.name)), STEP_MILLIS);
   }
 
-  /** Returns whether a quiescent actor shows a sign of life, as it does after a sleep. */
+  /** Waits for a quiet actor to show a sign of life, for example after a sleep. Returns whether it did. */
   async #awaitSign(actor: ActiveActor): Promise<boolean> {
     const { stage, service } = this;
     if (actor.events.length > 0) return false;
-    // A parked job may hold a mutex, so silence beside another request's job proves nothing.
+    // Another request's parked job may hold a mutex, so silence proves nothing while one exists.
     const isAlone =
       this.isAlone(actor) &&
       !stage.actors.some((one) => one.isParked && one.origin === 'fork' && one.caller !== actor.caller);
     const signs = signsOf(actor);
     const startMillis = this.nowMillis;
-    // After a long silence, only its own call counts, since queues also wake their workers by timers.
+    // After a long silence, only a call from the actor counts, since queues also wake their workers on timers.
     const hasSign = (): boolean =>
       signsOf(actor) !== signs &&
       (actor.origin === 'request' || actor.events.length > 0 || this.nowMillis - startMillis <= PAUSE_MILLIS);
@@ -191,7 +191,7 @@ export class Scheduler {
     const millis = Math.max(habit.waitMillis, isFinal ? 0 : isAlone ? this.#longestPauseOf(actor) : STALL_MILLIS);
     for (let waited = 0; !hasSign() && waited < millis; waited = this.nowMillis - startMillis) {
       stage.beginTurn(actor);
-      // No callback announces an effect, so the wait is cut into slices.
+      // Effects trigger no callback, so wait in slices and check in between.
       const slice = Math.min(millis - waited, STEP_MILLIS + waited);
       await service.waiter.until(() => stage.traffic.hasArrivals || hasSign(), slice);
       await stage.settle(query !== undefined);
@@ -204,7 +204,7 @@ export class Scheduler {
     return hasSign();
   }
 
-  /** Each way in which an actor can end costs this wait once. That adds up in real time, and lets the leases of other requests expire. */
+  /** We wait this long once for each way an actor can end. Long waits add up live, and let other leases expire. */
   #longestPauseOf({ origin, reply }: ActiveActor): number {
     const { isSimulated } = this.service.environment;
     const hasOneRequest = this.stage.actors.filter((actor) => actor.origin === 'request').length === 1;
@@ -238,7 +238,7 @@ export class Scheduler {
     return this.stage.habits.current(actor).isFinal(lastReplyOf(actor)) && this.#adoptJob(actor);
   }
 
-  /** A job for whose result a request waits is a part of that request. Returns whether there was one. */
+  /** If a request is waiting for a job's result, makes the job part of the request. Returns whether it found one. */
   #adoptJob(request: ActiveActor): boolean {
     const { awaitsReply, unanswered, calls, turns } = request;
     if (!awaitsReply || unanswered.some(({ held }) => this.service.isStore(held.call.to))) return false;
@@ -262,7 +262,7 @@ export class Scheduler {
   }
 }
 
-/** Changes whenever an actor does anything. */
+/** A fingerprint that changes whenever the actor does anything. */
 function signsOf({ events, unanswered, consequences, reply }: ActiveActor): string {
   return [events.length, unanswered.length, consequences, reply?.outcome].join();
 }

@@ -12,14 +12,14 @@ import { Habits } from './habits.ts';
 import type { Poller } from './poller.ts';
 import { type Sending, Traffic } from './traffic.ts';
 
-/** The actors that exist now. It performs single events, and gives whatever follows them to its actor. */
+/** Tracks the current actors. Releases events one at a time, and attributes whatever follows to the right actor. */
 export class Stage {
   readonly traffic: Traffic;
   readonly habits: Habits = new Habits();
   readonly pollers: Map<string, Poller> = new Map();
-  /** In the order of their appearance. */
+  /** In order of appearance. */
   actors: ActiveActor[] = [];
-  /** The calls of the trial in the order of execution, and its effects. */
+  /** The trial's calls in execution order, and its effects. */
   readonly log: Set<ActiveCall> = new Set();
   readonly effects: RowChange[] = [];
   branches: Experiment['branches'] = undefined;
@@ -48,7 +48,7 @@ export class Stage {
     return this.#turns.get(this.turn);
   }
 
-  /** The name of a job that begins with a call. One statement may poll several named queues, and each is a poller of its own. */
+  /** Names a job after its first call. If one statement polls several named queues, each counts as its own poller. */
   jobOf(call: Call, isTimer = false): string {
     const { test, queues } = this.#service;
     const role = roleOf(test, call.from);
@@ -75,7 +75,7 @@ export class Stage {
     this.effects.length = this.traffic.boundaries.length = 0;
   }
 
-  /** Begins a turn. The calls that are sent from now on follow from this actor or, without one, from a timer. */
+  /** Begins a turn. Calls sent from now on are attributed to `actor`, or to a timer if it is omitted. */
   beginTurn(actor?: ActiveActor): void {
     this.#turns.set(++this.#service.environment.calls.turn, actor);
   }
@@ -91,7 +91,7 @@ export class Stage {
     return actor;
   }
 
-  /** Lets one event of an actor happen, in a turn of its own. */
+  /** Releases one of an actor's events in a new turn. */
   perform(actor: ActiveActor, event: Event, sending: Sending = 'forward'): void {
     this.beginTurn(actor);
     actor.events.splice(actor.events.indexOf(event), 1);
@@ -103,7 +103,7 @@ export class Stage {
     event.message.deliver();
   }
 
-  /** Waits until the service is quiescent, and gives all that has arrived to its actors. See `senderOf` for `isPrompt`. */
+  /** Waits until the service is quiescent, then assigns all arrivals to actors. See `senderOf` for `isPrompt`. */
   async settle(isPrompt: boolean): Promise<void> {
     await this.#service.environment.settle();
     this.admitArrivals(isPrompt);
@@ -120,7 +120,7 @@ export class Stage {
     }
     for (const host of traffic.returns.splice(0)) if (current?.hosts.has(host)) current.consequences++;
     if (current?.reply?.outcome === 'ok') this.#detach(current);
-    // The order of arrival is luck. Calls that look like polls come last, when it is clear who still lacks a call.
+    // Arrival order is arbitrary, so sort. Possible polls go last, once we know which actors still owe a call.
     const keyOf = ({ call }: HeldCall): string => [this.pollers.has(this.jobOf(call)), call.from, call.text].join();
     for (const held of traffic.calls.splice(0).sort((a, b) => compareCanonically(keyOf(a), keyOf(b))))
       this.#admit(held, isPrompt);
@@ -136,7 +136,7 @@ export class Stage {
     }
   }
 
-  /** The event of another actor that must happen before this actor can go on, since the two share a connection. */
+  /** Finds another actor's event that blocks this actor because the two share a connection. */
   blockerOf(actor: ActiveActor): { readonly owner: ActiveActor; readonly event: Event } | undefined {
     const next = actor.nextEvent;
     if (next !== undefined && (next.kind === 'call' || !this.#replies.has(next.message))) return undefined;
@@ -150,7 +150,7 @@ export class Stage {
     return owner && { owner, event: owner.events.find(blocks)! };
   }
 
-  /** Lets everything pass until some work is done, such as the start of a service. */
+  /** Lets all calls through while `work` runs, for example while a service starts. */
   async runFreely(work: () => Promise<unknown>): Promise<void> {
     await this.settle(false);
     this.traffic.isFree = true;
@@ -163,7 +163,7 @@ export class Stage {
     await this.traffic.takeControl();
   }
 
-  /** Such a poll would take a job that no worker gets. A new poller keeps its round until that has been observed. */
+  /** An abandoned poll would claim a job that no worker receives. New pollers are exempt until a round is observed. */
   #dropAbandonedPolls(): void {
     const polls = this.actors.filter(
       (one) => one.isPoll && !one.isListed && one.isAbandoned && this.pollers.get(one.kind!)!.calls.length > 0,
@@ -181,7 +181,7 @@ export class Stage {
       call.reply = reply;
       call.hasEnded = true;
       if (call.fate === 'blocked' && this.log.delete(call)) this.log.add(call);
-      // A reply that comes in another actor's turn, as after a lock wait, is an event of its own.
+      // A reply that arrives in another actor's turn, such as after a lock wait, becomes a separate event.
       if (!unsent || this.traffic.isFree || (owner === this.current && !call.isHeld && !unsent.isQueued)) return;
       const message = { host: held.call.from, connection: held.call.connection, deliver: unsent.stall() };
       this.#replies.add(message);
@@ -218,7 +218,7 @@ export class Stage {
     );
   }
 
-  /** A request that has succeeded without some of its calls did not wait for them, so they are a job's. */
+  /** If a request succeeded while some of its calls were still held, it didn't wait for them, so they form a job. */
   #detach(request: ActiveActor): void {
     const calls = request.events.flatMap(({ kind, call }) => (kind === 'call' ? [call] : []));
     if (calls.length === 0 || [...calls, ...request.calls].some(({ fate }) => fate !== undefined)) return;

@@ -1,4 +1,4 @@
-// The ways in which an actor starts. From its first call on, the scheduler treats all actors alike.
+// Starts each kind of actor. After its first call, the scheduler treats every actor the same way.
 import { type Actor, isRequest, type Job, kindOf, type Request } from '../../../checkers/atomicity/experiment.ts';
 import type { Reply } from '../../../checkers/atomicity/trial.ts';
 import { sameValue } from '../../../history/canonical.ts';
@@ -7,9 +7,9 @@ import type { ActiveActor } from './active-actor.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /**
- * Starts an actor of an experiment. Undefined if it does not appear, as when its worker is busy.
+ * Starts one of an experiment's actors. Returns undefined if it never appears, for example if its worker is busy.
  *
- * @param listed all actors of the experiment
+ * @param listed all of the experiment's actors
  */
 export async function start(
   scheduler: Scheduler,
@@ -43,7 +43,7 @@ export async function startRequest(
   return active;
 }
 
-/** Delivers wake-ups until the job has appeared. A fork needs none. */
+/** Delivers wake-ups until the job appears. A fork appears without a wake-up. */
 async function startJob(scheduler: Scheduler, job: Job, listed: readonly Actor[]): Promise<ActiveActor | undefined> {
   const find = (): ActiveActor | undefined =>
     scheduler.stage.actors.find(({ identity, isListed }) => !isListed && sameValue(identity, job));
@@ -61,7 +61,7 @@ async function startJob(scheduler: Scheduler, job: Job, listed: readonly Actor[]
   return find();
 }
 
-/** Delivers one wake-up, preferably one that a caller has caused. Returns whether there was any. */
+/** Delivers one wake-up, preferably one triggered by `caller`. Returns whether there was one to deliver. */
 export async function deliverWakeUp(scheduler: Scheduler, caller?: number): Promise<boolean> {
   const all = scheduler.stage.actors.filter(({ isParked, identity }) => isParked && identity === undefined);
   const preferred = all.find((one) => one.caller === caller) ?? all[0];
@@ -75,7 +75,7 @@ async function startPoll(scheduler: Scheduler, poll: Job): Promise<ActiveActor |
   return round && Object.assign(round, { identity: poll, caller: poll.caller });
 }
 
-/** Waits until some rounds of a poller are ready, as far as it has free loops. Returns the ready ones, oldest first. */
+/** Waits for `count` rounds of a poller, or as many as it has free loops. Returns the ready rounds, oldest first. */
 export async function awaitRounds(scheduler: Scheduler, job: string, count: number): Promise<readonly ActiveActor[]> {
   const { stage, service } = scheduler;
   const poller = stage.pollers.get(job);
@@ -88,7 +88,7 @@ export async function awaitRounds(scheduler: Scheduler, job: string, count: numb
   const isAlone = scheduler.isAlone();
   const deadline = scheduler.nowMillis + PAUSE_MILLIS + (isAlone ? service.longestPeriodMillis : 0);
   while (rounds(false).length < Math.min(count, loops) && scheduler.nowMillis < deadline) {
-    // On a shared connection, the round may be queued behind the first call of another one.
+    // On a shared connection, this round may be queued behind another round's first call.
     const ahead = stage.actors.find(({ isPoll, isParked, events }) => {
       const held = events[0]?.call?.held;
       return isPoll && isParked && held!.queuedTurns().some((turn) => turn !== held!.turn);

@@ -1,13 +1,13 @@
-// Races within statements. The network cannot hold a statement halfway, so its store does.
+// Races within a statement. The network cannot pause a statement halfway, so the store has to do it.
 import type { StatementStall } from '../../../definition/nodes/capabilities.ts';
 import { PAUSE_MILLIS, STEP_MILLIS } from '../timing.ts';
 import type { ActiveCall, Event } from './active-actor.ts';
 import type { Scheduler } from './scheduler.ts';
 
-/** A statement that changes many rows is stalled only this often. */
+/** The maximum number of stall points in a statement that changes many rows. */
 export const MAX_STALL_POINTS = 32;
 
-/** Two statements that commit by themselves would rarely overlap, so their store advances them one write at a time. */
+/** Two autocommit statements would rarely overlap by chance, so the store advances them one write at a time. */
 export async function releaseTogether(scheduler: Scheduler): Promise<void> {
   const { stage, service } = scheduler;
   const held = stage.actors.flatMap(({ events }) => events.filter(({ call }) => call?.isHeld));

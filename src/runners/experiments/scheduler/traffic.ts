@@ -9,19 +9,19 @@ export type Sending = 'forward' | 'loseReply' | 'lose';
 
 /** A message that may hand work to a worker: a notification, or the reply to a call that waits for a queue. */
 export interface WakeUp extends HeldMessage {
-  /** That call and the text of its reply; undefined for a notification. */
+  /** The waiting call and the text of its reply. Both are undefined for a notification. */
   readonly answers?: Call;
   readonly text?: string;
 }
 
-/** Holds every data call and every wake-up. Calls that touch no data, and the bookkeeping of job queues, pass at once. */
+/** Holds every data call and wake-up. Job queue bookkeeping and calls that touch no data pass straight through. */
 export class Traffic {
-  /** These have arrived, and belong to no actor yet. */
+  /** Calls and wake-ups that have arrived but are not assigned to an actor yet. */
   readonly calls: HeldCall[] = [];
   readonly wakeUps: WakeUp[] = [];
-  /** The hosts on which a worker has returned to its queue after getting work. It may sleep before it does. */
+  /** The hosts where a worker went back to its queue after a job. A worker may sleep before going back. */
   readonly returns: string[] = [];
-  /** The BEGINs, rollbacks and savepoints that have passed. Reports show them with their transactions. */
+  /** The BEGINs, rollbacks and savepoints that passed through. Reports show them with their transactions. */
   readonly boundaries: (Call & { readonly turn: number })[] = [];
   /** Set by each call that may change data. */
   hasWritten = false;
@@ -32,9 +32,9 @@ export class Traffic {
   readonly #unanswered = new Set<Call>();
   /** The sessions whose open transactions have used data. */
   readonly #transactions = new Set<string>();
-  /** The waiting calls that have got work, and have not been sent again. */
+  /** Blocking queue calls that received a job and have not been sent again yet. */
   readonly #working: Call[] = [];
-  /** A driver's own retry of these is lost too. Otherwise no write would ever fail, as it does in an outage or a crash. */
+  /** The driver's automatic retry of these writes is dropped too, so that they fail as they would in an outage. */
   readonly #lostWrites = new Set<string | undefined>();
   #replyMillis = -Infinity;
 
@@ -52,7 +52,7 @@ export class Traffic {
     return this.calls.length + this.wakeUps.length + this.returns.length > 0;
   }
 
-  /** Begins to hold calls. It waits for a pause, so that no job is cut in two; the busier the service, the shorter the pause. */
+  /** Starts holding calls. Waits for a lull first, so no job is cut in half. A busier service gets a shorter lull. */
   async takeControl(): Promise<void> {
     const { environment, waiter } = this.#service;
     for (let millis = STALL_MILLIS; millis > 1; millis *= 0.9) {
@@ -64,7 +64,7 @@ export class Traffic {
     this.isFree = false;
   }
 
-  /** Waits until each call has its reply, and each transaction has ended. A client can leave silently, so the wait is limited. */
+  /** Waits for all replies and open transactions. A client can disconnect silently, so gives up after one tick. */
   async drain(): Promise<void> {
     await this.#service.waiter.until(() => this.#unanswered.size + this.#transactions.size === 0, TICK_MILLIS);
     this.#unanswered.clear();

@@ -1,4 +1,4 @@
-// One execution of an experiment. It begins and ends with the saved data.
+// Runs one trial of an experiment, starting from the saved data and restoring it afterwards.
 import { type Experiment, isJob, type Job, kindOf } from '../../../checkers/atomicity/experiment.ts';
 import type { FinishedActor, Trial } from '../../../checkers/atomicity/trial.ts';
 import { groupBy } from '../../../support/group-by.ts';
@@ -16,14 +16,14 @@ export interface ActorRun {
   readonly actor: FinishedActor;
   readonly calls: readonly DataCall[];
   readonly waitedFor: ActiveActor['waitedFor'];
-  /** Whether it has chosen among several hosts. */
+  /** Whether the actor used `pick` to choose among several hosts. */
   readonly picksHost: boolean;
-  /** Whether it has sent calls on several connections at once. */
+  /** Whether the actor sent calls on several connections at once. */
   readonly hasBranches: boolean;
 }
 
 export interface TrialResult {
-  /** With all its calls. */
+  /** The trial, always including its calls. */
   readonly trial: Trial;
   /** In the order of the trial's actors. */
   readonly runs: readonly ActorRun[];
@@ -73,7 +73,7 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
   return { trial, runs };
 }
 
-/** Brings the service into its saved state, with all background work held. */
+/** Restores the service to its saved state, with all background work held. */
 async function prepare(scheduler: Scheduler, { actors, isCold }: Experiment): Promise<void> {
   const { stage, service } = scheduler;
   if (isCold) await stage.runFreely(() => service.environment.restart());
@@ -81,7 +81,7 @@ async function prepare(scheduler: Scheduler, { actors, isCold }: Experiment): Pr
     if (poller.isShared ?? actors.some((actor) => kindOf(actor) === poller.job)) poller.isRaced = true;
   await runLeftovers(scheduler);
   if (service.hasReset) {
-    // The calls of `reset` are held like any others, so it runs as a request.
+    // Calls made by `reset` are held like any others, so run it as a request.
     const request = { operation: '"reset"', caller: 0, instance: 0 };
     let done: Promise<unknown> | undefined;
     await startRequest(scheduler, request, async () => {
@@ -91,7 +91,7 @@ async function prepare(scheduler: Scheduler, { actors, isCold }: Experiment): Pr
     await scheduler.finish(({ isPoll }) => !isPoll);
     await done;
   }
-  // Little time may pass within a trial, and a request's call must not be taken for one.
+  // Collect poller rounds now: a trial can't wait long for them, and a request's call must not be mistaken for one.
   for (const { job, isShared, loops } of stage.pollers.values()) {
     const listed = actors.filter((actor) => kindOf(actor) === job).length;
     const count = isShared ? [...loops.values()].filter(Number.isFinite).reduce((sum, own) => sum + own, 0) : 0;
@@ -123,7 +123,7 @@ function absentRunOf(job: Job): ActorRun {
   return { actor, calls: [], waitedFor: undefined, picksHost: false, hasBranches: false };
 }
 
-/** Whether one actor has come between two conflicting calls of another one, at a point where the schedule has not held it. */
+/** Whether an actor ran between another actor's conflicting calls, other than at a scheduled preemption. */
 function haveInterleaved(runs: readonly ActorRun[]): boolean {
   const active = runs.filter(({ actor }) => !actor.isLate && (!isJob(actor) || actor.hasWritten));
   // A request that shares a connection with its own job overlaps it in every schedule.

@@ -5,7 +5,7 @@ import { pointOf } from '../data-call.ts';
 import type { Experimenter } from '../experimenter.ts';
 import { type Operation, requestOf } from './operations.ts';
 
-/** The races in which an operation is preempted at a call that it makes only after a start. Those with itself come first. */
+/** Races that preempt an operation at a call it makes only after startup. Races against itself come first. */
 export async function coldRacesOf(
   experimenter: Experimenter,
   operation: Operation,
@@ -23,7 +23,7 @@ export async function coldRacesOf(
   return [...new Set([operation, ...all])].flatMap(({ name }) =>
     calls.map((call): Experiment => ({
       kind: 'race',
-      // The two must share the memory of one host.
+      // Both requests must run on the same host, so that they share memory.
       actors: [request, { ...requestOf(name, 1), instance: 0 }],
       subjects: [0, 1],
       steps: [{ actor: 0, until: pointOf(call) }, { actor: 1 }],

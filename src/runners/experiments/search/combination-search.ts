@@ -15,13 +15,13 @@ import { type RaceOptions, Races } from './races.ts';
 import { contestsAfter, racesOnNewPath } from './third-request.ts';
 
 /**
- * A combination may add this share of its required races as optional ones. It also gets `minimum` divided by the number of
- * operations, so that a small test searches more deeply.
+ * A combination's budget for optional races: `share` of its required races, but at least `minimum` divided by the
+ * number of operations, so that small tests search more deeply.
  */
 const BUDGET = { share: 0.3, minimum: 40 };
 
 export interface SearchOptions extends RaceOptions {
-  /** All operations whose outcome repeats. Any of them may be the third request of a race. */
+  /** All operations with a repeatable outcome. Any of them may be the third request in a race. */
   readonly operations: readonly Operation[];
 }
 
@@ -32,11 +32,11 @@ interface Optional {
 }
 
 /**
- * Chooses the races of one combination. Each two actors that share data are raced with one preemption. Second preemptions,
- * third requests and later rounds of loops share a budget.
+ * Chooses the races for one combination. Every pair of actors that share data is raced with one preemption. Second
+ * preemptions, third requests and later loop iterations share a budget.
  *
- * Combinations share no search state and no budget. Otherwise a shard or `--touching` would search deeper than the whole test,
- * and report old bugs that its baseline lacks.
+ * Combinations share no search state or budget. Otherwise a shard or `--touching` would search deeper than the full
+ * test, and report old bugs that are missing from the baseline.
  */
 export class CombinationSearch {
   readonly members: readonly Operation[];
@@ -48,9 +48,9 @@ export class CombinationSearch {
   readonly #optional: Optional[] = [];
   /** The names, kinds and paths of the contests that have been run or planned. */
   readonly #known = new Set<string>();
-  /** The kinds and paths of the contests that some pair has without any third request. */
+  /** The kinds and paths of contests that already occur in some pair, without a third request. */
   readonly #usualConflicts: ReadonlySet<string>;
-  /** The kinds and paths of the contests that a member has alone. */
+  /** The kinds and paths of contests that occur when a member runs alone. */
   readonly #innerConflicts: ReadonlySet<string>;
 
   constructor(
@@ -102,7 +102,7 @@ export class CombinationSearch {
     const limit = isExhaustive ? Infinity : experimenter.experimentCount + budget;
     while (this.#optional.length > 0) {
       const { work } = this.#optional.sort((a, b) => a.rank - b.rank).shift()!;
-      // If one preemption has shown a bug, further ones mostly show the same bug again.
+      // Once one preemption has exposed a bug, more preemptions usually just find the same bug again.
       if (!isExhaustive && experimenter.hasDiffered(work)) continue;
       if (experimenter.experimentCount >= limit) experimenter.skipped++;
       else await ('kind' in work ? experimenter.perform(work) : this.#run(work));
@@ -110,7 +110,7 @@ export class CombinationSearch {
     }
   }
 
-  /** Any serial run may show a job or a path that no earlier run had. */
+  /** Searches new serial runs for races, since any of them may reveal a new job or code path. */
   async followUp(): Promise<void> {
     const take = (): TrialResult | undefined =>
       this.#experimenter.takeUnexplored((names) => names.length > 2 || names.join() === this.names.join());
@@ -137,27 +137,27 @@ export class CombinationSearch {
     });
   }
 
-  /** @param isRequired whether a new path is raced whatever the budget is. A new pair of kinds always is. */
+  /** @param isRequired whether to race new paths regardless of the budget, as new pairs of kinds always are */
   async #raceAllIn(result: TrialResult, isRequired: boolean): Promise<void> {
     for (const contest of contestsIn(result, this.#options.isExhaustive)) {
       const { before, first, between, second, kinds, paths, isRelated, hasIdlePoll } = contest;
       const isOwn = (key: string): boolean => !this.#isRacedElsewhere(key, isRelated, result);
-      // Each operation meets each idle poller alone. Doing so again beside every other operation must fit the budget.
+      // Each operation is already raced alone against each idle poller, so repeating that within pairs is optional.
       const isRepeat = hasIdlePoll && this.members.length > 1 && this.#innerConflicts.has(paths);
       const isNewPair = !isRepeat && isOwn(kinds) && this.#isNew(`${isRelated} ${kinds}`);
       const isNewPath = isOwn(paths) && this.#isNew(`${isRelated} ${between.length > 0} ${paths}`);
       const isNewContext = isRequired && first.caller !== second.caller && !isPoll(first) && !isPoll(second);
       if (!(isNewPair || isNewPath || isNewContext) || !this.#isNew(nameContest(contest))) continue;
       const requests = [...before, first, ...between, second].filter(isRequest);
-      // See `racesOnNewPath` for why a job meets no third request.
+      // See `racesOnNewPath` for why jobs are not raced against a third request.
       if (!isNewPair && requests.length > 2 && ![first, second].every(isRequest)) continue;
-      // The race of two actors would show again, under another name, when the job of one of them joins in.
+      // Adding one actor's job to a failing race would only report the same bug under another name.
       const intruders = between.length > 0 && isRequest(second) ? [...between, second] : between;
       if (!isNewPair && intruders.some((one) => this.#experimenter.hasDiffered({ ...contest, second: one }))) continue;
       const isOvertaking = isRequest(first) && between.some(isRequest);
       if (!isNewPair && (!isRequired || isRepeat || isOvertaking))
         this.#plan([contest], isRequired && isOvertaking ? 0 : 1);
-      // If an actor has not appeared, a rare timer may have looked like a job. Another run then corrects the record.
+      // If an actor never appeared, a rare timer may have been mistaken for a job. Rerun the order to correct that.
       else if (!(await this.#run(contest))) await this.#experimenter.runOrder(result.trial.experiment);
     }
   }
@@ -185,7 +185,7 @@ export class CombinationSearch {
     }
   }
 
-  /** Returns whether all actors have appeared. */
+  /** Runs a contest's races. Returns whether all of its actors appeared. */
   async #run(contest: Contest): Promise<boolean> {
     const races = new Races(this.#experimenter, contest, this.#options);
     this.#known.add(nameContest(contest));
@@ -199,7 +199,7 @@ export class CombinationSearch {
     return races.results.every(({ trial }) => trial.actors.every(({ turns }) => turns));
   }
 
-  /** Ranks a list so that any cut of the budget leaves an even sample of it, and as much of it as of each other list. */
+  /** Ranks optional work so that, wherever the budget ends, every list is sampled evenly and equally often. */
   #plan(list: readonly Optional['work'][], firstRank: number): void {
     const goldenRatio = (1 + Math.sqrt(5)) / 2;
     const ranked = list.map((work, i) => ({ work, rank: firstRank * (1 + ((i * goldenRatio) % 1) * list.length) }));

@@ -5,37 +5,37 @@ import type { ActorRun, TrialResult } from '../scheduler/trial-run.ts';
 
 /** Two actors whose calls are to be interleaved. */
 export interface Contest {
-  /** These run first, to give the two their work. */
+  /** Actors that run beforehand, to create work for `first` and `second`. */
   readonly before: readonly Actor[];
   readonly first: Actor;
-  /** These run while the first one is preempted, to give the second one its work. */
+  /** Actors that run while `first` is preempted, to create work for `second`. */
   readonly between: readonly Actor[];
   readonly second: Actor;
-  /** Set if the second one cannot precede the first one. */
+  /** Set if `second` cannot run before `first`. */
   readonly isOneWay?: boolean;
 }
 
 export interface FoundContest extends Contest {
-  /** Whether the two work for the same request. */
+  /** Whether both actors belong to the same request. */
   readonly isRelated: boolean;
   readonly hasIdlePoll: boolean;
-  /** Names the two kinds of actor. */
+  /** A key made of the two actors' kinds. */
   readonly kinds: string;
-  /** Also names the calls that each has made. */
+  /** Like `kinds`, but also includes the calls that each actor made. */
   readonly paths: string;
 }
 
-/** The actors of a run that have appeared, in the order of their start. */
+/** The actors that appeared in a run, in the order they started. */
 export function sequenceOf({ runs }: TrialResult): readonly ActorRun[] {
   return runs.filter(({ actor }) => actor.turns && !actor.isLate).sort((a, b) => a.actor.turns![0] - b.actor.turns![0]);
 }
 
-/** Leaves out the polls that have done nothing, since no other actor needs them. */
+/** Drops polls that did nothing, since no other actor depends on them. */
 export function workersAmong(runs: readonly ActorRun[]): readonly Actor[] {
   return runs.flatMap(({ actor }) => (isPoll(actor) && !actor.hasWritten ? [] : [plainActor(actor)]));
 }
 
-/** The contests of each two actors of a serial run that share data. */
+/** Returns contests for every pair of actors in a serial run that share data. */
 export function contestsIn(result: TrialResult, isExhaustive: boolean): readonly FoundContest[] {
   const sequence = sequenceOf(result);
   return sequence.flatMap((one, i) =>
@@ -55,7 +55,7 @@ export function contestsIn(result: TrialResult, isExhaustive: boolean): readonly
       };
       const sideBySide = { ...pair, before: [...before, ...causes], between: [] };
       const overtaking = { ...pair, before, between: causes, isOneWay: true };
-      // An idle poll needs no cause, but may find work in the middle of the first actor.
+      // An idle poll needs no trigger, but may find work while the first actor is halfway through.
       if (isRelated && isPoll(other.actor) && !other.actor.hasWritten) return [{ ...sideBySide, before }];
       if (isRelated && isRequest(one.actor) && (causes.length > 0 || !isPoll(other.actor))) return [overtaking];
       // A job that is queued early can overtake its own request, and show its result to another request too soon.
@@ -69,13 +69,13 @@ export function contestsIn(result: TrialResult, isExhaustive: boolean): readonly
         );
       if (early.length > 0 && isRequest(one.actor) && isRequest(other.actor))
         return [sideBySide, { ...overtaking, between: workersAmong(early) }];
-      // An actor that has begun before the second request has older data than that request's job.
+      // An actor that started before the second request has older data than that request's job.
       return causes.length > 0 ? [sideBySide, overtaking] : [sideBySide];
     }),
   );
 }
 
-/** Equal for contests that differ only in their callers, or in which of the two comes first. */
+/** A key that is the same for contests that differ only in their callers, or in which actor goes first. */
 export function nameContest({ before, first, between, second }: Contest): string {
   const nameOf = (actor: Actor): string =>
     [
@@ -89,7 +89,7 @@ export function nameContest({ before, first, between, second }: Contest): string
   return JSON.stringify([between.length > 0 ? pair : pair.sort(), context, first.caller === second.caller]);
 }
 
-/** The `kinds` and `paths` of each two of these actors that conflict, and of each with a copy of itself. */
+/** The `kinds` and `paths` of every conflicting pair of actors, including each actor paired with itself. */
 export function conflictKeysAmong(runs: readonly ActorRun[]): ReadonlySet<string> {
   return new Set(
     runs.flatMap((one, i) =>

@@ -32,7 +32,7 @@ export function faultsOf(
     const { actor, calls } = run;
     const isRepeated = sequence.slice(0, i).some((one) => kindOf(one.actor) === kindOf(actor) && one.actor.hasWritten);
     if (isRepeated || (isJob(actor) && !actor.hasWritten)) return [];
-    // While time passes, such a table changes by an amount that no serial order repeats.
+    // As time passes, pollers change a ticking table by an amount that no serial order can reproduce.
     const isTicking = specification.tickingTables.some((table) =>
       calls.some(({ reads, writes }) => includes([...reads, ...writes], table)),
     );
@@ -47,14 +47,14 @@ export function faultsOf(
       const delayMillis = isJob(actor) ? Math.max(LEASE_MILLIS, service.repairMillis) : service.slowRequestMillis;
       // Before its first call, a job holds no lock that would keep another worker from taking over.
       const isStart = isJob(actor) && call === work[0];
-      // Another service does the work of a slow call even if its client gives up, so the reply is what is slow.
+      // Another service handles a slow call even if the client gives up, so delay the reply rather than the call.
       const slow: Fault[] =
         (isFinal || isOutside || isStart) && !isTicking
           ? [{ delayMillis, ...(isOutside && { holdsReply: true }) }]
           : [];
       if (!mayWrite(call) && !isFinal) return slow;
       if (isRequest(actor)) return [{ loses: 'call' }, ...(isFinal ? [{ loses: 'reply' as const }] : []), ...slow];
-      // A job that has done a part of its work gets the time to be retried, which may repeat that part.
+      // Give a half-finished job time to be retried, since the retry may repeat the finished part.
       const isHalfway = work.slice(0, work.indexOf(call)).some((one) => isDurable(one, calls));
       const lost: Fault = { loses: 'call', ...(isHalfway && !isTicking && { repairMillis: service.repairMillis }) };
       const mayLoseClaim = slow.length > 0 && work.length < calls.length && !isHalfway;
@@ -75,7 +75,7 @@ export function faultsOf(
   });
 }
 
-/** If a preempted actor has kept a request out with an earlier write, that write may be a lease. A slow call outlasts it. */
+/** If a preempted actor's earlier write locked a request out, it may be a lease. Try a slow call that outlasts it. */
 export function slowRacesAfter(
   { service, specification }: Experimenter,
   { trial, runs }: TrialResult,

@@ -13,16 +13,16 @@ import { sequenceOf, workersAmong } from './contests.ts';
 
 /** A poller that always finds work gets this many rounds after a request. */
 const MAX_ROUNDS = 3;
-/** With fewer operations, a write that all of them make may well be their purpose. */
+/** With fewer operations, a write that they all share may be their real purpose rather than usage tracking. */
 const MIN_OPERATIONS_FOR_USAGE = 3;
 
 export interface Operation {
   readonly name: string;
-  /** A serial run of its request, its jobs, and the pollers that share data with them. */
+  /** A serial run of the operation's request, its jobs, and the pollers that share data with them. */
   readonly alone: TrialResult;
   /** The calls of the request and of all the work that follows from it. */
   readonly calls: readonly DataCall[];
-  /** Whether its first run has made calls that no later run makes. */
+  /** Whether the first run made calls that later runs don't, for example to fill a cache. */
   readonly warmsUp: boolean;
 }
 
@@ -37,7 +37,7 @@ export function actorsOf({ name, alone }: Operation, caller: number): readonly A
   );
 }
 
-/** One round of each poller that shares data with all the lists of calls. */
+/** Returns one round of each poller that shares data with every given list of calls. */
 export function pollsSharing(
   { scheduler }: Experimenter,
   caller: number,
@@ -48,7 +48,7 @@ export function pollsSharing(
   );
 }
 
-/** Runs each operation alone, and returns those whose outcome repeats. */
+/** Runs each operation alone, and returns the operations whose outcome is repeatable. */
 export async function observeOperations(
   experimenter: Experimenter,
   names: readonly string[],
@@ -70,18 +70,18 @@ export async function observeOperations(
   return operations;
 }
 
-/** Repeats the first run of each caller. Undefined if their outcomes do not repeat. */
+/** Repeats each caller's first run. Returns undefined if the outcomes are not repeatable. */
 async function repeatOperation(
   experimenter: Experimenter,
   name: string,
   runs: readonly TrialResult[],
 ): Promise<Operation | undefined> {
-  // A request replies without a branch for which it does not wait, but only if that branch comes last.
+  // We can only see that a request doesn't wait for a branch if that branch runs last, so try both orders.
   if (runs[1]!.runs[0]!.hasBranches)
     await experimenter.runOrder({ ...runs[0]!.trial.experiment, branches: 'reversed' });
   let isStable = true;
   for (const { trial } of runs) {
-    // Times in whole seconds must differ between the two runs.
+    // Wait, so that even timestamps in whole seconds differ between the two runs.
     await experimenter.service.waiter.sleep(trial.startMillis + TICK_MILLIS - Date.now());
     await experimenter.runOrder(trial.experiment);
     isStable = (await experimenter.stabilize(trial.experiment)) && isStable;
@@ -96,8 +96,8 @@ async function repeatOperation(
 }
 
 /**
- * Runs an operation that fails or changes nothing alone after each of the others, until it works. A refund works only after a
- * payment, for example, and would look broken to a shard that does not test that pair.
+ * If an operation fails or changes nothing on its own, tries it after each other operation until it works. For example,
+ * a refund works only after a payment, and would look broken to a shard that doesn't test that pair.
  */
 export async function findPrerequisite(
   experimenter: Experimenter,
@@ -114,7 +114,7 @@ export async function findPrerequisite(
       if (works(await experimenter.observe(inOrder(...actorsOf(other, caller), requestOf(name, 1 - caller))))) return;
 }
 
-/** Adds rounds of pollers to a run until they find no more work. The idle rounds stay, since a race may give them work. */
+/** Adds poller rounds to a run until they find no more work. Idle rounds are kept, since a race may give them work. */
 async function withPolls(experimenter: Experimenter, start: TrialResult): Promise<TrialResult> {
   const { pollers } = experimenter.scheduler.stage;
   let result = start;
@@ -134,7 +134,7 @@ async function withPolls(experimenter: Experimenter, start: TrialResult): Promis
 }
 
 /**
- * The names of the statements with which every operation only records the current time, as of the last use of a token. They
+ * Finds statements that every operation sends just to record the current time, such as a token's "last used" time. They
  * would make all calls conflict, so the reduction ignores them.
  */
 export function timestampWritesOf(

@@ -19,20 +19,20 @@ import type { TrialResult } from '../scheduler/trial-run.ts';
 import type { Contest } from './contests.ts';
 import { type Cut, Reduction } from './reduction.ts';
 
-/** A statement in a loop is always raced in this many rounds, and in later ones within the budget. */
+/** A statement in a loop is always raced for this many iterations. Later iterations depend on the budget. */
 export const MAX_OCCURRENCES = 3;
 
-/** Requests without any call can only start at once, and then overlap by luck. */
+/** Requests that make no calls can't be preempted, so start them together this many times and hope they overlap. */
 const SIMULTANEOUS_STARTS = 8;
 
 export interface RaceOptions {
-  /** Whether no schedule is skipped. */
+  /** Runs every schedule instead of skipping some. */
   readonly isExhaustive: boolean;
   /** See `timestampWritesOf`. */
   readonly timestampWrites: ReadonlySet<string>;
 }
 
-/** A step of one side of a contest. */
+/** A step taken by one side of a contest. */
 type Move = Omit<Step, 'actor'> & { readonly side: number };
 
 /** The races of one contest. */
@@ -43,9 +43,9 @@ export class Races {
   readonly #contest: Contest;
   readonly #options: RaceOptions;
   readonly #actors: readonly Actor[];
-  /** The positions in `#actors` of each side. */
+  /** Each side's indexes into `#actors`. */
   readonly #sides: readonly (readonly number[])[];
-  /** The preemptions at which a request has not yet queued a job that is to intrude. */
+  /** Preemption points that are too early, because the request has not queued the intruding job yet. */
   readonly #premature = new Set<Cut>();
   #reduction!: Reduction;
   #cuts: readonly Cut[] = [];
@@ -59,14 +59,14 @@ export class Races {
     this.#sides = [[before.length], [...this.#actors.keys()].slice(before.length + 1)];
   }
 
-  /** Performs each race with one preemption that could have another outcome than the serial orders and the earlier races. */
+  /** Runs every single-preemption race whose outcome could differ from the serial orders and earlier races. */
   async run(): Promise<void> {
     const sharing = await this.#observe();
     const { isExhaustive } = this.#options;
     const { trial: serial } = await this.#experimenter.observe(inOrder(...this.#actors));
     if (this.#cuts.length === 0 && serial.actors.length === 2 && serial.actors.every(isRequest))
       for (let i = 0; i < SIMULTANEOUS_STARTS; i++) await this.#experimenter.perform(this.#raceOf([]));
-    // A race may show new calls, and so make a preemption necessary that was skipped before.
+    // A race may reveal new calls, which can make a previously skipped preemption necessary.
     const rest = new Set(this.#cuts.filter((cut) => isExhaustive || this.#callAt(cut).occurrence < MAX_OCCURRENCES));
     const isNeeded = (cut: Cut): boolean =>
       isExhaustive || (!this.#premature.has(cut) && (this.#reduction.isNew(cut) || this.#isAlwaysRaced(cut)));
@@ -74,7 +74,7 @@ export class Races {
       rest.delete(cut);
       await this.#race(cut);
     }
-    // The checker does not rely on the reduction, and asks for one race of any two actors that share data.
+    // The checker doesn't trust the reduction, and requires at least one race for any two actors that share data.
     const hasRaced = this.results.some(
       ({ trial }) => trial.actors.some(({ heldTurn }) => heldTurn) && trial.actors.every(({ turns }) => turns),
     );
@@ -82,7 +82,7 @@ export class Races {
     await this.#raceWithinStatements();
   }
 
-  /** The remaining races that the reduction asks for: in later rounds of loops, and with two preemptions. */
+  /** The remaining races that the reduction calls for: later loop iterations, and races with two preemptions. */
   further(): readonly Experiment[] {
     const reduction = this.#reduction;
     const doubles = (this.#contest.between.length > 0 ? [] : this.#cuts).flatMap((cut) =>
@@ -143,7 +143,7 @@ export class Races {
     return isShared(0) || isShared(1) ? (inner.findLast((cut) => isShared(cut.first)) ?? inner.at(-1)) : undefined;
   }
 
-  /** Whether the two send the same, and their order changes neither the calls, nor the data, nor the replies. */
+  /** Whether both actors send the same request, and swapping them changes no calls, data or replies. */
   #areInterchangeable(forward: TrialResult, backward: TrialResult): boolean {
     const [one, other] = [forward, backward].map(({ trial: { actors, exchanges }, runs }) => ({
       actors: actors.map((actor, i) =>
@@ -153,14 +153,14 @@ export class Races {
       calls: runs.map(({ calls }) => calls.map(({ name }) => name)),
     }));
     if (!sameValue(one, other)) return false;
-    // Whichever of two equal requests comes first may get another reply than the second.
+    // Of two identical requests, whichever runs first may get a different reply from the second.
     const actors = backward.trial.actors.map((actor, i) => ({ ...actor, caller: forward.trial.actors[i]!.caller }));
     return [backward.trial, ...(one!.sent?.length ? [{ ...backward.trial, actors }] : [])].some(
       (trial) => this.#experimenter.specification.compareWith(forward.trial, trial).differences.length === 0,
     );
   }
 
-  /** No call shows the variables that actors share, so some schedules run although the calls commute. */
+  /** Shared variables are invisible in calls, so some schedules are run even though their calls commute. */
   #isAlwaysRaced({ first, at }: Cut): boolean {
     const contest = this.#contest;
     const isReader = (side: number): boolean => this.#reduction.calls[side]!.every(({ kind }) => kind !== 'write');
@@ -206,8 +206,8 @@ export class Races {
   }
 
   /**
-   * Whether a job of the preempted request did not exist yet. A queue hands out one job at a time, so serial runs do not show
-   * when the later ones were queued. The job cannot appear before the request's next durable write, or its known start.
+   * Whether the request was preempted before it queued its job. Queues hand out one job at a time, so serial runs don't
+   * show when later jobs were queued. The job can't appear before the request's next durable write or its known start.
    */
   async #wasPremature(cut: Cut, result: TrialResult): Promise<boolean> {
     const { first } = this.#contest;
@@ -228,7 +228,7 @@ export class Races {
     return true;
   }
 
-  /** Preempts a statement with several steps at each stall point. Some deadlocks need two such statements halfway at once. */
+  /** Preempts multi-step statements at each stall point. Some deadlocks need two statements halfway done at once. */
   async #raceWithinStatements(): Promise<void> {
     const { isExhaustive } = this.#options;
     const experimenter = this.#experimenter;
@@ -288,7 +288,7 @@ export class Races {
     return this.#withoutUsage(this.#sides[side]!.flatMap((position) => runs[position]!.calls));
   }
 
-  /** An actor can still be preempted at such a write, but the write conflicts with nothing. */
+  /** Makes usage writes conflict with nothing. An actor can still be preempted at them. */
   #withoutUsage(calls: readonly DataCall[]): readonly DataCall[] {
     return calls.map((call) =>
       this.#options.timestampWrites.has(call.name) ? { ...call, kind: 'other', reads: [], writes: [] } : call,
@@ -300,7 +300,7 @@ export class Races {
   }
 }
 
-/** Whether the other subject of a race has sent a call while the first one was preempted. */
+/** Whether a race's other subject sent a call while the first was preempted. */
 export function hasIntruded(race: TrialResult): boolean {
   const { steps, subjects } = race.trial.experiment;
   const other = subjects.find((subject) => subject !== steps.find(({ until }) => until)!.actor)!;

@@ -2,8 +2,8 @@ import { callsOf, commutesWith, type Conflict, conflictsOf, type Side } from '..
 import { isSamePoint, type DataCall } from '../data-call.ts';
 
 /**
- * A schedule of two actors: the first one runs until its call `at`, the other one until its call `otherAt`, and then each runs
- * to its end in the same order. Both are positions in `callsOf` a side; Infinity is its end.
+ * A two-actor schedule: the first actor runs until call `at`, the other runs until call `otherAt`, and then they finish
+ * in the same order. Both are indexes into that side's `callsOf`, where Infinity means the end.
  */
 export interface Cut {
   readonly first: 0 | 1;
@@ -12,17 +12,17 @@ export interface Cut {
 }
 
 /**
- * A partial-order reduction. Two schedules that put all conflicting calls in the same order have the same outcome
- * (Mazurkiewicz, "Trace theory", 1986), so only one of them is needed, and none that is like a serial order.
+ * A partial-order reduction. Schedules that order all conflicting calls the same way have the same outcome
+ * (Mazurkiewicz, "Trace theory", 1986), so we run only one of them, and skip any that are equivalent to a serial order.
  */
 export class Reduction {
   readonly sides: [Side, Side];
-  /** `callsOf` each side. */
+  /** The result of `callsOf` for each side. */
   calls: readonly (readonly DataCall[])[] = [];
   conflicts: readonly Conflict[] = [];
   readonly #ordered: readonly string[];
   readonly #performed: Cut[] = [{ first: 0, at: Infinity, otherAt: Infinity }];
-  /** The schedules in which the locks of the first actor have stopped the other one. */
+  /** The schedules in which the first actor's locks blocked the other actor. */
   readonly #blocking: Cut[] = [];
   #covered = new Set<string>();
 
@@ -37,7 +37,7 @@ export class Reduction {
     this.#analyze();
   }
 
-  /** Adds the calls that an actor has made in a race, but in neither serial order. */
+  /** Adds calls that an actor made in a race but in neither serial order. */
   learn(side: number, calls: readonly DataCall[]): void {
     const added = calls.filter((call) => !this.calls[side]!.some((known) => isSamePoint(known, call)));
     if (added.length === 0) return;
@@ -46,7 +46,11 @@ export class Reduction {
     this.#analyze();
   }
 
-  /** Notes a schedule that has run. @param blockedAt the call at which the other actor has waited for a lock */
+  /**
+   * Records a completed schedule.
+   *
+   * @param blockedAt the call at which the other actor waited for a lock
+   */
   add(cut: Cut, blockedAt: number | undefined): void {
     if (blockedAt !== undefined && this.#transactionAt(cut) !== undefined)
       this.#blocking.push({ ...cut, otherAt: blockedAt + 1 });
@@ -55,11 +59,11 @@ export class Reduction {
   }
 
   /**
-   * Notes the later preemptions that a race has shown to have its own outcome. The serial orders cannot show that if the
-   * actors take other paths there, as when the second of two requests is refused.
+   * Marks later preemptions as covered if this race shows that they would have the same outcome. Serial orders can't
+   * show this when the actors take different paths in them, for example when the second request is refused.
    *
-   * @param own the calls of the preempted actor
-   * @param intruder the calls of the other actor, which has run to its end meanwhile
+   * @param own the preempted actor's calls
+   * @param intruder the calls of the other actor, which ran to completion during the preemption
    */
   addEquivalents(cut: Cut, own: readonly DataCall[], intruder: readonly DataCall[]): void {
     const serial = this.sides[cut.first].asFirst;
@@ -73,7 +77,7 @@ export class Reduction {
     return !this.#covered.has(this.#traceOf(this.#asBlocked(cut)));
   }
 
-  /** One of each new kind, without those that a lock prevents. */
+  /** Returns one cut per equivalence class that is not covered yet, skipping cuts that a lock makes impossible. */
   distinctAmong(cuts: readonly Cut[]): readonly Cut[] {
     const possible = cuts.filter((cut) => this.#asBlocked(cut).otherAt === cut.otherAt);
     const byTrace = new Map(possible.map((cut) => [this.#traceOf(cut), cut]));
@@ -86,7 +90,7 @@ export class Reduction {
     this.#covered = new Set(this.#performed.map((cut) => this.#traceOf(cut)));
   }
 
-  /** A lock that has stopped the other actor once does so until the end of its transaction. */
+  /** A lock that blocked the other actor once keeps blocking it until the transaction ends. */
   #asBlocked(cut: Cut): Cut {
     const limits = this.#blocking.filter(
       (one) => one.first === cut.first && one.at <= cut.at && this.#transactionAt(one) === this.#transactionAt(cut),

@@ -11,7 +11,7 @@ import { conflictKeysAmong, sequenceOf } from './contests.ts';
 import { faultsOf, slowRacesAfter } from './faults.ts';
 import { type Operation, pollsSharing } from './operations.ts';
 
-/** A restart costs as much as many trials, so the operations share this many races after one. Each gets at least one. */
+/** Restarts are expensive, so all operations share this many cold-start races. Each gets at least one. */
 const MAX_COLD_RACES = 4;
 
 /**
@@ -51,7 +51,7 @@ export class Search {
     const withJobs = all.filter(({ hasBackgroundWork }) => hasBackgroundWork);
     await this.#each('racing background work', withJobs, (search) => search.raceBackgroundWork());
     await this.#each('racing with two preemptions or three requests', all, (search) => search.raceFurther());
-    // A race of three requests may have run a new serial order of an earlier pair.
+    // A three-request race may have run a new serial order for an earlier pair.
     for (const search of all) await search.followUp();
   }
 
@@ -73,7 +73,7 @@ export class Search {
     );
   }
 
-  /** @param isOwn whether this copy of the service tests the combination of a race */
+  /** @param isOwn whether this service copy is responsible for the race's combination */
   async raceColdStarts(isOwn: (race: Experiment) => boolean): Promise<void> {
     const experimenter = this.#experimenter;
     const { operations, isExhaustive } = this.#options;
@@ -95,7 +95,7 @@ export class Search {
     );
   }
 
-  /** False only for writers of different tables. */
+  /** Whether two operations may interfere. False only if both write and they use different tables. */
   #mayInterfere([one, other = one]: readonly Operation[]): boolean {
     return (
       one === other ||
@@ -123,7 +123,7 @@ function riskOf(pair: readonly Operation[]): number {
   return [shareData(ones, others), readsThenWrites(ones, others), readsThenWrites(others, ones)].filter(Boolean).length;
 }
 
-/** Most races preempt an actor before one of its writes. */
+/** Estimates the number of trials. Most races preempt an actor before one of its writes. */
 function sizeOf(members: readonly Operation[]): number {
   return members.length + members.flatMap(({ calls }) => calls.filter(mayWrite)).length;
 }

@@ -1,4 +1,4 @@
-// Races of three requests. There are too many to try them all, so these follow the paths that two requests have opened.
+// Three-request races. There are too many to try them all, so we follow up on code paths that two requests exposed.
 import { type Experiment, isRequest } from '../../../checkers/atomicity/experiment.ts';
 import { shareData } from '../conflicts.ts';
 import { type DataCall, mayWrite, pointOf } from '../data-call.ts';
@@ -7,7 +7,7 @@ import type { TrialResult } from '../scheduler/trial-run.ts';
 import { type Contest, sequenceOf, workersAmong } from './contests.ts';
 import { type Operation, requestOf } from './operations.ts';
 
-/** A race may send an actor down a path that no serial run takes, such as a fallback. A third request intrudes on that path. */
+/** A race may send an actor down a path that no serial run takes, such as a fallback. Races a third request there. */
 export function racesOnNewPath(
   experimenter: Experimenter,
   { trial, runs }: TrialResult,
@@ -18,7 +18,7 @@ export function racesOnNewPath(
   if (actors.filter(isRequest).length !== 2) return [];
   const { actor } = steps.find(({ until }) => until)!;
   const { calls, actor: finished } = runs[actor]!;
-  // A job that works through a batch is atomic for each item, which a third request could tell from being atomic as a whole.
+  // Skip jobs: a batch job is atomic per item, and a third request would see that it isn't atomic as a whole.
   if (!isRequest(finished)) return [];
   const caller = [2, 1, 0].find((free) => actors.filter(isRequest).every((one) => one.caller !== free))!;
   const start = calls.findIndex((call) => !experimenter.isOnSerialPath(finished, call));
@@ -35,8 +35,8 @@ export function racesOnNewPath(
 }
 
 /**
- * The contests that need another request before them: of an operation that makes new writes after that request, or of one that
- * checks data before it writes, and may reach a limit when it runs a third time.
+ * Contests that need an earlier request to set them up. Either the operation makes new writes after that request, or it
+ * checks data before writing and may hit a limit on its third run.
  */
 export function contestsAfter(result: TrialResult, operations: readonly Operation[]): readonly Contest[] {
   const sequence = sequenceOf(result);

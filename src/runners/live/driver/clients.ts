@@ -24,17 +24,17 @@ import { countingSockets } from './socket-counts.ts';
 import { WarmUp } from './warm-up.ts';
 
 const DEFAULT_PACE_MILLIS = 20;
-/** Pause of a client after an error, so that a failed node doesn't fill the history with failed operations. */
+/** How long a client pauses after an error, so that a dead node doesn't flood the history with failures. */
 const AFTER_ERROR_MILLIS = 100;
-/** Attempts at a final operation may take this long in all, before the usual timeout applies. Final reads may be large. */
+/** The total time for attempts at a final operation before the usual timeout applies. Final reads can be large. */
 const FINAL_MILLIS = 30_000;
-/** From this attempt on, a final operation that has never worked and looks invalid is blamed on the test. */
+/** After this many attempts, a final operation that never worked and looks invalid is reported as a test bug. */
 const MAX_INVALID_ATTEMPTS = 3;
 
-/** The hosts that the current operation has named with `pick` or `home`. */
+/** The hosts that the current operation selected with `pick` or `home`. */
 const namedHosts = new AsyncLocalStorage<Set<string>>();
 
-/** The clients of a run. They share one generator, and draw each operation when they are about to perform it. */
+/** A run's clients. They share one generator, and generate each operation just before performing it. */
 export class Clients {
   readonly warmUp: WarmUp;
   readonly #clients: readonly Client[];
@@ -100,7 +100,7 @@ export class Clients {
     );
   }
 
-  /** Clients invoke no further operations until the promise has resolved. */
+  /** Stops clients from starting operations until the promise resolves. */
   waitFor(promise: Promise<unknown>): void {
     this.#lull = Promise.all([this.#lull, promise]);
   }
@@ -115,7 +115,7 @@ export class Clients {
     await Promise.all(this.#clients.map((client, i) => client.finish(this.#callsOf(finalOf(i), i, true))));
   }
 
-  /** Tries each other kind of operation again. */
+  /** Runs the recovery probes, which retry the remaining kinds of operation. */
   async probe(): Promise<void> {
     const attempts = this.#probes.attempts(this.#setup);
     for (let next = attempts.next(); next.done !== true;) {
@@ -146,19 +146,19 @@ interface Shared {
   readonly warmUp: WarmUp;
   /** The number of clients. */
   readonly count: number;
-  /** For each operation in progress, the hosts that it has named. */
+  /** The hosts selected by each operation in progress. */
   readonly pending: Set<ReadonlySet<string>>;
 }
 
 interface Attempt {
   readonly type: Completion['type'];
-  /** Whether it ended with an error other than a refusal, or with a timeout. */
+  /** Whether the attempt timed out, or ended with an error other than a refusal. */
   readonly hasFailed: boolean;
   /** The error that the client threw, if any. */
   readonly reason: unknown;
 }
 
-/** The functions that `client` returned, and the hosts that it named as its home. */
+/** The functions that `client` returned, and the hosts that it selected with `home`. */
 interface Session {
   readonly functions: Functions;
   readonly homes: ReadonlySet<string>;
@@ -172,7 +172,7 @@ class Client {
   readonly #sockets = { connects: 0, writes: 0 };
   #process: number;
   #session: Session | undefined;
-  /** The picks of the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
+  /** The hosts picked for the current operation. Retries reuse them, so that a healthy node can't hide a hung one. */
   #picks: string[] = [];
   #picked = 0;
 
@@ -227,13 +227,13 @@ class Client {
   }
 
   /**
-   * Repeats each operation until it is answered, as in the simulation. Gives up after one that never is.
+   * Retries each operation until it is answered, as in the simulation. Stops if an operation never gets an answer.
    *
-   * @throws ServiceError for an invalid function that the warm-up did not call, since only final operations use it
+   * @throws ServiceError for an invalid function that the warm-up missed because only final operations use it
    */
   async finish(operations: AsyncIterable<Call>): Promise<void> {
     const { test, warmUp } = this.#shared;
-    // Its connection may have been lost while it was idle.
+    // The client's connection may have been lost while it was idle.
     this.#disconnect();
     for await (const operation of operations) {
       const deadline = performance.now() + FINAL_MILLIS;
@@ -292,8 +292,8 @@ class Client {
   }
 
   /**
-   * Balances by the least outstanding requests. With random picks, a host that hangs would soon hold all clients, and
-   * the others would be idle just when they take over.
+   * Picks the host with the fewest outstanding requests. With random picks, a hung host would soon tie up every client,
+   * leaving the other hosts idle just as they take over.
    */
   #pick(role: string): string {
     const hosts = this.#context.hosts(role);
@@ -316,7 +316,7 @@ class Client {
   }
 }
 
-/** The pauses grow, since on a busy machine a healthy cluster can be without a leader for several seconds. */
+/** Backs off, since on a busy machine even a healthy cluster can be leaderless for several seconds. */
 function pauseAfter(attempts: number): Promise<void> {
   return sleep((attempts * RETRY_MICROS) / 1000);
 }

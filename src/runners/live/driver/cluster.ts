@@ -52,9 +52,9 @@ import { type Launch, THIS_MACHINE } from './machine.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import type { Disturbance, Network } from './network.ts';
 
-/** The shell reports a missing program, and finds it after the prefixes have changed the folder. */
+/** Going through a shell reports missing programs, and resolves them after the prefixes have changed folder. */
 const EXEC = ['/bin/sh', '-c', 'exec "$@"', 'sh'];
-/** Experiments wait for each restart. */
+/** Kept short, because experiments have to wait for every restart. */
 const QUICK_RESTART_MILLIS = 10;
 
 interface ClusterOptions {
@@ -81,17 +81,17 @@ export class NotReadyError extends Error {
 export class Cluster {
   readonly test: ServiceTest;
   readonly proxies: boolean;
-  /** The calls between servers. They pass through it only in a test of atomicity. */
+  /** The layer that intercepts calls between servers. Used only in atomicity tests. */
   readonly calls: CallLayer;
   readonly hosts: readonly Host[];
   readonly network: Network;
   readonly disks: Disks;
-  /** Only if the plan shifts clocks. */
+  /** Defined only if the plan shifts clocks. */
   readonly clocks: Clocks | undefined;
   readonly #journal: Journal;
-  /** By host. Empty if the servers run on this machine. */
+  /** Remote machines by host name. Empty if the servers run locally. */
   readonly #machines = new Map<string, RemoteMachine>();
-  /** In the order of their start: stores and fakes first, otherwise as in the test. */
+  /** Roles in start order: stores and fakes first, and otherwise as listed in the test. */
   readonly #roles: readonly string[];
   readonly #mayWipe: boolean;
   readonly #lost = new Set<string>();
@@ -134,9 +134,9 @@ export class Cluster {
   }
 
   /**
-   * Starts one role after the other.
+   * Starts the roles one at a time.
    *
-   * @throws NotReadyError; Error if a hook fails
+   * @throws NotReadyError if a host does not become ready, or Error if a hook fails
    */
   async start(): Promise<void> {
     this.#journal.progress(`preparing ${this.hosts.map(({ name }) => name).join(', ')}`);
@@ -166,7 +166,7 @@ export class Cluster {
 
   /** @throws NotReadyError */
   async awaitReady(): Promise<void> {
-    // One role after the other, since an application may exit until its database is back.
+    // Wait for one role at a time, since an application may keep exiting until its database is back.
     for (const role of this.#roles)
       await Promise.all(this.#contextOf(role).hosts.map(({ name }) => this.awaitHost(this.host(name))));
   }
@@ -182,7 +182,7 @@ export class Cluster {
     );
   }
 
-  /** The leader of the first role that can have one. While there is none, the first host that may be hit. */
+  /** Returns the leader of the first role that can have one. Falls back to the first host that faults may hit. */
   async leader(): Promise<string> {
     const role = leadingRoleOf(this.test);
     const context = this.#contextOf(role);
@@ -196,13 +196,13 @@ export class Cluster {
     this.#lost.add(name);
   }
 
-  /** Retires a host, and promotes another one of its role. */
+  /** Retires a host, and promotes another host in the same role. */
   async replace(host: Host): Promise<void> {
     this.retire(host);
     await this.#call(host.role, 'promote');
   }
 
-  /** Adds a disturbance of the network. Returns a function that removes it. */
+  /** Adds a network disturbance, and returns a function that removes it. */
   async disturb(disturbance: Disturbance): Promise<() => Promise<void>> {
     const apply = (): Promise<void> =>
       (this.#disturbing = this.#disturbing.then(() => this.network.disturb([...this.#disturbances])));
@@ -214,7 +214,7 @@ export class Cluster {
     };
   }
 
-  /** The processes of services behind proxies, including daemons, which are no descendants of their hosts. */
+  /** Finds all service processes behind proxies, including daemons that have left their host's process tree. */
   daemons(host?: string): readonly number[] {
     const name = host === undefined ? '' : `${host}\0`;
     return this.proxies ? processesWith(`${HOST_FILES}=${this.disks.root}/${name}`) : [];
@@ -229,7 +229,7 @@ export class Cluster {
     for (const role of this.#roles) await this.#startHosts(services.filter((host) => host.role === role));
   }
 
-  /** Ends all processes. Each gets a signal before this returns, so it also works while the driver exits. */
+  /** Stops all processes. Signals are sent synchronously, so this also works while the driver is exiting. */
   async stop(): Promise<void> {
     const stopped = this.hosts.map((host) => host.stop());
     for (const pid of this.daemons()) unlessExited(() => process.kill(pid, 'SIGKILL'));
@@ -260,9 +260,9 @@ export class Cluster {
       new NotReadyError(name, `${problem}.${this.#journal.lastOutputOf(name)}`);
     const whyNotReady = async (): Promise<string | undefined> => {
       if (!host.isRunning) return 'it is not running';
-      // No experiment harms a store, and each probe would cost a session.
+      // Skip the probe: experiments never harm a store, and each probe would open a session.
       if (isAtomic(this.test) && this.#readyStores.get(name) === host.groups.join()) return undefined;
-      // A remote machine may already run such a store. The hook would reach that one, and clients would write to it.
+      // The machine may already run its own copy of this store. The hook would reach it, and clients would write to it.
       if (this.#machines.has(name) && this.test.nodes[role]!.isStore && !(await this.network.isListening(name)))
         return 'it is not listening';
       if (live.ready !== undefined) {
@@ -279,7 +279,7 @@ export class Cluster {
       report(`waiting for ${name}: ${reason}`);
       const exits = host.exits.slice(exitsBefore);
       await sleep(POLL_MILLIS);
-      // After a migration has failed halfway, later starts fail with another error.
+      // Report the first exit too: after a half-finished migration, later starts fail with a different error.
       const first = exits[0]?.stderr === undefined ? '' : `. It first exited${describeExit(exits[0])}`;
       if (exits.length >= MAX_EXITS) throw failure(describeExits(MAX_EXITS, exits.at(-1)!.code) + first);
       if (performance.now() >= deadline) throw failure(describeSlowStart(this.test, reason) + first);
@@ -340,7 +340,7 @@ export class Cluster {
           ...trustFor(this.test),
           ...this.clocks?.environmentOf(name),
           CAPCHECK_BIND: context.host.bind,
-          // The prefixes need their programs.
+          // Keep our PATH, so that the prefix commands can be found.
           PATH: [...new Set([env['PATH'] ?? [], process.env['PATH']].flat())].join(':'),
         },
         cwd: folder,

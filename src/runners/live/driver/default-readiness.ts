@@ -7,7 +7,7 @@ import type { Network } from './network.ts';
 
 const IDLE_POLLS = WORKER_IDLE_MILLIS / POLL_MILLIS;
 
-/** Decides whether a host without the hook `ready` has started: it listens, or it is an idle worker. */
+/** The readiness check for hosts without a `ready` hook: the host must be listening, or be an idle worker. */
 export class DefaultReadiness {
   readonly #test: Test;
   readonly #network: Network;
@@ -15,7 +15,7 @@ export class DefaultReadiness {
   readonly #possibleWorkers: readonly string[];
   readonly #haveListened = new Set<string>();
   readonly #workers = new Set<string>();
-  /** By the processes of a host, so that a restart begins anew. */
+  /** Keyed by the host's process ids, so that a restart resets the count. */
   readonly #idlePolls = new Map<string, number>();
 
   constructor(test: Test, network: Network, proxies: boolean) {
@@ -27,11 +27,11 @@ export class DefaultReadiness {
     this.#possibleWorkers = possibleWorkersOf(test);
   }
 
-  /** To be called every `POLL_MILLIS`. Returns undefined if the host is ready. */
+  /** Call this every `POLL_MILLIS`. Returns undefined if the host is ready. */
   async whyNotReady(host: Host): Promise<string | undefined> {
     const { name, role, groups } = host;
     const polls = this.#idlePolls.get(groups.join()) ?? 0;
-    // Each trial asks again, and a search for listening sockets is slow.
+    // Return early, since every trial checks again and scanning for listening sockets is slow.
     if (polls >= IDLE_POLLS) return undefined;
     if (await this.#network.isListening(name)) return void this.#haveListened.add(name);
     const isServer = this.#haveListened.has(name);

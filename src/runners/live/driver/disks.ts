@@ -8,7 +8,7 @@ import { execute } from '../../../support/processes.ts';
 import { makeTemporaryFolder } from '../../../support/temporary-folder.ts';
 import { damageFolder, type DamageRequest, type FileDamage } from './file-damage.ts';
 
-/** Exists on every Linux, so that no folder must be created and removed. */
+/** Exists on every Linux system, so we don't need to create and remove a mount point. */
 const MEMORY = '/dev/shm';
 const MEBIBYTE = 2 ** 20;
 /** More than a host writes while its disk is being shrunk. */
@@ -20,10 +20,10 @@ const MARGIN_BYTES = 16 * MEBIBYTE;
  */
 export type DiskType = 'folder' | 'tmpfs' | 'ext4';
 
-/** The path of a Unix socket has at most 103 bytes on macOS. The rest is for the run, a host and the socket's name. */
+/** Unix socket paths are limited to 103 bytes on macOS. This leaves room for the run, host and socket names. */
 const MAX_PARENT_BYTES = 40;
 
-/** The user's folder for temporary files, unless stores could not work in it. */
+/** The user's temporary folder, or /tmp if that path is too long or inaccessible for stores. */
 function parentFolder(): string {
   const folder = resolve(tmpdir());
   const isOpen = (path: string): boolean =>
@@ -31,7 +31,7 @@ function parentFolder(): string {
   return Buffer.byteLength(folder) <= MAX_PARENT_BYTES && (!canBecomeNobody() || isOpen(folder)) ? folder : '/tmp';
 }
 
-/** Like `chown -R`, which may not be on the PATH. It follows no symbolic links. */
+/** Like `chown -R`, which may not be on the PATH. Does not follow symbolic links. */
 async function giveToNobody(folder: string): Promise<void> {
   await lchown(folder, NOBODY, NOBODY);
   const changes = (await readdir(folder, { withFileTypes: true })).map((entry) => {
@@ -41,7 +41,7 @@ async function giveToNobody(folder: string): Promise<void> {
   await Promise.all(changes);
 }
 
-/** A disk for each host. It has the host's data folder, and its changes to the folder of the test file. */
+/** One disk per host, holding the host's data folder and its changes to the test file's folder. */
 export class Disks {
   /** A folder that all hosts can read. */
   readonly root: string;
@@ -49,7 +49,7 @@ export class Disks {
   readonly #testDirectory: string;
   readonly #mebibytes = new Map<string, number>();
   readonly #hasView = new Set<string>();
-  /** The last change of each disk. */
+  /** The most recently queued change to each disk. */
   readonly #changes = new Map<string, Promise<unknown>>();
 
   #preparedAtMillis = 0;
@@ -81,12 +81,12 @@ export class Disks {
     return join(this.#diskOf(host), 'data');
   }
 
-  /** Whether a host's writes to the folder of the test file go to its own disk. */
+  /** Whether a host's writes to the test file's folder go to its own disk. */
   isolates(host: string): boolean {
     return this.#hasView.has(host);
   }
 
-  /** Prefix of the command line for a process that works in its host's view of the folder of the test file. */
+  /** The command prefix that runs a process in its host's private view of the test file's folder. */
   enterView(host: string, cwd: string): readonly string[] {
     if (!this.isolates(host)) return [];
     const script = 'mount --bind "$0" "$1" && cd "$2" && shift 2 && exec "$@"';
@@ -113,10 +113,10 @@ export class Disks {
       this.#type === 'tmpfs' && execute(['mount', '-o', `remount,size=${bytes}`, 'tmpfs', disk]);
     await this.change(host, async () => {
       const { bsize, blocks, bfree, bavail } = statfsSync(disk);
-      // Writing all of the ballast would take that much time and memory.
+      // Shrink the disk first, since filling all of it would take too much time and memory.
       await resize(Math.min(blocks * bsize, (blocks - bfree) * bsize + MARGIN_BYTES));
       const reserved = this.#type === 'ext4' ? Math.max(1, bavail * bsize - MARGIN_BYTES) : 1;
-      // The writes end with an error. A sync may free some space, so they are repeated.
+      // Write until the disk is full. A sync may free some space, so do it several times.
       const script = 'fallocate -l "$1" "$0"; for _ in 1 2 3; do head -c "$2" /dev/zero >> "$0"; sync "$0"; done; true';
       await execute(['sh', '-c', script, ballast, String(reserved), String(2 * MARGIN_BYTES)]);
     });
@@ -176,7 +176,7 @@ export class Disks {
     await execute(['tar', ...flags, '--file', path, '--directory', root, ...folders]);
   }
 
-  /** Faults may overlap, but their changes to a disk must not: during a power loss, it is not mounted. */
+  /** Serializes changes to a disk. Faults may overlap, and the disk is unmounted during a power loss. */
   protected change<T>(host: string, change: () => Promise<T>): Promise<T> {
     const changed = Promise.resolve(this.#changes.get(host)).then(change);
     this.#changes.set(host, changed);

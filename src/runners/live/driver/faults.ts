@@ -26,7 +26,7 @@ interface Resolved {
 
 type Heal = () => unknown;
 
-/** Finds the targets of a planned fault, at its start. */
+/** Resolves a planned fault's targets at the moment it starts. */
 export async function resolveFault(cluster: Cluster, fault: Fault): Promise<Resolved> {
   if (fault.kind === 'partition') {
     const { shape, grudge } = fault;
@@ -130,7 +130,7 @@ async function damageFiles(
     const damage = await cluster.disks.damage(host.name, { kind, logFiles, randomInt: (bound) => random.below(bound) });
     if (damage === undefined) continue;
     host.isDamaged = true;
-    // The server knows its file without our `data/` or `changes/`.
+    // Strip our `data/` or `changes/` prefix, to match the path that the server uses.
     files.push(describeDamage(host.name, `${damage.path.replace(/^\w+\//, '')} ${damage.text}`));
   }
   for (const text of files) journal.progress(text);

@@ -4,17 +4,17 @@ import { join, relative } from 'node:path';
 import { damageFile, type DataFile } from '../../../simulation/files/damage.ts';
 import type { RandomInt, DamageKind } from '../../../simulation/files/disk-files.ts';
 
-/** The path of the damaged file within its disk, and what has happened to it. Undefined if no file had data. */
+/** The damaged file's path within its disk, and what was done to it. Undefined if no file contained data. */
 export type FileDamage = ReturnType<typeof damageFile>;
 
 export interface DamageRequest {
   readonly kind: DamageKind;
   readonly randomInt: RandomInt;
-  /** The server never reads these files of its data folder, so damage to them would test nothing. */
+  /** Log files in the data folder. The server never reads them, so damaging them would test nothing. */
   readonly logFiles: readonly string[];
 }
 
-/** Durably damages one real file below a folder, among the files that have changed since a time, as the simulation would. */
+/** Durably damages one of the disk's files that changed after `sinceMillis`, in the same way as the simulation. */
 export async function damageFolder(
   disk: string,
   sinceMillis: number,
@@ -36,7 +36,7 @@ export async function damageFolder(
   return damageFile(kind, files, randomInt);
 }
 
-/** Follows no symbolic link, since a link may lead to files that are not ours to damage. */
+/** Does not follow symbolic links, since they may lead to files that we must not damage. */
 async function filesIn(folder: string): Promise<readonly string[]> {
   const found = (await readdir(folder, { withFileTypes: true })).map(async (entry) => {
     const path = join(folder, entry.name);

@@ -8,7 +8,7 @@ import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { within } from '../../../support/within.ts';
 import type { Journal } from './journal.ts';
 
-/** Tables of live runs may be large, and the machine busy. */
+/** In live runs, tables may be large and the machine may be busy. */
 const MIN_TIMEOUT_MILLIS = 10_000;
 
 /** Performs the queries of a test's invariants, and records their results. */

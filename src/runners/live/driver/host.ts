@@ -5,21 +5,21 @@ import { within } from '../../../support/within.ts';
 import type { Journal } from './journal.ts';
 import type { Launch, Machine, ServerProcess } from './machine.ts';
 
-/** As in the simulation. */
+/** The same restart delay as in the simulation. */
 const RESTART_MILLIS = 500;
 const QUIT_MILLIS = 2_000;
 
-/** Supervises the processes of one host: one that exits by itself is restarted. Overlapping faults are counted. */
+/** Supervises a host's processes, and restarts any that exit on their own. Counts overlapping faults. */
 export class Host {
   readonly name: string;
   readonly role: string;
-  /** One for each time that a process has exited by itself. */
+  /** One entry for each time a process exited on its own. */
   readonly exits: Exit[] = [];
-  /** Its exits are excused until it is first ready. */
+  /** Exits are tolerated until the host first becomes ready. */
   wasReady = false;
-  /** The version that its next start runs. */
+  /** The version to run at the next start. */
   version = 1;
-  /** Whether a fault has damaged one of its files since its disk was last wiped. */
+  /** Whether a fault has damaged one of the host's files since the disk was last wiped. */
   isDamaged = false;
   /** See `StartContext.mode`. */
   mode: string | undefined = undefined;
@@ -32,11 +32,11 @@ export class Host {
   readonly #children = new Map<number, ServerProcess>();
   readonly #terminated = new WeakSet<ServerProcess>();
   readonly #quitSignals = new WeakMap<ServerProcess, NodeJS.Signals>();
-  /** Each cancels the kill that would end the stopped processes if the driver died. */
+  /** One function per active pause. It cancels the safeguard that kills the paused processes if the driver dies. */
   readonly #pauses: (() => void)[] = [];
   /** The host is down until its first `start`. */
   #outages = 1;
-  /** The number of its processes, once it has started. */
+  /** The number of processes that the host runs. Set once it starts. */
   #launchCount = 0;
 
   constructor(
@@ -57,12 +57,12 @@ export class Host {
     return this.#outages === 0 && this.#children.size === this.#launchCount;
   }
 
-  /** Its processes, each of which leads a process group. */
+  /** The ids of the host's processes, each of which leads a process group. */
   get groups(): readonly number[] {
     return [...this.#children.values()].flatMap(({ pid }) => pid ?? []);
   }
 
-  /** Its processes and their descendants. */
+  /** The ids of the host's processes and their descendants. */
   get pids(): readonly number[] {
     return this.groups.flatMap(treeOf);
   }
@@ -83,18 +83,18 @@ export class Host {
     return code;
   }
 
-  /** Begins an outage. */
+  /** Kills the host's processes, beginning an outage. */
   async kill(): Promise<void> {
     this.#outages++;
     const children = [...this.#children.values()];
     const exits = children.map((child) => new Promise((resolve) => child.once('exit', resolve)));
-    // Stopped first, so that no process can react to the death of another.
+    // Stop them all first, so that no process can react to another's death.
     const killed = this.#signal('SIGSTOP', 'SIGKILL');
     this.#children.clear();
     await Promise.all([killed, ...exits]);
   }
 
-  /** Ends its processes for good. */
+  /** Stops the host's processes permanently. */
   async stop(): Promise<void> {
     this.#outages++;
     const quitting = [...this.#children.values()].filter((child) => this.#quitSignals.has(child));
@@ -115,7 +115,7 @@ export class Host {
     const exits = children.map((child) => new Promise((resolve) => child.once('exit', resolve)));
     for (const child of children.filter((one) => !this.#terminated.has(one))) {
       this.#terminated.add(child);
-      // As in a container, only the first process gets it.
+      // As in a container, only the main process receives the signal.
       child.kill('SIGTERM');
     }
     const isKilled = await within(graceMillis, Promise.all(exits)).then(
@@ -152,7 +152,7 @@ export class Host {
     for (const [i, launch] of launches.entries()) if (!this.#children.has(i)) this.#spawn(i, launch);
   }
 
-  /** @param onEnd replaces the restart after an exit */
+  /** @param onEnd called when the process exits, instead of restarting it */
   #spawn(position: number, launch: Launch, onEnd?: (code: number) => void): void {
     const child = this.#machine.spawn(launch);
     this.#children.set(position, child);

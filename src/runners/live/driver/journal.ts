@@ -14,14 +14,14 @@ import { LogFile, type LogPlace } from './log-file.ts';
 import type { ServerProcess } from './machine.ts';
 import { monotonicNanos, type Report } from './messages.ts';
 
-/** The time for output that is still on its way. A daemon may hold the pipes open, so their end is not certain to come. */
+/** How long to wait for trailing output. A daemon may hold the pipes open, so we can't rely on them closing. */
 const OUTPUT_MILLIS = 250;
 const MAX_QUOTE = 160;
 const REPORT_POLL_MILLIS = 1_000;
 
-/** Stamps the entries of the history and the output of hosts with the time, and sends them out of the driver. */
+/** Timestamps history entries and host output, and sends them from the driver to its parent process. */
 export class Journal {
-  /** Also receives each effect. */
+  /** An extra listener for effects. */
   onEffect: ((f: string, value: unknown) => void) | undefined = undefined;
   /** Returns advice for a line of output that shows a known problem. */
   advise: ((line: string) => string | undefined) | undefined;
@@ -81,7 +81,7 @@ export class Journal {
     }
   }
 
-  /** Reads the output of a process. Returns a function that records its death, once its last output has arrived. */
+  /** Reads a process's output. Returns a function that records its exit once the remaining output has arrived. */
   follow(host: string, child: ServerProcess): (exit: Exit) => Promise<Exit> {
     const tail = new OutputTail();
     const closed = new Promise((resolve) => child.once('close', resolve));
@@ -98,7 +98,7 @@ export class Journal {
       });
     }
     return async (exit) => {
-      // Whatever has ended the run, such as a lost machine, may also end its processes.
+      // Don't record this exit. Whatever ended the run, such as a lost machine, may have caused it.
       if (this.#isClosing) return exit;
       const recorded = Promise.race([closed, sleep(OUTPUT_MILLIS)]).then(() => {
         const complete = { ...exit, ...tail.exitWith(exit.code) };
@@ -121,7 +121,7 @@ export class Journal {
     this.record(who, 'info', f, value);
   }
 
-  /** Like `observe`, but an observation from before the history is recorded at its start. */
+  /** Like `observe`, but if the history has not started yet, records the observation when it does. */
   keep(who: string, f: string, value: unknown): void {
     if (this.#index === 0) this.#early.push(() => this.observe(who, f, value));
     else this.observe(who, f, value);
@@ -141,7 +141,7 @@ export class Journal {
     });
   }
 
-  /** Records no further effects. Those of recovery probes have no operation that explains them. */
+  /** Stops recording effects, since effects caused by recovery probes have no operation to explain them. */
   ignoreEffects(): void {
     this.#recordsEffects = false;
   }
@@ -156,7 +156,7 @@ export class Journal {
     return (step) => report(step + this.#lastOutput.latestOf(host));
   }
 
-  /** Reports a step of a host until its result has settled. */
+  /** Reports progress on a host's step until `result` settles. */
   during<T>(step: string, host: string, result: Promise<T>): Promise<T> {
     const timer = setInterval(this.waitingFor(host), REPORT_POLL_MILLIS, step);
     return result.finally(() => clearInterval(timer));

@@ -7,9 +7,9 @@ const POLL_MILLIS = 10;
 const DRAIN_MILLIS = 10_000;
 
 /**
- * For each line of input, checks whether the name leads to a new file. `tail -F` would drop the old file at once, although
- * a server writes to it until it reopens its log. So each file gets its own `tail`, which stays for 500 more polls.
- * When the input ends, each `tail` reads the rest of its file, and exits.
+ * On each line of input, checks whether the log was rotated. `tail -F` would drop the old file immediately, but a
+ * server keeps writing to it until it reopens its log. So each file gets its own `tail`, which lives on for 500 polls
+ * after rotation. When the input ends, each `tail` reads the rest of its file and exits.
  */
 const FOLLOW = `
 while read -r _; do
@@ -55,12 +55,12 @@ export class LogFile {
     this.#timer = setInterval(() => this.#follower.child.stdin.write('\n'), POLL_MILLIS);
   }
 
-  /** Searches the whole file again. `tail` overlooks a truncation if the file has regained its size by the next poll. */
+  /** Rereads the whole file, since `tail` misses a truncation if the file grows back before the next poll. */
   reread(): void {
     this.#read(['cat'], ` ${this.#readers.length}`);
   }
 
-  /** Resolves when everything that has been written so far is read. */
+  /** Resolves once everything written so far has been read. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
     this.#follower.child.stdin.end('\n');

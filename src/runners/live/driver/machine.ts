@@ -3,7 +3,7 @@ import { type EventEmitter, once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { killAfterThisProcess, treeOf, unlessExited } from '../../../support/processes.ts';
 
-/** A process as it is spawned. */
+/** Everything needed to spawn a process. */
 export interface Launch {
   readonly argv: readonly string[];
   readonly env: NodeJS.ProcessEnv;
@@ -15,18 +15,18 @@ export interface Launch {
 
 /** The part of a `ChildProcess` that a host needs, with the events `error`, `exit` and `close`. */
 export interface ServerProcess extends EventEmitter {
-  /** The leader of a local process group. For a remote server, that is its connection. */
+  /** The leader of a local process group. For a remote server, this is the connection process. */
   readonly pid?: number | undefined;
   readonly stdout: Readable;
   readonly stderr: Readable;
   kill(signal: NodeJS.Signals): unknown;
 }
 
-/** A process of our own beside the servers. No fault hits it. */
+/** One of capcheck's own processes, running next to the servers. Faults never affect it. */
 export interface Helper {
   readonly child: ChildProcessWithoutNullStreams;
   readonly stdout: Readable;
-  /** Input must wait for this. */
+  /** Wait for this before writing any input. */
   readonly ready: Promise<unknown>;
 }
 
@@ -34,7 +34,7 @@ export interface Helper {
 export interface Machine {
   /** Starts a process. When it exits, the rest of its process group is killed. */
   spawn(launch: Launch): ServerProcess;
-  /** The program must end when its input does. */
+  /** Starts a helper. The program must exit when its input is closed. */
   startHelper(argv: readonly string[]): Helper;
   /** Sends signals, in order, to all processes of a host and to their descendants. */
   signal(signals: readonly NodeJS.Signals[], groups: readonly number[]): Promise<void>;

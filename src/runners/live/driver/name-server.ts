@@ -6,7 +6,7 @@ const TYPE_A = 1;
 /** A response with recursion available and the code NXDOMAIN (RFC 1035, section 4.1.1). */
 const NO_SUCH_NAME = 0x8183;
 
-/** Starts a DNS server that knows no name. The hosts of a run are in /etc/hosts, so it sees only the unknown ones. */
+/** Starts a DNS server that rejects every name. The run's hosts are in /etc/hosts, so only unknown names reach it. */
 export async function startNameServer(address: string, onUnknown: (name: string) => void): Promise<void> {
   const server = createSocket('udp4').on('message', (query, sender) => {
     const labels: string[] = [];

@@ -20,7 +20,7 @@ const RESOLVER = '/etc/resolv.conf';
 /** Aborts the connections that match a filter. Their peers receive a reset. */
 const ABORT = ['ss', '--kill', '--tcp', '--numeric'];
 
-/** A program that has been found idle this often has started, and will not listen. */
+/** After this many idle polls, we assume that a program has started and will never listen. */
 const IDLE_POLLS = 15;
 const HOLD_POLL_MILLIS = 500;
 
@@ -33,7 +33,7 @@ export class NamespaceNetwork implements Network {
   readonly #folder: string;
   readonly #test: Test;
   readonly #onUnknown: (name: string) => void;
-  /** By the processes of a host. */
+  /** Keyed by the host's process ids. */
   readonly #idlePolls = new Map<string, number>();
   /** For each host, a sleeping process that keeps its namespace alive. */
   readonly #holders = new Map<string, number>();
@@ -105,7 +105,7 @@ export class NamespaceNetwork implements Network {
     return socketsOf(this.#holders.get(host)!).some(({ peer }) => (this.hostAt(host, peer) ?? host) !== host);
   }
 
-  /** A caller repeats a SYN that gets no answer. */
+  /** Holds connections by dropping SYN packets, which callers retransmit. */
   async holdConnections(host: string): Promise<void> {
     const chain =
       'chain input { type filter hook input priority 0; iifname eth0 tcp flags & (syn | ack) == syn drop; }';
@@ -144,9 +144,9 @@ export class NamespaceNetwork implements Network {
     const input = senders.flatMap((from) => dropRules(`ip saddr ${this.#addressOf(from)}`, [from, host], disturbances));
     const perMillion = amountFor(host, disturbances, 'lostRepliesPerMillion');
     const output = (perMillion === 0 ? [] : this.#portsOf(host)).flatMap((port) => [
-      // The server's end is reset in place of sending the reply.
+      // Reset the server's end instead of sending the reply.
       `oifname eth0 tcp sport ${port} tcp flags & psh == psh ${randomShare(perMillion)} reject with tcp reset`,
-      // Without separate acknowledgements, the caller repeats its last segment, and the answer resets its end too.
+      // Drop bare ACKs, so that the caller retransmits its last segment and gets a reset too.
       `oifname eth0 tcp sport ${port} tcp flags == ack ip length <= 80 drop`,
     ]);
     const rules = replaceTable({ input, output });
@@ -157,7 +157,7 @@ export class NamespaceNetwork implements Network {
     else if (this.#losingReplies.delete(host)) await this.#abortHalfOpen(host);
   }
 
-  /** A caller that had received a part of a lost reply has nothing to repeat, and would wait forever. */
+  /** A caller that received part of a lost reply has nothing to retransmit, and would otherwise wait forever. */
   async #abortHalfOpen(server: string): Promise<void> {
     const address = this.#addressOf(server);
     for (const caller of [...this.#hosts, CLIENTS].filter((name) => name !== server)) {

@@ -12,8 +12,8 @@ import { beginFault, resolveFault } from './faults.ts';
 import type { Journal } from './journal.ts';
 
 /**
- * Clients invoke nothing around the end of a pause. A process that resumes finishes its outdated work at once, and under
- * load, another operation would usually overwrite the damage before any could observe it.
+ * Clients hold off around the end of a pause. A resumed process finishes its stale work immediately, and under load
+ * another operation would usually overwrite the damage before anyone saw it.
  */
 const LULL_BEFORE_MILLIS = 400;
 const LULL_AFTER_MILLIS = 100;
@@ -69,7 +69,7 @@ function performerOf({ seed, durationMicros }: Plan, cluster: Cluster, journal: 
   });
 }
 
-/** Removes the clock faults if a process ignores the shifted clock, which shows only once it runs. */
+/** Removes clock faults if a process ignores the shifted clock. We can only detect that once it is running. */
 export function withoutFixedClocks(plan: Plan, { hosts }: Cluster, journal: Journal): Plan {
   const faults = plan.faults.filter(({ kind }) => kind !== 'clock-offset');
   const reason = faults.length < plan.faults.length ? whyClockIsFixed(hosts.flatMap(({ pids }) => pids)) : undefined;

@@ -11,9 +11,9 @@ export interface Disturbance {
   /** Hosts whose traffic the amounts below affect. */
   readonly targets?: readonly string[];
   readonly lostRepliesPerMillion?: number;
-  /** Not with proxies. */
+  /** Not supported with proxies. */
   readonly lossPerMillion?: number;
-  /** Only with proxies. */
+  /** Supported only with proxies. */
   readonly brokenRepliesPerMillion?: number;
   readonly delayMicros?: number;
 }
@@ -22,13 +22,13 @@ export interface Disturbance {
 export interface Network {
   open(): Promise<void>;
   addressesOf(host: string): Omit<LiveHost, 'name' | 'data'>;
-  /** Prefix of the command line for a process on a host. */
+  /** The command prefix that runs a process on a host. */
   prefixOf(host: string): readonly string[];
   /** The processes of a host, with the changes and helpers that they need in this network. */
   adapt(host: string, commands: readonly ProcessCommand[]): readonly ProcessCommand[];
   /** Whether others can reach a host on some TCP port. */
   isListening(host: string): Promise<boolean>;
-  /** Polled for a Node program that does not listen: whether it has waited for so long that it has started. */
+  /** Whether a Node program that isn't listening has been idle long enough to count as started. Called repeatedly. */
   hasSettled(host: Host): boolean;
   /** Whether a host has connected to another one since its processes started. */
   hasConnected(host: string): boolean;
@@ -44,7 +44,7 @@ export interface Network {
   reset?(host: string): Promise<void>;
 }
 
-/** The largest amount that any of the disturbances gives a host; 0 if none targets it. */
+/** The largest value of `field` among the disturbances that target a host, or 0 if none do. */
 export function amountFor(
   host: string,
   disturbances: readonly Disturbance[],

@@ -9,10 +9,10 @@ import { ThreadWatch } from './thread-watch.ts';
 const SILENCE_MILLIS = 20;
 const MIN_SETTLE_MILLIS = 50;
 const MAX_SETTLE_MILLIS = 5_000;
-/** The pause between two scans, as a share of the time waited so far. */
+/** The pause between scans, as a fraction of the time waited so far. */
 const PAUSE_SHARE = 0.1;
 
-/** Implements `Environment.settle`. This process has the proxies and the test's client, so its event loop counts too. */
+/** Implements `Environment.settle`. This process runs the proxies and the client, so it must be idle too. */
 export class Quiescence {
   readonly #cluster: Cluster;
   readonly #threads = new ThreadWatch();

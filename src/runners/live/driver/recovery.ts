@@ -28,7 +28,7 @@ export async function awaitRecovery(cluster: Cluster, journal: Journal): Promise
     }
   }
 
-  // The second check is for a server that listens for a while before it gives up.
+  // Check twice, since a server may listen for a while and then give up.
   const ending = (await awaitSurvivors()) ?? (await sleep(cluster.test.recoveryMillis).then(awaitSurvivors));
   if (ending !== undefined) return ending;
   for (const name of abandoned) {

@@ -8,7 +8,7 @@ import type { Journal } from './journal.ts';
 
 const REPEAT_MILLIS = 100;
 const STORE_DOWN_MILLIS = 120_000;
-/** The time for which both versions run, after a host is ready and before the next one stops. */
+/** How long both versions run side by side between one host becoming ready and the next one stopping. */
 const TURN_MILLIS = 1_000;
 
 /** The fault that is being injected. */
@@ -48,7 +48,7 @@ export async function deploy(injection: Injection, hosts: readonly Host[], downM
     if (upgrade !== undefined) journal.observe(host.name, 'upgrade', { to: upgrade });
     journal.observe('nemesis', 'stop-shutdown', value);
     await cluster.awaitHost(host).catch((error: unknown) => {
-      // Another fault may be the cause. If not, the check of the recovery reports the host.
+      // Another fault may be the cause. If not, the recovery check will report the host.
       if (!(error instanceof NotReadyError)) throw error;
     });
     if (host !== hosts.at(-1)) await sleep(TURN_MILLIS);

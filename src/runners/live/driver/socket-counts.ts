@@ -1,4 +1,4 @@
-// All clients of a live run share one process, so their use of sockets is told apart by the asynchronous context.
+// All clients in a live run share one process, so socket use is attributed to them by async context.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Socket } from 'node:net';
 import type { SocketCounts } from '../../../definition/nodes/node-implementation.ts';

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 const STATES: Readonly<Record<string, TcpSocket['state']>> = { '01': 'established', '0A': 'listening' };
 
 export interface Endpoint {
-  /** IPv4 or `::1`; for other IPv6, the last four bytes, which is right for wildcard and mapped addresses. */
+  /** IPv4 or `::1`. Other IPv6 addresses keep their last four bytes, which suits wildcard and mapped addresses. */
   readonly address: string;
   readonly port: number;
 }

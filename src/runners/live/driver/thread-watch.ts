@@ -13,7 +13,7 @@ type State = 'busy' | 'moved' | 'still';
 /** A thread's files in /proc. They stay open, since opening costs more than reading. */
 class Thread {
   readonly pid: number;
-  /** Its CPU time and its number of time slices at the last scan. */
+  /** The thread's CPU time and time slice count at the last scan. */
   counters = '';
   activeUntilScan = 0;
   isWrapper = false;
@@ -25,7 +25,7 @@ class Thread {
     this.#folder = `/proc/${pid}/task/${id}`;
   }
 
-  /** Undefined once the thread has ended. */
+  /** Returns undefined once the thread has exited. */
   read(name: 'stat' | 'schedstat' | 'children'): string | undefined {
     return unlessExited(() => {
       if (!this.#files.has(name)) this.#files.set(name, openSync(`${this.#folder}/${name}`, 'r'));
@@ -45,7 +45,7 @@ export class ThreadWatch {
   readonly #hasProc = this.#own.read('children') !== undefined && /[1-9]/.test(this.#own.read('schedstat') ?? '');
   #scans = 0;
 
-  /** Whether no work is known to be hidden from `scan`. */
+  /** Whether `scan` can see all the work, as far as we know. */
   get seesAll(): boolean {
     return this.#hasProc && ![...this.#threads.values()].some(({ isWrapper }) => isWrapper);
   }
@@ -57,13 +57,13 @@ export class ThreadWatch {
   }
 
   /**
-   * Returns `still` if all threads have slept since the last scan. One scan that finds them asleep proves nothing, since
-   * a thread may hand its work to another that was already looked at.
+   * Returns `still` if all threads have been asleep since the last scan. A single scan proves nothing, since a thread
+   * may hand its work to another thread that was already checked.
    */
   scan(): State {
     if (!this.#hasProc) return 'still';
     this.#scans++;
-    // Most threads hardly ever run, so they are read only when the active ones are still.
+    // Most threads rarely run, so check them only when the active threads are still.
     const state = this.#scanThreads(true);
     if (state !== 'still') return state;
     this.#addOffspring(this.#own);
@@ -85,7 +85,7 @@ export class ThreadWatch {
       if (counters === undefined) {
         thread.close();
         this.#threads.delete(id);
-        // Another thread inherits its children.
+        // Another thread inherits the exited thread's children.
         for (const pid of treeOf(thread.pid)) this.add(pid);
       } else {
         thread.counters = counters;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describeError, isClientBug } from '../../../definition/clients/client-errors.ts';
 
-/** Of the last operations, whose number is twice this. */
+/** The warm-up needs this many answers among the last `2 * MIN_ANSWERS` operations. */
 const MIN_ANSWERS = 20;
 const MIN_TIMEOUT_MILLIS = 15_000;
 const POLL_MILLIS = 10;
@@ -9,7 +9,7 @@ const POLL_MILLIS = 10;
 /** Watches the first operations of a run, so that faults begin only when the system works. */
 export class WarmUp {
   readonly #timeoutMillis: number;
-  /** The last error of each kind of operation that has been invoked, but has had no answer. */
+  /** The last error for each kind of operation that has been invoked but never answered. */
   readonly #unanswered = new Map<string, string>();
   readonly #answered = new Set<string>();
   /** The latest outcomes: an error, or undefined for an answer. */
@@ -40,7 +40,7 @@ export class WarmUp {
     if (!this.#answered.has(f)) this.#unanswered.set(f, text);
   }
 
-  /** Waits until the system works, or the time is up. Returns what does not work. */
+  /** Waits until the system works or the time is up, and returns any remaining problems. */
   async problems(): Promise<readonly string[]> {
     const deadline = performance.now() + this.#timeoutMillis;
     const errors = (): readonly string[] => this.#recent.filter((error) => error !== undefined);

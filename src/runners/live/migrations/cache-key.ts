@@ -10,11 +10,11 @@ import { findProgram } from '../../../support/machine.ts';
 import { fingerprintOf } from '../../traced-cache.ts';
 import { trustFor } from '../aliases.ts';
 
-/** Variables that differ between shells or runs, and configure no application. */
+/** Variables that differ between shells or runs, but don't configure the application. */
 const INCIDENTAL =
   /^(?:_|OLDPWD|PWD|SHLVL|WINDOWID|COLUMNS|LINES|npm_lifecycle_\w+|(?:CAPCHECK|TERM|TMUX|SSH|VSCODE|VITEST|XDG_SESSION)(?:_\w+)?)$/;
 
-/** A role's migrations or a store's server, with names in place of the addresses and ports that each run chooses anew. */
+/** A role's migration or server commands, with stable names instead of the addresses and ports chosen per run. */
 export function stableCommandsOf(test: Test, role: string, context: StartContext): readonly ProcessCommand[] {
   const live = test.nodes[role]!.live!;
   const stable = (host: LiveHost): LiveHost => ({ ...host, ...OWN_PORTS, address: host.name, bind: host.name });
@@ -27,7 +27,7 @@ export function stableCommandsOf(test: Test, role: string, context: StartContext
   return live.migrations?.(named) ?? live.processes(named);
 }
 
-/** All that a migrating role or a store contributes to the migrated data, except for the files that the migrations read. */
+/** Everything about a migrating role or store that affects the migrated data, except the files that migrations read. */
 export function keyOf(test: Test, role: string, context: StartContext): string {
   const commands = stableCommandsOf(test, role, context);
   const { keptData } = test.nodes[role]!.live!;

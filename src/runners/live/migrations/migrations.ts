@@ -28,7 +28,7 @@ import type { Network } from '../driver/network.ts';
 import { describeFiles, keyOf, stableCommandsOf } from './cache-key.ts';
 import { Trace } from './trace.ts';
 
-/** Fixtures may expire. A simulated run begins this long after its migrations, so a test must tolerate this age anyway. */
+/** Fixtures may expire, but tests must tolerate this age anyway: simulated runs start this long after migrating. */
 const MAX_AGE_MILLIS = 3_600_000;
 /** The ports and the loopback addresses that a run with proxies chooses. */
 const CHOSEN_ADDRESS = /\b(?:\d{5}|127\.(?!0\.)\d+\.\d+\.\d+)\b/g;
@@ -86,7 +86,7 @@ export class Migrations {
       const known = entry.read();
       const millis = Date.now();
       const isRecent = known !== undefined && Math.abs(millis - known.millis) < MAX_AGE_MILLIS;
-      // If the last result could not be cached, other runs would probably wait for this one in vain.
+      // Unlock early. If the last result could not be cached, other runs would probably gain nothing by waiting.
       if (isRecent) entry.unlock();
       if (isRecent && known.data !== undefined) return await this.#restore(known.data);
       await this.#run(traces);
@@ -96,7 +96,7 @@ export class Migrations {
     }
   }
 
-  /** Returns the reason if there can be no cache. */
+  /** Opens the migration cache, or returns the reason why caching is impossible. */
   #openCache(): { entry: TracedEntry<Migrated>; traces: ReadonlyMap<Host, Trace> } | string {
     const { test, disks, proxies } = this.#cluster;
     if (process.env['CAPCHECK_LIVE_CACHE'] === 'off') return 'CAPCHECK_LIVE_CACHE is off';
@@ -139,11 +139,11 @@ export class Migrations {
       }
   }
 
-  /** Saves the result at once, so that it survives a later node's failure to start. */
+  /** Saves the result immediately, so that it is kept even if a later node fails to start. */
   async #save(entry: TracedEntry<Migrated>, traces: ReadonlyMap<Host, Trace>, millis: number): Promise<void> {
     const { test, disks, network } = this.#cluster;
     const trusted = Object.values(trustFor(test));
-    // The data of another host is not in the key, so it counts as an input, which no later run can match.
+    // Another host's data is not part of the key, so it counts as an input, and no later run can match it.
     const inputs = [...traces].map(([host, trace]) =>
       trace.inputs(
         (path) =>
@@ -200,7 +200,7 @@ export class Migrations {
     return allHosts(test).flatMap((name) => (name === host.name ? [] : disks.dataOf(name)));
   }
 
-  /** The texts in a host's commands that will be different in the next run. */
+  /** The strings in a host's commands that will be different in the next run. */
   #valuesOfRun(host: Host): readonly string[] {
     const { test, disks, proxies } = this.#cluster;
     if (!proxies) return [];
@@ -224,7 +224,7 @@ export class Migrations {
       });
   }
 
-  /** Gives `use` a host's data folder and the entries to keep. A store restarts both for saving and restoring, so both runs begin alike. */
+  /** Passes a host's data folder and entries to `use`. Stores restart on save and restore, so runs start alike. */
   async #whileStopped(host: Host, use: (folder: string, names: readonly string[]) => unknown): Promise<void> {
     const { test } = this.#cluster;
     const { keptData } = test.nodes[host.role]!.live!;

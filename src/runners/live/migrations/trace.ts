@@ -5,7 +5,7 @@ import { compileCached } from '../../../support/compile-c.ts';
 import { fingerprintOf, type Input, listingOf, statusOf, TICK_MILLIS, VOLATILE } from '../../traced-cache.ts';
 import type { Endpoint } from '../driver/sockets.ts';
 
-/** Compiled code and npm's logs, which change without an effect on the data. Each runtime checks such code against its source. */
+/** Compile caches and npm logs, which don't affect the data. Runtimes validate cached code against its source. */
 const DISPOSABLE = /\/(?:__pycache__|cache\/bootsnap|node-compile-cache|\.npm\/_logs)(?:\/|$)/;
 /** Each run with namespaces has new copies of these files. */
 const NAME_FILES = /^\/etc\/(?:hosts|resolv\.conf)$/;
@@ -16,11 +16,14 @@ const DNS_PORT = 53;
 
 /** The files and connections that the migrations of one host use. `trace.c` describes the records. */
 export class Trace {
-  /** Prefix of the command line for a traced program. */
+  /** The command prefix that runs a program under the tracer. */
   readonly prefix: readonly [program: string, records: string, sent: string];
   readonly #startMillis = Date.now() - TICK_MILLIS;
 
-  /** @param path the start of the paths of its files @throws Error if this machine cannot trace programs */
+  /**
+   * @param path the path prefix for the trace's files
+   * @throws Error if this machine cannot trace programs
+   */
   constructor(path: string) {
     if (process.platform !== 'linux') throw new Error('that requires Linux');
     this.prefix = [`${path}.tracer`, `${path}.records`, `${path}.sent`];
@@ -48,28 +51,28 @@ export class Trace {
     return statSync(this.prefix[2]).size > MAX_SENT_BYTES ? undefined : readFileSync(this.prefix[2], 'latin1');
   }
 
-  /** Without name lookups, which also connect to port 0 to sort their results. */
+  /** Outgoing connections, excluding name lookups (which also connect to port 0 to sort their results). */
   get connections(): readonly Endpoint[] {
     return this.#records('c')
       .map((text) => ({ port: Number.parseInt(text, 10), address: text.replace(/^\d+ (?:::ffff:)?/, '') }))
       .filter(({ port }) => port !== 0 && port !== DNS_PORT);
   }
 
-  /** The Unix sockets of servers that still run, such as Docker's. What those servers read is unknown. */
+  /** The Unix sockets of servers that are still running, such as Docker. We can't know what those servers read. */
   get unixSockets(): readonly string[] {
     return this.#records('u').filter((path) => existsSync(path) && !SYSTEM_SOCKET.test(path));
   }
 
-  /** Without logs. */
+  /** The files that were written, excluding logs. */
   get written(): readonly string[] {
     return this.#paths('w').filter((path) => !path.endsWith('.log'));
   }
 
   /**
-   * The current state of all paths that were used outside the folder of the run. That includes the written ones, so a
-   * cached result is used only while they are as the migrations left them.
+   * The current state of every path used outside the run's folder. This includes written paths, so a cached result is
+   * reused only while they are still as the migrations left them.
    *
-   * @returns undefined if another process has changed a path meanwhile, so that either version may have been read
+   * @returns undefined if another process changed a path in the meantime, so either version may have been read
    */
   inputs(isOfRun: (path: string) => boolean): readonly Input[] | undefined {
     const listed = new Set(this.#paths('l'));
@@ -96,7 +99,7 @@ export class Trace {
     return inputs.some(hasChanged) ? undefined : inputs;
   }
 
-  /** Moving a folder changes its ctime alone, whereas a change among its entries also sets its mtime. */
+  /** Moving a folder changes only its ctime, whereas changing its entries also updates its mtime. */
   #isNewEntry(path: string): boolean {
     const status = statusOf(path);
     if (status === undefined) return false;
@@ -104,7 +107,7 @@ export class Trace {
     return (isInPlace ? status.birthtimeMs : status.ctimeMs) >= this.#startMillis;
   }
 
-  /** `..` stays in a path, since it may follow a link. */
+  /** Does not normalize `..`, since it may come after a symbolic link. */
   #paths(kinds: string): readonly string[] {
     return this.#records(kinds)
       .map((path) => path.replaceAll(/\/\.?(?=\/|$)/g, ''))

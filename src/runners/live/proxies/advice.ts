@@ -15,7 +15,7 @@ const PORT_IN_USE = /already in use|connection in use|EADDRINUSE/i;
 const UNRESOLVED =
   /could not translate host|(failed to|could not) resolve|name or service not known|failure in name resolution|nodename nor servname|no address associated|no such host|unknown ?(mysql )?(server )?host|getaddrinfo(?! ENOTFOUND)|lookup \S+ on /i;
 
-/** The advice for a line of output that shows an address which was not translated. */
+/** Returns advice if a line of output suggests that an address was not translated. */
 export function adviceFor(line: string): string | undefined {
   if (PORT_IN_USE.test(line)) return PORT_ADVICE;
   return UNRESOLVED.test(line) ? ADDRESS_ADVICE : undefined;

@@ -1,24 +1,24 @@
-// The driver and the preload talk through two files for each host, since `connect` and `listen` cannot wait for an answer.
+// The driver and preload communicate through two files per host, since `connect` and `listen` can't await a reply.
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import type { Routing } from './redirect.ts';
 
 /** The variable with the path of a host's files, without their extensions. */
 export const HOST_FILES = 'CAPCHECK_HOST_FILES';
 
-/** From the driver to the Node processes of a host. */
+/** Sent from the driver to a host's Node processes. */
 export interface RouteTable extends Pick<Routing, 'folder' | 'addresses'> {
   readonly address: string;
   /** Whether the driver may ask for the sources of writes. */
   readonly hasCalls: boolean;
   /** Real ports by `ADDRESS:PORT` of a host. */
   readonly routes: Readonly<Record<string, number>>;
-  /** The real ports that its command lines may name. They need no further translation. */
+  /** Real ports that may appear in the host's command lines. They must not be translated again. */
   readonly realPorts: readonly number[];
   /** Variables that keep other programs away from foreign servers, but would mislead Node's libraries. */
   readonly guards: Readonly<Record<string, string>>;
 }
 
-/** From a Node process to the driver. */
+/** Sent from a Node process to the driver. */
 export type Notice =
   | { readonly type: 'listening'; readonly port: number; readonly realPort: number }
   | { readonly type: 'idle' }
@@ -56,7 +56,7 @@ export class HostFiles {
       .filter(({ type, pid }) => type === 'unresolved' || type === 'foreign' || isRunning(pid));
   }
 
-  /** The real port of each port on which a Node process of the host listens. */
+  /** Maps each port that the host's Node processes listen on to its real port. */
   readPorts(): ReadonlyMap<number, number> {
     return new Map(this.readNotices().flatMap((one) => (one.type === 'listening' ? [[one.port, one.realPort]] : [])));
   }

@@ -9,16 +9,16 @@ import { connectDirectly } from './redirect.ts';
 import type { OwnedSocket } from './socket-table.ts';
 
 /**
- * Where the ports of one host really are. A port leads somewhere only if the server there is known to be the host's, so
- * that no traffic reaches another process that happens to have the same port.
+ * Maps a host's ports to real endpoints. A port is routed only if the server behind it is known to belong to the host,
+ * so that traffic never reaches an unrelated process on the same port.
  */
 export class HostPorts {
   readonly #host: Host;
   readonly #bind: string;
   readonly #files: HostFiles;
-  /** The real ports that its programs were told to use. */
+  /** The real ports assigned to the host's programs. */
   readonly #assigned = new Map<number, number>();
-  /** The addresses of its listening sockets by real port, and the processes that it had when they were seen. */
+  /** The host's listening addresses by real port, and its processes at the time of that scan. */
   #seen = { addresses: new Map<number, string>(), groups: '' };
 
   /** @throws ServiceError if one of the fixed ports is in use */
@@ -36,19 +36,23 @@ export class HostPorts {
     return [...this.#assigned.values()];
   }
 
-  /** The ports on which it listens or is expected to. */
+  /** The ports that the host listens on, or is expected to. */
   get known(): readonly number[] {
     const fixed = [...this.#seen.addresses.keys()].filter((port) => !this.realPorts.includes(port));
     return [...new Set([...this.#files.readPorts().keys(), ...this.#assigned.keys(), ...fixed])];
   }
 
-  /** The real port on which a program must listen in place of this one. */
+  /** Returns the real port that a program must listen on instead of `port`. */
   assign(port: number): number {
     if (!this.#assigned.has(port)) this.#assigned.set(port, reservePort());
     return this.#assigned.get(port)!;
   }
 
-  /** Takes note of the machine's listening sockets. @throws ServiceError if another process shares one of its ports */
+  /**
+   * Updates the mapping from the machine's listening sockets.
+   *
+   * @throws ServiceError if another process shares one of the host's ports
+   */
   update(listeners: readonly OwnedSocket[]): void {
     const isOwn = ({ host, address }: OwnedSocket): boolean =>
       host === this.#host.name || (address === this.#bind && address !== LOOPBACK);
@@ -67,13 +71,13 @@ export class HostPorts {
     const redirected = this.#files.readPorts().get(port);
     if (redirected !== undefined) return { address: LOOPBACK, port: redirected };
     const { addresses, groups } = this.#seen;
-    // Since the last look, the server may have exited, and another process may have taken its port.
+    // Since the last scan, the server may have exited and another process may have taken its port.
     if (addresses.has(port) && groups === this.#host.groups.join()) return { address: addresses.get(port)!, port };
     const real = this.#assigned.get(port);
     return real === undefined ? undefined : { address: addresses.get(real) ?? LOOPBACK, port: real };
   }
 
-  /** Whether one of its known ports accepts a connection. */
+  /** Whether any of the host's known ports accepts a connection. */
   async accepts(): Promise<boolean> {
     for (const { address, port } of this.known.flatMap((known) => this.endpointOf(known) ?? [])) {
       const probe = connectDirectly(address, port);

@@ -10,8 +10,8 @@ export function needsOwnAddress({ isStore, live }: NodeImplementation): boolean 
 }
 
 /**
- * The addresses of all hosts. A host that binds to 127.0.0.1 has an `address` that is only a name. Tests of atomicity use
- * further addresses only if they must, so that they work alike on all machines.
+ * Assigns addresses to all hosts. If a host binds to 127.0.0.1, its `address` is only a label. Atomicity tests use
+ * other loopback addresses only when they must, so that they behave the same on every machine.
  */
 export function layOut(test: ServiceTest): ReadonlyMap<string, Pick<LiveHost, 'address' | 'bind'>> {
   // The process id gives concurrent runs different subnets.

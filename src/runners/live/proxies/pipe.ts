@@ -33,13 +33,13 @@ interface End {
 
 type Direction = 'request' | 'reply';
 
-/** A proxied connection. Without disturbances, bytes pass in the event of their arrival. During a cut, they are held back as in TCP. */
+/** A proxied connection. Bytes normally pass through synchronously. While the link is cut, they queue up as in TCP. */
 export class Pipe {
   readonly #options: PipeOptions;
   readonly #client: End;
   readonly #server: End;
   readonly #calls: CallConnection | undefined;
-  /** The bytes that wait for a disturbance. Null is the end of the stream. */
+  /** Bytes held back by a disturbance. Null marks the end of the stream. */
   readonly #queues: Record<Direction, (Buffer | null)[]> = { request: [], reply: [] };
   readonly #socket: Socket;
   #requestBytes = 0;
@@ -155,7 +155,7 @@ export class Pipe {
 
   #breakOff(reply: Buffer): void {
     this.#deliver('reply', reply.subarray(0, 1 + Math.floor(Math.random() * (reply.length - 1))));
-    // A reset could make the client discard the first part, so its side is closed.
+    // Close the client's side gracefully, since a reset could make it discard the partial reply.
     this.#deliver('reply', null);
     this.#close();
   }

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 
 export const LOOPBACK = '127.0.0.1';
 export const WILDCARD = '0.0.0.0';
-/** From here on, Linux and macOS choose ports for sockets that ask for none. */
+/** Linux and macOS assign ephemeral ports at or above this number. */
 export const FIRST_EPHEMERAL = 32_768;
 const FIRST_RESERVED = 12_000;
 const MAX_ATTEMPTS = 1_000;
@@ -34,8 +34,8 @@ export function isFree(port: number): boolean {
 }
 
 /**
- * A port that stays free for a server, however long that takes to start or restart: the kernel never chooses it, and other
- * runs skip it while this process listens on the next one.
+ * Reserves a port for a server, however long it takes to start or restart. The kernel never assigns the port, and other
+ * runs skip it as long as this process listens on the next port up.
  */
 export function reservePort(): number {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {

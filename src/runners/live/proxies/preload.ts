@@ -8,7 +8,7 @@ import { redirectConnections } from './redirect.ts';
 import { reportSources } from './write-sources.ts';
 
 const TICK_MILLIS = 100;
-/** A program that has mostly waited for this many ticks has started. */
+/** A program counts as started once it has been mostly idle for this many ticks. */
 const IDLE_TICKS = 15;
 
 type Listen = (this: Server, address: string | null, port: number, family: number, ...rest: unknown[]) => void;

@@ -30,7 +30,7 @@ import { openWebProxy } from './web-proxy.ts';
 import { WriteSources } from './write-sources.ts';
 
 const WATCH_MILLIS = 200;
-/** Listing the machine's sockets takes at most one part in this many of the time, unless something waits for it. */
+/** Background socket scans may take at most 1/`SCAN_SHARE` of the time, unless something is waiting for them. */
 const SCAN_SHARE = 50;
 const HTTP = 80;
 const HTTPS = 443;
@@ -42,7 +42,7 @@ interface Options {
   readonly calls: CallLayer | undefined;
   /** See `Gateways.ports`. */
   readonly gatewayPorts: Readonly<Record<string, number>>;
-  /** Called for each address outside the test from which a host is kept. */
+  /** Called whenever a host is prevented from reaching an address outside the test. */
   readonly onForeign: (host: string, address: string) => void;
   /** Called for each name that a Node process fails to resolve. */
   readonly onUnknown: (name: string) => void;
@@ -61,9 +61,9 @@ interface Member extends Pick<LiveHost, 'name' | 'address' | 'bind'> {
 }
 
 /**
- * The network without namespaces. Each port of a host is a free port of this machine, and each caller reaches it through
- * a proxy of its own, which tells who is calling. Node processes are redirected to those; other programs get them in
- * their command lines. A host with a loopback address of its own also has proxies on that, under its usual ports.
+ * The network used without namespaces. Each host port maps to a free local port, and each caller reaches it through its
+ * own proxy, which identifies the caller. Node processes are redirected to the proxies, and other programs get the
+ * proxy ports in their command lines. A host with its own loopback address also has proxies there, on its usual ports.
  */
 export class ProxyNetwork implements Network {
   readonly #options: Options;
@@ -156,7 +156,7 @@ export class ProxyNetwork implements Network {
 
   async isListening(host: string): Promise<boolean> {
     const { node, ports } = this.#member(host);
-    // A Node program reports its ports. Those of other programs are found by a scan.
+    // Node programs report their ports. For other programs, we have to scan.
     const isSilent = node.live?.mayNotListen !== true;
     const accepts = (await ports.accepts()) || (isSilent && (await this.#scan().then(() => ports.accepts())));
     this.#publish();
@@ -249,7 +249,7 @@ export class ProxyNetwork implements Network {
     });
   }
 
-  /** Servers may open further ports at any time. */
+  /** Keeps scanning, since servers may open more ports at any time. */
   async #watch(): Promise<never> {
     for (let nextScan = 0; ; await sleep(WATCH_MILLIS)) {
       this.#publish();
@@ -275,7 +275,7 @@ export class ProxyNetwork implements Network {
       .finally(() => (this.#scanning = undefined)));
   }
 
-  /** The last defence, for an address that is in the code or in a file of a program other than Node. */
+  /** The last line of defence, for a store address that is hard-coded in a non-Node program or its files. */
   #refuseForeignStore({ host, state, peer: { address, port } }: OwnedSocket): void {
     if (host === undefined || state !== 'established' || ![...STORE_PORTS.values()].includes(port)) return;
     const { node, ports } = this.#member(host);

@@ -10,13 +10,13 @@ const STORE_SOCKET = /\.s\.PGSQL\.\d+$|(mysql|mariadb|redis|valkey|mongodb)[^/]*
 
 /** The run as one process sees it. All real ports are on 127.0.0.1. */
 export interface Routing {
-  /** The folder of the run, which has the Unix sockets of its stores. */
+  /** The run's folder, which contains its stores' Unix sockets. */
   readonly folder: string;
   /** The address of each host name and alias. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** The real port that leads to a port of a host; undefined if nothing listens there. */
+  /** Returns the real port for a host's port, or undefined if nothing listens there. */
   remotePort(address: string, port: number): number | undefined;
-  /** The same for a port of `localhost`. */
+  /** Like `remotePort`, for a port on `localhost`. */
   localPort(port: number): number | undefined;
   onUnknown(name: string): void;
   /** Called for each connection that is refused since it would leave the test. */
@@ -116,7 +116,7 @@ function refused(destination: string): object {
   return failure('connect', 'ECONNREFUSED', destination);
 }
 
-/** Options with which a socket fails as it does for any other error of connecting. */
+/** Returns options that make a socket fail in the same way as for a real connection error. */
 function failure(syscall: string, code: string, subject: string): object {
   const error = Object.assign(new Error(`${syscall} ${code} ${subject}`), { syscall, code });
   const lookup: LookupFunction = (_name, _options, done) => void setImmediate(() => done(error, ''));

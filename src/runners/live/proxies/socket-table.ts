@@ -1,4 +1,4 @@
-// Which host owns which TCP socket of the machine. Only programs whose addresses cannot be translated depend on it.
+// Finds which host owns each TCP socket. Needed only for programs whose addresses cannot be translated.
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readlinkSync } from 'node:fs';
 import { findProgram } from '../../../support/machine.ts';
@@ -10,7 +10,7 @@ import { canListen, WILDCARD } from './ports.ts';
 type Owner = Pick<Host, 'name' | 'pids' | 'groups'>;
 
 export interface OwnedSocket extends Omit<TcpSocket, 'inode'> {
-  /** Undefined if it belongs to no host. */
+  /** Undefined if no host owns the socket. */
   readonly host: string | undefined;
 }
 
@@ -21,7 +21,7 @@ export function hasLoopbackAddresses(): boolean {
   return hasProc() && canListen('127.64.0.1', 0);
 }
 
-/** Empty on a machine with neither /proc nor `lsof`. */
+/** Lists the machine's TCP sockets. Returns nothing if neither /proc nor `lsof` is available. */
 export async function listSockets(hosts: readonly Owner[]): Promise<readonly OwnedSocket[]> {
   return hasProc() ? socketsFromProc(hosts) : socketsFromLsof(hosts);
 }

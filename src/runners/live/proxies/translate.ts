@@ -5,15 +5,15 @@ import { LOOPBACK } from './ports.ts';
 
 /** The run as one process sees it. */
 export interface AddressBook {
-  /** The name of its own host. */
+  /** The name of the process's own host. */
   readonly self: string;
-  /** Undefined unless the name is that of another host. `port` is set for a store. */
+  /** Looks up another host by name, or returns undefined. `port` is set for a store. */
   find(name: string): { readonly port: number | undefined } | undefined;
-  /** The real port that leads to a port of another host. */
+  /** Returns the real port for another host's port. */
   remotePort(name: string, port: number): number;
-  /** The real port for one of its own. A port that is real already stays as it is. */
+  /** Returns the real port for one of this host's ports. Real ports are returned unchanged. */
   localPort(port: number): number;
-  /** Called for the URL of a store that is no host of the test. */
+  /** Called for a store URL that points outside the test. */
   onForeign?(address: string): void;
 }
 
@@ -21,7 +21,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 const DEFAULT_PORTS = new Map([...STORE_PORTS, ['http', 80], ['ws', 80], ['https', 443], ['wss', 443], ['amqp', 5672]]);
 const LOCAL = /^(|\*|\+|0|0\.0\.0\.0|localhost|127\.0\.0\.1|::1?|\[::1?\])$/i;
-/** Stands between arguments, so that they are read like the words of a shell command. */
+/** Joins arguments, so that they can be parsed like the words of a shell command. */
 const GAP = '\u{e000}';
 
 const NAME = String.raw`(?:[\w.-]+|\[::1?\]|[*+])`;
@@ -43,7 +43,7 @@ const SETTING = new RegExp(
 /** Django's `runserver 8000`, and the `nc -z db 5432` of start scripts. */
 const WORD_AND_PORT = new RegExp(String.raw`(?<=${SPACE})([\w.-]+)(${SPACE}+)(\d{2,5})${END}`, 'gu');
 const BETWEEN_COMMANDS = /(&&|\||\n|[;&]\s(?![\w ]+=))/;
-/** The prefixes of `port` that mean the program's own. */
+/** Prefixes of `port` settings that refer to the program's own port. */
 const OWN_PORT = /^(d?server|app|web|api|listen|bind|flaskrun|uvicorn|puma|rails|\w*(http|httpserver))?$/;
 
 interface Setting {
@@ -139,9 +139,9 @@ function translateCommand(text: string, book: AddressBook): string {
 }
 
 /**
- * Translates, in place, the hosts and ports whose keys have the same prefix.
+ * Translates host and port settings in place, pairing them by key prefix.
  *
- * @param hasStandardPort matches the keys of hosts for which every program knows the key of the port
+ * @param hasStandardPort matches host keys that have a universally understood port key
  */
 function translateSettings(settings: readonly Setting[], book: AddressBook, hasStandardPort: RegExp): void {
   const prefixOf = ({ key }: Setting, suffix: RegExp): string | undefined =>
@@ -167,7 +167,7 @@ function translateSettings(settings: readonly Setting[], book: AddressBook, hasS
   }
 }
 
-/** The `--port` of a server does not belong to the `host=` of its connection string. */
+/** A server's `--port` flag must not be paired with the `host=` in its connection string. */
 function areAlike(a: Setting, b: Setting): boolean {
   return a.key.startsWith('-') === b.key.startsWith('-');
 }

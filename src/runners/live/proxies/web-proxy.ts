@@ -6,10 +6,10 @@ import { listenAnywhere, LOOPBACK } from './ports.ts';
 import { connectDirectly } from './redirect.ts';
 
 /**
- * Opens an HTTP proxy for one host. An SDK has the name of its service in its code, and would reach the real one in place
- * of the fake. Returns the variables that make most HTTP clients use the proxy.
+ * Opens an HTTP proxy for one host. SDKs hard-code their service's host name, and would otherwise reach the real
+ * service instead of the fake. Returns the variables that make most HTTP clients use the proxy.
  *
- * @param route returns the real port that leads to a port of a host; undefined for an unknown name
+ * @param route returns the real port for a host's port, or undefined for an unknown name
  */
 export function openWebProxy(
   route: (name: string, port: number) => number | undefined,

@@ -1,5 +1,5 @@
-// Tells the driver which line of a Node service has written which bytes. The processes append that to a file before each
-// write, so the driver finds it there when the bytes arrive. It is slow, so they do it only while the file exists.
+// Tells the driver which source line of a Node service wrote which bytes. Processes append this to a file before each
+// write, so it is there when the bytes arrive. This is slow, so they only do it while the file exists.
 import { createHook } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import { chmodSync, closeSync, constants, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { SourceTracker } from '../../../support/source-tracker.ts';
 
 const FILE = 'sources.jsonl';
-/** A socket outlives the line that has opened it, so it passes on no source. */
+/** Sockets are left out: they outlive the line that opened them, so they must not pass on its source location. */
 const CONTINUATIONS = new Set(['PROMISE', 'TickObject', 'Microtask', 'Immediate', 'Timeout']);
 
 /** The ports of a connection, and the position of a write in its stream. */

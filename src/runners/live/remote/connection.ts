@@ -14,10 +14,10 @@ export function quote(...words: readonly (string | number)[]): string {
 }
 
 /**
- * A call of one function of agent.sh on a remote machine.
+ * Calls one agent.sh function on a remote machine.
  *
- * `ssh` joins its arguments and passes them to a shell, whereas `docker exec` and `kubectl exec` keep them apart. No
- * quoting suits both, so the only argument is `sh`, and everything else travels on standard input.
+ * `ssh` joins its arguments and passes them to a shell, whereas `docker exec` and `kubectl exec` keep them separate. No
+ * quoting works for both, so the only argument is `sh`, and everything else is sent on standard input.
  */
 export class Connection {
   /** The local process, such as `ssh`. */
@@ -44,7 +44,7 @@ export class Connection {
     child.stdin.write(`export ${variables}; set -- ${quote(...call)}; eval "$CAPCHECK_AGENT"; exit\n`);
   }
 
-  /** Why the connection has closed: the end of its error output, or else its exit status. */
+  /** Why the connection closed: the tail of its error output, or else its exit status. */
   get problem(): string {
     const { spawnfile, signalCode, exitCode } = this.child;
     return this.#errors.trim() || `${spawnfile} ended with ${signalCode ?? `exit code ${exitCode}`}`;

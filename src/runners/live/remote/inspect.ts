@@ -1,4 +1,4 @@
-// Asks remote machines what they lack, without changing them.
+// Checks remote machines for missing requirements, without changing them.
 import { spawnSync } from 'node:child_process';
 import { dirname, resolve } from 'node:path';
 import type { Requirement } from '../../../definition/nodes/live-role.ts';
@@ -23,10 +23,10 @@ const TOOLS = {
 };
 const END = 'capcheck-inspected';
 
-/** The variants of a test ask the same questions, and an unreachable machine takes long to answer. */
+/** Cached, since a test's variants run the same probes and an unreachable machine is slow to fail. */
 const answers = new Map<string, readonly string[]>();
 
-/** Everything that a host's machine lacks for a test, each with its remedy. */
+/** Lists the test's requirements that are missing on a host's machine, with how to fix each. */
 export function missingOnMachine(test: Test, host: string): readonly string[] {
   const machine = test.live.machines![host]!;
   const { requires = [], front, mayNotListen } = test.nodes[roleOf(test, host)]!.live!;
@@ -60,7 +60,7 @@ export function missingOnMachine(test: Test, host: string): readonly string[] {
   ]);
 }
 
-/** Everything that a machine lacks to delay packets. */
+/** Lists what a machine still needs before it can delay packets. */
 export function missingForDelay(machine: MachineSettings): readonly string[] {
   const device = `set -- $(ip -o address show to ${machine.address})`;
   return probe(machine, [

@@ -10,7 +10,7 @@ import { damageFolder, type DamageRequest, type FileDamage } from '../driver/fil
 import { quote } from './connection.ts';
 import type { RemoteMachine } from './remote-machine.ts';
 
-/** It exists on Linux and macOS, and unlike /tmp, it is on a real disk. */
+/** This folder exists on Linux and macOS and, unlike /tmp, is on a real disk. */
 const PARENT = '/var/tmp';
 const MAX_COPY_MEBIBYTES = 1_024;
 
@@ -40,7 +40,7 @@ export class RemoteDisks extends Disks {
   override async endPreparation(): Promise<void> {
     const moves = [...this.#machines].map(async ([host, machine]) => {
       this.#prepared.set(host, await pack(this.dataOf(host)));
-      // A hook that opens these files must fail, and not work on a copy that no server sees.
+      // Remove the local copy, so that a hook that opens these files fails instead of using data that no server sees.
       await rm(this.dataOf(host), { recursive: true });
       await this.wipe(host);
       if (this.#needsTestFolder(host)) await machine.control(mountScript('changes', this.#directory));
@@ -87,7 +87,7 @@ export class RemoteDisks extends Disks {
     const copy = join(this.root, '.copies', host);
     await rm(copy, { recursive: true, force: true });
     for (const folder of ['data', 'changes']) await mkdir(join(copy, folder), { recursive: true });
-    // The marker keeps the archive from being empty, which some versions of tar refuse.
+    // The marker keeps the archive from being empty, which some versions of tar reject.
     const archive = await this.#machines.get(host)!.run(`{ echo prepared; ${list}; } | tar -cf - -T -`);
     await execute(['tar', '-xmf', '-', '-C', copy], archive);
     return copy;
@@ -115,7 +115,7 @@ async function pack(folder: string, ...flags: readonly string[]): Promise<Buffer
   }
 }
 
-/** Shows a folder at another path, only within the session. Folders that are created on the way are removed at the end. */
+/** Bind-mounts a folder within the session only. Any folders created for the mount point are removed at the end. */
 function mountScript(source: string, target: string): string {
   const steps = [`mount --bind ${quote(source, target)}`];
   for (let path = target; path !== '/'; path = dirname(path))

@@ -8,9 +8,9 @@ import type { Helper, Launch, Machine, ServerProcess } from '../driver/machine.t
 import { Connection, quote } from './connection.ts';
 
 const POLL_MILLIS = 1_000;
-/** A process of its own sends the heartbeats, because a synchronous hook may block the driver for minutes. */
+/** A separate process sends the heartbeats, because a synchronous hook may block the driver for minutes. */
 const HEARTBEATS = 'while kill -0 $PPID && echo capcheck-heartbeat; do sleep 1; done';
-/** A connection can drop without a sign. After this much silence, the machine cleans up and the run fails. */
+/** A connection can drop without notice. After this much silence, the machine cleans up and the run fails. */
 const SILENCE_SECONDS = 15;
 const STATUS = /^capcheck-status (\d+)$/;
 
@@ -31,7 +31,7 @@ export class RemoteMachine implements Machine {
   /** The first process of the session, once it runs. */
   #sessionPid = 0;
   #serverCount = 0;
-  /** A signal waits for this, or it would miss a server whose connection is still opening. */
+  /** Signals wait for this, so that they don't miss a server whose connection is still opening. */
   #serversStarted: Promise<unknown> = Promise.resolve();
   #loss: Error | undefined;
 
@@ -86,7 +86,7 @@ export class RemoteMachine implements Machine {
     });
   }
 
-  /** Like `control`, but on a connection of its own, for a script that takes long or transfers files. */
+  /** Like `control`, but uses a separate connection. For scripts that are slow or transfer files. */
   async run(script: string, input: Buffer = Buffer.alloc(0)): Promise<Buffer> {
     const connection = this.#connect(['run'], `set -e; cd ${quote(this.#disk)}; ${script}`);
     await connection.ready.catch(({ message }: Error) => Promise.reject(this.#lose(message)));

@@ -17,19 +17,19 @@ const SETTLE_POLLS = 50;
 interface Socket {
   readonly protocol: string;
   readonly isListening: boolean;
-  /** Whether it belongs to a process of the run. */
+  /** Whether the socket belongs to one of the run's processes. */
   readonly isOurs: boolean;
   readonly local: Endpoint;
   readonly peer: Endpoint;
 }
 
-/** Our knowledge of one machine's network. */
+/** What we know about one machine's network. */
 interface Site {
   readonly machine: RemoteMachine;
   readonly device: string;
-  /** Its address, and any other address from which it reaches the other hosts. */
+  /** The machine's address, plus any other source addresses that it uses to reach other hosts. */
   readonly addresses: readonly string[];
-  /** The sockets that it had before the run. */
+  /** The sockets that existed before the run. */
   readonly foreign: readonly Socket[];
   /** All ports on which the run has listened, since a server that is down may restart during a fault. */
   readonly serverPorts: Set<number>;
@@ -49,7 +49,7 @@ export class RemoteNetwork implements Network {
   readonly #test: Test;
   readonly #machines: ReadonlyMap<string, RemoteMachine>;
   readonly #sites = new Map<string, Site>();
-  /** By the processes of a host. */
+  /** Keyed by the host's process ids. */
   readonly #polls = new Map<string, number>();
 
   constructor(test: Test, machines: ReadonlyMap<string, RemoteMachine>) {
@@ -120,7 +120,7 @@ export class RemoteNetwork implements Network {
     for (const peer of peers.filter((other) => other !== name)) {
       const outgoing = this.#match(site, peer, 's', 'd');
       input.push(...dropRules(this.#match(site, peer, 'd', 's'), [peer, name], disturbances));
-      // The controller's network is not ours to change, so the machine also does the clients' half of each fault.
+      // We must not change the controller's network, so the machine also applies the clients' half of each fault.
       if (peer === CLIENTS) output.push(...dropRules(outgoing, [name, peer], disturbances));
       const oneWay = Math.max(...[name, peer].map((end) => amountFor(end, disturbances, 'delayMicros')));
       const micros = peer === CLIENTS ? 2 * oneWay : oneWay;
@@ -184,7 +184,7 @@ async function socketsOn(machine: RemoteMachine): Promise<readonly Socket[]> {
   return Array.from(rows, ([, protocol = '', state, local = '', peer = '', owner = '']) => ({
     protocol,
     isListening: state !== 'ESTAB',
-    // Inside the session, `ss` can name only our own processes.
+    // Inside the session, `ss` shows process ids only for our own processes.
     isOurs: owner.includes('pid='),
     local: parseEndpoint(local),
     peer: parseEndpoint(peer),

@@ -6,9 +6,9 @@ import { COMPILER_CODE, type Transpiled, transpilationOf } from '../../../suppor
 const OWN_CODE = readFileSync(new URL(COMPILER_CODE), 'utf8');
 
 /**
- * Transpiles a file of the program that this process runs. The cache makes restarts as fast as those of a build.
+ * Transpiles one of the running program's files. Results are cached, so restarts are as fast as with prebuilt code.
  *
- * @throws SyntaxError with the file and the line; Error if the file belongs to a project with other settings
+ * @throws SyntaxError with the file and line, or Error if the file belongs to a project with different settings
  */
 export function transpile(file: string, source: string): Transpiled {
   const transpilation = transpilationOf(file, source);

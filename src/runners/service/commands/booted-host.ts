@@ -11,7 +11,7 @@ import { SocketBridge } from './socket-bridge.ts';
 
 /** Timers fire at the next tick, as on an older kernel. Runtimes sleep for microseconds in loops. */
 const TICK_MICROS = 1_000;
-/** A shell reports the death by a signal as this plus the signal's number. */
+/** Shells report death by signal as this value plus the signal number. */
 const SIGNALED = 128;
 /** The CPU time between two stops in a boot, roughly: Rails takes half of it, and Spring four times as much. */
 const STOP_WORK_MICROS = 200;

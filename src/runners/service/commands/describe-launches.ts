@@ -64,7 +64,7 @@ function versionOf(test: Test, path: string, launch: Launch): string {
   const describe = (onPath?: PathListener): string =>
     `${askVersion(test, path, launch, onPath) ?? ''} (${labelOfFile(path)})`.trim();
   if (interpreterOf(path) !== undefined) {
-    // The script of a version manager chooses by its variables and by other files.
+    // A version manager's script picks the version based on environment variables and other files.
     const variables = Object.entries(launch.env).filter(([name]) => /PATH|HOME|ROOT|VERSION/.test(name));
     return cachedByFiles(['version', path], [labelOfFile(path), launch.cwd, JSON.stringify(variables)], describe);
   }
@@ -75,7 +75,7 @@ function versionOf(test: Test, path: string, launch: Launch): string {
   return cached(entry, describe);
 }
 
-/** Asks in a simulated host, where a program that only has a known name can change nothing. */
+/** Runs `--version` in a simulated host, so that an unrelated program with a known name can do no harm. */
 function askVersion(
   test: Test,
   path: string,

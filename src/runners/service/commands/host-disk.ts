@@ -11,7 +11,7 @@ import { readDataFiles } from './data-files.ts';
 import { isBytecode } from './host-changes.ts';
 import { withAdvice } from './open-host.ts';
 
-/** Linux also writes back early when much is dirty. These bound our memory, and the descriptors of the supervisor. */
+/** Linux also writes back early when many pages are dirty. These limit our memory and the supervisor's descriptors. */
 const MAX_REPLACED_BYTES = 2 ** 29;
 const MAX_FILES = 3_000;
 /** The path of a file from O_TMPFILE, until it is linked. */

@@ -14,7 +14,7 @@ interface HostOptions extends SessionOptions {
   readonly diskMebibytes: number;
   /** Whether the home folder and those of /var are writable. */
   readonly hasStateFolders: boolean;
-  /** All that the host may run. */
+  /** Every command that the host may run. */
   readonly launches: readonly Launch[];
 }
 

@@ -71,7 +71,7 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
   });
 }
 
-/** The hooks begin as long before the runs as they may take, so that their timestamps lie in the past. */
+/** The hooks' clock starts one timeout before the runs, so that their timestamps are in the past. */
 function runToExit(session: Session, who: string, timeoutMicros: number): void {
   const state = { output: '', hasExited: false };
   const failure = (problem: string): Error =>

@@ -108,7 +108,7 @@ export class SupervisedHosts implements PreparedNode {
     isFirstStart = false;
   }
 
-  /** Gives a host that is down the disk that `prepare` left. */
+  /** Resets a stopped host's disk to its state after `prepare`. */
   #wipe(name: string): void {
     this.#sessions.get(name)?.session.close();
     this.#sessions.delete(name);

@@ -13,7 +13,7 @@ import { cachedByFiles } from '../../traced-cache.ts';
 import type { Deployment } from '../deployment.ts';
 import { EMPTY_STATE, type InitialState } from '../deployment.ts';
 
-/** No run has this seed, so none generates the ids that the migrations have stored. */
+/** No run uses this seed, so no run generates the same ids as the migrations. */
 const SEED = -1;
 
 export interface Migrated extends InitialState {

@@ -35,7 +35,7 @@ export class Mount {
     const { logs } = machine;
     if (logs === undefined || logs.files.length === 0) return;
     this.files.logPaths = logs.files.map((name) => `${HOME}/${name}`);
-    // A log is the file to which its name leads, through any link. It stays a log if it is renamed.
+    // A log is identified by the file that its name resolves to, so it stays a log after a rename.
     const names = new Map<Inode, string>();
     this.files.onChange = (written) => {
       if (written !== undefined && names.has(written.file)) logs.write(names.get(written.file)!, written.bytes);
@@ -63,7 +63,7 @@ export class Mount {
     return findInode(this.volume, path);
   }
 
-  /** Whether the host may have something else at an absolute path than the real machine. It reads no real file. */
+  /** Whether the host's view of an absolute path may differ from the real machine's. Reads no real files. */
   isChanged(path: string): boolean {
     if (!this.files.hasChanges) return false;
     for (let each = path; each !== dirname(each); each = dirname(each))
@@ -89,7 +89,7 @@ export class Mount {
     return (currentProcess() ?? this.#machine).wallClockMicros();
   }
 
-  /** As since Linux 6.13, times are coarse, but a change after a `stat` always gets a new one. */
+  /** Like Linux 6.13 and later, timestamps are coarse, but a change after a `stat` always gets a new one. */
   #stamp(): number {
     const tick = 1000 * Math.floor(this.#nowMicros() / 1000);
     if (this.#lastStamp < tick || this.#lastStamp >= tick + 1000) this.#lastStamp = tick;
