@@ -1,11 +1,11 @@
-/** The directory of results without `--out`. */
+/** The results folder if `--out` is not given. */
 export const DEFAULT_DIRECTORY = 'reports';
 
-/** The folder in it for runs that are saved when they happen. */
+/** The subfolder for runs that are saved as they happen. */
 export const RUNS_FOLDER = 'runs';
 
-/** The folder in it for the attempts of `replay` and `shrink`, which are not part of a report. */
+/** The subfolder for `replay` and `shrink` attempts, which are not part of a report. */
 export const ATTEMPTS_FOLDER = 'attempts';
 
-/** The folder in it for the pages of `replay`, which must not replace the shrunk cases of a report. */
+/** The subfolder for `replay` reports, so that they don't overwrite the main report's shrunk cases. */
 export const REPLAYS_FOLDER = 'replays';

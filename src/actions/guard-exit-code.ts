@@ -16,7 +16,7 @@ export async function guardExitCode(
     terminal.err(`capcheck: ${redactPasswords(error.stack ?? error.message, argv)}\n`);
     process.exit(EXIT_INTERNAL);
   });
-  // An early exit with the code of a verdict would pass for that verdict.
+  // An early exit with a verdict's exit code would be mistaken for that verdict.
   let isFinished = false;
   process.on('exit', (code) => {
     if (isFinished || code > exitCodeOf('unknown')) return;

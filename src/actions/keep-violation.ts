@@ -2,10 +2,10 @@ import type { VerdictKind } from '../checkers/core/verdict.ts';
 import type { Terminal } from '../report/terminal.ts';
 
 /**
- * Writes a page or another file about a result. After a violation, a failure is only printed, and gives null: the exit code
- * must still say that a bug was found.
+ * Writes a report or other result file. After a violation, a write error is only printed and null is returned, since
+ * the exit code must still say that a bug was found.
  *
- * @throws the error of `write` after any other verdict
+ * @throws the error from `write`, for any other verdict
  */
 export async function keepingViolation<T>(
   verdict: VerdictKind,

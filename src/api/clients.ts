@@ -1,4 +1,4 @@
-// The namespace `clients` of the entry `capcheck`.
+// The `clients` namespace of the `capcheck` entry point.
 export { lists } from '../stores/clients/lists.ts';
 export { registers } from '../stores/clients/registers.ts';
 export { etcdRegisters } from '../stores/etcd/client.ts';

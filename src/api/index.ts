@@ -1,5 +1,5 @@
-// The entry `capcheck`: stable, except where a docstring says `@experimental`. docs/reference/api.md lists it.
-// It loads no runner, no search and no system.
+// The `capcheck` entry point, documented in docs/reference/api.md. It is stable, except where a docstring says
+// `@experimental`. It doesn't load any runner, search or system.
 
 // Tests and their nodes
 export { runTest, type TestOptions, type TestResult } from '../actions/run/run-test.ts';

@@ -1,4 +1,4 @@
-// The namespace `workloads` of the entry `capcheck`.
+// The `workloads` namespace of the `capcheck` entry point.
 export { bank, causalReverse, g2, longFork } from '../workloads/catalogue/anomalies.ts';
 export { atomic } from '../workloads/catalogue/atomic.ts';
 export { workloadNamed as named } from '../workloads/catalogue/catalogue.ts';

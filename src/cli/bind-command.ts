@@ -29,7 +29,7 @@ export function describeCommand(command: Command, definition: CommandDefinition)
       byDefault === undefined ? '' : ` (default: ${byDefault === true ? 'on' : String(byDefault)}${exception})`;
     const prefix = EXPERIMENTAL_NAMES.includes(name) ? 'experimental: ' : '';
     const option = command.createOption(flags, prefix + help + suffix);
-    // Only the commands that take all flags of a test have enough for headings.
+    // Only commands that accept all the test flags have enough options to need headings.
     if (group !== undefined && options.includes('live')) option.helpGroup(group);
     if (isRepeated) option.argParser((value: string, before?: readonly string[]) => [...(before ?? []), value]);
     command.addOption(option.hideHelp(hidesMaelstrom && MAELSTROM_NAMES.includes(name)));

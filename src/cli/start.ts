@@ -3,8 +3,8 @@ import { processTerminal } from '../report/terminal.ts';
 import { entryFile } from '../support/package-files.ts';
 import { onSlowStep } from '../support/slow-steps.ts';
 
-// This applies to the modules that are loaded later, such as the models. For the shared chunk too, which takes longer than
-// a small check, run Node with --enable-source-maps.
+// This affects only modules loaded later, such as the models. To cover the shared chunk too, run Node with
+// --enable-source-maps. That is off by default because it takes longer than a small check.
 process.setSourceMapsEnabled(true);
 
 const argv = process.argv.slice(2);

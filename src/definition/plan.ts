@@ -98,7 +98,7 @@ export const DEFAULT_OPERATIONS = 200;
 /** Maximum number of operations per run. */
 export const MAX_OPERATIONS = 100_000;
 
-/** A request in which all but the system and the seed are optional. */
+/** A request in which only the system and the seed are required. */
 export type PartialRequest = Pick<PlanRequest, 'system' | 'seed'> & Partial<PlanRequest>;
 
 /** Applies the defaults: the correct system, 200 operations, and the preset `everything` unless other faults are given. */

@@ -36,8 +36,8 @@ export interface Call {
   /** The columns that an update or an upsert sets, without quotes. */
   readonly assigns?: readonly string[];
   /**
-   * Set if the reply does not show all that it has read, or if it takes several steps in the server: a write with a subquery
-   * or a join, several statements, a procedure, or a read into a variable.
+   * Set if the reply doesn't show everything that the call read, or if the server runs it in several steps. Examples: a
+   * write with a subquery or join, multiple statements, a procedure, or a read into a variable.
    */
   readonly isCompound?: true;
   /** Set for a write whose rows become visible one by one. */
@@ -55,8 +55,8 @@ export interface Call {
   /** Set if its transaction belongs to a session, and so may use another connection for each call. */
   readonly spansConnections?: true;
   /**
-   * Set if it is in a transaction that no call of its own begins or ends, so that it may lack `transaction`: the text
-   * `begin; …; commit`, and on PostgreSQL a text of several statements, or a batch before one Sync.
+   * Set if the call's transaction has no separate begin or commit call, so `transaction` may be missing. Examples: a
+   * single `begin; …; commit` string or, on PostgreSQL, a multi-statement string or a batch before one Sync.
    */
   readonly isBatched?: true;
   /** The file and line that sent it, if they are known. The path is relative to the test file. */

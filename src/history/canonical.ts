@@ -4,11 +4,12 @@ import { HistoryError } from './history-error.ts';
 export const NESTING_LIMIT = 500;
 
 /**
- * Text that is equal for two values exactly if they are equal: JSON with sorted object keys. Strings are quoted, so `1`
- * and `"1"` differ. Integers beyond 2^53 are exact if they are `bigint`; a small `bigint` equals its number.
+ * Serializes a value so that two values have the same text if and only if they are equal. The format is JSON with
+ * sorted keys, so `1` and `"1"` differ. Integers beyond 2^53 are exact if they are `bigint`, and a small `bigint`
+ * equals the same number.
  *
- * @throws HistoryError for a value nested deeper than `NESTING_LIMIT`, or one that is not data (a function, a symbol, or an
- *   instance of a class without `toJSON`)
+ * @throws HistoryError if a value is nested deeper than `NESTING_LIMIT`, or is not data (a function, a symbol, or a
+ *   class instance without `toJSON`)
  */
 export function canonicalText(value: unknown, depth = 0): string {
   if (typeof value === 'string') return JSON.stringify(value);
@@ -30,7 +31,7 @@ export function canonicalText(value: unknown, depth = 0): string {
   return `{${fields}}`;
 }
 
-/** Histories that a program builds may contain instances. Their fields do not show their content, which may be private. */
+/** Histories built in code may contain class instances. Their state may be private, so fields aren't enough. */
 function textOfInstance(value: object, depth: number): string {
   const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
   const inner = (item: unknown): string => canonicalText(item, depth + 1);

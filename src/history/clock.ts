@@ -20,21 +20,21 @@ const MIN_DATE = 1_325_376_000;
 const MAX_DATE = 2_208_988_800;
 
 /**
- * The longest typical gap between events, in seconds, at which a unit is plausible. At some uptimes, nanoseconds since
- * boot are as large as a date in another unit, but in that unit their gaps are a thousand times too long, or more.
+ * The largest typical gap between events, in seconds, for which a unit is plausible. Nanoseconds since boot can look
+ * like a date in another unit, but the gaps would then be at least a thousand times too long.
  */
 const MAX_GAP: Readonly<Record<TimeUnit, number>> = { ns: Infinity, us: 0.9, ms: 5, s: 60 };
 
 /** The same limit for fractional seconds, which could be confused with fractional milliseconds. */
 const MAX_FRACTIONAL_GAP = 0.9;
 
-/** Events that are typically fewer nanoseconds apart were probably counted in another unit. */
+/** If the typical gap between events is smaller than this, the unit is probably not nanoseconds. */
 const MIN_GAP_NANOS = 1_000;
 
-/** About 17 minutes. A first time beyond it does not count from the start of the run. */
+/** About 17 minutes. If the first timestamp is later, times are not relative to the start of the run. */
 const MAX_START_NANOS = 1e12;
 
-/** Whether a file that begins at this instant counts from the start of its run, so that its times need no offset. */
+/** Whether a file with this first timestamp counts from the start of its run, and so needs no offset. */
 export function isNearStart(first: unknown): boolean {
   return typeof first === 'number' && first >= 0 && first < MAX_START_NANOS;
 }

@@ -6,7 +6,7 @@ import type { Operation } from './operation.generated.ts';
 import { codeOfType, splitPair } from './operation.ts';
 import { doubled } from './value-column.ts';
 
-/** The narrowest array type that holds its numbers. */
+/** Each column uses the narrowest array type that fits its numbers. */
 type Integers = Int8Array | Int16Array | Int32Array | Float64Array;
 
 /**
@@ -32,7 +32,7 @@ export interface Columns {
   readonly index: Integers;
   /** Position of the counterpart (invocation or completion), or -1. */
   readonly pair: Int32Array;
-  /** By position, the labels of the error (see `errorLabels`) of each `fail` of a client that has one. */
+  /** The error labels (see `errorLabels`) of each client `fail` that has an error, by position. */
   readonly errors: ReadonlyMap<number, readonly string[]>;
   readonly clients: readonly number[];
   readonly observers: readonly string[];
@@ -115,7 +115,7 @@ export class ColumnsBuilder {
     this.#errors.set(this.#length - 1, this.#errorLabels.values[labels] as readonly string[]);
   }
 
-  /** `push` for callers that already have the numbers of `process`, `f`, `value` and `key` from the tables. */
+  /** Like `push`, for callers that already have the table ids of `process`, `f`, `value` and `key`. */
   pushRow(index: number, process: number, type: number, f: number, value: number, ownKey: number): void {
     const row = this.#length;
     const name = ownKey < 0 ? undefined : this.keys.values[ownKey];

@@ -31,8 +31,8 @@ const ACCESSES: readonly unknown[] = ['read', 'write', 'local'];
 const REQUIREMENTS: readonly unknown[] = ['quorum', 'quorum-to-write', 'any-server', 'dependency'];
 
 /**
- * Adds declarations to the header of a history, which is the field `declarations` of its first entry. Those that the
- * history already has take precedence, so that a recorded history keeps its verdict.
+ * Adds declarations to a history's header (the `declarations` field of its first entry). Existing declarations take
+ * precedence, so that a recorded history keeps its verdict.
  */
 export function withDeclarations(operations: readonly Operation[], declarations: Declarations): readonly Operation[] {
   const [first] = operations;

@@ -1,6 +1,6 @@
 // Any process records an effect by printing a line: `capcheck:effect NAME JSON`.
 
-/** Text before it is ignored: earlier output may lack its line break, and loggers add prefixes. */
+/** Text before the marker is ignored, since earlier output may lack a newline and loggers add prefixes. */
 export const EFFECT_MARK = 'capcheck:effect';
 
 const LINE = new RegExp(`${EFFECT_MARK} +(\\S+)(.*)$`, 's');

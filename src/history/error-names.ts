@@ -3,7 +3,7 @@ import { isPlainObject } from './canonical.ts';
 /** The fields of an error object that may identify it: `code`, `statusCode`, `ErrorType` … */
 const NAMING_FIELD = /(code|status|name|type|kind|reason|errors?|err|errno|message|msg|text)$/i;
 
-/** The texts of common clients that contain a code. Each group is a label. */
+/** Error messages from common clients that contain a code. Each capture group is a label. */
 const CODED_TEXTS: readonly RegExp[] = [
   // `404 Not Found`, `HTTP 412`, and `Error 412: …` of Google's clients.
   /^(?:HTTP |status |Error )?([45]\d\d)\b:?\s*([^:]*)/i,
@@ -20,12 +20,14 @@ const CODED_TEXTS: readonly RegExp[] = [
 const MAX_DEPTH = 4;
 
 /**
- * The labels by which the `error` of a completion can be selected, as they were recorded:
+ * The labels that can be used to match a completion's `error`, in their recorded spelling:
  *
- * - a number;
- * - a text, its part before a colon, and what follows a one-word prefix, as in `etcdserver: key not found`;
- * - those of the first item of a list, as in Jepsen's `[:key-does-not-exist "…"]`;
- * - those of the naming fields of an object and of the objects in it, as in `{ Error: { Code: 'NoSuchKey' } }`.
+ * - for a number, the number itself;
+ * - for a string, the whole string, the part before a colon, and the part after a one-word prefix, as in `etcdserver:
+ *   key not found`;
+ * - for a list, the first item's labels, as in Jepsen's `[:key-does-not-exist "…"]`;
+ * - for an object, the labels of its identifying fields, including nested ones, as in `{ Error: { Code: 'NoSuchKey' }
+ *   }`.
  */
 export function errorLabels(error: unknown, depth = 0): readonly string[] {
   if (typeof error === 'number' || typeof error === 'bigint') return [String(error)];

@@ -10,10 +10,10 @@ export function isEtcdOperation({ Input: input, Call: call }: Fields): boolean {
   return call !== undefined && isPlainObject(input) && typeof input['Type'] === 'string' && 'Txn' in input;
 }
 
-/** Requests that read and write no key. */
+/** Requests that neither read nor write keys. */
 const WITHOUT_KEYS: readonly unknown[] = ['leaseGrant', 'defragment', 'compact'];
 
-/** The state of a key: the revision of its last put, and its puts since it was created. 0 if it does not exist. */
+/** A key's last put revision, and its number of puts since creation. Both are 0 if the key doesn't exist. */
 interface KeyState {
   readonly revision: number;
   readonly version: number;
@@ -183,8 +183,8 @@ function versionKey(key: unknown): unknown {
 }
 
 /**
- * The response doesn't say which of several conditions failed, but its revision does. If all were true at that revision, all
- * are returned, and contradict the history.
+ * The response doesn't say which condition failed, so infer that from its revision. If all conditions were true at that
+ * revision, returns them all, which makes the history contradictory.
  */
 function failedAmong(
   { conditions, revision }: Comparison,
@@ -198,7 +198,7 @@ function failedAmong(
   return truths.every((truth) => truth === true) ? conditions : conditions.filter((_, i) => truths[i] === false);
 }
 
-/** The state of a key after its changes up to a revision; undefined if one got no response. */
+/** A key's state at a revision, or undefined if one of its changes got no response. */
 function stateAt(revision: number, changes: readonly Change[]): KeyState | undefined {
   if (Number.isNaN(revision) || changes.some((change) => Number.isNaN(change.revision))) return undefined;
   const earlier = changes.filter((change) => change.revision <= revision).sort((a, b) => a.revision - b.revision);

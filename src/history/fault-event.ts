@@ -4,13 +4,13 @@ import type { Operation } from './operation.generated.ts';
 export interface FaultEvent {
   readonly isStart: boolean;
   readonly kind: string;
-  /** Equal in the start and the stop of one fault. */
+  /** Shared by a fault's start and stop entries. */
   readonly key: string;
 }
 
 /**
- * Reads an entry of the nemesis; undefined if it neither begins nor ends a fault. One planned fault can crash several
- * servers or stall several messages, each for a different duration, so the key contains them.
+ * Parses a nemesis entry, or returns undefined if it neither starts nor stops a fault. The key includes the server or
+ * message, because one planned fault can affect several, each for a different duration.
  */
 export function faultEventOf({ f, value }: Operation): FaultEvent | undefined {
   const [, verb, kind] = /^(start|stop)-(.*)$/.exec(f) ?? [];

@@ -5,9 +5,9 @@ import type { Operation } from './operation.generated.ts';
 
 /** A recorded fault. Times are nanoseconds since the start of the run. */
 export interface FaultInterval {
-  /** From 1, in the order of the starts. */
+  /** One-based, in order of start time. */
   readonly number: number;
-  /** Id in the plan; undefined for a fault of another tool. */
+  /** The fault's id in the plan. Undefined if another tool recorded the fault. */
   readonly id: number | undefined;
   /** Such as `partition` or `crash`. */
   readonly kind: string;
@@ -31,7 +31,7 @@ export function faultIntervals({ operations }: History): readonly FaultInterval[
 interface OpenFault {
   readonly kind: string;
   readonly start: Operation;
-  /** Undefined for a fault of a plan, which only the stop with its id ends. */
+  /** Undefined for planned faults, whose stop entries are matched by id instead. */
   readonly name: FaultName | undefined;
   value: unknown;
   stop?: Operation;
@@ -39,10 +39,10 @@ interface OpenFault {
 }
 
 /**
- * Pairs each start with the next end of its kind of fault. A repeated start continues the fault: Jepsen writes each entry
- * twice, and only the second one has the result.
+ * Pairs each fault start with the next matching stop. A repeated start continues the same fault, because Jepsen writes
+ * each entry twice and only the second has the result.
  *
- * @param entries those of the nemesis
+ * @param entries the nemesis entries
  */
 export function pairFaults(entries: readonly Operation[], endNanos: number): readonly FaultInterval[] {
   const names = readFaultNames(entries.filter(({ value }) => idOf(value) === undefined).map(({ f }) => f));
@@ -90,13 +90,13 @@ function isCrashOf(host: unknown, { kind, value }: OpenFault): boolean {
   return kind === 'crash' && Array.isArray(targets) && targets.length === 1 && targets[0] === host;
 }
 
-/** The id of a fault in its plan, from the value of its entries; undefined for a fault of another tool. */
+/** Reads a fault's plan id from an entry's value. Undefined if another tool recorded the fault. */
 export function idOf(value: unknown): number | undefined {
   const { fault }: { readonly fault?: unknown } = value ?? {};
   return typeof fault === 'number' ? fault : undefined;
 }
 
-/** Why a fault is not known to have taken effect, if its end records that. */
+/** Why a fault may not have taken effect, if its stop entry records a reason. */
 export function recordedMiss({ stop }: Partial<Pick<FaultInterval, 'stop'>>): string | undefined {
   const { whyMissed } = Object(stop?.value) as { readonly whyMissed?: unknown };
   return typeof whyMissed === 'string' ? whyMissed : undefined;

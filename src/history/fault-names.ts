@@ -5,13 +5,13 @@ export interface FaultName {
   readonly isStart: boolean;
   /** The name without a verb such as `start-`: `partition`, `kill-pd`. */
   readonly kind: string;
-  /** Such as `partition` for `isolate-leader`; the kind itself if it is unknown. Undefined for an end of any fault. */
+  /** For example, `partition` for `isolate-leader`. Defaults to the kind. Undefined if the name ends any fault. */
   readonly family: string | undefined;
   /** The other words of the name, such as `pd` in `kill-pd`; empty if there are none. */
   readonly subject: string;
 }
 
-/** For each family of faults, the words that name such a fault, and those that name its end. */
+/** For each fault family, the words that mark a start and the words that mark an end. */
 const FAMILIES: readonly (readonly [family: string, starts: RegExp, ends?: RegExp])[] = [
   ['partition', /^(partitions?|isolate|split|disconnect|cut|block)$/, /^(reconnect|rejoin|unblock)$/],
   ['packet', /^(packets?|slow|delay|latency|drop|flaky)$/, /^fast$/],
@@ -23,13 +23,13 @@ const FAMILIES: readonly (readonly [family: string, starts: RegExp, ends?: RegEx
 
 const START_VERB = /^(start|begin|inject|on)$/;
 const END_VERB = /^(stop|end|heal|recover|reset|off)$/;
-/** With these, `stop` is the fault and `start` its end. */
+/** With these nouns, `stop` begins the fault and `start` ends it. */
 const PROCESS = /^(nodes?|servers?|all|process|db|master|tserver|primary|leader)$/;
 const ANY_TARGET = /^(nodes?|servers?|process|db|all|net|network|faults?)$/;
 /** Entries that change nothing: Jepsen's `check-clock-offsets`, and the markers of capcheck's own runs. */
 const MARKER = /^(check[-_].*|topology|final|wait-for|last-copies|deviation)$/;
 
-/** Whether a process is one under which harnesses record their faults. */
+/** Whether a process name is one that test harnesses use to record faults. */
 export function isNemesis(process: unknown): boolean {
   return typeof process === 'string' && /(?<![a-z])(nemesis|chaos|fault)/i.test(process);
 }
@@ -59,7 +59,7 @@ export function readFaultNames(names: Iterable<string>): ReadonlyMap<string, Fau
   const meanings = [...read.values()];
   const isPlausible = ([f, name]: readonly [string, FaultName]): boolean => {
     const [first = ''] = wordsOf(f);
-    // Without a fault to end, a restart is a disruption itself.
+    // If there is no fault for it to end, a restart counts as a fault itself.
     if (first === 'restart') return meanings.some(({ isStart, family }) => isStart && family === 'kill');
     if (!name.isStart || START_VERB.test(first) || FAMILIES.some(([, starts]) => starts.test(first))) return true;
     // A name that only mentions a fault, such as `proxy-latency`, may be an event with its own duration.
@@ -98,7 +98,7 @@ export function isEndOf(start: FaultName, end: FaultName, all: readonly FaultNam
     family !== undefined &&
     (kind === start.kind || (family === start.family && (subject === '' || [subject, ''].includes(start.subject))));
   if (end.family !== undefined) return matches(end);
-  // `heal` always repairs the network. Otherwise a general end is for the faults that have no end of their own.
+  // `heal` always ends network faults. Otherwise, a generic stop ends only faults that have no specific stop.
   return (end.kind === 'heal' && start.family === 'partition') || !all.some(matches);
 }
 

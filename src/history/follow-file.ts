@@ -35,7 +35,7 @@ export async function* followFile(path: string, { isFinished, signal }: FollowOp
     let position = 0;
     let tail = Buffer.alloc(0);
     for (;;) {
-      // Asking before the read ensures that the writer's last bytes are not missed.
+      // Check before reading, so that the writer's last bytes are not missed.
       const isLast = isOver();
       const buffer = Buffer.allocUnsafe(tail.length + CHUNK_BYTES);
       const { bytesRead } = await file.read(buffer, 0, buffer.length, position - tail.length);

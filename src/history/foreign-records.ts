@@ -8,7 +8,7 @@ import { stringifyJson } from './json/exact-json.ts';
 import { orderEvents, type TimedEvent } from './order-events.ts';
 import { interpretKeyValue, PORCUPINE_FIELDS } from './porcupine.ts';
 
-/** Translations of the names in a file, from foreign names to Jepsen's. */
+/** Maps the names used in a file to Jepsen's names. */
 export interface Names {
   /** Names of fields. A dot selects a field of an object: `Input.op` → `f`. */
   readonly fields?: ReadonlyMap<string, string>;
@@ -17,8 +17,8 @@ export interface Names {
 }
 
 /**
- * The target fields of a renaming: those of an operation, and for records that contain call and return, the two times
- * and the result.
+ * The fields that can be rename targets: an operation's fields, plus the two times and the result for records that
+ * combine call and return.
  */
 export const FIELDS: readonly string[] = [
   'index',
@@ -127,7 +127,7 @@ export class ForeignRecords {
     );
     for (const { record, line, at } of events) {
       const time = nanosBetween(this.#first!, at);
-      // Indices that no longer ascend are replaced by positions.
+      // If sorting changed the order, replace the indices with positions.
       this.#pass(isReordered ? { ...record, time, index: undefined } : { ...record, time }, line);
     }
   }
@@ -264,7 +264,7 @@ function isNothing(value: unknown): boolean {
   return value === undefined || value === null || value === false || value === '';
 }
 
-/** Whether a field holds a time, and not one of the placeholders for a missing one. */
+/** Whether a field holds a real time, rather than a placeholder for a missing time. */
 function isTime(field: unknown): boolean {
   return !isNothing(field) && field !== -1 && !(typeof field === 'bigint' && field >= NEVER);
 }

@@ -108,10 +108,10 @@ export interface PairingOptions {
 }
 
 /**
- * Pairs each client invocation with its completion: returns for each position that of the counterpart, or -1. A process
- * is a logical thread: it has at most one pending invocation, and ends with an unknown outcome.
+ * Pairs each client invocation with its completion. Maps each position to its counterpart's position, or -1. A process
+ * is a logical thread: it has at most one pending invocation, and cannot continue after an unknown outcome.
  *
- * @throws HistoryError if an operation contradicts earlier ones (see `Processes.step`), or time goes back
+ * @throws HistoryError if an operation contradicts earlier ones (see `Processes.step`), or time goes backwards
  */
 export function pairOperations(operations: readonly Operation[], options: PairingOptions = {}): Int32Array {
   const pairs = new Int32Array(operations.length).fill(-1);
@@ -141,7 +141,7 @@ export class Processes {
   readonly clients: number[] = [];
   readonly observers: string[] = [];
   readonly #ids: Map<Process, number> = new Map();
-  /** The ids of clients with small numbers, plus one. */
+  /** Fast lookup for small client numbers. Stores each id plus one. */
   readonly #first = new Int32Array(1024);
   /** For each client, the position of its pending invocation, or IDLE, or RETIRED. */
   readonly #open: number[] = [];

@@ -110,7 +110,7 @@ export interface Input {
 /** Formats that do not define the unit of their times. */
 const FORMATS_WITHOUT_UNIT: readonly Format[] = ['jsonl', 'json', 'edn'];
 
-/** Formats in which the beginning of a line may be a valid line. */
+/** Formats in which a truncated line may still be valid. */
 const FORMATS_WITH_OPEN_LINES: readonly Format[] = ['jepsen-text', 'jepsen-log', 'awdit', 'dbcop-text'];
 const NEWLINE = 10;
 
@@ -190,7 +190,7 @@ async function lineFormat(format: Format, head: Uint8Array): Promise<LineFormat 
 /** Takes an operation, its line, and whether the source records real time (see `History.hasRealTime`). */
 export type OperationVisitor = (operation: Operation, line: number, hasRealTime: boolean) => void;
 
-/** Reads usual lines with `readerFor`, if the input allows it. Parses all other records, and passes them to `take`. */
+/** Reads typical lines with `readerFor` where possible. Parses all other records and passes them to `take`. */
 export async function readInput(
   input: Input,
   readerFor: (lines: LineFormat) => UsualLines,

@@ -103,7 +103,7 @@ export class Intake {
   /** Returns all fields of an operation in a fixed order, followed by the extra ones. */
   #fill(record: Readonly<Record<string, unknown>>): Record<string, unknown> {
     const { type, f, value = null } = record;
-    // Large integers, such as hashes, are names of clients.
+    // Treat large integers, such as hashes, as client names.
     const process = typeof record['process'] === 'bigint' ? String(record['process']) : record['process'];
     const index = this.#isAbsent(record['index']) ? this.sequence.nextIndex : record['index'];
     const operation: Record<string, unknown> = {
@@ -124,8 +124,8 @@ export class Intake {
   }
 
   /**
-   * The process for a record without one. A completion belongs to the only pending invocation; each invocation is a new
-   * process.
+   * Assigns a process to a record that has none. Each invocation gets a new process, and a completion belongs to the
+   * only pending invocation.
    */
   #anonymousProcess(type: unknown): number | undefined {
     if (type !== 'invoke') {
@@ -183,11 +183,11 @@ export class Sequence {
   }
 
   /**
-   * Takes the next operation, and returns its index.
+   * Advances to the next operation and returns its index.
    *
-   * @param index negative if it is missing; so is `time`
-   * @param type code of a type
-   * @throws HistoryError for an index or a time that is out of order
+   * @param index negative if missing (likewise for `time`)
+   * @param type the operation's type code
+   * @throws HistoryError if an index or time is out of order
    */
   advance(index: number, time: number, type: number): number {
     const next = this.nextIndex;
@@ -217,9 +217,9 @@ export class Sequence {
   }
 
   /**
-   * Rejects concatenated logs, whose order of lines is not real time. Ascending indices rule them out. An early
-   * invocation alone does not prove them, since Jepsen may stamp one seconds before it is recorded; a completion must
-   * also go backwards.
+   * Rejects concatenated logs, whose lines are not in real-time order. Ascending indices rule out concatenation. An
+   * early invocation is not enough evidence, since Jepsen may timestamp it seconds before recording it, so a completion
+   * must go backwards too.
    */
   #checkEarlyTime(time: number, type: number, hasIndex: boolean): void {
     if (!this.#approximate)
@@ -240,7 +240,7 @@ const SORT_HINT = 'If the file consists of several logs, merge them by time with
  * tools reuse the number. Numbers without reuse stay unchanged. A client with a name gets the next free number.
  */
 export class Renumbering {
-  /** 1 for a client with a small number that is kept and not retired. */
+  /** Fast path: 1 for each small client number that is neither renumbered nor retired. */
   readonly #isPlain = new Uint8Array(1024);
   readonly #current: Map<Process, number> = new Map();
   readonly #retired: Set<Process> = new Set();

@@ -52,7 +52,7 @@ const REQUIRED_FIELDS = FIELD.f | FIELD.type | FIELD.value | FIELD.process;
  * returns the position after the match, or NO_MATCH.
  */
 export abstract class LineScanner {
-  /** -1 when the line has none; so is `time`. */
+  /** -1 if the line has no index. The same goes for `time`. */
   index = -1;
   time = -1;
   process = 0;
@@ -65,14 +65,14 @@ export abstract class LineScanner {
   readonly key: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
   readonly value: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
   readonly node: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
-  /** The bits of the fields that the line has. */
+  /** A bit mask of the fields present in the line. */
   fields = 0;
   protected bytes: Uint8Array = new Uint8Array(0);
   /** The integer that was read last. */
   protected integer = 0;
   readonly #types: readonly Literal[];
   readonly #names: readonly Literal[];
-  /** For each place in a line, the name that it had last. */
+  /** The field name last seen at each position in a line. */
   readonly #lastNames = new Uint8Array(FIELD_NAMES.length);
   readonly #nothing: Literal;
   readonly #separator: number;
@@ -90,7 +90,7 @@ export abstract class LineScanner {
     this.bytes = bytes;
   }
 
-  /** Reads a usual line into the fields, and returns the start of the next. Finding its end first would be 10 % slower. */
+  /** Scans a typical line and returns the start of the next. Finding the line's end first would be 10 % slower. */
   scan(start: number): number {
     const { bytes } = this;
     this.fields = 0;
@@ -110,7 +110,7 @@ export abstract class LineScanner {
     return end !== NO_MATCH && this.bytes[end] === CLOSE_BRACKET ? [first, this.integer] : undefined;
   }
 
-  /** Reads fields in any order. Those of a file nearly always have the same one, so each search begins at the last match. */
+  /** Reads fields in any order. The order rarely changes within a file, so try the previous match first. */
   #readOperation(start: number): number {
     const { bytes } = this;
     if (bytes[start] !== OPEN_BRACE) return NO_MATCH;
@@ -202,7 +202,7 @@ export abstract class LineScanner {
     }
   }
 
-  /** The value of a line: a pair if pairs are split. */
+  /** Reads a line's value, which must be a pair if `pairs` is set. */
   #readContent(position: number): number {
     if (!this.pairs) return this.readValue(position, this.value);
     if (this.bytes[position] !== OPEN_BRACKET) return NO_MATCH;

@@ -9,24 +9,24 @@ export const LOST_CHANGES = 'lost-changes';
 export interface LostChanges {
   /** The host, the number of the loss on that host, and the path, such as `db 2 wal/log`. */
   readonly id: string;
-  /** Those of the first and the last lost change among all unsynced changes of the file or folder, from 0. */
+  /** The zero-based positions of the first and last lost change among the path's unsynced changes. */
   readonly positions: readonly [first: number, last: number];
   readonly path: string;
-  /** The first few, such as `write of 4 bytes at 16`, and the number of all. */
+  /** The first few changes, such as `write of 4 bytes at 16`, followed by the total count. */
   readonly changes: readonly string[];
   readonly count: number;
-  /** The time since the first of them; absent for writes through a mapping. */
+  /** The time since the first lost change. Undefined for memory-mapped writes. */
   readonly ageMicros?: number;
-  /** The call that makes them durable, and how far it had come. */
+  /** The call that would have made the changes durable, and how far it got. */
   readonly sync: 'fsync' | 'msync' | 'folder';
   readonly state: 'missing' | 'running' | 'failed' | 'ignored';
   /** A change that was made after a lost one, and survived. */
   readonly survivor?: string;
-  /** Set for the name of a file that was synced, and for one that a later name has overtaken. */
+  /** Set if a file was synced but its name was lost, or if a name was lost while a later one survived. */
   readonly needsPosix?: true;
 }
 
-/** How many of the first unsynced changes of a file or folder survive a loss in any case, by `LostChanges.id`. */
+/** How many of a path's earliest unsynced changes always survive, keyed by `LostChanges.id`. */
 export type SavedChanges = Readonly<Record<string, number | 'all'>>;
 
 /** The lost changes of a history, with their hosts, and their times in nanoseconds. */

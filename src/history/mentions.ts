@@ -4,7 +4,7 @@ import { declarationsOf } from './declarations.ts';
 import type { History, Invocation } from './history.ts';
 import { isFields } from './text/values.ts';
 
-/** A text or a number in a value, with the name of its field; that is empty outside of objects. */
+/** A string or number within a value, with its field name (empty if it is not in an object). */
 export interface Scalar {
   readonly field: string;
   readonly text: string;
@@ -13,7 +13,7 @@ export interface Scalar {
 const NUMBER = /^-?[\d.]+$/;
 const ID_FIELD = /^$|(?:^|_|uu)ids?$|I[dD]s?$/;
 
-/** The texts and numbers in a value, at any depth. Numbers become texts, since drivers return large integers that way. */
+/** All strings and numbers in a value. Numbers become strings, since drivers return large integers that way. */
 export function scalarsOf(value: unknown, field = ''): readonly Scalar[] {
   if (Array.isArray(value)) return value.flatMap((item) => scalarsOf(item, field));
   if (isFields(value)) return Object.entries(value).flatMap(([name, item]) => scalarsOf(item, name));
@@ -22,7 +22,7 @@ export function scalarsOf(value: unknown, field = ''): readonly Scalar[] {
     : [];
 }
 
-/** Whether the name of its field suggests that a scalar identifies something. */
+/** Whether a scalar's field name suggests that it is an id. */
 export function isId({ field }: Scalar): boolean {
   return ID_FIELD.test(field);
 }
@@ -36,7 +36,7 @@ export class Mentions<Item> {
     this.#byText = groupBy(all, ({ text }) => text);
   }
 
-  /** The items with a scalar, in their order. Numbers are often equal by chance, so their fields must fit too. */
+  /** The items that mention a scalar, in order. Numbers often match by chance, so field names must match too. */
   of(scalar: Scalar): readonly Item[] {
     const equal = this.#byText.get(scalar.text) ?? [];
     const named = equal.filter(({ field }) => field === scalar.field);
@@ -47,7 +47,7 @@ export class Mentions<Item> {
   }
 }
 
-/** The writes of a history by their inputs and results, in the order in which they ended. */
+/** Indexes a history's writes by their inputs and results, in completion order. */
 export function indexWrites(history: History): Mentions<Invocation> {
   const declarations = declarationsOf(history);
   const endOf = ({ invoke, completion = invoke }: Invocation): number => completion.index;

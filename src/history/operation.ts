@@ -16,9 +16,7 @@ export function codeOfType(type: Operation['type']): number {
 
 const FIRST_FIELDS = ['index', 'time', 'process', 'type', 'f', 'value', 'error'];
 
-/**
- * The present fields of an operation in the order of writing: Jepsen's fields in Jepsen's order, then the extra ones.
- */
+/** An operation's fields in output order: Jepsen's fields in Jepsen's order, then any extra ones. */
 export function orderFields(operation: Operation): readonly (readonly [name: string, field: unknown])[] {
   const extra = Object.keys(operation).filter((name) => !FIRST_FIELDS.includes(name));
   return [...FIRST_FIELDS, ...extra]

@@ -23,9 +23,9 @@ export interface Attempt {
   readonly to: number;
   readonly fromNanos: number;
   readonly toNanos: number;
-  /** The number of operations that it stands for. */
+  /** The number of operations that this attempt represents. */
   count: number;
-  /** With `outageNanos`: the last completion among them. */
+  /** With `outageNanos`: the latest completion time of the represented operations. */
   lastNanos: number;
 }
 
@@ -41,7 +41,7 @@ interface Pending {
 /** The operations of one kind that began and ended in the current phase. */
 interface PhaseTally {
   firstOkNanos: number;
-  /** The attempts that stand for later ones: the `ok` ones, and the others by outcome and error. */
+  /** The attempts that later operations are merged into: one for `ok`, and one per other outcome and error. */
   ok?: Attempt;
   readonly others: Map<string, Attempt>;
 }
@@ -68,8 +68,8 @@ export class OutcomeLog {
   readonly #streaks = new Map<string, Attempt>();
 
   /**
-   * @param outageNanos keeps what is needed to find each longer period without answers: after the first entry, every
-   *   failure is kept, and an attempt stands only for successes that are at most this far apart
+   * @param outageNanos keeps enough detail to find every outage longer than this. After the first nemesis entry, all
+   *   failures are kept, and successes are merged only if they are at most this far apart.
    */
   constructor(outageNanos?: number) {
     this.#outageNanos = outageNanos;
@@ -93,7 +93,10 @@ export class OutcomeLog {
     this.#streaks.clear();
   }
 
-  /** `push` for an operation of a client that is not an object. `type` is the code of a type, and `client` the name or recorded number of the client. */
+  /**
+   * Like `push`, but takes a client operation as separate fields. `type` is a type code, and `client` is the client's
+   * name or recorded number.
+   */
   pushRow(
     index: number,
     time: number,

@@ -52,7 +52,7 @@ export function interpretKeyValue(record: Fields): Fields {
   return { ...get, result: [version, version === 0 && value === '' ? null : value] };
 }
 
-/** A field of a struct by its Go name, or by the lower-case one of a JSON tag. */
+/** Looks up a struct field by its Go name, or by its lower-case JSON tag. */
 function fieldOf(struct: unknown, name: string): unknown {
   return isPlainObject(struct) ? (struct[name] ?? struct[name.toLowerCase()]) : undefined;
 }

@@ -102,7 +102,7 @@ export async function readColumns(source: Source, options: ReadOptions = {}): Pr
 /** Operations with the lines on which they start. */
 export interface FoundOperations {
   readonly operations: readonly { readonly operation: Operation; readonly line: number }[];
-  /** The operations of the nemesis before the last one found. */
+  /** The nemesis entries that precede the last operation found. */
   readonly events: readonly Operation[];
   /** Whether the file has times. Otherwise `time` is the index. */
   readonly isTimed: boolean;
@@ -165,7 +165,7 @@ export async function locateInFile(error: unknown, path: string, options: ReadOp
   if (!statSync(path).isFile()) return error.within({ file: path });
   let left = error.place.operation;
   try {
-    // The reader adds the current line to an error of its visitor.
+    // The reader adds the current line number to any error that the visitor throws.
     await readOperations(path, options, () => {
       if (left-- === 0) throw error;
     });

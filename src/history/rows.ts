@@ -21,11 +21,11 @@ export interface LineFormat {
   read(chunks: AsyncIterable<Uint8Array>, usual: UsualLines, sink: RecordSink): Promise<void>;
 }
 
-/** Handles lines of the usual form, without an object for each. */
+/** Handles typical lines without allocating an object for each. */
 export interface UsualLines {
   /** Takes the bytes of the next lines. */
   open(bytes: Buffer): void;
-  /** Returns the start of the next line; NO_MATCH, without any change, for a line that the parser must read. */
+  /** Returns the start of the next line. If the line needs the parser, returns NO_MATCH and changes nothing. */
   readUsual(start: number, line: number): number;
 }
 

@@ -52,7 +52,7 @@ export function savedRunsIn(path: string): readonly string[] {
   });
 }
 
-/** The files of an etcd robustness report that together are its history; none for any other path. */
+/** The files that make up an etcd robustness report's history. Empty for any other path. */
 export function etcdReportFiles(path: string): readonly string[] {
   if (!isFolder(path)) return [];
   const clients = readdirSync(path).filter((name) => ETCD_CLIENT.test(name));
@@ -65,8 +65,8 @@ export function isEtcdReport(path: string): boolean {
 }
 
 /**
- * Translates the line of an error in an etcd robustness report, whose files are read as one text with a newline after
- * each, to a file and its line. Returns any other error unchanged.
+ * Maps an error's line number back to a file and line in an etcd robustness report, whose files are read as one
+ * newline-joined text. Returns any other error unchanged.
  */
 export function locateInReport(error: unknown, path: string): unknown {
   if (!(error instanceof HistoryError) || error.place.line === undefined) return error;

@@ -19,7 +19,7 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   Z_BUF_ERROR: 'the file is truncated: unexpected end of gzip data',
 };
 
-/** The path of a file (decompressed if its name ends in `.gz`), that of an etcd robustness report, or a stream of bytes or text. */
+/** A file path (`.gz` files are decompressed), an etcd robustness report's path, or a stream of bytes or text. */
 export type Source = string | Readable;
 
 /** Whether a path can be read more than once. The second reader of a pipe would get only what the first one left. */

@@ -23,7 +23,7 @@ export interface StartOptions {
   readonly seed: number;
   /** The node's files, which outlast its processes. Only the WASI engine simulates a disk. */
   readonly disk: ProgramDisk;
-  /** A real folder, empty at the start of the run and the same for each process of the node: the working directory of native programs. */
+  /** The working directory for native programs: a real folder that starts each run empty and survives restarts. */
   readonly folder: () => string;
 }
 
@@ -64,7 +64,7 @@ export interface Step {
   readonly wakeMicros: number;
   /** Set if the process has ended: its exit code, or the name of the signal. */
   readonly exit?: number | string;
-  /** The names of the limits of the simulation that the process has reached. */
+  /** The names of the simulation limits that the process has hit. */
   readonly limits?: readonly string[];
 }
 

@@ -2,20 +2,20 @@ import type { Random } from '../workloads/random.ts';
 import type { FaultField } from './draw-fault.ts';
 import type { Fault } from './faults/catalogue.ts';
 
-/** Most bugs at a crash involve no file, and most at a power loss do. */
+/** Most crash bugs don't involve files, but most power-loss bugs do. */
 const AIMED_PERCENT = { crash: 33, 'power-loss': 75 } as const;
 /** A commit has a few file operations, and a checkpoint or a recovery has dozens. */
 const MAX_COUNTS: readonly number[] = [4, 8, 8, 32];
-/** A program that stops at its first error never reaches a later sync, unless that one fails alone. */
+/** A program that stops at its first error reaches a later sync only if the earlier syncs succeed. */
 const LONE_SYNC_PERCENT = 60;
 const MAX_LONE_SYNC = 5;
 /** The bursts of operations that precede a fault begin within this time. */
 const MAX_LEAD_MICROS = 256_000;
 const MIN_OUTAGE_MICROS = 50_000;
 
-/** A power loss changes nothing on a host that has just had one, so it moves into the recovery that follows. */
+/** A second power loss does nothing while the host is still down, so move it into the following recovery. */
 function intoRecovery(random: Random, fault: Fault, all: readonly Fault[], field: FaultField): Fault {
-  // Turns have their own way to hit a recovery.
+  // Sequential faults target recoveries in their own way.
   if (fault.kind !== 'power-loss' || field.turns !== undefined) return fault;
   const endOf = ({ atMicros, durationMicros }: Fault): number => atMicros + durationMicros;
   const earlier = all.find(
@@ -32,7 +32,7 @@ function intoRecovery(random: Random, fault: Fault, all: readonly Fault[], field
     : fault;
 }
 
-/** Makes some crashes and power losses wait for a file operation of their targets, and some sync errors hit only one. */
+/** Makes some crashes and power losses wait for a file operation, and some sync errors hit just one sync. */
 export function aimAtFiles(random: Random, faults: readonly Fault[], field: FaultField): readonly Fault[] {
   return faults
     .map((fault) => intoRecovery(random, fault, faults, field))
@@ -49,8 +49,8 @@ export function aimAtFiles(random: Random, faults: readonly Fault[], field: Faul
 }
 
 /**
- * How long before its planned time a fault begins to wait for a file operation. It never passes the beginning or the end
- * of another fault, since the fault model may exclude that overlap.
+ * How long before its planned time a fault starts waiting for a file operation. The lead never crosses another fault's
+ * start or end, since the fault model may forbid that overlap.
  */
 export function leadOf(fault: Fault, all: readonly Fault[]): number {
   if (!('fileOperation' in fault)) return 0;

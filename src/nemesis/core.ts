@@ -15,9 +15,7 @@ const FIRST_ID = 900_000;
 /** Offset between the id of a fault and the id of its permanent part. */
 const STAYING = 1_000_000;
 
-/**
- * Draws a majority of each quorum's voting servers, with `include` among them, and adds all servers that don't vote.
- */
+/** Picks a random majority of each quorum's voters that contains `include`, and adds all non-voters. */
 export function drawMajority(random: Random, { servers }: Topology, include: string | undefined): readonly string[] {
   const quorums = groupBy(
     servers.filter(({ votes }) => votes),
@@ -31,7 +29,7 @@ export function drawMajority(random: Random, { servers }: Topology, include: str
   return servers.filter((server) => !server.votes || chosen.includes(server)).map(({ name }) => name);
 }
 
-/** Draws one permanent fault for each server outside the core. It begins before the heal. */
+/** Generates one permanent fault for each server outside the core. Each begins before the heal. */
 export function drawLastingFaults(
   random: Random,
   core: readonly string[],

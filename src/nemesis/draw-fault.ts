@@ -19,11 +19,13 @@ export interface Turns {
   readonly mayOverlap?: boolean;
   /** The servers among which the runner can find a leader. */
   readonly leaders: readonly string[];
-  /** Set if a run is one of many short ones. Its first fault then begins at this time, and chance decides which hit the leader. */
+  /**
+   * Set if the run is one of many short runs. Its first fault begins at this time, and faults hit the leader at random.
+   */
   readonly firstMicros?: number;
 }
 
-/** The cluster and the fault model for which faults are drawn. */
+/** The cluster and fault model used to generate faults. */
 export interface FaultField {
   readonly faultModel: FaultModel;
   readonly topology: Topology;
@@ -36,7 +38,7 @@ export interface FaultField {
   readonly isModel?: boolean;
   /** See `Capabilities.simulatesFiles`. */
   readonly simulatesFiles?: boolean;
-  /** Draws servers that suffice for progress. Default: a majority of each quorum. */
+  /** Picks a random set of servers that can make progress. Default: a majority of each quorum. */
   drawCore?(): readonly string[];
   /** See `Timing.isLong`. */
   readonly isLong?: boolean | undefined;
@@ -65,7 +67,7 @@ export function isDrawable(kind: FaultKind, field: FaultField): boolean {
   return isSupported && field.faultModel.faults.includes(kind) && field.targetsOf(kind).length > 0;
 }
 
-/** The shapes that cut a link of the cluster. Those that aim at a primary must be sure to find it there. */
+/** The shapes that cut at least one link in this cluster. Shapes aimed at a primary must be certain to find one. */
 export function possibleShapes(shapes: Preset['shapes'], { topology, primaries = [] }: FaultField): Preset['shapes'] {
   const hasPrimaries = primaries.every((name) => topology.servers.some((server) => server.name === name));
   return shapes.filter(
@@ -87,12 +89,12 @@ export function maxFaults(kind: FaultKind, { faultModel }: FaultField): number {
   return definitionOf(kind).isOnce === true ? 1 : Infinity;
 }
 
-/** The faults of a swizzle, one for each link; any other fault alone. */
+/** Expands a swizzle into one fault per link. Any other fault is returned as a one-item list. */
 export function expandSwizzle(random: Random, fault: Fault, topology: Topology): readonly Fault[] {
   return fault.kind === 'partition' && fault.shape === 'swizzle' ? drawSwizzle(random, fault, topology) : [fault];
 }
 
-/** Draws one fault for an interval: targets from the preset's scopes, amounts within the fault model. */
+/** Generates one fault for an interval, with targets from the preset's scopes and amounts within the fault model. */
 export function drawFault(
   random: Random,
   kind: FaultKind,
@@ -125,7 +127,7 @@ export function drawFault(
   return { kind, ...interval, ...fields } as Fault;
 }
 
-/** Draws a short, medium or long duration, since timeouts at each scale have their own bugs. */
+/** Picks a short, medium or long duration, since timeouts at each scale have their own bugs. */
 export function drawDuration(random: Random, { durationMicros }: Pick<Preset, 'durationMicros'>): number {
   if (durationMicros !== undefined) return random.between(...durationMicros);
   return random.pick([

@@ -10,20 +10,20 @@ import type { Draw, FaultGenerator, Timeline } from './schedules/schedule.ts';
 import { narrowTargets, withoutOverlap } from './test-limits.ts';
 import { keepWithinFaultModel } from './within-fault-model.ts';
 
-/** Probability of each rare kind to be enabled in a run. */
+/** The probability that each rare kind is enabled in a run. */
 const RARE_PERCENT = 8;
-/** The same for a rolling upgrade of a system that has a second version. Storms have no upgrades. */
+/** The probability of a rolling upgrade, if the system has a second version. Storms never include upgrades. */
 const UPGRADE_PERCENT = 80;
 
 export interface DrawnFaults extends Timeline {
-  /** The name of the schedule. A script has none, and neither has a run without faults. */
+  /** The schedule's name. Undefined for scripts and fault-free runs. */
   readonly schedule?: string;
 }
 
 /**
- * Draws the faults of a run from a preset, within the fault model.
+ * Generates a run's faults from a preset, within the fault model.
  *
- * @throws UsageError if the preset names a schedule that the system cannot have
+ * @throws UsageError if the system doesn't support the preset's schedule
  */
 export function drawFaults(random: Random, preset: Preset, cluster: FaultField, seed = 1): DrawnFaults {
   if (preset.steps !== undefined) return { faults: followScript(random, preset.steps, cluster) };
@@ -40,14 +40,14 @@ function withinLimits(generator: FaultGenerator): Draw<Timeline> {
   return (random, preset, field) => {
     const kinds = [...preset.kinds, ...preset.rareKinds.filter((kind) => isEnabled(random, kind, field))];
     const drawn = generator.draw(random, withPossibleFaults({ ...preset, kinds }, field), field);
-    // Turns keep to the limits by construction, and may extend the run.
+    // Sequential faults respect the limits by construction, and may extend the run.
     const allowed = field.turns === undefined ? keepAllowed(drawn, field) : drawn;
     const faults = limitRestarts(random.stream('restarts'), allowed, field.maxRestarts);
     return { faults: field.simulatesFiles === true ? aimAtFiles(random.stream('files'), faults, field) : faults };
   };
 }
 
-/** Whether a run has a rare kind. Faults that take turns do not add up, so they have all kinds. */
+/** Whether a rare kind is enabled in this run. Sequential faults don't pile up, so they enable all kinds. */
 function isEnabled(random: Random, kind: FaultKind, { turns, upgrade }: FaultField): boolean {
   const percent = kind === 'rolling-upgrade' && upgrade !== undefined ? UPGRADE_PERCENT : RARE_PERCENT;
   return turns !== undefined || random.stream(`rare ${kind}`).percent(percent);

@@ -9,7 +9,7 @@ const MILLION = 1_000_000;
 const OUTAGE_MICROS = 500_000;
 const SCOPES: Pick<Preset, 'scopes' | 'shapes'> = { scopes: ['all'], shapes: ['halves'] };
 
-/** Draws a single kind of fault outside the fault model, and no others. */
+/** Generates only one kind of fault, which is outside the fault model. */
 export function drawOutsideFault(random: Random, past: OutsideFault, field: FaultField): readonly Fault[] {
   if (past.kind === 'clock-jump' && past.pauseMicros === undefined) return drawJumps(random, past.amount, field);
   const servers = random.shuffle(field.targetsOf(past.kind));

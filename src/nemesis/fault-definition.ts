@@ -114,9 +114,9 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly lastsMicros?: number;
   /** Effect on the error of a clock: `amount` microseconds for an offset, `amount` millionths for a rate. */
   readonly clockError?: { readonly of: 'offset' | 'rate'; readonly isLasting?: true; readonly isBothWays?: true };
-  /** For a kind that depends on the system: the coverage mark that shows its effect, and what a run without it means. */
+  /** For system-dependent kinds: the coverage mark that proves an effect, and the note to show if it is never hit. */
   readonly takesEffect?: { readonly mark: string; readonly otherwise: string };
-  /** Its fields in a plan, in addition to those of `Interval`. */
+  /** The fault's plan fields, in addition to the `Interval` fields. */
   readonly fields: F;
   /** Fields that this kind shares with others but cannot vary, each with the only value that it accepts. */
   readonly fixed?: Readonly<Record<string, number>>;

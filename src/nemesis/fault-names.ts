@@ -49,7 +49,7 @@ const FAULT_ALIASES: Readonly<Record<string, readonly string[]>> = {
   ],
 } satisfies Record<FaultAlias, unknown>;
 
-/** All names of a list, except custom kinds. */
+/** All names that may appear in a fault list, except custom kinds. */
 export const FAULT_NAMES: readonly string[] = [
   ...FAULTS.map(({ kind }) => kind),
   ...PARTITION_SHAPES,
@@ -65,11 +65,11 @@ export interface FaultVocabulary {
 }
 
 /**
- * The preset that a list of names stands for. A single name that is both a preset and a kind or a shape is the preset.
- * A schedule without faults applies to those of the test, or to `everything`.
+ * Resolves a list of names to a preset. If a lone name is both a preset and a kind or shape, the preset wins. A
+ * schedule given without faults applies to the test's faults, or else to `everything`.
  *
- * @throws UnknownNameError for an unknown name; ModuleError for a preset in a longer list; UsageError for a
- *   schedule that would have no effect
+ * @throws UnknownNameError for an unknown name, ModuleError for a preset in a longer list, or UsageError for a schedule
+ *   that would have no effect
  */
 export function resolveFaults(names: readonly string[], vocabulary: FaultVocabulary = {}): Preset {
   const { presets = PRESETS, customKinds = [], style = DEFAULT_STYLE } = vocabulary;

@@ -3,7 +3,7 @@
 /** Joins the names of a list into the name of its preset, which becomes part of file names. */
 export const FAULT_SEPARATOR = '+';
 
-/** The name of a list of faults that commas, spaces or the separator divide: `partition+crash`. */
+/** Normalizes a fault list separated by commas, spaces or `+` into a name such as `partition+crash`. */
 export function faultListName(list: string): string {
   return [...new Set(list.trim().split(/[\s,+]+/))].join(FAULT_SEPARATOR);
 }

@@ -1,4 +1,4 @@
-// Aims crashes at file operations. The time between two of them is too short for a random instant to hit it.
+// Aims crashes at file operations. The gap between two operations is too short to hit at random.
 import { SYNC } from '../simulation/files/disk-files.ts';
 import { mix } from '../simulation/hash.ts';
 import { purposeOf } from '../simulation/keyed-random.ts';
@@ -10,7 +10,7 @@ const WAIT = purposeOf('wait for a file operation');
 interface Wait {
   /** Counts from 1. */
   readonly count: number;
-  /** Goes on to the next sync. A power loss there can leave any state that an earlier one could, and more. */
+  /** Waits for the next sync. A power loss there can leave any state that an earlier one could, and more. */
   readonly untilSync?: boolean;
   readonly timeoutMicros: number;
   readonly key: number;

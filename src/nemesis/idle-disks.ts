@@ -4,7 +4,7 @@ import { type Effect, nodesOf } from './targets.ts';
 
 const UNWRITTEN = 'no target wrote to its simulated disk';
 
-/** A reason if this is a disk fault, and its targets have not used their disks in a way that it affects. */
+/** Explains why a disk fault had no effect, if its targets never used their disks in a way that it affects. */
 export function whyDisksUnaffected(simulation: Simulation, kind: FaultKind, { resolved }: Effect): string | undefined {
   const restarts = isDiskDamage(kind) || kind === 'hung-disk';
   if (!restarts && definitionOf(kind).family !== 'disk-delay') return undefined;

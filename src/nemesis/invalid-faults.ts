@@ -1,7 +1,7 @@
 import { type Fault, FAULTS } from './faults/catalogue.ts';
 import type { Upgrade } from './upgrade.ts';
 
-/** A sentence that says why one of these faults cannot be injected with its amounts; undefined if all can. */
+/** Explains why one of these faults has invalid amounts, or returns undefined if all are valid. */
 export function whyInvalid(faults: readonly Fault[], upgrade?: Upgrade): string | undefined {
   if (upgrade?.canRollBack !== true && faults.some((fault) => 'rollbackAfter' in fault))
     return 'cannot roll back an upgrade: this requires a simulated system with `upgrade.canRollBack`. Remove "rollbackAfter".';

@@ -16,7 +16,7 @@ const AIMS_AT_LEADER: readonly unknown[] = ['primaries', 'swizzle', 'replicas'];
 
 const aimOf = (fault: Fault): unknown => (fault.kind === 'partition' ? fault.shape : fault.targets);
 
-/** A fault that began, but did not do what its kind says. */
+/** A fault that began, but didn't have its intended effect. */
 export interface Miss {
   /** Its id in the plan. */
   readonly fault: number;
@@ -32,7 +32,7 @@ export class Nemesis {
   readonly #custom: readonly AddedFault[];
   readonly #active = new Map<Fault, Effect>();
   readonly #begun: { readonly fault: Fault; readonly effect: Effect; readonly lackedPrimary: boolean }[] = [];
-  /** For each fault that has waited for a file operation, a function that begins it if it still waits. */
+  /** For each fault that waits for a file operation, a function that starts it if it is still waiting. */
   readonly #waits = new Map<Fault, () => void>();
   #isOver = false;
 

@@ -7,13 +7,13 @@ import type { Random } from '../workloads/random.ts';
 export interface Effect {
   /** Fields for the history: the actual targets, links and amounts. */
   readonly resolved: Readonly<Record<string, unknown>>;
-  /** Set if it records a start and a stop for each of its strikes, in place of those of its interval. */
+  /** Set if the fault records a start and stop for each strike, instead of once for its whole interval. */
   readonly recordsItself?: true;
   /** Set if the fault found nothing to act on. It is read at the end of the run. */
   readonly whyMissed?: string | undefined;
   /**
-   * For a fault that lasts as long as its targets take: called at its planned end. It calls `end`, which heals it, when
-   * it is over. The heal of the run does not wait for that.
+   * For faults that last as long as their targets need. Called at the planned end, and must call `end` to heal the
+   * fault once it is over. The run's heal doesn't wait for that.
    */
   finish?(end: () => void): void;
   heal(): void;
@@ -36,7 +36,7 @@ export type Scope = (typeof SCOPES)[number];
 /** The servers that a fault hits, by name. `primaries` are found when the fault begins. */
 export type Targets = readonly string[] | 'primaries';
 
-/** Draws targets from one of the preset's scopes, among the servers that the fault may hit. */
+/** Picks random targets from one of the preset's scopes, among the servers that the fault may hit. */
 export function drawTargets(
   random: Random,
   scopes: readonly Scope[],

@@ -13,14 +13,14 @@ export function minorityOf(hosts: readonly string[]): number {
   return (hosts.length - 1) >> 1;
 }
 
-/** Draws the hosts that may lose power or data in a run, and makes them the only targets of such faults. */
+/** Picks the hosts that may lose power or data in a run, and restricts those faults to them. */
 export function narrowTargets(random: Random, preset: Preset, field: FaultField, limits: TestFaultLimits): FaultField {
   const { powerLossHosts = Infinity, damagedHosts } = limits;
   const roles = Object.values(field.roles ?? {}).map((hosts) => random.shuffle(hosts));
   // A failover turns off a host that is not known in advance. If that uses up the limit, runs take turns.
   const competes = powerLossHosts === 1 && preset.kinds.some((kind) => CUT_POWER.includes(kind));
   const failsOver = preset.kinds.includes('fail-over') && (!competes || random.percent(50));
-  // A role without a minority cannot repair damage, so it gets some only on request.
+  // A role too small to have a minority can't repair damage, so it is damaged only on request.
   const minDamaged = preset.name === 'everything' ? 0 : 1;
   const maxHosts = (kind: FaultKind, hosts: readonly string[]): number =>
     Math.min(

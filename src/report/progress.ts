@@ -129,7 +129,7 @@ class Pace {
 const PROGRESS_NANOS = 10_000 * NANOS_PER_MILLI;
 const TIME_WIDTH = 11;
 
-/** Prints the course of runs that take real time: their phases and faults. Times are those of the history. */
+/** Prints the phases and faults of real-time runs as they happen, using the history's clock. */
 export function narrateRuns(terminal: Terminal): Required<Pick<SaveOptions, 'onStart' | 'onProgress' | 'onOperation'>> {
   const print = (text: string, nanos?: number): void =>
     terminal.err(`${(nanos === undefined ? '' : instantText(nanos)).padStart(TIME_WIDTH)}  ${text}\n`);

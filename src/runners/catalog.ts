@@ -29,7 +29,7 @@ export interface TestModule {
   /** Whether its tests run with real processes. */
   readonly isLive?: boolean;
   readonly overrides?: TestOverrides;
-  /** The flags from which the other fields follow. Plans record them. */
+  /** The flags that the other fields were derived from. Plans record them. */
   readonly options?: RecordedOptions;
 }
 
@@ -41,9 +41,9 @@ export interface Catalog extends HasSource {
   readonly systems: readonly System[];
   /** The systems that a command runs if none is named. */
   readonly defaults: readonly System[];
-  /** The tests and systems that the last module exports one by one, by the names of `--variant`. */
+  /** The last module's individually exported tests and systems, keyed by `--variant` name. */
   readonly variants: ReadonlyMap<string, System>;
-  /** The tests in each array that the last module exports, by the names of `--variant`. */
+  /** The tests in each array that the last module exports, keyed by `--variant` name. */
   readonly arrays?: ReadonlyMap<string, readonly Pick<System, 'name'>[]> | undefined;
   /** The argument of `loadCatalog`. */
   readonly modules: readonly Module[];

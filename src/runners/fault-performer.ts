@@ -58,11 +58,11 @@ export class FaultPerformer {
   }
 
   /**
-   * Resolves when the fault is over. It first waits for the previous one of its kind, whose `stop` may take long: two
-   * membership changes at once could destroy a majority.
+   * Resolves when the fault is over. First waits for the previous fault of the same kind, whose `stop` may be slow,
+   * because two membership changes at once could destroy a majority.
    *
    * @param due resolves at the planned end
-   * @throws UnendedFaultError; ServiceError for a bug in `start` or `stop`
+   * @throws UnendedFaultError, or ServiceError for a bug in `start` or `stop`
    */
   async perform(fault: Planned, hosts: readonly string[], due: Promise<unknown>): Promise<void> {
     const injections = hosts.map((host) => new Injection(this.#environment, fault, host, due));

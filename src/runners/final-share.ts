@@ -2,9 +2,9 @@ import type { Test } from '../definition/tests/test.ts';
 import type { FinalShare } from '../workloads/workload.ts';
 
 /**
- * A client's place among those that reach the same hosts: by `home` of any role, or by counting through all hosts.
+ * A client's position among the clients that reach the same hosts, either through `home` or by round robin.
  *
- * @param client its number, from 0
+ * @param client the client's zero-based index
  */
 export function finalShareOf({ nodes }: Pick<Test, 'nodes'>, client: number, clients: number): FinalShare {
   const counts = Object.values(nodes).map(({ count }) => count);

@@ -3,9 +3,9 @@ import { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 
 /**
- * One run with the histories of several, one after the other.
+ * Combines several runs into one by concatenating their histories.
  *
- * @param label tells their logs apart, as in `api.copy-2`
+ * @param label distinguishes their logs, as in `api.copy-2`
  */
 export function joinRuns(runs: readonly RunOutput[], label: 'copy' | 'shard'): RunOutput {
   const operations: Operation[] = [];

@@ -50,7 +50,7 @@ export interface ProbeOptions {
   readonly onResult: (client: string, result: ProbeResult) => void;
 }
 
-/** The options that follow from a test of services. */
+/** Derives the probe options from a service test. */
 export function probeOptionsOf({
   workload,
   nodes,
@@ -61,14 +61,14 @@ export function probeOptionsOf({
 }
 
 /**
- * Decides which operations to try after the final ones, which are usually reads: each kind that has succeeded in the run,
- * on each route on which it has. It performs no I/O, so all runners share it.
+ * Decides which operations to try after the final operations, which are usually just reads. It probes each kind that
+ * succeeded during the run, on each route where it succeeded. It performs no I/O, so all runners share it.
  *
- * Probes are recorded as observations and not as operations, since a write after the final reads would look lost.
+ * Probes are recorded as observations rather than operations, since a write after the final reads would look lost.
  */
 export class RecoveryProbes {
   readonly #options: ProbeOptions;
-  /** In the order of their first success, so that an operation follows those whose results it needs. */
+  /** Ordered by first success, so that each operation comes after the operations whose results it needs. */
   readonly #targets = new Map<string, Target>();
   /** The clients whose latest final operation had no answer. */
   readonly #unanswered = new Set<number>();
@@ -155,7 +155,7 @@ export class RecoveryProbes {
     return this.#options.hasExactRejections ? rejections.includes(error) : rejections.length > 0;
   }
 
-  /** Transactions that only read have the same `f` as those that write. */
+  /** Read-only transactions have the same `f` as writing transactions, so `f` alone isn't enough. */
   #kindOf({ f, value }: Call): string {
     const { readSteps } = this.#options.workload.operations[f]!;
     return readSteps !== undefined && hasOnlyReads(value, readSteps) ? `read-only ${f}` : f;

@@ -9,7 +9,7 @@ import { type ProbeOptions, RecoveryProbes } from './recovery-probes.ts';
 /** Performs an operation without recording it. The client's first pick is `host`. */
 type Perform = (operation: PlannedOperation, host: string | undefined) => Task<Completion>;
 
-/** Gets each completion of a client, with the first host that the operation has picked. */
+/** Called with each client completion, and the first host that the operation picked. */
 export type CompletionListener = (operation: PlannedOperation, completion: Completion, host?: string) => void;
 
 /** Performs the `RecoveryProbes` of a run on the kernel, one at a time. */

@@ -5,8 +5,8 @@ import type { System } from '../definition/systems/system.ts';
 import type { Test } from '../definition/tests/test.ts';
 
 /**
- * Gives the system of a test the secrets that are known before any run, and keeps them out of its errors and progress
- * messages. `checkRun` redacts the runs themselves.
+ * Attaches the secrets known up front to a test's system, and redacts them from its errors and progress messages.
+ * `checkRun` redacts the runs themselves.
  */
 export function withSecrets(system: System, test: Test): System {
   const secrets = secretsOf(test);

@@ -5,7 +5,7 @@
 export class Activity {
   /** How many pieces of work have been scheduled so far. */
   count = 0;
-  /** The time at which the last of them ends. */
+  /** When the last scheduled piece of work ends. */
   untilMicros = 0;
 
   add(endMicros: number): void {

@@ -1,18 +1,18 @@
-/** A request or a reply between two servers that is about to pass. */
+/** A server-to-server request or reply that is about to be delivered. */
 export interface CallMessage {
-  /** The hosts of the caller and of the server that it calls. */
+  /** The calling host and the called host. */
   readonly from: string;
   readonly to: string;
   /** The request without its data. */
   readonly call: string;
   readonly part: 'request' | 'reply';
-  /** Equal for all messages of its sort, in all runs: `api → db: empty reply to SELECT …`. */
+  /** Identifies this kind of message across runs: `api → db: empty reply to SELECT …`. */
   readonly key: string;
   /** Whether the call may change data. */
   readonly mayWrite: boolean;
-  /** Resets the connection in its place. */
+  /** Resets the connection instead of delivering the message. */
   lose(): void;
-  /** Holds it, with all that follow it on its connection, until the result is called. */
+  /** Holds the message, and all later ones on its connection, until the returned function is called. */
   stall(): () => void;
 }
 

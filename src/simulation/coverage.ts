@@ -17,7 +17,7 @@ export class Coverage {
     this.sometimes(name, true);
   }
 
-  /** Records a value of which the maximum in the run is kept. */
+  /** Records a value. Only the run's maximum is kept. */
   recordMax(name: string, value: number): void {
     this.#bests.set(name, Math.max(value, this.#bests.get(name) ?? -Infinity));
   }

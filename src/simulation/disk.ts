@@ -40,7 +40,7 @@ interface Log {
   synced: number;
 }
 
-/** The reach of a sync: a whole log by its name, or its first records. */
+/** What a sync covers: a whole log (by name), or a prefix of its records. */
 export type SyncScope = string | { readonly log: string; readonly length: number };
 
 /**
@@ -173,7 +173,7 @@ export class Disk {
     return done;
   }
 
-  /** Takes back some of `slowMicros`, and completes the slow syncs, which would otherwise outlast their fault. */
+  /** Reduces `slowMicros`, and completes any slow syncs, which would otherwise outlast their fault. */
   endSlowdown(micros: number): void {
     this.slowMicros -= micros;
     const slowed = [...this.#slowed];

@@ -16,7 +16,7 @@ export interface Disturbance {
   readonly from: ReadonlySet<string>;
   readonly to: ReadonlySet<string>;
   readonly lossPerMillion?: number;
-  /** Selects the messages to disturb. The kind of a reply is that of its request. Default: all. */
+  /** Selects the messages to disturb. A reply has the same kind as its request. Default: all. */
   readonly selects?: (kind: string, isReply: boolean) => boolean;
   /** Whether only replies are disturbed. */
   readonly hitsRepliesOnly?: boolean;

@@ -139,10 +139,7 @@ export class Host<in P extends Message = never> {
     return this.wait(this.#node.disk.sync(...logs), Infinity, 'the disk to sync');
   }
 
-  /**
-   * Has the operating system sync all logs at this interval until the power is lost, even if the process is paused or
-   * dead.
-   */
+  /** Makes the OS sync all logs at this interval until power is lost, even if the process is paused or dead. */
   beginWriteBack(everyMicros: number): void {
     this.#node.disk.beginWriteBack(everyMicros);
   }
@@ -235,7 +232,7 @@ export class Host<in P extends Message = never> {
 
   get #servedCall(): Call | undefined {
     const call = this.#simulation.kernel.serving;
-    // A program that starts between two events does not serve the call of the last one.
+    // A program that starts between two events is not serving the previous event's call.
     return call instanceof Call && call.callee === this.#node && call.deliveries > 0 ? call : undefined;
   }
 

@@ -50,7 +50,7 @@ export class Kernel implements Scheduler {
   /** Events that were due while their node was paused, in order. */
   readonly #backlogs = new Map<Node, QueuedEvent[]>();
   readonly #kindHashes = new Map<string, number>();
-  /** Identity of the current event. With the number of its effects so far, it gives each effect an identity. */
+  /** The current event's identity. Combined with its effect count, it gives each effect a unique identity. */
   #cause = 0;
   #effects = 0;
   /** The call that the current event handles. Tasks spawned by the event serve it. */
@@ -228,7 +228,7 @@ export class Kernel implements Scheduler {
     return missed;
   }
 
-  /** Lets a node's processor work off its queue at its present speed. */
+  /** Reschedules a node's queued work at its processor's current speed. */
   requeueWork(node: Node): void {
     node.busyUntilMicros = 0;
     for (const event of this.#queue.extract((queued) => queued.node === node && queued.isProcessed)) {

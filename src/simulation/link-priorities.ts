@@ -31,7 +31,7 @@ export class LinkPriorities {
 
   constructor(random: KeyedRandom, plan: PriorityPlan) {
     this.#random = random;
-    // Not the frozen list of the plan, which is slower to read for each message.
+    // Copy the plan's list, since reading a frozen array on every message is slower.
     this.#plan = { stepMicros: plan.stepMicros, changes: [...plan.changes] };
   }
 

@@ -204,7 +204,7 @@ export class Network {
     return minMicros + factor * random.exponential(meanMicros, label, DELAY);
   }
 
-  /** Decides whether a fault that drops replies, or breaks them off, hits one that is sent now. */
+  /** Decides whether a fault drops or truncates a reply that is sent now. */
   hitsReply(from: Node, to: Node, share: 'lossPerMillion' | 'breakPerMillion'): boolean {
     const kernel = this.#kernel;
     return (
@@ -265,7 +265,7 @@ export class Network {
     return true;
   }
 
-  /** A connection has two directions, and messages behind a lost one don't arrive without it. */
+  /** Breaks both directions, since messages behind a lost message can't arrive without it. */
   #breakConnection(one: string, other: string): void {
     this.reset((from, to) => (from === one && to === other) || (from === other && to === one));
   }

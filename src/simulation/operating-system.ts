@@ -11,7 +11,7 @@ export interface Route {
 /** A message between two nodes that have an operating system. */
 export type Packet = Segment | Datagram;
 
-/** A UDP datagram, or the answer that no socket has its port. */
+/** A UDP datagram, or a "port unreachable" response. */
 export interface Datagram extends Route, Pick<Segment, 'data' | 'source'> {
   readonly kind: 'datagram' | 'unreachable';
 }
@@ -26,13 +26,13 @@ export interface Segment {
   readonly isFromServer: boolean;
   /** Position among the segments of its direction, from 0. A retransmission repeats it. -1 for an `rst` that overtakes data. */
   readonly sequence: number;
-  /** For the `rst` of a program: the number of earlier segments, which it overtakes only if they are late. */
+  /** For an `rst` sent by a program: the number of earlier segments. It overtakes them only if they are late. */
   readonly follows?: number;
   /** The payload, one character per byte (latin1). */
   readonly data: string;
   /** Set if the next segment has the rest of the same writes. */
   readonly isContinued?: true;
-  /** Set if the connection breaks in place of the rest of these writes, which has this many bytes. */
+  /** If the connection breaks partway through these writes: the number of bytes that are lost. */
   readonly lostBytes?: number;
   /** If the host finds sources: the line of the user's code that wrote the payload, as `file:line:column`. */
   readonly source?: string;
@@ -71,13 +71,13 @@ export interface Operator {
   readonly standIn: string;
   /** Asks the servers for their leader. Calls `done` when `isPrimary` of their programs has the answer. */
   findLeader(done: () => void): void;
-  /** False if faults must not overlap, and one that the test defines has outlasted its time. The result then says so. */
+  /** False if faults must not overlap and a custom fault has overrun its time. The result then includes a note. */
   admitsFault(): boolean;
   /** Begins a fault that the test defines. Returns a function that asks it to end. */
   beginFault(id: number, kind: `custom-${string}`, servers: readonly string[]): () => void;
   /**
-   * Gives up a server permanently. Returns a function that promotes another one of its role; undefined if there is none,
-   * and the server stays.
+   * Retires a server permanently, and returns a function that promotes another server in its role. If there is no other
+   * server, returns undefined and keeps this one.
    */
   retire(server: string): (() => void) | undefined;
 }

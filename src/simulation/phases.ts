@@ -1,4 +1,4 @@
-/** Start times of the phases of a run, in microseconds. */
+/** When each phase of a run starts, in microseconds. */
 export interface Phases {
   /** The nemesis stops and all faults heal. */
   readonly healMicros: number;
@@ -17,7 +17,7 @@ export interface Phases {
   readonly marksFinal?: boolean;
 }
 
-/** Lengths of the phases of a run, in microseconds. */
+/** How long each phase of a run lasts, in microseconds. */
 export interface PhaseLengths {
   /** Time with faults; default: 10 seconds. */
   readonly faultsMicros?: number;

@@ -25,9 +25,9 @@ export class Simulation {
   operator: Operator | undefined = undefined;
   /** Whether clients reach both sides of a partition between servers, instead of staying with their local server. */
   hasRemoteClients = false;
-  /** The hosts that clients reach in place of those that were given up. */
+  /** Maps each retired host to the host that clients reach instead. */
   readonly substitutes: Map<string, string> = new Map();
-  /** The active faults at calls. The runner of services offers them each message. */
+  /** The active call faults. The service runner passes every message to them. */
   readonly callListeners: Set<CallListener> = new Set();
   /** The active faults that wait for a call of `Host.elected`. */
   readonly electionListeners: Set<(group: string, leader: string) => void> = new Set();
@@ -99,10 +99,10 @@ export class Simulation {
   }
 
   /**
-   * Sends SIGTERM to the processes of a service, and kills them after the grace period. A store has none, and stops at
-   * once. Ended by `restart`.
+   * Sends SIGTERM to a service's processes, and kills them after the grace period. A store has no grace period, and
+   * stops immediately. Call `restart` to bring the node back.
    *
-   * @param onDown called in a later event, with whether the grace period has expired
+   * @param onDown called in a later event, with whether the grace period expired
    */
   shutDown(node: Node, onDown: (isKilled: boolean) => void): void {
     const { kernel } = this;

@@ -5,7 +5,7 @@ export class Tally {
   /** Number of waits that were created but not yielded, to detect a forgotten `yield*`. */
   unstarted = 0;
   maxSteps: number = Infinity;
-  /** Number of events and waits. A loop may have either without the other. */
+  /** The number of events and waits. Both are counted, since a loop may involve only one of them. */
   steps = 0;
 
   /**

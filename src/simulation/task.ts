@@ -1,6 +1,6 @@
 import type { Tally } from './tally.ts';
 
-/** A reply or the result of a task, which may not have arrived yet. Tasks need no more of a `Future`. */
+/** A reply or task result that may not have arrived yet. This is the only part of `Future` that tasks need. */
 export interface Pending {
   readonly isDone: boolean;
   resolve(value: unknown): void;
@@ -21,9 +21,9 @@ export interface Scheduler {
 
 /** The replies or results that a wait still needs, for the report of blocked tasks. */
 export interface Need {
-  /** Replies of other nodes and results of other tasks, of which any can end the wait. */
+  /** The replies and task results that can end the wait. */
   readonly from: readonly Pending[];
-  /** Number of them that must arrive. */
+  /** How many of `from` must arrive. */
   readonly count: number;
   /** Timeout on the node's own oscillator; `Infinity` for none. */
   readonly timeoutMicros: number;

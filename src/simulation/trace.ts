@@ -14,7 +14,7 @@ export interface TracedMessage {
   readonly source?: string;
   /** Index of the invocation that caused it, directly or indirectly; -1 for none. */
   readonly operation: number;
-  /** Set if `operation` was only in progress on the sender at that time. */
+  /** Set if `operation` is a guess, based on what was in progress on the sender at the time. */
   readonly isGuessed?: true;
   /** The requests that it completes, if their protocol is known. */
   readonly calls?: readonly TracedCall[];

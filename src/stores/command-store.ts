@@ -64,9 +64,9 @@ export function commandStore(
 }
 
 /**
- * Whether a store that has a simulated form of its own must run as a command instead, to honour its options.
+ * Whether a store's options require running it as a command, instead of using its built-in simulation.
  *
- * @throws TypeError if it must, but is to be embedded
+ * @throws TypeError if they do, but the embedded engine was requested
  */
 export function needsCommand(name: string, options: StoreOptions & { readonly engine?: string }): boolean {
   const { count = 1, settings = {}, engine } = options;

@@ -3,7 +3,7 @@ import { outcomeOf, Refused } from '../definition/clients/client-errors.ts';
 const POLL_MILLIS = 100;
 const WAIT_MILLIS = 50_000;
 
-/** Uses the global timer, which in a simulated process is that of the process. */
+/** Uses the global timer, so that in a simulated process it uses that process's clock. */
 export const sleep = (millis: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, millis));
 
 /** Awaits a single request without retries, and turns an error that proves that it had no effect into `Refused`. */

@@ -3,7 +3,7 @@ import { channel } from 'node:diagnostics_channel';
 import type { JitiOptions } from 'jiti';
 import { optionalCacheFolder } from './build-cache.ts';
 
-/** A channel also reaches another copy of this package, from which a test file may import. */
+/** A channel works even if the test file imports a different copy of this package. */
 const USES = channel('capcheck:assertion');
 
 /**
@@ -18,7 +18,7 @@ function observed(real: object): object {
   return Object.defineProperties({}, { ...Object.fromEntries(exports), __esModule: { value: true } });
 }
 
-/** Jiti never replaces a built-in module, so this plugin of Babel gives it another name. */
+/** Jiti never replaces built-in modules, so this Babel plugin renames the import. */
 const RENAME_IMPORTS = {
   visitor: {
     ImportDeclaration({ node: { source } }: { node: { source: { value: string } } }): void {

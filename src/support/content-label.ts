@@ -4,7 +4,7 @@ import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 /** Larger files are data, and take seconds to read. */
 const MAX_HASHED_BYTES = 2 ** 29;
 
-/** Tells two contents apart in a message, by the first digits that `sha256sum` prints. */
+/** A short label that identifies content in messages: the first digits of its `sha256sum`. */
 export function labelOf(content: string | Buffer): string {
   return `sha256 ${createHash('sha256').update(content).digest('hex').slice(0, 8)}`;
 }
@@ -14,7 +14,7 @@ export function labelOfFile(path: string): string {
   return size > MAX_HASHED_BYTES ? `${size} bytes` : labelOf(readFileSync(path));
 }
 
-/** False also for a text that is no valid path. */
+/** Also returns false if the string is not a valid path. */
 export function isReadableFile(path: string): boolean {
   try {
     accessSync(path, constants.R_OK);

@@ -1,7 +1,7 @@
-// A deadline is a time as from `Date.now()`, so that threads can share it. Runs block the event loop, so the signal of a
-// timer would come too late: code that starts a run must read the clock.
+// Deadlines are `Date.now()` values, so that threads can share them. Runs block the event loop, so a timer would fire
+// too late. Code that starts a run must check the clock instead.
 
-/** The deadline that lies this many milliseconds ahead; by default, one that never passes. */
+/** Returns a deadline this many milliseconds from now. By default, it never passes. */
 export function deadlineIn(millis: number = Infinity): number {
   return Date.now() + millis;
 }

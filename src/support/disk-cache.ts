@@ -21,10 +21,10 @@ export function hashOf(inputs: readonly string[]): string {
 const compiledFolder = memoized(() => optionalCacheFolder('compiled'));
 
 /**
- * The place for something that is derived from a file. It holds only the result for the latest inputs, so edits don't make
- * the cache grow.
+ * A cache entry for data derived from a file. It holds only the result for the latest inputs, so edits don't grow the
+ * cache.
  *
- * @param kind distinguishes the entries of one file
+ * @param kind distinguishes a file's entries
  * @param inputs the contents of everything that the result depends on
  */
 export function cacheEntry(file: string, kind: string, inputs: readonly string[]): CacheEntry {

@@ -1,4 +1,4 @@
-/** A bug of capcheck. Code that blames other errors on the test or on the machine must pass this one on. */
+/** A bug in capcheck. Code that blames other errors on the test or the machine must rethrow this one. */
 export class InternalError extends Error {
   override readonly name = 'InternalError';
 }

@@ -57,7 +57,7 @@ export function findPackage(name: string, directory: string = process.cwd()): st
   return undefined;
 }
 
-/** Returns the copy of a module that belongs to the running simulated process; undefined outside such a process. */
+/** Returns the running simulated process's copy of a module, or undefined outside a simulated process. */
 type Importer = (name: string) => Promise<unknown> | undefined;
 
 let importInProcess: Importer | undefined;

@@ -37,7 +37,7 @@ export class SourceTracker {
   }
 }
 
-/** Whether the frame is that of a function which awaits the running one. The types of Node 20 lack the method. */
+/** Whether the frame belongs to a function that awaits the running one. Node 20's types lack this method. */
 function isAwaiting(site: NodeJS.CallSite): boolean {
   return (site as NodeJS.CallSite & { isAsync(): boolean }).isAsync();
 }

@@ -22,7 +22,7 @@ export function isSqliteFile(path: string, changedSinceMillis: number = 0): bool
   return start.equals(HEADER);
 }
 
-/** Searches the upper levels of a folder, and the files to which links there lead. */
+/** Searches the top few levels of a folder, including any files that are symlinked there. */
 export function hasSqliteFile(folder: string, changedSinceMillis: number = 0, depth: number = MAX_DEPTH): boolean {
   return (unlessExited(() => readdirSync(folder, { withFileTypes: true })) ?? []).some((entry) => {
     const path = join(folder, entry.name);

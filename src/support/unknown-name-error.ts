@@ -42,7 +42,7 @@ function editDistance(a: string, b: string): number {
   return row[b.length] ?? 0;
 }
 
-/** The options of a function that has none. */
+/** The options type for a function that takes no options. */
 export type NoOptions = Readonly<Record<string, never>>;
 
 /** @throws UnknownNameError for an option that is not in `known` */

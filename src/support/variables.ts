@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { env } from 'node:process';
 
 const PREFIX = 'variable ';
-/** A value may be a password. One guess in 4,096 matches so short a hash, which therefore cannot confirm a guess. */
+/** Values may be passwords. The hash is so short that one guess in 4,096 matches, so it can't confirm a guess. */
 const HASH_DIGITS = 3;
 
 function labelOf(name: string): string {
@@ -21,7 +21,7 @@ export function variablesIn(environment: Readonly<Record<string, string>>): read
   return Object.keys(environment).flatMap((key) => (key.startsWith(PREFIX) ? [key.slice(PREFIX.length)] : []));
 }
 
-/** Those of them that have another value now. */
+/** The recorded variables whose values have since changed. */
 export function changedVariables(environment: Readonly<Record<string, string>>): readonly string[] {
   return variablesIn(environment).filter((name) => environment[PREFIX + name] !== labelOf(name));
 }

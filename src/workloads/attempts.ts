@@ -13,7 +13,7 @@ export interface Attempt {
   readonly client: number;
 }
 
-/** A pick considers this many attempts, and further blocks only while it has no candidate. */
+/** `pick` searches attempts in blocks of this size, and stops at the first block with a candidate. */
 const BLOCK = 4_096;
 
 /** Attempts by operation name, in the order of their completion. */

@@ -5,19 +5,19 @@ import type { Random } from './random.ts';
 interface Outage {
   readonly atMicros: number;
   readonly durationMicros: number;
-  /** Whether only the work at its beginning is of interest, as for a graceful shutdown. */
+  /** Whether only the work in progress at the outage's start matters, as in a graceful shutdown. */
   readonly drains?: boolean;
 }
 
 /** The mean number of operations in a burst. */
 const BURST_SIZE = 4;
-/** The time after the heal of the last burst, which shows whether the service works again under load. */
+/** How long after the heal the last burst runs. It shows whether the service works again under load. */
 const LAST_BURST_MICROS = 500_000;
 /** Share of the bursts that are aimed at a fault. */
 const AIMED_PERCENT = 60;
-/** A fault follows its burst by 1 to 256 ms, since operations and the work that they leave behind take such times. */
+/** A fault starts 1 to 256 ms after its burst, the typical duration of operations and their background work. */
 const LEAD_DOUBLINGS = 8;
-/** Share of the bursts in which every client takes part, which fills pools. */
+/** The percentage of bursts that involve every client, in order to fill connection pools. */
 const FULL_PERCENT = 15;
 
 /**
@@ -62,7 +62,7 @@ function drawSizes(random: Random, count: number, clients: number): readonly num
   return sizes;
 }
 
-/** Four times for each outage, in random order: two before its beginning, one within it, and one before its end. */
+/** Picks four times per outage, shuffled: two just before it starts, one during it, and one just before it ends. */
 function drawAims(random: Random, outages: readonly Outage[]): readonly number[] {
   const lead = (): number => random.between(1_000, 2_000) << random.below(LEAD_DOUBLINGS);
   const aims = outages.flatMap(({ atMicros, durationMicros, drains }) => [

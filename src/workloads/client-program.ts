@@ -16,7 +16,7 @@ import type { Caller, Inputs } from './workload.ts';
  */
 export interface Client extends Partial<Pick<Program, 'start' | 'receive' | 'report'>> {
   perform(operation: PlannedOperation): Task<Completion>;
-  /** The pause in microseconds after which an operation is invoked again; undefined if it is not. Attempts count from 1. */
+  /** How many microseconds to wait before retrying an operation, or undefined for no retry. Attempts count from 1. */
   retryAfter?(operation: PlannedOperation, completion: Completion, attempt: number): number | undefined;
   /** Set if the final phase may begin later than planned. It resolves when that phase begins. */
   readonly finalPhase?: Future<true> | undefined;
@@ -97,7 +97,7 @@ export class ClientProgram implements Program {
   }
 
   *#performAll(): Task<void> {
-    // By its own clock, which may jump, a client could begin its final operations before the final phase.
+    // Avoid the client's own clock: it may jump, which would start final operations before the final phase.
     const startedAt = this.#recorder.nowMicros;
     for (const operation of this.#operations) {
       const elapsed = this.#recorder.nowMicros - startedAt;
@@ -138,7 +138,8 @@ export class ClientProgram implements Program {
     const process = this.#process;
     const { f, value } = operation;
     const isFinal = operation.phase === 'final';
-    // In a history without any mark, checks take the last reads as final. Shrinking can remove all final operations.
+    // Without any marks, checks treat the last reads as final, which is wrong if shrinking removed all final
+    // operations.
     const isMarked = this.#phases.marksFinal === true && (isFinal || !this.#hasFinalOperations);
     const flags = isMarked ? { 'final?': isFinal } : undefined;
     this.#recorder.invokedAt.set(operation.id, this.#recorder.record(process, 'invoke', f, value, flags));

@@ -79,7 +79,7 @@ export interface Draw {
 
 /** Thrown to abort an input function when the result that it needs does not exist. */
 const NO_RESULT = new Error('there is no such earlier result');
-/** The rounds of a loop are not in the plan, so their ids begin above all planned ones. They fit a 32-bit column. */
+/** Loop rounds are not in the plan, so their ids start above all planned ids. They still fit a 32-bit column. */
 const FIRST_ROUND_ID = 1_000_000_000;
 /** A round may take no virtual time, so only a pause ensures that a loop reaches its deadline. */
 const MIN_PAUSE_MICROS = 10_000;

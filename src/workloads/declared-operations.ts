@@ -17,13 +17,13 @@ export interface Selection {
   readonly accepts: ((invoke: Operation) => boolean) | undefined;
   /** Advice on an unknown operation, besides renaming it. */
   readonly alternative: string;
-  /** Whether the guarantees take the order of a history without invocations for real time. */
+  /** Whether the guarantees treat the order of a completion-only history as real-time order. */
   readonly assumesOrder: boolean;
 }
 
 /**
- * The same workload, with guarantees that throw a `HistoryError` for an operation that it does not declare. Skipping
- * an update, such as the `remove` of a set, would make a correct history a violation.
+ * Wraps a workload so that its guarantees throw a `HistoryError` for undeclared operations. Silently skipping an
+ * update, such as a set's `remove`, would make a correct history look like a violation.
  *
  * @throws UnknownNameError if `fs` has an unknown operation
  */

@@ -4,9 +4,9 @@ import type { Random } from './random.ts';
 export type Share<T> = readonly [share: number, make: () => T];
 
 /**
- * Draws one of several weighted options (Jepsen's `mix` with weights).
+ * Picks one of several weighted options at random (Jepsen's `mix` with weights).
  *
- * @throws RangeError if there are none
+ * @throws RangeError if there are no options
  */
 export function mix<T>(random: Random, shares: readonly Share<T>[]): T {
   let left = random.below(shares.reduce((sum, [share]) => sum + share, 0));

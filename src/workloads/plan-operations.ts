@@ -6,8 +6,8 @@ import { stagger } from './stagger.ts';
 import type { Workload } from './workload.ts';
 
 /**
- * The workload of `defineSystem`. Every `Workload` is one. Since a simulated run is planned as a whole, its generator may
- * also read the topology and the settings, and choose clients and delays.
+ * The workload type for `defineSystem`, which any `Workload` satisfies. A simulated run is planned up front, so its
+ * generator may also read the topology and settings, and choose clients and delays.
  */
 export interface SystemWorkload extends Omit<Workload, 'generator'> {
   generator(random: Random, run: RunOutline): SystemGenerator;
@@ -16,12 +16,12 @@ export interface SystemWorkload extends Omit<Workload, 'generator'> {
 /** An `OperationGenerator` that may schedule its operations. */
 export interface SystemGenerator {
   next(id: number, client: number): GeneratedOperation;
-  /** Further operations of the fault phase, such as those of an administrator. Called after the last `next`. */
+  /** Extra operations for the fault phase, such as admin actions. Called after the last `next`. */
   extra?(): readonly GeneratedOperation[];
   final(client: number): readonly GeneratedOperation[];
 }
 
-/** The parts of a plan that are drawn before its operations. */
+/** The parts of a plan that are generated before its operations. */
 export interface RunOutline {
   readonly topology: Topology;
   readonly settings: Readonly<Record<string, number | boolean>>;
@@ -29,7 +29,7 @@ export interface RunOutline {
   readonly count: number;
   /** The length of the fault phase. */
   readonly faultsMicros: number;
-  /** The mean delay between the operations of a client at which they fill the fault phase. */
+  /** The mean delay that spreads a client's operations across the whole fault phase. */
   readonly paceMicros: number;
 }
 
@@ -42,7 +42,7 @@ export type GeneratedOperation = readonly [
   schedule?: Partial<Pick<PlannedOperation, 'client' | 'thinkMicros'>>,
 ];
 
-/** Draws all operations of a run, and gives each its id, its client and its delay. */
+/** Generates all of a run's operations, and assigns each an id, a client and a delay. */
 export function planOperations(
   workload: Pick<SystemWorkload, 'generator'>,
   random: Random,

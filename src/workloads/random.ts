@@ -2,8 +2,8 @@ import seedrandom from 'seedrandom';
 import { hashText } from '../simulation/hash.ts';
 
 /**
- * A named stream of pseudo-random numbers for drawing plans. Streams with different names are independent, so an
- * additional draw from one does not affect the others. It uses only integers, so a seed gives the same plan on every
+ * A named stream of pseudo-random numbers for generating plans. Streams with different names are independent, so taking
+ * an extra number from one doesn't affect the others. It uses only integers, so a seed produces the same plan on every
  * machine.
  */
 export class Random {

@@ -10,8 +10,8 @@ export interface Pace {
 }
 
 /**
- * Draws the delay before a client's next operation: Jepsen's `stagger`, with bursts. Anomalies that last milliseconds
- * show only between operations in quick succession; those that last seconds need longer delays.
+ * Picks the delay before a client's next operation: Jepsen's `stagger`, with bursts. Anomalies that last milliseconds
+ * show up only between back-to-back operations, while anomalies that last seconds need longer delays.
  */
 export function stagger(random: Random, { burstPercent, burstMicros, spreadMicros }: Pace): number {
   return random.percent(burstPercent) ? random.below(burstMicros) : random.below(spreadMicros);

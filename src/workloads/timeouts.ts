@@ -1,8 +1,8 @@
 import type { PlannedOperation } from './planned-operation.ts';
 
 /**
- * Whether an operation has a short client timeout. Three in four have one in the fault phase, so that some begin and
- * end during a partition.
+ * Whether an operation gets a short client timeout. Three in four fault-phase operations do, so that some both start
+ * and finish during a partition.
  */
 export function hasShortTimeout({ id, phase }: Pick<PlannedOperation, 'id' | 'phase'>): boolean {
   return phase === 'chaos' && id % 4 !== 0;

@@ -9,8 +9,8 @@ import type { Random } from './random.ts';
 import type { JobQueue } from './job-queues/job-queue.ts';
 
 /**
- * Client operations and the guarantees on their history, independent of where it runs (Jepsen's workload). An operation that
- * `operations` does not declare is an error. See docs/reference/workloads.md.
+ * A set of client operations and the guarantees on their history, independent of where they run (as in Jepsen). Any
+ * operation not declared in `operations` is an error. See docs/reference/workloads.md.
  */
 export interface Workload<Calls = UntypedCalls> extends Vocabulary {
   /** The workload's name, in kebab case. */

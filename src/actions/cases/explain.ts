@@ -16,7 +16,7 @@ import { keepingViolation } from '../keep-violation.ts';
 import { loadFailureCase } from '../run/load-failure.ts';
 
 interface ExplainOptions {
-  /** The guarantee whose violation is explained. Default: that of the case. */
+  /** The guarantee whose violation to explain. Default: the case's own guarantee. */
   readonly guarantee?: readonly string[];
   /** The number of steps at which the probability of the failure is estimated, and the number of runs for each. */
   readonly rerunSteps: number;
@@ -27,7 +27,7 @@ interface ExplainOptions {
   readonly json?: boolean;
 }
 
-/** Finds out what a failure requires, prints that, and adds it to the page of the case. Returns the exit code. */
+/** Finds out what a failure requires, prints it, and adds it to the failure report. Returns the exit code. */
 export async function explainCase(opened: OpenedCase, options: ExplainOptions, terminal: Terminal): Promise<number> {
   const { path, system, catalog, recorded } = opened;
   const failure = isExact(system) ? await loadFailureCase(opened) : undefined;

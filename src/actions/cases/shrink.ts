@@ -27,7 +27,7 @@ import { ATTEMPTS_FOLDER } from '../folders.ts';
 import { keepingViolation } from '../keep-violation.ts';
 
 interface ShrinkOptions extends Pick<ShrinkCaseOptions, 'maxRuns' | 'maxTime' | 'attempts' | 'workers'> {
-  /** The guarantee that the smaller case must violate. Default: that of the case. */
+  /** The guarantee that the smaller case must violate. Default: the case's own guarantee. */
   readonly guarantee?: readonly string[];
   /** The file to write. Default: beside the case. */
   readonly case?: string;
@@ -36,7 +36,7 @@ interface ShrinkOptions extends Pick<ShrinkCaseOptions, 'maxRuns' | 'maxTime' | 
   readonly json?: boolean;
 }
 
-/** Shrinks a case, writes its page, and prints its events. Returns the exit code. */
+/** Shrinks a case, writes its failure report, and prints its events. Returns the exit code. */
 export async function shrinkAndReport(opened: OpenedCase, options: ShrinkOptions, terminal: Terminal): Promise<number> {
   const { path, system, recorded } = opened;
   const first = isExact(system) ? await runCase(opened) : undefined;
@@ -108,7 +108,7 @@ export interface ShrinkDocument extends ShrunkFrom {
   readonly caseFile: string;
   readonly scenarioFile: string;
   readonly historyFile: string;
-  /** The violation and the faults that led to it: the first sentence of the page. */
+  /** The violation and the faults that led to it, as in the failure report's first sentence. */
   readonly headline: string;
   /** Null if it could not be written. */
   readonly page: string | null;

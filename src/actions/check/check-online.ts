@@ -41,10 +41,10 @@ export interface Stop {
 class ViolationFound extends Error {}
 
 /**
- * Prepares an input for a check that needs the whole history. Such a check may read a file several times, so this waits
+ * Prepares an input for a check that needs the whole history. The check may read the file several times, so this waits
  * until a followed file is complete.
  *
- * @throws UsageError if the input has no end; HistoryError like `followFile`
+ * @throws UsageError if the input has no end, or HistoryError as `followFile` does
  */
 export async function expectWholeHistory(
   file: string,
@@ -182,7 +182,7 @@ class OnlineRun {
       const operation = operations[at]!;
       let isViolated = false;
       try {
-        // Invariants do not depend on the operations of clients, which are nearly all entries.
+        // Invariants don't depend on client operations, which make up nearly all entries.
         const isOfClient = typeof operation.process !== 'string';
         for (const [guarantee, monitor] of this.#monitors)
           if (!(isOfClient && guarantee === INVARIANTS) && monitor.add(operation) !== undefined) isViolated = true;

@@ -18,7 +18,7 @@ export interface Check {
   readonly claim: Pick<Claim, 'guarantees' | 'operations' | 'observations'>;
   /** Set if only `check` may be called on the guarantees, and neither `checkFile` nor `online`. */
   readonly needsHistory: boolean;
-  /** The spec of a check of linearizability. */
+  /** The spec, for a linearizability check. */
   readonly spec?: Spec;
   /** The errors that are checked as observations. They are answers, not unavailability. */
   readonly rejections: readonly string[];

@@ -59,7 +59,7 @@ function countKinds(anomalies: readonly Anomaly[]): string {
   return [...counts].map(([kind, count]) => (count === 1 ? kind : `${kind} (${count})`)).join(', ');
 }
 
-/** A cycle's sentence has its edges, so only their reasons are added. The anomaly of the headline isn't repeated. */
+/** A cycle's message already lists its edges, so add only their reasons. The headline's anomaly isn't repeated. */
 function explainAnomaly(anomaly: Anomaly, isQuoted: boolean): readonly string[] {
   const { kind, message, cycle, forced = [] } = anomaly;
   const steps = (anomaly.steps ?? []).map(({ message }) => message);

@@ -21,10 +21,10 @@ export interface VariantEntry extends VariantRecall {
   /** Number of ranges in which its bug was found. */
   readonly found: number;
   readonly medianSeeds: number | null;
-  /** The same two for the black-box guarantees alone; absent with `--no-black-box`. */
+  /** `found` and `medianSeeds` using only the black-box guarantees. Undefined with `--no-black-box`. */
   readonly blackBox?: { readonly found: number; readonly medianSeeds: number | null };
   readonly medianCpuMillis: number | null;
-  /** CPU time for drawing, running and checking one seed. */
+  /** CPU time to generate, run and check one seed. */
   readonly cpuMillisPerSeed: number;
   readonly medianShrunkFaults: number | null;
   readonly medianShrunkOperations: number | null;
@@ -47,7 +47,7 @@ export interface RecallDocument {
   readonly correct: readonly CleanRecall[];
   /** The saved cases; null without `--cases`. */
   readonly cases: RecallCases | null;
-  /** All drawn, run and checked seeds, without those of shrinking. */
+  /** Totals over all seeds that were generated, run and checked, excluding shrinking. */
   readonly total: { readonly seeds: number; readonly cpuMillisPerSeed: number; readonly seedsPerCpuSecond: number };
 }
 

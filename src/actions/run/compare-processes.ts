@@ -14,7 +14,7 @@ import { groupBy } from '../../support/group-by.ts';
 const OTHER_NODES: readonly string[] = ['node20', 'node22', 'node24', 'node26'];
 
 interface CompareOptions {
-  /** The Node of the second process. Default: this one, and then each other one on the PATH. */
+  /** The Node binary for the second process. Default: the current one, then every other Node on the PATH. */
   readonly nodeBinary?: string;
   readonly json?: boolean;
 }

@@ -28,7 +28,7 @@ export function findModules(
   { bundled, file, names: given }: WantedCode,
   changes: Pick<TestModule, 'isLive' | 'overrides' | 'options'>,
 ): readonly Module[] {
-  // A catalog takes a URL for bundled code.
+  // The catalog would treat a URL as bundled code.
   if (file?.startsWith('file:')) throw new UsageError(`expected a file path, not the URL ${file}.`);
   // Loading the bundled systems takes longer than a run, and a command that names only a file cannot mean them.
   if (file && given.length > 0 && given.every(isSourceFile)) return [{ ...changes, file }];

@@ -13,8 +13,8 @@ import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { findAnomaly } from '../../search/shrink/signature.ts';
 
 /**
- * Collects all data for the page of a case: runs it again with a trace, or reads the run that was saved with it. Omits a
- * stored explanation if it belongs to an older version of the case or the code.
+ * Collects the data for a case's failure report, by rerunning it with a trace or reading its saved run. A stored
+ * explanation is omitted if it belongs to an older version of the case or the code.
  */
 export async function loadFailureCase(
   opened: Omit<OpenedCase, 'catalog'>,

@@ -19,7 +19,7 @@ interface RegenerateOptions {
   readonly systems: readonly System[];
   /** Reads a case, and loads its system with the options that it records. */
   readonly openCase: (path: string) => Promise<OpenedCase>;
-  /** The directory of the report. Default: that of the results. */
+  /** The report's folder. Default: the results folder. */
   readonly out?: string;
   /** The directory of other results, which the report compares with these. */
   readonly compare?: string;

@@ -11,9 +11,9 @@ import { type ShrunkRun, traceShrunk } from '../../search/shrink/shrunk-run.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
 
-/** The numbers of runs for all failures of a system. Unlike a time, they give the same cases on every machine. */
+/** Run budgets shared by all of a system's failures. Unlike time limits, they give the same cases on every machine. */
 const MAX_RUNS = { model: 150, slow: 25, other: 50 };
-/** For applications whose runs take so long that even these are too many. */
+/** A time limit for applications so slow that even `MAX_RUNS` would take too long. */
 const MAX_MILLIS = 180_000;
 
 /** Shrinks the failures of one system, as far as a search can afford. */
@@ -23,7 +23,7 @@ export class ShrinkBudget {
   readonly #deadline: number;
   #runs: number;
 
-  /** @param deadline that of the command. Pages matter more, so they get at least half of the remaining time. */
+  /** @param deadline the command's deadline. Reports matter more, so they get at least half the remaining time. */
   constructor(system: System, terminal: Terminal, deadline: number = Infinity) {
     this.#system = system;
     this.#terminal = terminal;

@@ -35,8 +35,8 @@ export function readOther(directory: string): OtherRuns {
 }
 
 /**
- * Case files in the subfolder `cases` or, if it doesn't exist, in the folder itself; and those of the failing runs that
- * were saved because they cannot be repeated.
+ * The case files in the `cases` subfolder (or the folder itself, if there is none), plus the cases of failing runs that
+ * were saved because they can't be repeated.
  */
 export function caseFilesIn(directory: string, stored: StoredResults | undefined): readonly string[] {
   const below = join(directory, CASES_FOLDER);

@@ -28,7 +28,7 @@ function exampleOf({ defaults }: Catalog, cap: CapChoice): System | undefined {
   return defaults.find(({ claim }) => claim.cap === cap);
 }
 
-/** For each system, a long partition and a mix of all faults. The example of AP also runs without faults, for comparison. */
+/** For each system, a long partition and a mix of all faults. The AP example also runs fault-free, for comparison. */
 export function chooseTourSettings(catalog: Catalog): readonly Setting[] {
   return chooseSettings(catalog, [], {})
     .filter(({ preset }) => preset === 'everything')

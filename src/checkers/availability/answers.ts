@@ -12,7 +12,7 @@ export function isAnswered(history: History, invocation: Invocation): boolean {
   return outcome === 'ok' || (outcome === 'fail' && rejections.includes(completion?.['error']));
 }
 
-/** Whether an operation was answered in full. The completion of a fallback answer has `isDegraded: true`. */
+/** Whether an operation got a full answer, rather than a fallback marked `isDegraded: true`. */
 export function isServedWell(history: History, invocation: Invocation): boolean {
   return isAnswered(history, invocation) && invocation.completion?.['isDegraded'] !== true;
 }

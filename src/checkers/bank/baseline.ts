@@ -1,7 +1,7 @@
 import { groupBy } from '../../support/group-by.ts';
 import type { BalanceRead, BankHistory } from './bank-history.ts';
 
-/** Each tied total costs a scan of the transfers. */
+/** Limited, because each tied total requires a scan of the transfers. */
 const MAX_TIED = 100;
 
 /** Whether a read completed before any transfer began. */
@@ -10,10 +10,10 @@ export function isOpening({ completedAt }: BalanceRead, { transfers }: BankHisto
 }
 
 /**
- * The reads with the most credible total, for a history whose total is not stated. Any disagreement is a violation, so
- * the choice decides only which reads are reported. An opening total that a second read confirms comes first, since
- * money that is lost early is missing from most reads. Otherwise the most frequent total wins. A tie goes to the total
- * whose first read overlapped no transfer, and then to the earlier one. A read without accounts has no vote.
+ * The reads with the most credible total, for histories that don't state one. Any disagreement is a violation, so this
+ * only decides which reads are blamed. An opening total confirmed by a second read is preferred, since money lost early
+ * is missing from most reads. Otherwise the most frequent total wins. Ties go to the total whose first read overlapped
+ * no transfer, and then to the earlier total. Empty reads are ignored.
  */
 export function credibleReads(bank: BankHistory): readonly BalanceRead[] {
   const voters = bank.reads.filter(({ balances }) => balances.size > 0);

@@ -84,9 +84,9 @@ function findLostAppends(history: History): CommitSearch {
 }
 
 /**
- * Finds transactions that are only partly visible: some read contains their append to one key, but the last read of
- * another key misses theirs. A visible transaction has committed, so all of its writes must be visible. This includes
- * transactions of unknown outcome.
+ * Finds partly visible transactions: a read contains the append to one key, but the last read of another key lacks the
+ * append to that key. A visible transaction must have committed, even if its outcome is unknown, so all of its writes
+ * must be visible.
  */
 function findHalves(
   appends: readonly Append[],

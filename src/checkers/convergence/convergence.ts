@@ -102,8 +102,8 @@ export function checkConvergence(history: History, options: ConvergenceOptions =
 }
 
 /**
- * The copies that servers report for the keys that they own. Unless `allowMissing`, a server that lacks a key has a copy
- * without a value, if all servers that have the key name it as an owner.
+ * The copies that servers report for the keys they own. Unless `allowMissing` is set, a server that lacks a key gets an
+ * empty copy if every server with that key lists it as an owner.
  */
 function replicaCopies(history: History, options: ReplicaOptions): readonly Copy[] {
   const { observation, entries, allowMissing = false } = options;

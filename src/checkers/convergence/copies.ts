@@ -14,7 +14,7 @@ export interface Copy {
   readonly value: unknown;
   /** The read that returned the value, the observation that reports it, or the name of a server that reported nothing. */
   readonly source: Invocation | Operation | string;
-  /** Copies of a key are compared only within a round, such as a period without writes. Give all copies one, or none. */
+  /** Copies are compared only within a round, such as a period without writes. Set it on all copies or on none. */
   readonly round?: number;
 }
 

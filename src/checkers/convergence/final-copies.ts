@@ -15,12 +15,12 @@ import { isEmpty } from '../core/operations/signatures.ts';
 import { resultOf } from '../core/operations/values.ts';
 import type { Copy } from './copies.ts';
 
-/** The final reads of a history, and what a verdict on them must say. */
+/** A history's final reads, with the notes to include in the verdict. */
 export interface FinalReads {
   readonly copies: readonly Copy[];
   readonly whyVacuous?: string;
   readonly assumed: readonly string[];
-  /** For reads that differ. */
+  /** Hints to show if the reads differ. */
   readonly hints: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export const NO_FINAL_READS: FinalReads = { copies: [], assumed: [], hints: [] }
 interface Writes {
   readonly key: unknown;
   readonly starts: number[];
-  /** For each write, the latest end of those up to it. One of unknown outcome ends when its client gives up. */
+  /** The running maximum of the writes' ends. A write with an unknown outcome ends when its client gives up. */
   readonly ends: Operation[];
 }
 
@@ -103,7 +103,7 @@ function whyUntested(finalReads: number, comparedKeys: number, hasEffect: boolea
   return hasEffect ? undefined : 'no update succeeded, and every final read was empty';
 }
 
-/** Counts the keys that two replicas were asked for after the last write, and lists the other keys that were written. */
+/** Counts the keys that were read from two replicas after their last write, and lists the other written keys. */
 function coverageOf(
   copies: readonly ReadCopy[],
   writesByKey: ReadonlyMap<unknown, Writes>,

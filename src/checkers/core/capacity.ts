@@ -1,4 +1,4 @@
-/** The smallest power of two that is not less than `least`, a positive 32-bit integer. */
+/** Rounds `min`, a positive 32-bit integer, up to a power of two. */
 export function powerOfTwoFrom(min: number): number {
   return min <= 1 ? 1 : 2 ** (32 - Math.clz32(min - 1));
 }

@@ -167,10 +167,10 @@ interface KeyOperations {
   readonly operations: Operation[];
 }
 
-/** The operations of clients by the key of their invocation; a completion with an unknown result may have none. */
+/** Groups client operations by their invocation's key, since an `info` completion may have no key. */
 function groupByKey({ operations, pairs, invocations }: History): readonly KeyOperations[] {
   const groups = new Map<unknown, KeyOperations>();
-  // A key without a final read must not look like a history that does not mark them.
+  // Check marks across all keys, or a key with no final read would look like an unmarked history.
   const isMarked = hasFinalMarks(invocations);
   operations.forEach((entry, position) => {
     if (typeof entry.process === 'string') return;

@@ -20,7 +20,7 @@ export const INVARIANTS: Guarantee = {
   ...checkedOnline('nothing', startCheck),
 };
 
-/** The kind of an anomaly as it is shown beside its message. That of an invariant would only repeat the message. */
+/** The anomaly kind to show beside a message. An invariant's own kind would only repeat the message. */
 export function shownKind(guarantee: string, kind: string): string {
   return guarantee === INVARIANTS.name ? BROKEN_INVARIANT : kind;
 }

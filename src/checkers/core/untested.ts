@@ -4,8 +4,8 @@ import { groupBy } from '../../support/group-by.ts';
 import type { Guarantee } from './guarantee.ts';
 
 /**
- * The same guarantees, but vacuous instead of passing in a run in which some kind of operation never succeeded.
- * Otherwise a system would pass although its reads all fail.
+ * Wraps guarantees so that they are vacuous instead of passing if some kind of operation never succeeded. Otherwise a
+ * system could pass even though all its reads fail.
  *
  * @param secondary see {@link withSecondary}
  */
@@ -15,17 +15,17 @@ export function unlessUntested(primary: readonly Guarantee[], secondary: readonl
   );
 }
 
-/** The same guarantee, which no other outvotes if it is vacuous. */
+/** Marks a guarantee as required: if it is vacuous, the run cannot pass, even if the others hold. */
 export function required(guarantee: Guarantee): Guarantee {
   return { ...guarantee, isRequired: true };
 }
 
-/** The guarantees of a workload, whose first is its main one: the others do not make a history pass without it. */
+/** Marks a workload's first (main) guarantee as required, so that the others alone can't make a history pass. */
 export function withFirstRequired(guarantees: readonly Guarantee[]): readonly Guarantee[] {
   return guarantees.map((guarantee, i) => (i === 0 ? required(guarantee) : guarantee));
 }
 
-/** Both lists of guarantees. The secondary ones are vacuous if all primary ones are, since one that holds makes a run pass. */
+/** Joins both lists. If all primary guarantees are vacuous, so are the secondary ones, or the run would pass. */
 export function withSecondary(primary: readonly Guarantee[], secondary: readonly Guarantee[]): readonly Guarantee[] {
   const whyUntested = (history: History): string | undefined =>
     primary.length > 0 && primary.every((guarantee) => history.view(guarantee.check).verdict === 'vacuous')
@@ -34,7 +34,7 @@ export function withSecondary(primary: readonly Guarantee[], secondary: readonly
   return [...primary, ...secondary.map((guarantee) => vacuousIf(guarantee, whyUntested))];
 }
 
-/** The same guarantee, but vacuous instead of passing if there is a reason. */
+/** Wraps a guarantee so that it is vacuous instead of passing when `findReason` returns a reason. */
 export function vacuousIf(guarantee: Guarantee, findReason: (history: History) => string | undefined): Guarantee {
   return {
     ...guarantee,

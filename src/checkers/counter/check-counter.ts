@@ -36,7 +36,7 @@ export function counterBounds({ eventual = false }: { readonly eventual?: boolea
   };
 }
 
-/** A call that stays open holds back all later events. They are checked each time that their number has doubled. */
+/** An open call holds back all later events. This backlog is checked whenever it doubles in size. */
 const MIN_BACKLOG = 32;
 
 /** The invocation or the completion of a call. */

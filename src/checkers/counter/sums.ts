@@ -34,7 +34,7 @@ export interface BoundedRead extends Bounds {
   readonly terms: Terms | undefined;
 }
 
-/** The possible values of a counter, at one event of its history after another. */
+/** Tracks a counter's possible values through its history, event by event. */
 export class Sums {
   readonly #isExact: boolean;
   #now: Bounds = { lower: 0, upper: 0 };

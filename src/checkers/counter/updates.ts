@@ -1,7 +1,7 @@
 import { add, type Integer, isInteger } from '../core/operations/integer.ts';
 import type { CallShape, Shape } from '../core/operations/signatures.ts';
 
-/** The updates of a counter that return nothing. Each has a twin that returns the new value, such as `add-and-get`. */
+/** Counter updates that return nothing. Each has a counterpart that returns the new value, such as `add-and-get`. */
 export const COUNTER_UPDATES: readonly string[] = ['add', 'increment', 'decrement'];
 
 /** The operations of the spec `counter`. */

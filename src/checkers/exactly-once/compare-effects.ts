@@ -9,7 +9,7 @@ import { type Attempt, type EffectAnomaly, type Effects, endOf, type Sighting, s
 
 /** How thoroughly {@link compareEffects} tested the rules. */
 export type EffectCounts = {
-  /** Distinct ids, and those among them with several attempts. */
+  /** The number of distinct ids, and how many of them had several attempts. */
   requests: number;
   retried: number;
   acknowledged: number;
@@ -70,7 +70,7 @@ class Comparison {
     return { ...counts, ...this.#counts };
   }
 
-  /** If no attempt was acknowledged, the first read to list an effect shows which of their scopes it has. */
+  /** If no attempt was acknowledged, the first read that lists the effect determines its scope. */
   #listedScopes(): ReadonlyMap<Request, unknown> {
     const scopes = new Map<Request, unknown>();
     if (![...this.#requests.values()].some(isUndecided)) return scopes;

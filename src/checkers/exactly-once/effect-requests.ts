@@ -17,7 +17,7 @@ export interface Request {
   readonly lane: unknown;
   readonly from: number;
   readonly until: number;
-  // The state of a comparison. Reads repeat their effects, so fields are much cheaper than a map for each read.
+  // Working state for a comparison. Effects recur across reads, so fields are much cheaper than a map per read.
   /** The last sequence of sightings that had the effect, and its first sighting there. */
   foundIn: readonly Sighting[] | undefined;
   foundBy: Sighting | undefined;
@@ -78,7 +78,7 @@ export function belongsIn(attempt: Attempt, scope: unknown): boolean {
   return scope === undefined || attempt.scope === undefined || sameValue(attempt.scope, scope);
 }
 
-/** Whether an attempt requested this content. Flat objects are the usual case, and need no canonical text. */
+/** Whether an attempt requested this content. Flat objects, the common case, are compared without serializing. */
 export function hasContent({ content }: Attempt, found: unknown): boolean {
   const isFlatCopy =
     isPlainObject(content) &&

@@ -149,7 +149,10 @@ export class EffectSentences {
   }
 }
 
-/** The attempts that contradict an effect: its candidates or, if one of those matches but began too late, the earlier ones. */
+/**
+ * The attempts that contradict an effect. These are normally its candidates, but if a candidate matches and began too
+ * late, the earlier attempts are returned.
+ */
 function causesOf(
   { candidates, attempts }: Request,
   { by }: Sighting,

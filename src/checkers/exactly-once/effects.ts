@@ -30,11 +30,11 @@ export interface Sighting {
   readonly ids: readonly unknown[];
   /** For each effect, its content. Without it, contents are not compared. */
   readonly contents?: readonly unknown[];
-  /** For each effect, the scope that it names itself, if any. */
+  /** For each effect, the scope stated in the effect itself, if any. */
   readonly scopes?: readonly unknown[];
   /**
-   * Whether everything that was acknowledged before `by` began is due: a read must list it, and after a delivery that
-   * drained its scope it must have been delivered.
+   * Whether this sighting must account for every request acknowledged before `by` began. A complete read must list them
+   * all, and after a draining delivery they must all have been delivered.
    */
   readonly isComplete?: boolean;
 }
@@ -55,9 +55,9 @@ export interface EffectWords {
 export interface Effects {
   /** In the order of their invocations. */
   readonly attempts: readonly Attempt[];
-  /** Each lists the effects so far, so the same effect appears in many reads. */
+  /** Each read lists all effects so far, so the same effect appears in many reads. */
   readonly reads?: readonly Sighting[];
-  /** Each reports new effects, so the same id in two deliveries to one scope is a duplicate. */
+  /** Each delivery reports new effects, so delivering an id to the same scope twice is a duplicate. */
   readonly deliveries?: readonly Sighting[];
   /**
    * The delivery deadline of an acknowledged request: before its acknowledgement (`immediately`), in the history
@@ -72,7 +72,7 @@ export interface Effects {
    * if it is never delivered although a later one is.
    */
   readonly order?: 'real-time' | 'per-sender';
-  /** The errors after which no attempt with the same value may take effect, nor may have. */
+  /** Errors which mean that no attempt with the same value may take effect, either earlier or later. */
   readonly finalErrors?: readonly string[];
   /** The anomalies to report, each with the kind that it gets. */
   readonly kinds: Readonly<Partial<Record<EffectAnomaly, string>>>;

@@ -14,7 +14,7 @@ import { type Attempt, type Effects, type Sighting, startOf } from './effects.ts
 import type { EffectSource, ExactlyOnceOptions, SightingSource } from './options.ts';
 import { attemptsOf, sightingOf } from './read-effects.ts';
 
-/** A comparison is linear in the retained state, so an automatic one waits for this share of new entries. */
+/** A comparison takes time linear in the retained state, so wait until this fraction of entries is new. */
 const NEWS_PER_COMPARISON = 1 / 8;
 
 /** The counts that sum over sightings. */
@@ -88,7 +88,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     const findings = new Findings();
     const counts = this.#compare(true, findings);
     const violation = ifViolated(verdictOf(findings.all(), counts));
-    // Whether two effects are out of order can depend on attempts that fail later, so then all reads stay.
+    // Ordering can depend on attempts that fail later, so keep all reads when order is checked.
     if (violation === undefined && this.#options.order === undefined && !this.#hasMovedRequest && this.#reduceReads()) {
       const after = this.#compare(true, new Findings());
       for (const name of SUMS) this.#removed[name] += counts[name] - after[name];

@@ -33,7 +33,7 @@ export interface SightingSource extends EffectSource {
 export interface ExactlyOnceOptions {
   /** The guarantee's name. Default: `exactly-once`, or `at-least-once` if `atLeastOnce` is set. */
   readonly name?: string;
-  /** Operations that request an effect. Those with the same id are retries of one request. */
+  /** Operations that request an effect. Operations with the same id are retries of one request. */
   readonly requests: EffectSource & {
     /** Selects the sender from the invocation's value, for `per-sender` order. Default: the process. */
     readonly sender?: Accessor;

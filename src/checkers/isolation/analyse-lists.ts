@@ -93,7 +93,7 @@ export function analyseListAppend(transactions: Transactions, readsAreDirty = fa
   }
 }
 
-/** The nodes of the components that contain several unread appends to one key. The order of components decides the others. */
+/** The nodes in components with several unread appends to one key. Component order settles all other appends. */
 function contestedNodes(search: CycleSearch, unread: readonly (readonly number[])[], nodeCount: number): Int32Array {
   const { nodeOf } = search.part;
   const { of } = search.components(0xff);

@@ -116,7 +116,7 @@ export function analyseReads(
     if (!isSearched(base)) return refute(base, order, budget) ?? { verdict: 'holds' };
     const search = (): LevelDecision =>
       decideBySearch({ accesses: (accesses ??= accessesOf(dependencies())), base, order }, budget, explainDependency);
-    // Only this level's search does not start from the certain anti-dependencies.
+    // This is the only level whose search doesn't start from the known anti-dependencies.
     if (base === 'parallel-snapshot-isolation') return refute(base, order, budget) ?? search();
     const decision = base === 'serializable' && order === 'none' ? (plainSerializable ??= search()) : search();
     return decision.verdict === 'holds' ? decision : (refute(base, order, budget) ?? decision);

@@ -45,7 +45,7 @@ const WORKLOADS: readonly TransactionKind[] = ['list-append', 'rw-register', 'ke
 const DEFAULT_STEP_BUDGET = 500_000_000;
 const DEFAULT_MEMORY_BYTES = 2 ** 30;
 
-/** Further cycles and other levels get as many steps as the verdict took, within these bounds: about 0.8 and 4 seconds. */
+/** Extra cycles and other levels get as many steps as the verdict took, clamped to about 0.8 to 4 seconds. */
 const MIN_EXTRA_STEPS = 20_000_000;
 const MAX_EXTRA_STEPS = 100_000_000;
 
@@ -160,7 +160,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
   return { verdict, ...common, certificate: { kind: 'serial-order', operations } };
 }
 
-/** The change that most reduces the search, as the end of a sentence. */
+/** Suggests the change that would shrink the search most, as a sentence fragment. */
 function adviseOnSearch({ workload, hasRealTime }: Transactions, level: IsolationLevel): string {
   if (!hasRealTime) return 'or record invocations, whose order guides the search';
   if (orderOf(level) === 'none')

@@ -226,9 +226,9 @@ export function cycleOf(part: CyclicPart, edges: readonly number[], transactionC
 }
 
 /**
- * The same for a walk in a graph with twin nodes (see `StarGraph`), which can pass a transaction twice. Each half is
- * then a cycle. At least one half is as strong a witness as the whole: the one in which the walk enters and leaves the
- * shared transaction by dependencies.
+ * Like `cycleOf`, for a walk in a graph with twin nodes (see `StarGraph`). If the walk visits a transaction twice, each
+ * half is a cycle. The half that enters and leaves the shared transaction by dependencies is as strong a witness as the
+ * whole walk.
  */
 export function cycleOfTwins(part: CyclicPart, edges: readonly number[], transactionCount: number): Cycle {
   return strongestWitness(walkAlong(part, edges, transactionCount));

@@ -82,7 +82,7 @@ export function orderInTime(dependencies: Dependencies): Int32Array | undefined 
   const { transactions, present, edges, nodeCount } = dependencies;
   const { invokedAt, completedAt, count } = transactions;
   const { offsets, targets } = buildGraph(nodeCount, edges);
-  // One extra for each transaction: its invocation.
+  // Start at 1, since each transaction also waits for its own invocation.
   const waitsFor = new Int32Array(nodeCount).fill(1, 0, count);
   for (let e = 0; e < targets.length; e++) waitsFor[targets[e]!]!++;
   const completed = inCompletionOrder(dependencies);

@@ -6,7 +6,7 @@ import { headlineOf, lossIn } from './headlines.ts';
 import { edgeOf, type ExplainDependency, type Link, linkOf } from './links.ts';
 import type { Transactions } from './transactions.ts';
 
-/** The message of a longer cycle contains only its ends; the steps contain all of it. */
+/** For longer cycles, the message shows only the first and last steps. `steps` has the whole cycle. */
 const SHOWN_STEPS = { all: 12, first: 4, last: 2 };
 
 /**

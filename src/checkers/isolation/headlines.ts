@@ -25,7 +25,7 @@ export function headlineOf(transactions: Transactions, cycle: readonly Link[]): 
   );
 }
 
-/** The link to a lost write that explains a cycle. A cycle with several missed writes does not rest on the loss of one. */
+/** The link to a lost write that explains a cycle. One loss can't explain a cycle with several missed writes. */
 export function lossIn(cycle: readonly Link[]): Link | undefined {
   return cycle.filter(({ label }) => label === RW).length > 1
     ? undefined

@@ -28,7 +28,7 @@ export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
       return guaranteeFor(kind).check(history);
     } catch (error) {
       if (kind !== 'rw-register') throw error;
-      // Registers with repeated values need the key-value check. If it fails too, they were not the cause.
+      // Repeated register values need the key-value check. If that throws too, the repeats were not the problem.
       try {
         return guaranteeFor('key-value').check(history);
       } catch {

@@ -15,7 +15,7 @@ interface KeyFacts {
   acknowledgedAt: number;
   /** The values that were read although no write had begun, by their canonical text. */
   readonly unwritten: Set<string>;
-  /** Whether such a read began before any write was acknowledged. */
+  /** Whether a read of an unwritten value began before any write was acknowledged. */
   isEarly: boolean;
 }
 
@@ -49,7 +49,7 @@ export function hintOnInitial(transactions: Transactions): string | undefined {
   return `some values were read before any transaction wrote them; if the keys start with these, pass --initial ${quoted(`{${byKey.join(',')}}`)} (option \`initial\`)`;
 }
 
-/** Undefined if a value seems to have changed its type between write and read, which has another cause. */
+/** Returns undefined if a value seems to change type between write and read, since that is a different problem. */
 function collectFacts(transactions: Transactions): readonly KeyFacts[] | undefined {
   const { opKind, opKey, opValue, opTransaction, invokedAt, completedAt, outcome, keys, hasRealTime } = transactions;
   const facts = keys.map((): KeyFacts => ({

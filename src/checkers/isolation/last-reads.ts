@@ -4,8 +4,8 @@ import { describeStep, describeWrite, ownerOf, valueOf } from './describe.ts';
 import { READ, shows, type Transactions } from './transactions.ts';
 
 /**
- * Describes the first key whose last read lacks a write that had been acknowledged before the read began. Such a write
- * is lost, unless the read was stale, which the history does not show. Levels without real time allow both. O(n).
+ * Describes the first key whose last read is missing an earlier acknowledged write. The write is lost unless the read
+ * was stale, and the history can't tell which. Levels without real time allow both. O(n).
  */
 export function describeMissingAtEnd(transactions: Transactions): Sentence | undefined {
   const { hasRealTime, keys, opKind, opKey, opTransaction, outcome, invokedAt, completedAt } = transactions;
@@ -47,7 +47,7 @@ export function describeMissingAtEnd(transactions: Transactions): Sentence | und
   return sentence`Transaction ${describeWrite(transactions, latestWrite[key]!)} was acknowledged, but is missing from the last read of that key: ${ownerOf(transactions, read)} began later and ${describeStep(transactions, read, last)}. The write is lost, unless that read was stale.`;
 }
 
-/** Whether a write has left any trace: it was acknowledged, or a read returned something other than the initial state. */
+/** Whether any write had a visible effect: it was acknowledged, or a read returned a non-initial value. */
 export function hasEffectiveWrite(transactions: Transactions): boolean {
   const { workload, opKind, opKey, opTransaction, outcome, lists, initial } = transactions;
   return opKind.some((kind, op) => {

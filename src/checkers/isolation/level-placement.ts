@@ -34,7 +34,7 @@ export interface LevelBudget {
   readonly memoryBytes: number;
 }
 
-/** Runs some work on at most `limit` steps of a budget, and deducts those that it used. */
+/** Runs work with at most `limit` steps from a budget, and deducts the steps used. */
 export function withinSteps<T>(budget: LevelBudget, limit: number, work: (part: LevelBudget) => T): T {
   const granted = Math.min(Math.ceil(limit), budget.steps.stepsLeft);
   const steps = { stepsLeft: granted };
@@ -143,7 +143,7 @@ export class LevelPlacement {
     return decision?.verdict === 'unknown' && decision.exhausted === 'memory';
   }
 
-  /** The decision that refutes a level: its own, or that of a weaker level. */
+  /** The decision that refutes a level, which may be a weaker level's decision. */
   decisionAgainst(level: IsolationLevel): Extract<LevelDecision, { verdict: 'violated' }> | undefined {
     for (const weaker of [level, ...impliedLevels(level)]) {
       const decision = this.#decisions.get(weaker);
@@ -152,7 +152,7 @@ export class LevelPlacement {
     return undefined;
   }
 
-  /** A serial order that proves a level, from its own decision or from that of a stronger level. */
+  /** A serial order that proves a level, taken from its own decision or a stronger level's. */
   serialOrder(level: IsolationLevel): Int32Array | undefined {
     const own = this.#decisions.get(level);
     if (own?.verdict === 'holds') return own.serialOrder?.();
@@ -189,7 +189,7 @@ export class LevelPlacement {
     return [...findings.counts.keys(), ...cycles.keys()].some((kind) => forbids(level, kind));
   }
 
-  /** Leaves some steps to other levels. A level is not started with so few that it would only be marked as tried. */
+  /** Leaves some steps for other levels. Skips a level if too few remain, rather than marking it as tried. */
   #decideInPassing(level: IsolationLevel, budget: LevelBudget, maxSteps: number): void {
     const { stepsLeft } = budget.steps;
     if (!this.#isOpen(level) || (stepsLeft < MIN_STEPS && !this.#hasForbiddenAnomaly(level))) return;
@@ -204,8 +204,8 @@ export class LevelPlacement {
 }
 
 /**
- * The anomalies that refute a level: first those that are not cycles, then cycles with the fewest anti-dependencies. If
- * the level forbids none of these kinds in general, the explanation of its decision.
+ * The anomalies that refute a level: non-cycles first, then cycles with the fewest anti-dependencies. If the level
+ * doesn't forbid any of these kinds outright, falls back to the decision's own explanation.
  */
 export function collectAnomalies(
   placement: LevelPlacement,

@@ -192,7 +192,7 @@ export function impliedLevels(name: IsolationLevel): ReadonlySet<IsolationLevel>
   return CLOSURE[name];
 }
 
-/** The other levels that imply a level and have one of some bases, strongest first. */
+/** The stronger levels that imply this level and have one of the given bases, strongest first. */
 export function strongerLevels(name: IsolationLevel, bases: readonly BaseLevel[]): readonly IsolationLevel[] {
   return isolationLevels.filter((other) => other !== name && bases.includes(baseOf(other)) && CLOSURE[other].has(name));
 }

@@ -27,7 +27,7 @@ export interface ListVersions {
   readonly duplicates: readonly number[];
 }
 
-/** Length of the longest list of a key. */
+/** The length of a key's longest list. */
 export function longestLength({ chainStart }: ListVersions, key: number): number {
   return chainStart[key + 1]! - chainStart[key]!;
 }
@@ -191,7 +191,7 @@ interface Neighbours {
   atOrAfter(key: number, index: number): number;
 }
 
-/** Skips elements without an append and those of failed transactions. */
+/** Skips elements that were never appended, or were appended by failed transactions. */
 function presentNeighbours(
   { chain, chainStart }: ListVersions,
   { opTransaction }: Transactions,

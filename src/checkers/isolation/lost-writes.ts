@@ -40,7 +40,7 @@ export class LostAppends {
     const { invokedAt, completedAt, opTransaction, opKey, outcome } = transactions;
     const { read } = this.#finalOf(opKey[append]!);
     const appends = listOf(transactions, read).map((element) => this.#versions.appends.find(opKey[append]!, element));
-    // The first later append is where a shortened list must show the gap.
+    // When the list is shortened, focus on the first later append, since that is where the gap shows.
     const position = appends.findIndex((op) => {
       const t = opTransaction[op];
       return t !== undefined && outcome[t] !== 'fail' && invokedAt[t]! > completedAt[opTransaction[append]!]!;
@@ -86,7 +86,7 @@ function findLastReads({ opKind, opKey, keys }: Transactions): Int32Array {
   return last;
 }
 
-/** Whether no read from the stale one onwards shows the write that it missed, so the write may be lost. */
+/** Whether the missed write is absent from the stale read and all later reads, and so may be lost. */
 export function isNeverRead(transactions: Transactions, write: number, staleRead: number): boolean {
   const { workload, opKind, opKey, opValue, lists } = transactions;
   const written = valueOf(transactions, write);

@@ -90,9 +90,9 @@ function singleOperation(
 }
 
 /**
- * For an operation that has no {@link microOperations}.
+ * Validates an operation that has no {@link microOperations}.
  *
- * @throws HistoryError if its name is that of a single operation, which must not be skipped
+ * @throws HistoryError if it is named like a single-key operation, since those must not be skipped
  */
 export function rejectInvalidSingle({ f, value }: Operation, workload: TransactionKind, position: number): void {
   if (workload === 'rw-register' && (f === 'inc' || f === 'delete'))

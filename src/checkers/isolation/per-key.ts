@@ -128,10 +128,10 @@ export function plainKeys(
 }
 
 /**
- * Writes `rank * transactions + transaction` into `places`. The rank of a writer follows the version that it extends;
- * that of a reader follows the writer of its version.
+ * Writes `rank * transactions + transaction` into `places`. A writer ranks just after the version that it extends, and
+ * a reader just after the writer of the version that it read.
  *
- * @returns the number of placed transactions; -1 if one has no unique rank
+ * @returns the number of placed transactions, or -1 if one has no unique rank
  */
 function placeAll(
   { transactions, present }: Dependencies,

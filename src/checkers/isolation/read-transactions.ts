@@ -105,10 +105,9 @@ export class TransactionsBuilder {
   }
 
   /**
-   * Returns the columns. Operations without completion have an unknown outcome. The builder must not be used
-   * afterwards.
+   * Returns the columns. Operations without a completion have an unknown outcome. Don't use the builder afterwards.
    *
-   * @throws HistoryError if only completions list micro-operations, so that those of an unknown outcome are missing
+   * @throws HistoryError if only completions list micro-operations, so that they are missing for unknown outcomes
    */
   finish(hasRealTime = true): Transactions {
     for (const open of this.#open.values()) this.#take(open, 'info', open.invoke, open.position);

@@ -61,7 +61,7 @@ export function strictSerializability({ txn }: { readonly txn: string }): Guaran
   };
 }
 
-/** The same cycles if they need session or real-time order to close (Elle: `G-single-realtime`). */
+/** Variants of the cycles that need session or real-time order to close (Elle: `G-single-realtime`). */
 function givenOrder(suffix: string, order: string): Readonly<Record<string, string>> {
   const named = Object.entries(CYCLES).map(([kind, sentence]) => [
     `${kind}-${suffix}`,

@@ -64,7 +64,7 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
   const calls = history.of('acquire', 'renew', 'release');
   const resultOf = ({ outcome, completion }: Invocation): unknown => (outcome === 'ok' ? completion!.value : null);
   const isGrant = ({ invoke, outcome }: Invocation): boolean => invoke.f !== 'release' && outcome === 'ok';
-  // Jepsen's completions repeat the argument unless the client replaces it, and a numeric owner would pass for a token.
+  // Jepsen's completions echo the argument by default, so a numeric owner could be mistaken for a token.
   const returnsTokens = calls.some(
     (call) => call.invoke.f === 'acquire' && !sameValue(call.invoke.value, resultOf(call) ?? call.invoke.value),
   );

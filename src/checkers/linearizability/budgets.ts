@@ -20,9 +20,9 @@ export interface Share {
 export const WHOLE: Share = { steps: 1, bytes: 1 };
 
 const DEFAULT_STEPS = 40_000_000;
-/** A long history that is easy everywhere must not exhaust the budget. An operation has two events. */
+/** Scales the budget so that a long but easy history can't exhaust it. Each operation has two events. */
 const DEFAULT_STEPS_AN_EVENT = 20;
-/** With the garbage that a search leaves, the process grows by up to 1 GiB. */
+/** Including garbage left by the search, the process grows by up to 1 GiB. */
 const DEFAULT_BYTES = 640 * 2 ** 20;
 
 /** The budgets for a history, with their defaults. */

@@ -202,13 +202,13 @@ export class ValueNumbers {
     return this.#table.idOf(value);
   }
 
-  /** The number of the first value of the pair `id`, or NONE if it is not a pair. */
+  /** The id of the pair's first value, or NONE if `id` is not a pair. */
   firstOf(id: number): number {
     this.#split(id);
     return this.#first[id]!;
   }
 
-  /** The number of the second value of the pair `id`, or NONE if it is not a pair. */
+  /** The id of the pair's second value, or NONE if `id` is not a pair. */
   secondOf(id: number): number {
     this.#split(id);
     return this.#second[id]!;
@@ -233,7 +233,7 @@ function tableOf(values: readonly unknown[]): ValueTable {
 
 const EMPTY = -1;
 
-/** A plain table is used if the range of integers is at most this many times the number of expected ones. */
+/** Use a plain array if the integer range is at most this many times the expected count. */
 const MAX_OTHERS = 4;
 
 /** Renumbers the integers of one part of a history from 0, so that arrays indexed by them stay small. */

@@ -8,7 +8,7 @@ export interface LinearizationCertificate {
 export interface ObjectOrder {
   /** Absent in a history of one object. */
   readonly key?: unknown;
-  /** Indices of invocations, with checked rejections, and without calls of unknown outcome that never took effect. */
+  /** Invocation indices. Includes checked rejections, and excludes unknown-outcome calls that never took effect. */
   readonly operations: readonly number[];
 }
 
@@ -25,9 +25,9 @@ export interface CoreCertificate {
 export interface Core {
   readonly key?: unknown;
   /**
-   * Index of the invocation of a completed call that overwrites the state, if the counterexample is about the history
-   * from that call on: calls that returned before it was invoked are removed, and so are reads that overlap it; updates
-   * that overlap it have no completion. The other fields refer to that history.
+   * Set if the counterexample starts at a completed call that overwrites the state: that call's invocation index. Calls
+   * that returned before it and reads that overlap it are removed, and overlapping updates lose their completions. The
+   * other fields refer to this trimmed history.
    */
   readonly overwrite?: number;
   /**
@@ -38,8 +38,8 @@ export interface Core {
   /** The possible configurations at `begin`. */
   readonly configurations: readonly Configuration[];
   /**
-   * The remaining values, if others were removed from the history before `begin` was chosen. `configurations` are then
-   * those of the history without the removed values.
+   * The values that were kept, if others were removed before `begin` was chosen. `configurations` then refers to the
+   * history without the removed values.
    */
   readonly values?: readonly unknown[];
   /** In the order of their invocations. */
@@ -50,7 +50,7 @@ export interface Core {
 
 /** The errors that are checked as observations. */
 export interface Rejections {
-  /** For each error, the name of a condition of the spec. */
+  /** Maps each error to one of the spec's condition names. */
   readonly conditions: Readonly<Record<string, string>>;
   /** The state before the first call, on which conditions may depend. */
   readonly initial: unknown;

@@ -132,7 +132,7 @@ class ObjectChecker {
   readonly #orders = new Map<Partition, ArrayLike<number>>();
   /** Where `step` returned several states: the index of the chosen one, by the position of the call's invocation. */
   readonly #choices = new Map<number, number>();
-  /** The steps that searches may still take; negative once counterexamples have used their additional ones. */
+  /** The remaining search budget. Becomes negative once counterexamples use their extra steps. */
   #stepsLeft: number;
   readonly #bytes: number;
   readonly #columns: Columns;
@@ -203,7 +203,7 @@ class ObjectChecker {
     ];
   }
 
-  /** The linearization of an object, merged from those of its components; `undefined` unless all of them have one. */
+  /** An object's linearization, merged from its components' linearizations. Undefined if any is missing. */
   orderOf(object: Partition, components: readonly Component[]): ArrayLike<number> | undefined {
     const orders = components.flatMap((component) => {
       const order = this.#orders.get(component.partition);
@@ -221,7 +221,7 @@ class ObjectChecker {
     return rows;
   }
 
-  /** Verifies a linearization and records it. No object passes in any other way. */
+  /** Verifies and records a linearization. This is the only way for an object to pass. */
   #accept(partition: Partition, found: Linearization): void {
     verifyOrder(this.#spec, this.#options.initial, partition.calls, this.#columns.values, found);
     this.#orders.set(partition, found.rows);

@@ -6,7 +6,7 @@ import { INDEPENDENT_HINT, looksIndependent, refuseVersions, unknownOperation } 
 import { type CallTable, NEVER, sliceCalls, UNKNOWN } from './call-table.ts';
 import type { Spec } from './spec.ts';
 
-/** Some of the objects of a history, as a separate history for one thread. */
+/** A subset of a history's objects, as a separate history for one thread. */
 export interface Part {
   readonly columns: Columns;
   /** Position in the whole history of each position in the part. */

@@ -77,7 +77,7 @@ class Renumbering {
     this.#numbers = new Int32Array(all.length).fill(-1);
   }
 
-  /** The new number of the item `id`; -1 stays. */
+  /** The item's new number. -1 is returned unchanged. */
   numberOf(id: number): number {
     if (id < 0) return -1;
     const known = this.#numbers[id]!;

@@ -27,7 +27,7 @@ const MAELSTROM_MISMATCH = { 'precondition-failed': 'absent-or-mismatch', 22: 'a
 const PREFIX = 'rejected ';
 
 /**
- * The conditions by error that the options select.
+ * Maps each error selected by the options to its condition.
  *
  * @throws UnknownNameError for a condition that the spec does not have
  */
@@ -74,7 +74,7 @@ export function withRejectedCalls(spec: Spec, { conditions, initial }: Rejection
   };
 }
 
-/** The name of the operation of {@link withRejectedCalls} that is the rejection of `f`. */
+/** The operation name that {@link withRejectedCalls} uses for a rejected `f`. */
 export function rejectedName(f: string): string {
   return PREFIX + f;
 }
@@ -95,7 +95,7 @@ export function rejectionFinder(
   };
 }
 
-/** The name under which a client called an operation of {@link withRejectedCalls}. */
+/** Maps an operation name from {@link withRejectedCalls} back to the name that the client used. */
 export function invokedName(f: string): string {
   return f.startsWith(PREFIX) ? f.slice(PREFIX.length) : f;
 }

@@ -39,7 +39,7 @@ const CHARACTERS_A_STEP = 16;
 /** Porcupine compares all pairs in a set of states. */
 const STEPS_A_COMPARISON = 1 / 8;
 
-/** The steps that are left, and whether the model has rejected a call for lack of them. */
+/** The remaining steps, and whether the model rejected a call because they ran out. */
 interface Budget extends StepBudget {
   isExhausted: boolean;
 }

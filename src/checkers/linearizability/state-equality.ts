@@ -20,7 +20,7 @@ function findKind(value: object): Kind | undefined {
   if (prototype === Map.prototype) return 'Map';
   if (prototype === Set.prototype) return 'Set';
   if (ArrayBuffer.isView(value)) return 'bytes';
-  // Values of another realm, as under Jest, have other prototypes with the same names.
+  // Values from another realm, as under Jest, have different prototypes with the same names.
   const kind = KINDS.find((known) => known === constructorOf(prototype)?.name);
   return Object.prototype.toString.call(value) === `[object ${kind}]` ? kind : undefined;
 }

@@ -1,4 +1,4 @@
-// Every search steps and merges the states of a spec through this file.
+// All searches use this file to step and merge a spec's states.
 import { show } from '../../history/history-error.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import type { Call, Spec } from './spec.ts';

@@ -58,7 +58,7 @@ export const COMMITTED_OFFSETS: Guarantee = {
           ({ operation }) => operation.outcome === 'ok' && ownerOf(operation) === ownerOf(assign),
         );
         const own = acknowledged.at(-1);
-        // Any other commit may have overwritten the client's latest one, but not those that it replaced itself.
+        // Any other commit may have overwritten the client's latest, except the client's own earlier commits.
         const current = earlier.filter((commit) => commit === own || !acknowledged.includes(commit));
         if (final.has(assign) && own !== undefined && current.every(({ offset }) => offset > (listed ?? -Infinity)))
           findings.add('lost-commit', () => {

@@ -101,8 +101,8 @@ export class Log {
   }
 
   /**
-   * In a history without a final phase, the marks say which polls are final. Such a poll also covers the partitions of
-   * its consumer for which it returned nothing: all of them, if none were assigned.
+   * Without a final phase, `final?` marks identify the final polls. A final poll also covers its consumer's partitions
+   * that returned nothing, or all partitions if none were assigned.
    */
   #addMarkedPolls(): void {
     const hasFinalPhase = finalPhaseStart(this.history) !== undefined;

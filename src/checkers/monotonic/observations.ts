@@ -55,10 +55,10 @@ const DECIMAL = /^(\d+)\.(\d+)$/;
 const isNumeric = (text: string): boolean => NUMERALS.test(text) || DECIMAL.test(text);
 
 /**
- * Separates the observations of one key by the type that most of them have. A stray error text among numbers would
- * otherwise get a place in the order, and the correct results around it would be blamed.
+ * Splits a key's observations by whether they have the majority type. Otherwise a stray error string among numbers
+ * would be ordered with them, and the correct results around it would be blamed.
  *
- * @throws HistoryError for texts of different lengths, since "id-9" may come before or after "id-10"
+ * @throws HistoryError for strings of different lengths, since "id-9" may come before or after "id-10"
  */
 export function splitByType(observations: readonly Observation[]): Record<'regular' | 'stray', readonly Observation[]> {
   const present = observations.filter(({ value }) => value !== null);

@@ -29,7 +29,7 @@ export interface Window {
 export interface FaultWindows {
   readonly fault: FaultInterval;
   readonly during: Window;
-  /** Until the nemesis acts again. Undefined if the fault does not end, or another one is still active then. */
+  /** From the fault's end to the next nemesis action. Undefined if it never ends, or another fault is still active. */
   readonly after: Window | undefined;
 }
 

@@ -31,15 +31,15 @@ export interface OperationProgress {
 /** The operations between the end of a fault and the next action of the nemesis. */
 export interface Recovery {
   readonly invoked: number;
-  /** Whether any succeeded, or failed with an expected error. */
+  /** Whether any operation succeeded, or failed with an expected error. */
   readonly isRecovered: boolean;
-  /** From the end of the fault to the first such completion; absent without one, or without times. */
+  /** The time from the fault's end to the first answer. Undefined if there was none, or the history has no times. */
   readonly nanos?: number;
 }
 
 /** The operations during and after one fault. */
 export interface FaultProgress {
-  /** From 1, in the order of the starts. */
+  /** One-based, in order of start time. */
   readonly number: number;
   readonly kind: string;
   /** Indices of the entries that start and end it; `stop` is absent if it lasts until the end of the history. */

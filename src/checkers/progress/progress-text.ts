@@ -15,7 +15,7 @@ export function describeFailures({ invoked, fail, info, late }: OutcomeCounts): 
   return `${countText(invoked)} invoked: ${parts.join(', ')}`;
 }
 
-/** The lack of progress that a passing verdict would hide, in at most four lines. */
+/** Up to four lines about lack of progress, which a passing verdict would otherwise hide. */
 export function progressNotes({ operations, faults }: Progress): readonly string[] {
   if (operations.length > 0 && operations.every(({ total }) => total.ok === 0)) return ['no operation succeeded'];
   const never = operations.filter(({ total }) => total.ok === 0);
@@ -55,7 +55,7 @@ export interface ProgressTable {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** The table of operations and, if there are faults, the table of those. */
+/** The operations table, plus a faults table if there were any faults. */
 export function progressTables({ operations, faults }: Progress): readonly ProgressTable[] {
   const hasFaults = faults.length > 0;
   const outcomes = ({ invoked, ok, fail, info }: OutcomeCounts): string[] => [invoked, ok, fail, info].map(countText);

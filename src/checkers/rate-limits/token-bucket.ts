@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.generated.ts';
 
-/** A rate limit whose bucket is full at first. */
+/** A rate limit whose bucket starts full. */
 export interface RateLimit {
   readonly perSecond: number;
   readonly burst: number;
@@ -8,7 +8,7 @@ export interface RateLimit {
   readonly clockErrorMicros?: number;
 }
 
-/** A request that met the limiter at an unknown moment between two entries. For an observation, both are the same. */
+/** A request that reached the limiter at some point between two entries. For an observation, they are the same. */
 export interface TokenRequest {
   readonly start: Operation;
   readonly end: Operation | undefined;
@@ -16,14 +16,14 @@ export interface TokenRequest {
   readonly isAdmitted: boolean;
   /** The most tokens that its attempts can have taken. Default: 1 if it was admitted, otherwise 0. */
   readonly maxTokens?: number;
-  /** How many of those may be taken after its end, by attempts that timed out. Default: 0. */
+  /** How many of `maxTokens` timed-out attempts may take after the request ends. Default: 0. */
   readonly lateTokens?: number;
 }
 
 /** The bounds on the bucket during a request. */
 export interface TokenBounds<Request> {
   readonly request: Request;
-  /** The most tokens that the admitted requests from `since` on have left for it. */
+  /** An upper bound on the tokens left for this request, given the requests admitted from `since` on. */
   readonly tokens: number;
   readonly since: Request;
   /** Whether it was admitted although no token was left. */
@@ -79,7 +79,7 @@ export function replayTokenBucket<Request extends TokenRequest>(
   return bounds;
 }
 
-/** Exceeds the error of the floating-point sums, so that a limiter that is exactly at its limit passes. */
+/** Absorbs floating-point error, so that a limiter that is exactly at its limit passes. */
 const ROUNDING = 1e-9;
 
 function tightest<Period extends { readonly tokens: number }>(periods: readonly Period[]): Period {

@@ -113,8 +113,8 @@ function countOmitted(
 }
 
 /**
- * Whether the second half of each client's final requests is served, however late. For a client with no final requests,
- * its last request counts; for a run with none, the request that ends last.
+ * Whether the second half of each client's final requests is served, however late. If a client has no final requests,
+ * its last request is used. If the whole run has none, the request that ends last is used.
  */
 function endsWell(history: History, finalIndex: number, objective: Objective): boolean {
   if (history.invocations.every(({ invoke }) => invoke.index < finalIndex)) {

@@ -7,15 +7,15 @@ export interface Outage {
   readonly first: Attempt;
   /** A request that failed or was still waiting after the limit. */
   readonly witness: Attempt;
-  /** From the first request to the last moment at which one is known to have had no answer. */
+  /** From the first request to the last moment at which a request is known to have been unanswered. */
   readonly nanos: number;
 }
 
 /**
- * The first period of a window in which its requests got no answer for longer than the limit.
+ * The first period in a window during which requests went unanswered for longer than the limit.
  *
- * @param isEverything whether the window has the requests of all clients. In a part of them, one lost or slow request is
- *   no outage, since the system answered others in the meantime.
+ * @param isEverything whether the window covers all clients' requests. In a subset, one lost or slow request is not an
+ *   outage, since the system answered other requests in the meantime.
  */
 export function findOutage(
   { attempts, toNanos }: Window,

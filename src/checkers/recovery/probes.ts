@@ -9,7 +9,7 @@ import type { Anomaly } from '../core/verdict.ts';
 /** The `f` of a client's observation whose value is a `ProbeResult`. */
 export const PROBE = 'recovery-probe';
 
-/** The result of trying one kind of operation again after the final operations, where it has succeeded before. */
+/** The result of retrying a previously successful kind of operation after the final operations. */
 export interface ProbeResult {
   readonly f: string;
   /** The host that the client picked, if it picks one. */
@@ -18,7 +18,7 @@ export interface ProbeResult {
   readonly outcome: 'answered' | 'refused' | 'unreliable' | 'failed';
   /** The number of attempts without an answer. */
   readonly failures: number;
-  /** The error of the last of those. */
+  /** The error from the last unanswered attempt. */
   readonly error?: string;
 }
 
@@ -62,7 +62,7 @@ function describeDoubt({ f, outcome, failures, error }: ProbeResult): string {
   );
 }
 
-/** The declaration of the observation, for pages. */
+/** Declares the observation, so that reports can describe it. */
 export const PROBE_OBSERVATION: ObservationDeclaration = {
   describe(value) {
     const { f, host, outcome, failures } = value as ProbeResult;

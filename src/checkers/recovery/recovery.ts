@@ -11,7 +11,7 @@ import { verdictOf } from '../core/verdict.ts';
 import { checkProbes } from './probes.ts';
 
 /**
- * How often a client tries a final operation. Each attempt may find another dead connection in a pool, and pools have
+ * How many times a client tries a final operation. Each attempt may hit another dead pooled connection, and pools hold
  * ten by default.
  */
 export const FINAL_ATTEMPTS = 12;
@@ -30,8 +30,9 @@ export function isAnswer(
 }
 
 /**
- * No client has `FINAL_ATTEMPTS` final operations in a row without an answer, and no probe has failed. Part of every test
- * of services and programs, whose clients repeat a final operation until it is answered, and then probe all other kinds.
+ * Guarantees that no client has `FINAL_ATTEMPTS` unanswered final operations in a row, and that no probe fails. Every
+ * service and program test includes it: clients retry each final operation until it is answered, and then probe the
+ * other operation kinds.
  */
 export const RECOVERY: Guarantee = {
   name: 'recovery',

@@ -97,8 +97,8 @@ function checkRecovery(windows: Windows, maxMicros: number): Verdict {
 }
 
 /**
- * The anomalies after one fault. While other operations succeed, a `fail` without an error proves nothing, since
- * histories record an unmet condition in the same way. What depends on such failures is `doubtful`.
+ * Finds the anomalies after one fault. While other operations succeed, a `fail` without an error proves nothing, since
+ * an unmet condition is recorded the same way. Anomalies that depend on those failures are `doubtful`.
  */
 function findLateness(
   fault: FaultWindows['fault'],

@@ -48,11 +48,11 @@ export interface Explained {
 }
 
 /**
- * Follows the wait-for graph from one task. A wait is justified if it ends outside of the core: the task runs on such a
- * server, or fewer core servers can answer than it needs. A wait for something that no task works on, or for itself, is
- * not. O(tasks + edges).
+ * Follows the wait-for graph from one task. A wait is justified if it ends outside the core: either the task runs on a
+ * non-core server, or too few core servers can answer it. Waiting for itself, or for something that no task is working
+ * on, is never justified. O(tasks + edges).
  *
- * @param core the servers that healed; undefined if all did, and no wait is justified
+ * @param core the servers that healed. Undefined if all did, in which case no wait is justified.
  */
 export function explainWait(graph: WaitGraph, start: WaitingTask, core: ReadonlySet<string> | undefined): Explained {
   const chain: Sentence[] = [];

@@ -125,7 +125,7 @@ export function checkSessionGuarantees(
 
 class SessionCheck {
   readonly #firstProcesses: ReadonlyMap<Process, Process>;
-  /** By their write, or by key and value if they have none. */
+  /** Keyed by the version's write, or by key and value if it has no write. */
   readonly #versions = new Map<Invocation | string, Version>();
   readonly #wrongReads = new Set<number>();
   /** By key, then by process. */
@@ -259,7 +259,7 @@ function isOlder(version: Version, other: Version): boolean {
   return version.writtenBy < writtenAt(other);
 }
 
-/** Index of the invocation of a version's write; -1 if it has none. */
+/** The invocation index of a version's write, or -1 if there is no write. */
 function writtenAt({ writer }: Version): number {
   return writer?.invoke.index ?? -1;
 }

@@ -71,7 +71,7 @@ export interface UnsettledRead {
 }
 
 export interface StaleReads {
-  /** The number of read operations, and of those that began late enough after a write to exceed the bound. */
+  /** The number of reads, and how many of them began late enough after a write to exceed the bound. */
   readonly reads: number;
   readonly checked: number;
   /** In the order of the reads' invocations. */

@@ -52,7 +52,7 @@ export class ItemOrder {
     this.#floating = readers.filter(({ after }) => after === undefined).sort((a, b) => endOf(a.first) - endOf(b.first));
   }
 
-  /** Yields nothing exactly if there is a valid order. Describe each conflict before taking the next. */
+  /** Yields nothing if and only if a valid order exists. Describe each conflict before requesting the next. */
   *conflicts(): Generator<Conflict, void> {
     yield* this.#extend(undefined);
     let open: Item[] = [];
@@ -72,7 +72,7 @@ export class ItemOrder {
       const firsts = open.filter((item) => this.#linkTo(item) === undefined);
       const failures = firsts.flatMap((first) => (this.#placed.has(first) ? [] : (this.#tryRun(first) ?? [])));
       if (failures.length < firsts.length) continue;
-      // Whatever else could be reported would depend on a guess.
+      // Stop here, since any later conflict would depend on a guess.
       if (firsts.length > 1) return yield describeAlternatives(firsts, failures);
       yield* this.#extend(firsts[0]);
     }
@@ -146,7 +146,7 @@ export class ItemOrder {
     for (const reader of item.resumers) cursors.set(reader, 0);
   }
 
-  /** Starts readers with an unknown position as late as possible, which requires the least of them. */
+  /** Starts readers with an unknown position as late as possible, since that constrains them least. */
   #startFloating(item: Item, cursors: Cursors): void {
     const starting = this.#atLeastOnce
       ? []
@@ -201,7 +201,7 @@ function deliveryOf(item: Item, reader: Reader): Delivery {
   return { reader, item, step, by: reader.steps[step]!.by };
 }
 
-/** Of two readers that disagree, the one that skipped nothing. The choice affects only the explanation. */
+/** When two readers disagree, prefers the one that skipped nothing. This affects only the explanation. */
 function moreCredible(a: Delivery, b: Delivery): Delivery {
   if (a.item === b.item) return a;
   if (precedes(a.item, b.item) || precedes(b.item, a.item)) return precedes(a.item, b.item) ? a : b;

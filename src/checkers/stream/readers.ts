@@ -13,7 +13,7 @@ export interface Item {
   /** Its first publish that did not fail. */
   readonly publish: Invocation;
   readonly isAcknowledged: boolean;
-  /** The first to complete among its successful publishes and the fetches that returned it or resumed after it. */
+  /** The earliest completed proof of the item: a successful publish, or a fetch that returned or resumed after it. */
   proof: Invocation;
   /** The readers that received it, and those that resumed after it. */
   readonly readers: Reader[];
@@ -44,7 +44,7 @@ export function precedes(a: Item, b: Item): boolean {
 /** The items and readers of a stream. Reports the anomalies that do not depend on the order of items. */
 export class Readers {
   readonly all: readonly Reader[];
-  /** The number of fetched items, and of those that their subscription had received before. */
+  /** The number of fetched items, and how many of them the subscription had already received. */
   readonly counts: { delivered: number; duplicates: number } = { delivered: 0, duplicates: 0 };
   /** Whether a consumer resumed after something that was never published. */
   hasUnknownPosition = false;

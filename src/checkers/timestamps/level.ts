@@ -8,8 +8,8 @@ export interface TimestampLevel {
   /** The order of operations that timestamps must respect. */
   readonly order: RespectedOrder;
   /**
-   * Names of the read-only operations that must respect that order; a boolean field `strong` on an operation overrides
-   * it. Absent if all must, whatever their fields.
+   * The read-only operations that must respect that order. An operation's boolean `strong` field overrides this. If
+   * undefined, all operations must respect it, regardless of their fields.
    */
   readonly strongReads?: ReadonlySet<string>;
 }

@@ -102,7 +102,7 @@ export class TimestampedBuilder {
     };
   }
 
-  /** Counts an operation without a timestamp. */
+  /** Counts an operation that has no timestamp. */
   #note({ f, value }: Operation, isUnknown: boolean): void {
     if (isUnknown) this.#unknownOutcomes++;
     this.#keys.note(accessesOf(f, value));

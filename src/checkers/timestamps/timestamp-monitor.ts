@@ -28,7 +28,7 @@ import {
  */
 export class TimestampMonitor {
   readonly #level: TimestampLevel;
-  /** Sorted. Those from `#next` on are above the watermark. */
+  /** Sorted. Events from `#next` on are above the watermark. */
   readonly #events: TimestampEvent[] = [];
   #next = 0;
   readonly #writers = new Writers();

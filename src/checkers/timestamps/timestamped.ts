@@ -26,7 +26,7 @@ export interface TimestampedOperation {
   /** The position of the completion; `Infinity` unless the outcome is `ok`. */
   completedAt: number;
   kind: 'read-write' | 'strong-read' | 'stale-read';
-  /** NaN if the operation has none. */
+  /** NaN if the operation has no timestamp. */
   timestamp: number;
   /** `startTimestamp`, the snapshot that a read-write transaction read; NaN if there is none. */
   start: number;

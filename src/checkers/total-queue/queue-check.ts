@@ -27,7 +27,7 @@ export class QueueCheck implements IncrementalCheck {
   readonly #batches = new Batches((value) => this.#items.has(identityOf(value)));
   readonly #end = new QueueEnd();
   readonly #findings = new Findings();
-  /** The items with a reported delivery, whose loss would be the same bug again. */
+  /** Items whose delivery was already reported. Reporting their loss too would show the same bug twice. */
   readonly #reported = new Set<unknown>();
   readonly #counts = { enqueued: 0, dequeued: 0, settled: 0 };
   /** The number of removals without a known outcome. */
@@ -119,7 +119,7 @@ export class QueueCheck implements IncrementalCheck {
       });
   }
 
-  /** Takes the invocation of an `ack` or `nack`. */
+  /** Handles the invocation of an `ack` or `nack`. */
   #answer(call: Invocation): () => void {
     const { f, value, index } = call.invoke;
     if (!this.#atLeastOnce)
@@ -218,7 +218,7 @@ export class QueueCheck implements IncrementalCheck {
     return drain > 0 || (dequeue > 0 && this.#hasBatches) ? Infinity : dequeue;
   }
 
-  /** The copies that were due at `end` and are missing, and the numbers of those that may be in the queue or held. */
+  /** Finds the copies that were due at `end` but are missing, and counts the ones that may be queued or held. */
   #takeStock(end: Invocation | undefined) {
     const missing: (readonly [kind: string, describe: () => Sentence])[] = [];
     const counts = { duplicates: 0, recovered: 0, left: 0, held: 0 };

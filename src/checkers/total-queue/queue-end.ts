@@ -7,22 +7,22 @@ export class QueueEnd {
   hasMarks = false;
   #marked: Invocation | undefined;
   #drain: Invocation | undefined;
-  /** The empty dequeues that began after all that completed later. */
+  /** The empty dequeues that began after every empty dequeue that completed later. */
   readonly #empty: Invocation[] = [];
   /** The invocation of the last enqueue or removal of an item. */
   #lastMove = -1;
 
-  /** Takes an enqueue, or a removal that returned an item. */
+  /** Records an enqueue, or a removal that returned an item. */
   addMove(call: Invocation): void {
     this.#lastMove = Math.max(this.#lastMove, startOf(call));
   }
 
-  /** Takes any dequeue or drain, at its invocation and at its completion. */
+  /** Call this for every dequeue or drain, both at invocation and at completion. */
   readMarks(removal: Invocation): void {
     this.hasMarks ||= hasFinalMarks([removal]);
   }
 
-  /** Takes a successful drain or an empty dequeue, in the order of completion. */
+  /** Records a successful drain or an empty dequeue. Call it in completion order. */
   addEnd(removal: Invocation): void {
     if (isMarkedFinal(removal)) this.#marked = later(this.#marked, removal);
     else if (removal.invoke.f === 'drain') this.#drain = later(this.#drain, removal);

@@ -46,7 +46,7 @@ export class QueueItem {
     return this.#mayRepeat ? this.copies === 0 : this.#taken === this.#queued.length && this.#uncertain.length === 0;
   }
 
-  /** The numbers of deliveries that belong to an enqueue of unknown outcome, and of those that repeat another. */
+  /** Counts the deliveries from enqueues with an unknown outcome, and the duplicate deliveries. */
   get surplus(): { readonly recovered: number; readonly duplicates: number } {
     const recovered = Math.min(this.#unmatched.length, this.#uncertain.length);
     return { recovered, duplicates: this.#unmatched.length - recovered };
@@ -57,7 +57,7 @@ export class QueueItem {
     this.#uncertain.push(enqueue);
   }
 
-  /** Takes the outcome of an enqueue. Returns the deliveries that its failure leaves without a copy. */
+  /** Records an enqueue's outcome. If it failed, returns the deliveries that no longer have a matching copy. */
   complete(enqueue: Invocation): readonly Invocation[] {
     if (enqueue.outcome === 'info') return [];
     this.touched = endOf(enqueue);
@@ -75,7 +75,7 @@ export class QueueItem {
     return [];
   }
 
-  /** Takes a delivery. Returns false if there is no copy for it. */
+  /** Records a delivery. Returns false if no copy matches it. */
   deliver(delivery: Invocation): boolean {
     this.touched = endOf(delivery);
     if (this.#taken === this.#queued.length)

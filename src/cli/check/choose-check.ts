@@ -33,7 +33,7 @@ interface Subject {
   readonly read?: ReadOptions;
 }
 
-/** With fewer reads and writes, the full result follows at once. */
+/** With fewer reads and writes, the full result arrives so quickly that no early verdict is needed. */
 const MIN_OPERATIONS_FOR_EARLY_VERDICT = 5_000;
 
 /**

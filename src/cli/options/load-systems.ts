@@ -135,7 +135,7 @@ function chooseModules(
   return [{ ...changes, file: resolve(definition.name!), definition, bin: { path: bin, args } }];
 }
 
-/** The test that the flags of `maelstrom test` define. As there, it has no faults unless they are named. */
+/** Builds a test from `maelstrom test` flags. As in Maelstrom, it has no faults unless they are requested. */
 function defineProgramTest(flags: Flags, bin: string, args: readonly string[]): TestDefinition {
   const { workload = '', node, nodes, nodeCount } = flags;
   const counted = nodeCount === undefined ? DEFAULT_IDS : Array.from({ length: nodeCount }, (_, i) => `n${i}`);

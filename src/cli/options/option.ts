@@ -2,7 +2,7 @@ import { parseCount } from './arguments.ts';
 
 /** A flag with its one meaning and its one parser. */
 export interface Option<T> {
-  /** In the syntax of commander. Of two long names, the first is an alias. */
+  /** In commander's syntax. If there are two long names, the first is an alias. */
   readonly flags: string;
   readonly help: string;
   /** Its heading in the help. */

@@ -13,10 +13,10 @@ const NAMES: readonly ReporterName[] = ['console', 'json', 'junit', 'github'];
 const DOCUMENTS: readonly ReporterName[] = ['json', 'junit'];
 
 /**
- * Also removes the reporters' files. If this command ends early, CI must not publish those of an earlier one.
+ * Also deletes the reporters' old files, so that CI can't publish stale results if this command ends early.
  *
- * @throws UnknownNameError for an unknown reporter; UsageError for reporters that cannot share standard output, or
- *   unwritable files
+ * @throws UnknownNameError for an unknown reporter, or UsageError if reporters can't share standard output or a file is
+ *   not writable
  */
 export function chooseReporters({ reporter = [], json, verbose }: Flags): readonly ChosenReporter[] {
   const chosen = [...reporter, ...(json === true ? ['json'] : [])].map(parseReporter);

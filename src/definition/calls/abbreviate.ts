@@ -1,23 +1,23 @@
-/** The longest text of a reply, in characters. */
+/** The maximum length of a reply's text, in characters. */
 export const MAX_LINE_LENGTH = 240;
-/** The longest text of a call, in characters. */
+/** The maximum length of a call's text, in characters. */
 export const MAX_CALL_LENGTH = 600;
 export const MAX_VALUE_LENGTH = 60;
 const MAX_CHARACTER_BYTES = 4;
 
-/** A text on one line of at most `length` characters. */
+/** Shortens text to a single line of at most `length` characters. */
 export function abbreviate(text: string, length: number): string {
   const line = text.replace(/\s{2,}|[^\S ]/g, ' ').trim();
   return line.length <= length ? line : `${line.slice(0, length - 1).replace(/[\ud800-\udbff]$/, '')}…`;
 }
 
-/** A value of a command or a row: the text in quotes, or the size of binary data. */
+/** Formats a value from a command or row: text is quoted, and binary data is shown by its size. */
 export function quote(bytes: Buffer, mark: string): string {
   const text = textOf(bytes, MAX_VALUE_LENGTH);
   return text === undefined ? `<${bytes.length} bytes>` : mark + text + mark;
 }
 
-/** A body, or bytes of an unknown protocol: their text or their size. */
+/** Formats a body, or bytes in an unknown protocol, as text. Binary data is shown by its size. */
 export function describeBytes(bytes: Buffer): string {
   return textOf(bytes, MAX_CALL_LENGTH) ?? `(${bytes.length} bytes)`;
 }

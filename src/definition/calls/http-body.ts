@@ -1,4 +1,4 @@
-/** Finds the end of the body of an HTTP/1 message. */
+/** Finds where an HTTP/1 message body ends. */
 export class HttpBody {
   /** The bytes that remain of the whole body, or of the current chunk. */
   #remaining: number;

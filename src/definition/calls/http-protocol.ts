@@ -1,4 +1,4 @@
-// Parsers of HTTP do not say at which byte a message ends, which is all that is needed here.
+// Existing HTTP parsers don't report the byte at which a message ends, and that is all we need here.
 import { abbreviate, describeBytes, MAX_CALL_LENGTH, MAX_LINE_LENGTH } from './abbreviate.ts';
 import { HttpBody } from './http-body.ts';
 import { isIdentifier } from './identifiers.ts';
@@ -11,7 +11,7 @@ const REQUEST_LINE = /^(\S+) (\S+) HTTP\/1\.[01]\r?\n/;
 const STATUS_LINE = /^HTTP\/1\.[01] ((\d{3}).*)\r?\n/;
 const MAX_HEAD_BYTES = 65_536;
 
-/** HTTP/1. After an upgrade, the traffic is unknown. */
+/** HTTP/1. Traffic after a protocol upgrade is not parsed. */
 export const httpProtocol: Protocol = () => new HttpConversation();
 
 interface Response {
@@ -65,7 +65,7 @@ class HttpConversation implements Conversation {
     const isEmpty = this.#isUpgraded || method === 'HEAD' || code === '204' || code === '304';
     const body = new HttpBody(isEmpty ? 0 : (bodyLengthOf(head) ?? Infinity));
     this.#response = { status, body, start: Buffer.alloc(0) };
-    // A stream of events has no end to wait for.
+    // An event stream never ends, so don't wait for it.
     if (/^content-type:\s*text\/event-stream/im.test(head)) this.#answer(this.#response);
     return this.#readBody(this.#response, input, head.length);
   }

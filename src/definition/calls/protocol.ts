@@ -4,8 +4,8 @@ import type { Call, CallReply } from '../../history/call.ts';
 export type Protocol = () => Conversation;
 
 /**
- * Finds the messages in both directions of a connection. Each method gets the unread bytes of its direction, and returns
- * their first part, or undefined if it needs more bytes of either direction. It throws for bytes of another protocol.
+ * Splits both directions of a connection into messages. Each method takes its direction's unread bytes and returns the
+ * first part, or undefined if it needs more bytes from either side. It throws if the bytes are in another protocol.
  */
 export interface Conversation {
   readClient(input: Buffer): ClientPart | undefined;
@@ -38,11 +38,11 @@ export interface ServerPart extends Part {
   readonly isInTransaction?: boolean | undefined;
 }
 
-/** A call, as far as its own bytes describe it. */
+/** The fields of a call that can be parsed from the request alone. */
 export interface Request extends Omit<Call, 'from' | 'to' | 'connection' | 'transaction'> {
   /** Whether a transaction is open after this request succeeds. Undefined if it neither begins nor ends one. */
   readonly leavesTransactionOpen?: boolean;
-  /** Identifies its transaction among all connections, in a protocol in which each request names its transaction. */
+  /** Identifies the transaction across connections, for protocols in which each request carries a transaction id. */
   readonly transactionKey?: string;
   /** Set by the conversation once it reads the end of the reply, or knows that no reply will come. */
   reply?: CallReply;

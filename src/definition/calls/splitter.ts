@@ -14,7 +14,7 @@ class Input {
     return this.#buffer.subarray(this.#start, this.#end);
   }
 
-  /** Never overwrites earlier bytes, to which parts still refer. */
+  /** Never overwrites earlier bytes, because parsed parts still point to them. */
   push(bytes: Buffer): void {
     const { length } = this;
     if (length === 0) [this.#buffer, this.#start, this.#end] = [bytes, 0, bytes.length];
@@ -52,7 +52,7 @@ export class Splitter {
     return this.#next(this.server, 'readServer');
   }
 
-  /** The server has ended its direction. */
+  /** Called when the server closes its side of the connection. */
   end(): void {
     if (!this.isOpaque) this.#conversation.end?.();
   }

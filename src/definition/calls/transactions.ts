@@ -13,7 +13,7 @@ export class Transactions {
   readonly #byKey: Map<string, Transaction>;
   #open: Transaction | undefined = undefined;
 
-  /** @param byKey the transactions that all connections share. They stay after their commit, which may be sent again. */
+  /** @param byKey transactions shared by all connections. Entries outlive their commit, which may be resent. */
   constructor(nextId: () => number, byKey: Map<string, Transaction>) {
     this.#byKey = byKey;
     this.#nextId = nextId;

@@ -11,7 +11,7 @@ export class Transcript {
     this.#splitter = new Splitter(protocol);
   }
 
-  /** The requests so far. Each gets its reply when that is read. */
+  /** The requests so far. Each one's `reply` is set once the reply has been read. */
   get requests(): readonly Request[] {
     return this.#requests;
   }

@@ -125,7 +125,7 @@ export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
       !isFromScript(error, message),
   },
   {
-    // The errors of node-redis do not name their command, and a script may return this one unchanged after a write.
+    // node-redis errors don't include the command, and a script could return this same error after a write.
     library: 'ioredis 6.2.0',
     error: 'WRONGTYPE of a command other than a script',
     matches: (error, className, message) =>

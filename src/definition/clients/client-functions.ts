@@ -17,7 +17,7 @@ export type Outcome<T = unknown> = PromiseSettledResult<T> | undefined;
 /** The contract between a test's `client` and the history, for one client. It is the same in simulated and live runs. */
 export class ClientContract {
   readonly #test: ServiceTest;
-  /** An error in the test file. It is kept, since the user's code may catch what `pick` throws. */
+  /** An error in the test file. Stored here because user code may catch the error that `pick` throws. */
   #problem: string | undefined;
   readonly #sockets: Readonly<SocketCounts>;
   #writesBeforeCall = 0;
@@ -102,9 +102,9 @@ export class ClientContract {
     // A client that has never tried to connect works by other means, such as an embedded database or a native driver.
     if (this.#sockets.connects === 0) return { type: 'info', value, error: textOf(error) };
     const isDropped = isAbandoned(error) || outcomeOf(error) === 'fail';
-    // After a timeout of its own, a library may yet send the request from its queue.
+    // Even after its own timeout fires, a library may still send the queued request.
     if (!sent && !isDropped && isTimeout(error)) return { type: 'info', value, error: textOf(error) };
-    // A final `fail` could pass for an answer.
+    // For a final operation, `fail` could be mistaken for a real response.
     const hadNoEffect = this.#test.singleRequests === true && !isFinal && !sent && isDropped;
     return { type: hadNoEffect ? 'fail' : 'info', value, error: textOf(error), extra: { sent } };
   }
@@ -137,7 +137,7 @@ export class ClientContract {
   }
 }
 
-/** The time that a test's `setup` may take. */
+/** The timeout for a test's `setup`. */
 export const SETUP_TIMEOUT_MILLIS = 60_000;
 
 /** Why a test's `setup` has no result. */
@@ -149,7 +149,7 @@ export function describeSetupFailure(outcome: PromiseRejectedResult | undefined)
 /** The completion of an operation whose client could not be created, so that its function was never called. */
 export function setupFailureOf(value: unknown, setup: PromiseRejectedResult | undefined, isFinal: boolean): Completion {
   const error = `client setup: ${setup === undefined ? 'timeout' : textOf(setup.reason)}`;
-  // A final `fail` could pass for an answer.
+  // For a final operation, `fail` could be mistaken for a real response.
   return { type: isFinal ? 'info' : 'fail', value, error, extra: { sent: false } };
 }
 

@@ -11,7 +11,7 @@ const MAX_MESSAGE_LENGTH = 1_000;
 const MAX_INLINE_LENGTH = 70;
 const MAX_LINE_LENGTH = 160;
 const MAX_DIFF_LINES = 20;
-/** The time of a diff is quadratic in this number. */
+/** Diffing takes time quadratic in this number. */
 const MAX_EDITS = 2_000;
 
 interface Comparison {
@@ -30,12 +30,12 @@ function comparisonOf(error: Error): Comparison {
   return Object('matcherResult' in error ? error.matcherResult : error) as Comparison;
 }
 
-/** The message of a failed assertion, and the values that it compared: as a diff if they should have been equal. */
+/** Formats a failed assertion's message and the compared values, using a diff for equality assertions. */
 export function describeAssertion(error: Error): Sentence {
   const { actual, expected, operator = 'equal', generatedMessage = false } = comparisonOf(error);
   const message = clipped(stripVTControlCharacters(error.message).trim(), MAX_MESSAGE_LENGTH);
   if (expected === undefined || typeof expected === 'boolean') return sentence` ${message}`;
-  // Later lines have the library's own diff.
+  // Keep only the first line. The rest is the library's own diff.
   const summary = generatedMessage ? sentence`` : sentence` ${message.split('\n')[0]!}`;
   const isEquality = /^(?!not).*(?:equal|==)$/i.test(operator);
   const lines = isEquality && (generatedMessage || typeof expected === 'object') ? diffOf(expected, actual) : [];
@@ -44,7 +44,7 @@ export function describeAssertion(error: Error): Sentence {
   return sentence`${summary} (actual: ${cite.literal(actual)}, expected: ${cite.literal(expected)})`;
 }
 
-/** The values that are on only one side of a failed comparison, and the words of its message that look like ids. */
+/** The values found on only one side of a failed comparison, plus any id-like words in its message. */
 export function assertedValues(error: Error): readonly Scalar[] {
   const { actual, expected, generatedMessage } = comparisonOf(error);
   // A number by itself is usually a count or a sum.
@@ -72,7 +72,7 @@ function diffOf(expected: unknown, actual: unknown): readonly string[] {
   return rest.length === 0 ? lines : [...lines, `  … ${countOf(rest.length, 'more line')}`];
 }
 
-/** With sorted fields, since their order is no difference. Undefined for a value that is not JSON, such as a set or NaN. */
+/** JSON with sorted keys, since key order is irrelevant. Undefined for non-JSON values, such as a Set or NaN. */
 function jsonOf(value: unknown, indent = 0): string | undefined {
   const sorted = (_: string, item: unknown): unknown =>
     isFields(item) ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1))) : item;

@@ -1,7 +1,7 @@
 import { isPlainObject } from '../../history/canonical.ts';
 import { Callbacks } from './callbacks.ts';
 
-/** Proxies are slow, and a check over pairs of operations has read all its fields long before this. */
+/** Proxies are slow, so limit the reads. Even a pairwise check touches all its fields long before this limit. */
 const MAX_READS = 200_000;
 const OUT_OF_READS = new Error('the audit has ended');
 const IDENTIFIER = /^[A-Za-z_]\w*$/;
@@ -23,23 +23,23 @@ interface FieldRead {
   readonly origin: Origin;
   readonly depth: number;
   readonly name: string;
-  /** Also true if its absence is harmless. */
+  /** Also true if the field is missing but that is harmless. */
   readonly isFound: boolean;
 }
 
 type Trap = (target: object, key: string | symbol) => unknown;
 
 /**
- * Watches a second call of a check that has given its result, to find out whether that result means anything. The first
- * call gets plain values, since not all code accepts proxies.
+ * Observes a second call of a check to find out whether its result was meaningful. The first call uses plain values,
+ * because some code doesn't work with proxies.
  */
 export class Audit {
   readonly callbacks: Callbacks = new Callbacks();
-  /** The origins with an empty value whose items the check has tried to examine. */
+  /** Origins where the check tried to examine the items of an empty list. */
   readonly emptyLists: Set<string> = new Set();
   readonly #fields = new Map<string, FieldRead>();
   readonly #proxies = new WeakMap<object, object>();
-  /** The strings in the data. If one is used as a key, the check looks it up in a dictionary. */
+  /** All strings in the data. Using one as a key counts as a dictionary lookup, not a field access. */
   readonly #texts = new Set<string>();
   #reads = 0;
   #isRunning = false;
@@ -50,7 +50,7 @@ export class Audit {
     try {
       if (this.#reads < MAX_READS) check();
     } catch {
-      // The first call has decided the result, and the reads so far still count.
+      // Ignore the error: the first call already decided the result, and the reads so far still count.
     }
     this.#isRunning = false;
   }
@@ -72,13 +72,13 @@ export class Audit {
           return Reflect.ownKeys(target);
         },
       });
-      // Sorting a list stores the proxies of its items in it.
+      // Sorting a list writes proxies back into it, so map each proxy to itself.
       this.#proxies.set(value, proxy).set(proxy, proxy);
     }
     return this.#proxies.get(value) as T;
   }
 
-  /** The fields that the check has read, each with a description if no value has it. */
+  /** The fields that the check read. Fields that are missing from every value come with a description. */
   fields(): readonly { readonly key: string; readonly name: string; readonly absence: string | undefined }[] {
     return [...this.#fields]
       .filter(([, { name }]) => !this.#texts.has(name))
@@ -127,7 +127,7 @@ function callerOf(trap: Trap): string {
   return holder.stack.split('\n')[1] ?? '';
 }
 
-/** Keys such as `user7` are those of a dictionary, which need not have each of them. */
+/** Keys such as `user7` are dictionary keys, so it is fine for some of them to be missing. */
 function withoutNumbers(name: string): string {
   return name.replaceAll(/\d+/g, '#');
 }

@@ -4,15 +4,15 @@ const PREDICATE_METHODS = new Set(['every', 'some', 'filter', 'find', 'findIndex
 
 type Callback = (...args: unknown[]) => unknown;
 
-/** Watches the results of the callbacks that a check passes to the methods of its lists. */
+/** Tracks the return values of callbacks that a check passes to array methods. */
 export class Callbacks {
-  /** Describes a result that its method cannot use. */
+  /** Describes a callback result that the array method cannot use. */
   lostResult: string | undefined;
   /** Whether `every` was called, but only on empty lists. */
   isEveryEmpty: boolean | undefined;
   /** For each predicate, as in `some((x) => x < 0)`: whether any call has returned a result. */
   readonly predicates: Map<string, boolean> = new Map();
-  /** How often the check has got `undefined` from its data. A predicate that returns this has a result. */
+  /** How often the check read `undefined` from its data. Returning that value from a predicate counts as a result. */
   undefinedReads = 0;
 
   /** The callback to pass to a method of a list in place of the check's own. */

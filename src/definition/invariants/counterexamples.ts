@@ -1,11 +1,11 @@
-// Finds the items for which a check fails by calling it with parts of its lists, so a plain `false` is enough.
+// Finds the items that make a check fail by rerunning it on sublists. This works even if it only returns `false`.
 import { partitionPoint } from '../../support/binary-search.ts';
 import type { Source } from './invariant-context.ts';
 
-/** A failure that takes more items of one list, such as a wrong sum, is not explained by listing them. */
+/** If a failure needs more items than this, as a wrong sum does, listing them doesn't explain it. */
 const MAX_ITEMS = 4;
 
-/** The positions of some items of lists, by the keys of their sources. */
+/** Positions of selected list items, keyed by source. */
 export type Positions = ReadonlyMap<string, ReadonlySet<number>>;
 
 /** Items of one list that suffice to make a check fail. */
@@ -14,7 +14,7 @@ export interface Counterexample {
   readonly positions: readonly number[];
 }
 
-/** Lists without which the check still fails are left whole: it searches them for something that is missing. */
+/** If the check still fails when a list is empty, it is looking for a missing item, so that list is left whole. */
 export function findCounterexamples(
   sources: ReadonlyMap<string, Source>,
   resultWith: (only: Positions) => 'passed' | 'failed' | 'invalid',

@@ -14,11 +14,11 @@ import type { Counterexample } from './counterexamples.ts';
 import type { Source } from './invariant-context.ts';
 import { findProducers } from './producers.ts';
 
-/** Longer lists are only counted. */
+/** For longer lists, only the length is shown. */
 const MAX_CITED = 6;
-/** Of a larger item, only the fields that matter are shown. */
+/** For larger items, only the relevant fields are shown. */
 const MAX_FIELDS = 4;
-/** With source maps, the frames of the build name the sources. */
+/** With source maps, stack frames from dist/ point to src/. */
 const OWN_CODE = ['dist/', 'src/'].map((folder) => fileURLToPath(packageFile(folder)));
 const FRAME = /^ +at (?:.*? \()?(.+):(\d+):\d+\)?$/;
 
@@ -43,7 +43,7 @@ interface Failure {
   /** The failed assertion; undefined for a predicate. */
   readonly error: unknown;
   readonly place: string | undefined;
-  /** A further sentence about what the check read. */
+  /** An extra sentence about what the check read. */
   readonly note: string | undefined;
 }
 

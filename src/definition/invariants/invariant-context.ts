@@ -10,7 +10,7 @@ import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
 import { functionNameOf, type InputIn, type NameIn, type OutputIn } from '../tests/call-types.ts';
 
-/** Lets the methods of an `Untyped` list take callbacks without annotations. Other types stay as they are. */
+/** Lets an `Untyped` list's methods take unannotated callbacks. Other types are unchanged. */
 type Readable<Output> = 0 extends 1 & Output ? Untyped[] & Record<string, Untyped> : Output;
 
 /** A client operation as an invariant sees it. */
@@ -65,7 +65,7 @@ export interface Source {
   readonly items: readonly unknown[];
 }
 
-/** The variable parts of one call of a check. */
+/** The inputs that vary between calls of a check. */
 export interface View {
   /** Selects one of the final operations of each kind. */
   readonly round: number;
@@ -82,9 +82,9 @@ const millisOf = ({ time }: Operation): number => time / (NANOS_PER_MICRO * MICR
 /** The context of one call of a check. It notes what the check reads, to explain its result. */
 export class Reading {
   readonly sources: Map<string, Source> = new Map();
-  /** The largest number of successful final operations of a kind that the check has asked for. */
+  /** The highest number of successes among the final operations that the check asked for. */
   rounds = 1;
-  /** Describes a final result or a setup that the run lacks. It is kept, since the check may catch the error. */
+  /** Describes a missing final result or setup. Stored here because the check may catch the error. */
   missing: string | undefined;
   readonly #history: History;
   readonly #view: View;
@@ -183,7 +183,7 @@ function listIn(value: unknown): unknown[] {
 }
 
 /**
- * The client operations with a name in camel case.
+ * The client operations with the given camel-case name.
  *
  * @throws UnknownNameError if the history declares its operations, but not this one
  */

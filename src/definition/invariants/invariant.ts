@@ -101,7 +101,7 @@ interface Subject {
   readonly check: Check;
   readonly query: FinalQuery | undefined;
   readonly optional: readonly string[];
-  /** The file and line of its definition. */
+  /** The file and line where the invariant is defined. */
   readonly place: string | undefined;
 }
 
@@ -213,8 +213,8 @@ function isWrite(history: History, { invoke }: Invocation): boolean {
 }
 
 /**
- * A check that reads only the successes of a write forgets that other attempts may have taken effect. If it passes when
- * they count as successes, the run has not shown a violation.
+ * A check that reads only successful writes overlooks attempts with unknown outcomes. If it passes once those count as
+ * successes, the run does not prove a violation.
  */
 function findDoubt(
   check: Check,

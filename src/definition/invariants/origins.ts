@@ -2,12 +2,12 @@ import type { History } from '../../history/history.ts';
 import type { Audit, Origin } from './audit.ts';
 import { type InvariantContext, operationsNamed, type Source } from './invariant-context.ts';
 
-/** The noun of the origin from which a function of the context takes its result. */
+/** The noun that messages use for a context function's result. */
 export function nounOf(kind: Source['kind'], name: string): string {
   return kind === 'final' ? `output of ${name}` : `item of ${kind}('${name}')`;
 }
 
-/** The same context, with values that report their reads to an audit. */
+/** Wraps a context so that its values report reads to an audit. */
 export function audited(context: InvariantContext, history: History, audit: Audit): InvariantContext {
   const inputs = (name: string): Origin => ({
     noun: `input of ${name}`,

@@ -5,7 +5,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import type { Counterexample } from './counterexamples.ts';
 import type { Source } from './invariant-context.ts';
 
-/** A value in more entries than this does not point to any of them. */
+/** A value that appears in more entries than this is too common to identify any of them. */
 const MAX_RELATED = 6;
 
 /** The entries that share an id or a name with the values for which a check fails. */
@@ -17,10 +17,10 @@ export interface Producers {
 }
 
 /**
- * Finds the writes behind the items of counterexamples or, without any, behind the values of an assertion.
+ * Finds the writes that produced the counterexamples' items or, if there are none, the asserted values.
  *
- * @param sources everything that the check has read
- * @param fields the names of the fields that it has read
+ * @param sources everything that the check read
+ * @param fields the names of the fields that it read
  */
 export function findProducers(
   history: History,
@@ -56,7 +56,7 @@ export function findProducers(
             ? []
             : all.filter(({ invoke }) => invoke.index < entry.index).reverse();
       const [producer] = likely.filter((one) => !operations.has(one));
-      // Items that conflict do so from the start, but a single one may be wrong through any later write.
+      // Conflicting items conflict from their creation, but a lone item may have been corrupted by any later write.
       for (const one of [...(producer ? [producer] : []), ...(positions.length === 1 ? ifFew(all) : [])])
         operations.add(one);
     }
@@ -85,7 +85,7 @@ function valuesOf(source: Source): readonly unknown[] {
   );
 }
 
-/** The scalar of a write that best distinguishes a value from the others of its list. */
+/** Picks the scalar in a write that best distinguishes a value from the rest of its list. */
 function identify(
   value: unknown,
   fields: readonly string[],

@@ -5,7 +5,7 @@ import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
 import { ModuleError } from '../../support/module-error.ts';
 
-/** A channel also reaches another copy of this package, from which a test file may import. */
+/** A channel works even if the test file imports a different copy of this package. */
 const DEFINITIONS = channel('capcheck:guarantee');
 
 interface Definition {
@@ -37,9 +37,9 @@ export async function watchDefinitions(load: () => Promise<Loaded['exports']>): 
 }
 
 /**
- * @param used the guarantees of all tests and systems of the file
- * @throws ModuleError if the file defines or exports another one. One from an imported module may belong to other files,
- *   so it counts only if this file checks nothing else.
+ * @param used the guarantees used by the file's tests and systems
+ * @throws ModuleError if the file defines or exports an unused guarantee. Imported guarantees may be meant for other
+ *   files, so they count only if this file checks nothing else.
  */
 export function refuseUnusedGuarantees(
   file: string,

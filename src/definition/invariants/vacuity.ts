@@ -9,7 +9,7 @@ const MAX_CALL_LENGTH = 80;
 
 /** The record of a check's calls in a run that it passed. */
 interface Pass {
-  /** The invariant with its place, as the subject of a sentence. */
+  /** The invariant's name and location, for use as the subject of a sentence. */
   readonly subject: string;
   readonly evaluations: number;
   /** Whether some call returned `true` or made an assertion. */
@@ -20,7 +20,7 @@ interface Pass {
   readonly optional: readonly string[];
 }
 
-/** The verdict of a check that has passed: `vacuous` if it could not have failed for lack of data or of an assertion. */
+/** The verdict for a passing check: `vacuous` if it had no data or no assertion, and so could never have failed. */
 export function verdictOfPass(pass: Pass): Holds | Vacuous {
   const reads = readsOf(pass);
   const exercised = { evaluations: pass.evaluations };
@@ -63,7 +63,7 @@ function whyUntested({ hasDecided, sources, audit, answer, optional }: Pass): st
     answer?.rows.length === 0 && answer.tables !== undefined && Object.keys(answer.tables).length === 0;
   if (scansNothing && !optional.includes('rows'))
     return `has a query that scans no table and returns no row; ${allow('rows')}`;
-  // That no operation failed, or that a final list is empty, is a finding, unless the check asks about its items.
+  // No failures, or an empty final list, is still a meaningful result, unless the check examines the items.
   const isEmpty = ({ kind, name, entries }: Source): boolean =>
     kind === 'final' || kind === 'failed' ? audit.emptyLists.has(nounOf(kind, name)) : entries.length === 0;
   const [first] = sources;

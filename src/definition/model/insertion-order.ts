@@ -1,5 +1,6 @@
-// Concurrent insertions leave the entries of a Map in many orders, and a search that keeps those states apart takes
-// exponential time. Most models never look at that order, so their states are merged until a model shows that it does.
+// Concurrent insertions can leave a Map's entries in many orders, and treating each as a separate state takes
+// exponential time. Most models ignore the order, so these states are merged unless the model turns out to depend on
+// it.
 import type { Verdict } from '../../checkers/core/verdict.ts';
 import type { LinearizabilityOptions } from '../../checkers/linearizability/check-linearizability.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
@@ -10,7 +11,7 @@ import { canonicalText } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { resolve } from './placeholders.ts';
 
-/** The budget of the search without merged states that confirms a violation. */
+/** Step budget for confirming a violation without merging states. */
 const CONFIRMATION_STEPS = 200_000;
 
 /** Checks a history against the spec of a model, whose states keep their order of insertion. */

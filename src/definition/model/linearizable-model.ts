@@ -69,10 +69,11 @@ const INVALID_INITIAL =
   'linearizableModel(): "initial" must be an object that operations can change, such as { count: 0 }, or return one.';
 
 /**
- * The guarantee `linearizable-model`: the service behaves like a sequential model in which each operation takes effect at one
- * instant between its call and its return. A refusal is checked too if its reason is among the operation's `rejections`.
+ * The `linearizable-model` guarantee: the service behaves like a sequential model in which each operation takes effect
+ * at one instant between its call and its return. Refusals are checked too, if their reason is listed in the
+ * operation's `rejections`.
  *
- * @throws TypeError for an invalid definition; UnknownNameError for an unknown option
+ * @throws TypeError for an invalid definition, or UnknownNameError for an unknown option
  *
  * @example
  * ```ts
@@ -202,7 +203,7 @@ function modelFor(history: History, operations: Transitions): Model {
   };
 }
 
-/** @param forgiven errors of the model after which every call is possible */
+/** @param forgiven model errors after which any call is accepted */
 function specOf({ fs, reads, rejectionsOf, apply }: Model, initial: unknown, forgiven: readonly string[] = []): Spec {
   const isBroken = (step: Step): boolean => 'error' in step && forgiven.includes(step.error);
   const conditionOf = (reason: string): RejectionCondition => ({
@@ -219,7 +220,7 @@ function specOf({ fs, reads, rejectionsOf, apply }: Model, initial: unknown, for
     name: 'model',
     operations: fs,
     initial: resolve(initial),
-    // Reads are not `readOnly`, since one that reveals a placeholder changes the state.
+    // Reads are not `readOnly`, because a read that resolves a placeholder changes the state.
     readOnly: [],
     overwriting: [],
     describeState: (state) =>

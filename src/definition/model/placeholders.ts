@@ -1,5 +1,5 @@
-// A model cannot predict generated ids, so it takes them from the real output. An operation of unknown outcome has none,
-// and gets placeholders instead. The first output that shows the real value in the place of one replaces it.
+// A model cannot predict generated ids, so it takes them from the real output. An operation with an unknown outcome has
+// no output, so it uses placeholders. Each is replaced as soon as a later output reveals the real value.
 import { canonicalText, isPlainObject, narrow, sameValue } from '../../history/canonical.ts';
 import { hashText } from '../../simulation/hash.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
@@ -10,7 +10,7 @@ export type Bindings = ReadonlyMap<string, unknown>;
 const PREFIX = '<unknown ';
 const WHOLE = Symbol('the placeholder of a whole output');
 
-/** The output of a call of unknown outcome. Each field is a placeholder that the state does not have yet. */
+/** The output for a call with an unknown outcome. Each field is a fresh placeholder. */
 export function unknownOutput(call: unknown, state: unknown): unknown {
   const used = canonicalText(state);
   let origin = hashText(canonicalText(call)) >>> 0;
@@ -23,8 +23,8 @@ function isPlaceholder(value: unknown): value is string {
 }
 
 /**
- * Each way in which an output is what the model expects. Objects may have further fields, and a `Set` stands for a list in
- * any order.
+ * Yields each way to match an output to the model's expectation. Objects may have extra fields, and a `Set` matches a
+ * list in any order.
  *
  * @throws InvalidTestError if the model expects something that no history can contain
  */
@@ -57,7 +57,7 @@ export function* matches(expected: unknown, actual: unknown, bindings: Bindings)
   } else if (asRecorded(expected) === asRecorded(actual)) yield bindings;
 }
 
-/** A history has a date as its text, and a small integer as a number. */
+/** Histories store dates as strings, and small bigints as numbers. */
 function asRecorded(value: unknown): unknown {
   if (value instanceof Date) return value.toJSON();
   return typeof value === 'bigint' ? narrow(value) : value;
@@ -91,7 +91,7 @@ function* matchUnordered(
   yield* assign(0, [], bindings);
 }
 
-/** Whether each item can have a partner of its own (Kuhn's algorithm). */
+/** Whether every item can be matched with a distinct partner (Kuhn's algorithm). */
 function canPair(partners: readonly (readonly number[])[], taken: readonly number[]): boolean {
   const owners = new Map<number, number>();
   const place = (item: number, visited: Set<number>): boolean =>
@@ -110,10 +110,9 @@ function canPair(partners: readonly (readonly number[])[], taken: readonly numbe
 type Arrange = <T>(entries: T[]) => T[];
 
 /**
- * A copy of a state with real values in the place of its placeholders, also in keys. An object that is in several places
- * is copied once.
+ * Copies a state, replacing placeholders with real values, including in keys. Shared objects are copied only once.
  *
- * @throws Error for an instance of a class, which a copy would lose
+ * @throws Error for a class instance, since the copy would lose its class
  */
 export function resolve(
   state: unknown,

@@ -131,7 +131,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
   });
 }
 
-/** A function cannot be called before its host exists, but its source shows the literal values. */
+/** A function can't be called before its host exists, so use its source code, which contains any literal values. */
 function describeSetting(setting: unknown): unknown {
   if (typeof setting === 'function') return setting.toString();
   return Array.isArray(setting) ? setting.join(' ') : setting;

@@ -28,7 +28,7 @@ export const OTHER_ADD_ONS: readonly string[] = [
 export interface OtherStore {
   readonly name: string;
   readonly port: number;
-  /** The function of this package that defines its node, if any. */
+  /** The capcheck function that defines a node for this store, if any. */
   readonly factory?: string;
 }
 

@@ -179,7 +179,7 @@ export interface RoleHooks {
 
 /** How a live run caches the migrated data of a store with one host. */
 export interface KeptData {
-  /** The entries of its data folder that hold all data once SIGTERM has ended the server. */
+  /** The entries in the data folder that hold all data after the server exits on SIGTERM. */
   readonly entries: readonly string[];
   /** A fingerprint of the data that the migrations start from, such as the schema. */
   fingerprint(directory: string): string;

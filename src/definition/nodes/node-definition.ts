@@ -4,8 +4,8 @@ declare const OPAQUE: unique symbol;
 declare const EXPORTS: unique symbol;
 
 /**
- * An entry of a test's `nodes`: the result of `node()`, `command()`, `maelstromNode()`, or a store such as `redis()`. Its
- * content is not part of the API.
+ * An entry in a test's `nodes`, created by `node()`, `command()`, `maelstromNode()`, or a store such as `redis()`. Its
+ * fields are not part of the API.
  */
 export interface NodeDefinition {
   readonly [OPAQUE]: true;

@@ -58,7 +58,7 @@ export interface NodeImplementation extends ServerOptions {
 export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>> {
   /** A C file of this package to preload into the processes, but not into the programs that they execute. */
   readonly extension?: string;
-  /** Set for a store that has all its data in its folder after SIGTERM. Returns a hash of what `afterReady` adds. */
+  /** Set if all the store's data is in its folder after SIGTERM. Returns a hash of the data that `afterReady` adds. */
   initialData?(directory: string): string;
   /** Called at each boot, to serve a port in place of a helper process, which would be costly to supervise. */
   front?(machine: Machine): BootedStore;
@@ -80,7 +80,7 @@ export interface QueryRows {
 /** A `failure` may succeed on retry. An `invalid` query is a bug in the test. */
 export type QueryResult = QueryRows | { readonly failure: string } | { readonly invalid: string };
 
-/** Gets each absolute path that a program uses, and whether the program lists it as a folder. */
+/** Called with each absolute path that a program uses, and whether the program listed it as a folder. */
 export type PathListener = (path: string, isListed: boolean) => void;
 
 /** A node definition that is ready for any number of runs, one at a time. */
@@ -89,7 +89,7 @@ export interface PreparedNode {
   boot(machine: Machine): BootedStore | void;
   /** See `NodeImplementation.graceMillis`. */
   readonly graceMicros?: number;
-  /** Called before each run. It begins with the given result of `keep`, if any. */
+  /** Called before each run. If `kept` (a result of `keep`) is given, the run starts from that data. */
   reset?(seed: number, kept?: unknown): void;
   /** Called after `reset` if `keep` may follow this run. */
   record?(onPath?: PathListener): void;
@@ -108,11 +108,11 @@ export interface PreparedNode {
    * software's name differs.
    */
   readonly engine?: string;
-  /** Its part of `Run.environment`. */
+  /** This node's entries in `Run.environment`. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** One boot of a store, for faults and for the explanation of a hang. */
+/** A running store, as used to inject faults and to explain hangs. */
 export interface BootedStore {
   readonly sessions: StoreSessions;
   /** Sentences about blocked requests and what blocks them. Called after the last event of a run. */
@@ -132,7 +132,7 @@ export interface Machine {
   monotonicMicros(): number;
   /** Calls `action` after a duration on the host's own oscillator. */
   after(micros: number, action: () => void): { cancel(): void };
-  /** Declares that a timer with this delay stands for work, so that the host does not count as quiescent until then. */
+  /** Marks a timer with this delay as work, so that the host doesn't count as quiescent until it fires. */
   expectWork(micros: number): void;
   /**
    * Accepts TCP connections. Returns a function that stops listening.
@@ -179,7 +179,7 @@ export interface ConnectionHandler {
   /** The peer has accepted the connection. Called only for the end that connected. */
   onOpen?(): void;
   onData(bytes: Buffer): void;
-  /** The peer has ended its direction, or its process has died. This end stays open until `end` or `close`. */
+  /** The peer closed its side, or its process died. This end stays open until `end` or `close`. */
   onEnd(): void;
   /** The connection has failed. No further calls follow. */
   onError(code: ConnectionErrorCode): void;
@@ -192,7 +192,7 @@ export interface ProcessOptions {
   main?(process: SimulatedProcess): unknown;
   /** Environment variables, added to `HOME`, `HOSTNAME` and `NODE_ENV=production`. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Replaces `process.env`, and gets the name of each variable that the program reads or sets. */
+  /** Replaces `process.env`. The callback receives the name of each variable that the program reads or sets. */
   readonly inherited?: { readonly variables: Record<string, string | undefined>; onUse(name: string): void };
   readonly args?: readonly string[];
   /** See `NodeOptions.maxSteps`. */

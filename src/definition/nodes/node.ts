@@ -141,7 +141,7 @@ export function nodeProcess(
       };
     },
     live: {
-      // A library or a fake is not ready before it listens, however idle it is.
+      // A library or fake is ready only once it listens. Being idle is not enough.
       ...(callee === 'node' && aliases === undefined && { mayNotListen: true }),
       caveats: replaced.map((name) => `${entry} loads the real "${name}": replace applies only to the simulation.`),
       ...(migrate.length > 0 && {

@@ -34,7 +34,7 @@ export function paymentProvider(options: PaymentProviderOptions = {}): NodeDefin
   return defineNode({ ...implementationOf(server), isVolatile: true, save });
 }
 
-/** Its payments are compared as effects, but a used idempotency key must not outlast an experiment. */
+/** Payments are compared as effects, but idempotency keys must still be reset between experiments. */
 async function save(host: string): Promise<Snapshot> {
   await http.post(`http://${host}/capcheck/save`);
   return { capabilities: {}, restore: () => http.post(`http://${host}/capcheck/restore`).then(() => []) };

@@ -23,7 +23,7 @@ export class Replacements {
     }
   }
 
-  /** The file to load in place of a package or an absolute path, if any. A substitute itself gets the original. */
+  /** The file to load instead of a package or absolute path, if any. The substitute itself imports the original. */
   find(module: string, importer: string, loader: Loader): string | undefined {
     const entry = this.#entries.get(module);
     const file = entry && this.#resolve(entry.substitute, loader);
@@ -32,7 +32,7 @@ export class Replacements {
     return file;
   }
 
-  /** Starts the count of a new run. */
+  /** Resets usage tracking for a new run. */
   reset(): void {
     this.#used.clear();
   }

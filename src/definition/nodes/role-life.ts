@@ -26,7 +26,7 @@ export function startOrderOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] 
   return Object.keys(nodes).sort((a, b) => rank(a) - rank(b));
 }
 
-/** The role in which faults look for a leader: the first that can have one, or else the first that may be hit. */
+/** The role whose leader faults target: the first role that can have a leader, or else the first target role. */
 export function leadingRoleOf({ nodes, targets }: Pick<Test, 'nodes' | 'targets'>): string {
   const roles = [...targets, ...Object.keys(nodes)];
   const having = (hook: 'leader' | 'promote') => roles.find((role) => nodes[role]!.live?.[hook] !== undefined);
@@ -40,7 +40,7 @@ export function describeExits(count: number, code: number): string {
   return `exited ${count} times in a row, most recently with code ${code}${advice}`;
 }
 
-/** Why a host whose `ready` has thrown is not ready. @throws ServiceError if no later call can succeed */
+/** Describes an error thrown by `ready`. @throws ServiceError if retrying cannot help */
 export function describeReadyError(role: string, error: unknown): string {
   if (error instanceof ReferenceError)
     throw new ServiceError(`the "ready" hook of ${role} threw ${describeError(error)}`);

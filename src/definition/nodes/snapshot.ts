@@ -10,7 +10,7 @@ export interface Snapshot {
   restore(isKept?: (key: string) => boolean): Promise<readonly RowChange[]>;
 }
 
-/** Two versions of the rows of an SQL table, or of one of its partitions. Rows that are in both may be left out. */
+/** An SQL table's (or partition's) rows at two points in time. Rows that are in both may be omitted. */
 export interface TableVersions {
   readonly table: string;
   /** Set only if another schema has a table with the same name. */

@@ -10,10 +10,10 @@ export function checkWorkingFolder(callee: string, cwd: unknown, names: readonly
 }
 
 /**
- * The absolute path of any `cwd` but `data`.
+ * Resolves any `cwd` other than `data` to an absolute path.
  *
- * @param directory the folder of the test file
- * @throws ServiceError if it is not a folder
+ * @param directory the test file's folder
+ * @throws ServiceError if the path is not a folder
  */
 export function workingFolder(cwd: string, directory: string): string {
   if (cwd === 'test') return directory;

@@ -1,7 +1,7 @@
 import { partitionPoint } from '../../support/binary-search.ts';
 import { MIN_SECRET_LENGTH } from './secret-names.ts';
 
-/** Ends a value that was cut off. */
+/** Marks the end of a truncated value. */
 export const ELLIPSIS = '…';
 export const PLACEHOLDER: RegExp = /redacted0[\da-z]{13}/;
 /** The number of forms in `spellingsOf`. */
@@ -18,15 +18,15 @@ export function placeholderOf(secret: string): string {
   return `redacted0${hash.toString(36).padStart(13, '0')}`;
 }
 
-/** The spellings that begin with the same characters, each with the secret for which it stands. */
+/** Spellings that share a prefix, each mapped to its secret. */
 interface Bucket {
   readonly secrets: Map<string, string>;
   readonly sorted: string[];
-  /** Their distinct lengths, the longest first. */
+  /** The distinct lengths of the spellings, longest first. */
   lengths: readonly number[];
 }
 
-/** A set of values that can be found in any text. A run may generate thousands, so they are indexed by their starts. */
+/** A set of values to search for in text. A run may generate thousands, so they are indexed by prefix. */
 export class KnownSecrets {
   readonly #buckets = new Map<string, Bucket>();
 
@@ -88,7 +88,7 @@ function positionAfter(sorted: readonly string[], text: string): number {
   return partitionPoint(0, sorted.length, (i) => sorted[i]! <= text);
 }
 
-/** As it is, in JSON, in SQL, in a URL, in a form, and on one line. */
+/** The forms that a secret can take: verbatim, escaped for JSON, SQL, URLs or forms, and collapsed to one line. */
 function spellingsOf(secret: string): ReadonlySet<string> {
   const inForm = new URLSearchParams({ '': secret }).toString().slice(1);
   return new Set([

@@ -1,4 +1,4 @@
-// Finds the values in free text that have a name: in URLs, headers, logs, fragments of JSON, SQL and Redis commands.
+// Finds name-value pairs in free text: URLs, headers, logs, JSON fragments, SQL and Redis commands.
 
 export interface NamedValue {
   readonly name: string;
@@ -7,14 +7,14 @@ export interface NamedValue {
   readonly end: number;
 }
 
-/** A quoted value may lack its end, since long texts are cut off. The third form is that of JSON in a JSON string. */
+/** The closing quote may be missing, since long text is truncated. The third form matches JSON nested in a string. */
 const QUOTED = String.raw`'([^']*(?:''[^']*)*)|"([^"\\]*(?:\\.[^"\\]*)*)|\\"([^"\\]*)`;
 const BARE = String.raw`[^\s"'\\,;&<>()[\]{}]{1,4096}`;
 const NAME = String.raw`(?<![\w-])([\w-]+)\\?["'\x60]?`;
 const SCHEME = '(?:(?:Bearer|Basic|Token) )?';
 
-// The first group of each pattern is the name, and the next one that has matched is the value. Values are in lookaheads,
-// since they can have further names in them.
+// In each pattern, the first group is the name and the next matching group is the value. Values are matched in
+// lookaheads, since they can contain more names.
 const QUOTED_PAIR = new RegExp(`${NAME} ?(?:=>|[:=]) ?(?=${QUOTED})`, 'dg');
 const BARE_PAIR = new RegExp(`${NAME}(?:=|: ?)${SCHEME}(?=(${BARE}))`, 'dg');
 const PARAMETER = new RegExp(String.raw`(?:[?&]|--|^)(\w[\w-]{0,63})=(?=(${BARE}))`, 'dg');

@@ -11,13 +11,13 @@ const COOKIE_VALUE = /(?:^|; ?)(?!path|domain|expires|max-age)[\w.-]+=([^;]+)/gi
 /** The replacements of one pass over some data. */
 interface Pass {
   secret(value: string, name: string): string;
-  /** Gets all text between the secrets. */
+  /** Called with the text between secrets. */
   other(text: string): string;
-  /** The results for texts without a secret name, most of which occur many times. */
+  /** Cached results for strings without a secret name, since most strings occur many times. */
   readonly results: Map<string, string>;
 }
 
-/** Replaces the secrets in plain data of any shape: those that have a secret name, and those that it has learned. */
+/** Redacts secrets in any plain data: both values with a secret name, and values that it learned earlier. */
 export class Redactor {
   /** The secrets that `learn` has found, each with its first name. */
   readonly found: Map<string, string> = new Map();
@@ -32,7 +32,7 @@ export class Redactor {
     for (const value of values) if (!spared.has(value)) this.#known.add(value);
   }
 
-  /** Remembers the values that have secret names, so that `redact` also finds them where they have none. */
+  /** Remembers values with secret names, so that `redact` also finds them where they appear without a name. */
   learn(data: unknown): this {
     const secret = (value: string, name: string): string => {
       const cookies = /cookie$/i.test(name) ? [...value.matchAll(COOKIE_VALUE)].map((match) => match[1]!) : [];

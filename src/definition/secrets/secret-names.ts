@@ -1,4 +1,4 @@
-// Decides by the name of a column, a field or a variable whether its value is a secret.
+// Uses the name of a column, field or variable to decide whether its value is a secret.
 
 /** A shorter value would be found by chance in other text. */
 export const MIN_SECRET_LENGTH = 8;
@@ -11,9 +11,9 @@ const TOKEN = new RegExp(
 );
 /** In lower case, most names that end in `key` are harmless, such as `idempotency_key`. */
 const VARIABLE = /_(?:KEY|PASS|PWD)$/;
-/** Each of the names above has one of these parts. A URL has a password without a name. */
+/** Every name above contains one of these fragments. URLs match too, since their passwords have no name. */
 const PART_OF_NAME = /pass|pwd|secret|token|key|credential|auth|bearer|cookie|jwt|salt|session|code|:\/\//i;
-/** Checkers compute with these, as with a fencing token. */
+/** Numbers and times are not redacted, because checkers compute with them (fencing tokens, for example). */
 const NUMBER_OR_TIME = /^(?:-?[\d.]+|\d{4}-\d\d-\d\d[\d:.TZ +-]*)$/;
 const NO_VALUE = /^(?:|null|true|false|[?*…]|<\d+ bytes>)$/i;
 const WORD = /^[A-Z]?[a-z]{1,11}$/;
@@ -23,12 +23,12 @@ export function normalizeName(name: string): string {
   return name.toLowerCase().replaceAll(/[\s_-]/g, '');
 }
 
-/** Whether a value means the same wherever it appears. The password `postgres` does not. */
+/** Whether a value is unusual enough to redact wherever it appears. The password `postgres` is not. */
 export function isDistinctive(value: string): boolean {
   return value.length >= MIN_SECRET_LENGTH && !WORD.test(value);
 }
 
-/** A quick test for a text that may have a secret name in it. Most have none. */
+/** A quick test of whether text might contain a secret name. Most text does not. */
 export function mayNameSecret(text: string, listed: ReadonlySet<string>): boolean {
   return PART_OF_NAME.test(text) || [...listed].some((name) => normalizeName(text).includes(name));
 }

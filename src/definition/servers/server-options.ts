@@ -53,7 +53,7 @@ export function serverOptionsOf(subject: string, options: ServerOptions): Requir
   return { expectedExits, logFiles: [...new Set(logFiles.map((path: string) => posix.normalize(path)))] };
 }
 
-/** A copy without the flags `g` and `y`, with which a match would depend on the previous one. */
+/** A copy without the `g` and `y` flags, which would make each match depend on the previous one. */
 export function stateless({ source, flags }: RegExp): RegExp {
   return new RegExp(source, flags.replaceAll(/[gy]/g, ''));
 }

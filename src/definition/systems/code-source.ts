@@ -12,7 +12,7 @@ export interface CodeSource {
   readonly codeHashes: readonly string[];
 }
 
-/** A system, a catalog or their results. Without a source, all code is bundled or was passed as an object. */
+/** A system, catalog or result. If `source` is undefined, all code is bundled or was passed as an object. */
 export interface HasSource {
   readonly source?: CodeSource | undefined;
 }

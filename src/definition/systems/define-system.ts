@@ -30,7 +30,7 @@ const DEFAULT_FAULT_MODEL: FaultModel = {
   settleMicros: 0,
 };
 
-/** For systems with a runner of their own, which states the faults that it supports. */
+/** For systems with their own runner, since the runner declares which faults it supports. */
 const OPEN_FAULT_MODEL: FaultModel = {
   faults: FAULTS.map(({ kind }) => kind),
   clockOffsetMicros: 500_000,

@@ -9,7 +9,7 @@ import type { Exaggeration, Original } from './original.ts';
 
 type AnyKey<Union> = Union extends unknown ? keyof Union : never;
 
-/** The names of the fields of a type. A call does not compile if the list lacks a key of `Type`. */
+/** Lists a type's field names. The call doesn't compile if the list is missing a key of `Type`. */
 function keysOf<Type>() {
   return <const Names extends readonly AnyKey<Type>[]>(
     names: Names & (AnyKey<Type> extends Names[number] ? unknown : never),

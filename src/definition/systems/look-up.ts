@@ -30,12 +30,12 @@ export function variantNamed(system: System, name: string): Variant {
   return findNamed(`${system.name} variant`, system.variants, name);
 }
 
-/** Whether a plan of a system always gives the same run. */
+/** Whether the same plan always produces the same run. */
 export function isExact(system: System): boolean {
   return system.runner === undefined || system.runner.replay === 'exact';
 }
 
-/** The presets from which faults of a system can be drawn. */
+/** The presets available for generating a system's faults. */
 export function presetsOf(system: System): readonly Preset[] {
   const { faults = [], presets: own = [], defaultFaults, faultStyle: style } = system;
   const customKinds = faults.map(({ kind }) => kind);
@@ -53,14 +53,14 @@ function runnerSupports({ runner }: System, kind: FaultKind): true | string {
   return runner === undefined ? supportsInSimulation(kind) : runner.supports(kind);
 }
 
-/** Why a system cannot have a kind of fault in a drawn plan; undefined if it can. */
+/** Why generated plans for this system cannot include a fault kind, or undefined if they can. */
 export function whyUnsupported(system: System, kind: FaultKind): string | undefined {
   const support = runnerSupports(system, kind);
   if (support !== true) return support;
   return system.claim.faultModel.faults.includes(kind) ? undefined : `not in the fault model of ${system.name}`;
 }
 
-/** Whether a preset has no faults, or some that the system can have. */
+/** Whether a preset is fault-free, or includes at least one fault that the system supports. */
 export function isSupported(system: System, { kinds }: Preset): boolean {
   return kinds.length === 0 || kinds.some((kind) => whyUnsupported(system, kind) === undefined);
 }
@@ -83,7 +83,7 @@ export function presetNamed(system: System, name: string): Preset {
   return resolveFaults(name.split(FAULT_SEPARATOR), { presets: presetsOf(system), customKinds, style });
 }
 
-/** The cluster and the fault model for which the faults of a system are drawn. */
+/** The cluster and fault model used to generate a system's faults. */
 export function faultFieldOf(system: System, topology: Topology): FaultField {
   const everyServer = topology.servers.map(({ name }) => name);
   return {

@@ -1,7 +1,7 @@
 import type { Settings } from '../plan.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 
-/** The real system that a model follows, and what the model adds to its description. Reports show it. */
+/** The real system that a model is based on, and what the model adds to its description. Shown in reports. */
 export interface Original {
   readonly company: string;
   /** Whether the real system's description states the CAP choice, or the model's author inferred it. */
@@ -21,6 +21,6 @@ export interface Exaggeration {
   readonly reason: string;
   /** Set if only some plans use this setting. The run report omits it if this returns false. */
   appliesTo?(plan: { readonly settings: Settings; readonly operations: readonly PlannedOperation[] }): boolean;
-  /** The settings that remove it from a plan. Shrinking tries them, so a case keeps it only if the failure needs it. */
+  /** The settings that turn the exaggeration off. Shrinking tries them, so a case keeps it only if needed. */
   readonly without?: Settings;
 }

@@ -70,7 +70,7 @@ export function checkOverride(variant: string, override: Override): void {
   if (problem !== undefined) throw new TypeError(`invalid override in variant ${variant}: ${problem}.`);
 }
 
-/** A constructor or a private static member, which only the source of a class shows. */
+/** Matches a constructor or private static member. These are visible only in the class's source code. */
 const UNREFLECTED_MEMBER = /[{};\n]\s*(constructor\(|static[\s\w*]*#)/;
 
 function findProblem(override: Override): string | undefined {

@@ -12,7 +12,7 @@ export function requireSupportedCluster(system: System, cluster: Cluster): void 
   if (problem !== undefined) throw new UnsupportedClusterError(problem);
 }
 
-/** A sentence that says why a system refuses a topology and settings; undefined if it supports them. */
+/** Explains why a system rejects a topology and settings, or returns undefined if it supports them. */
 export function whyUnsupportedCluster(system: System, cluster: Cluster): string | undefined {
   const { name, settingRanges } = system;
   const problem = settingRanges && whyOutOfRange(name, cluster.settings, settingRanges);

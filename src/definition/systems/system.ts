@@ -85,15 +85,15 @@ export interface SmallWorkload extends Pick<SystemPlan, 'topology' | 'settings' 
   readonly deviable?: TimeWindow;
 }
 
-/** The times to which a plan is fitted, in microseconds. */
+/** The measured times that a plan is fitted to, in microseconds. */
 export interface Timing {
   /** Replaces `phases.healMicros`. */
   readonly healMicros: number;
   /** The time that the servers need to start. */
   readonly startMicros: number;
-  /** Set if a start is costly: the number of faults that may restart servers. Each such kind still occurs once. */
+  /** Set if startup is slow: limits how many faults may restart servers. Each restarting kind still occurs once. */
   readonly maxRestarts?: number;
-  /** Whether runs have been lengthened to pay for their boot. Fewer of them then cover all kinds of faults. */
+  /** Whether runs were lengthened to amortize their boot time. Fewer runs are then needed to cover all fault kinds. */
   readonly isLong?: boolean;
   /** Set if faults are injected one after another. */
   readonly turns?: Turns;

@@ -1,4 +1,4 @@
-// The types that lead from a workload's `calls` through the client functions to invariants and models.
+// Carries types from a workload's `calls`, through the client functions, to invariants and models.
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import type { Untyped } from '../../support/json-data.ts';
 
@@ -24,7 +24,7 @@ export type OutputIn<Calls, Name> = Name extends keyof Calls
     : never
   : Untyped;
 
-/** The calls of a workload. An output that it leaves `unknown` has the type that the client or the library returns. */
+/** A workload's calls, with `unknown` outputs replaced by the client's or library's return types. */
 export type ClientCalls<Calls, Client, Library> = {
   [Name in keyof Calls]: (
     input: InputIn<Calls, Name>,
@@ -43,8 +43,8 @@ type FirstKnown<First, Second> = unknown extends First ? Second : First;
 type RecordedOutput<Input, Output> = unknown extends Output ? Output : Output extends void ? Input : Output;
 
 /**
- * The calls as a list of guarantees sees them. TypeScript checks its items before it has inferred the result of `client`.
- * The name of the field appears in its error message for any use of such an output.
+ * The call types for a plain list of guarantees, which TypeScript checks before inferring the result of `client`. If an
+ * uninferred output is used, the field name below appears in the compiler error.
  */
 export type WorkloadCalls<Calls> = {
   [Name in keyof Calls]: (

@@ -1,4 +1,4 @@
-// The faults that a test or its stores define. Plans and histories have them as custom kinds.
+// Faults defined by a test or its stores. They appear in plans and histories as custom kinds.
 import { customKindOf, type TestFault } from '../../nemesis/faults/custom.ts';
 import type { DefinedFault } from '../nodes/live-role.ts';
 import { leadingRoleOf } from '../nodes/role-life.ts';
@@ -25,13 +25,13 @@ export function definedKindsOf(test: Faults): readonly TestFault[] {
     .map(({ name, targets }) => ({ kind: customKindOf(name), aim: targets === 'leader' ? 'leader' : 'host' }));
 }
 
-/** The definition of a kind for a role. That of the test replaces that of a store. */
+/** Finds a fault kind's definition for a role. The test's definition overrides the store's. */
 export function findDefinition(test: Faults, kind: string, role: string): DefinedFault | undefined {
   const candidates = [...ownFaultsOf(test), ...(test.nodes[role]!.live?.faults ?? [])];
   return candidates.find(({ name }) => customKindOf(name) === kind);
 }
 
-/** The roles that random faults of a defined kind hit: those that it names, or else preferably the test's targets. */
+/** The roles that a custom fault may hit at random: its own targets, or else preferably the test's targets. */
 export function rolesOfDefined(test: Targeted, kind: string): readonly string[] {
   const possible = Object.keys(test.nodes).filter((role) => appliesTo(test, kind, role));
   const preferred = possible.filter(
@@ -40,7 +40,7 @@ export function rolesOfDefined(test: Targeted, kind: string): readonly string[] 
   return preferred.length > 0 ? preferred : possible;
 }
 
-/** Why even a scenario cannot aim a defined kind at a host; undefined if it can. */
+/** Why a custom fault cannot target a host, even in a scenario, or undefined if it can. */
 export function whyUndefinedFor(test: Targeted, kind: string, host: string): string | undefined {
   const role = roleOf(test, host);
   return appliesTo(test, kind, role) ? undefined : `it is not defined for the role ${role}`;

@@ -25,7 +25,7 @@ export const TEST_OPERATIONS = 120;
 const NO_GUARANTEES =
   'results are not checked, because the test has no "guarantees"; add some, or pass an empty list to check only recovery';
 
-/** The wording of the observations that the runners of services record. */
+/** Descriptions of the observations that service runners record. */
 export const SERVER_OBSERVATIONS: NonNullable<Workload['observations']> = {
   [PROBE]: PROBE_OBSERVATION,
   exit: { describe: (value) => `exits with ${describeCode((value as Exit).code)}` },
@@ -80,7 +80,7 @@ function guaranteesOf(workload: Workload, own: readonly Guarantee[]): readonly G
   return [...withFirstRequired(workload.guarantees), ...own.map(required)];
 }
 
-/** The workload of a test of services with all its guarantees: the workload's, the test's own, and the built-in ones. */
+/** A service test's workload, with the test's own guarantees and the built-in ones added. */
 export function withAllGuarantees(test: ServiceTest): Workload {
   const { workload, guarantees, statesGuarantees, singleRequests } = test;
   const exits = noUnexpectedExit(test);

@@ -1,7 +1,7 @@
 import type { OutputLine } from '../../history/text/output-lines.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 
-/** An error of a test, with everything that its hosts have written. The command saves that, since it knows where to. */
+/** A test error that carries its hosts' output. The command saves the output, since it knows the destination. */
 export class ErrorWithLogs extends InvalidTestError {
   readonly output: readonly OutputLine[];
 

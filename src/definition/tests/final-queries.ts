@@ -19,7 +19,7 @@ export interface PlannedQuery {
   readonly querier: Querier;
 }
 
-/** The `f` of that observation. */
+/** The `f` of the observation that records a final query. */
 export const FINAL_QUERY = 'final-query';
 
 /**

@@ -22,7 +22,7 @@ import { defaultFaultsOf } from './test-faults.ts';
 import { toWords, variantName } from './test-names.ts';
 
 const DEFAULT_CLIENTS = 4;
-/** A request may be held, wait for the detection of a deadlock, or load the code of a large application. */
+/** Generous, because a request may be held, wait for deadlock detection, or load a large application's code. */
 const ATOMIC_TIMEOUT_MILLIS = 30_000;
 
 /**

@@ -1,4 +1,4 @@
-/** A run of services cannot continue: their code needs something that is not simulated, cannot start, or never ends. */
+/** Thrown if a service needs a feature that is not simulated, fails to start, or never finishes. */
 export class ServiceError extends Error {
   override readonly name = 'ServiceError';
 }
@@ -6,7 +6,7 @@ export class ServiceError extends Error {
 /** The test needs something that only live runs support. The runner adds the command for a live run to the message. */
 export class NotSimulatedError extends ServiceError {}
 
-/** A library's function returned something other than JSON data. An unknown outcome would hide that result from the checks. */
+/** Thrown if a library function returns non-JSON data. Recording an unknown outcome would hide it from the checks. */
 export class InvalidResultError extends Error {
   override readonly name = 'InvalidResultError';
 }

@@ -14,10 +14,10 @@ export function testArraysOf(exports: Exports): readonly (readonly [exportName: 
 }
 
 /**
- * Adds an export `[NAME]` for each test that only an array exports. A position would not do as a name: seeds, cases and
- * baselines would then belong to another test when the array changes.
+ * Adds a `[NAME]` export for each test that is exported only in an array. Naming tests by index would attach seeds,
+ * cases and baselines to the wrong test whenever the array changes.
  *
- * @throws ModuleError for an array that is empty or has other values, and for a missing or repeated name
+ * @throws ModuleError if an array is empty or contains non-tests, or if a name is missing or repeated
  */
 export function withArrayMembers(file: string, exports: Exports): Exports {
   const all = { ...exports };

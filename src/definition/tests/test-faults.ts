@@ -10,7 +10,7 @@ type Nodes = Pick<Test, 'nodes' | 'targets'> & Partial<Pick<Test, 'faults'>>;
 
 const PROGRAM_FAULTS: readonly FaultKind[] = ['crash', 'power-loss', 'pause', 'partition', 'delay'];
 
-/** The faults that every deployed service meets, without those for which the test has no node. */
+/** The faults that every deployed service faces, except those that apply to none of the test's nodes. */
 export function defaultFaultsOf(test: Nodes): readonly FaultKind[] {
   if (hasPrograms(test)) return PROGRAM_FAULTS;
   const optional = ['shutdown', 'terminated-session'] as const;
@@ -49,7 +49,7 @@ export function rolesHitBy(kind: FaultKind, test: Nodes): readonly string[] {
   return isNetworkFault(kind) ? Object.keys(nodes) : targets;
 }
 
-/** Whether faults that take turns may also overlap. Two at once can leave a correct cluster without a majority. */
+/** Whether sequential faults may sometimes overlap. Two at once can leave a correct cluster without a majority. */
 export function mayOverlap(test: ServiceTest): boolean {
   const parts = [...test.workload.guarantees, ...test.guarantees, ...Object.values(test.nodes).map(({ live }) => live)];
   return test.faultLimits?.overlap ?? (hasCluster(test) && !parts.some((one) => one?.assumesSingleFaults === true));

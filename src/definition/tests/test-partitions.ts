@@ -5,7 +5,7 @@ import { buildTestTopology } from './describe-test.ts';
 import { allHosts, hostsOf, type ServiceTest } from './test.ts';
 import type { LiveSettings } from './test-definition.ts';
 
-/** The first two also apply to two hosts. */
+/** The first two shapes also work with only two hosts. */
 const CLUSTER_SHAPES: readonly PartitionShape[] = ['random-node', 'one-way', 'halves', 'majorities-ring', 'bridge'];
 
 /**

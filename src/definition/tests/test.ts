@@ -14,10 +14,10 @@ export interface TestContent extends Omit<TestDefinition, 'nodes' | 'guarantees'
 
 /** Changes that flags make to a test. Plain data. */
 export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'paceMillis' | 'proxies'> {
-  /** A number, or a number for each node such as `2n`. */
+  /** A total, or a per-node count such as `2n`. */
   readonly clients?: string;
   readonly recoveryMillis?: number;
-  /** For an atomicity test: the operations to test, the ones that each experiment must involve, and whether no race is skipped. */
+  /** For atomicity tests: which operations to test, which must be in every experiment, and whether to try all races. */
   readonly operations?: readonly string[];
   readonly touching?: readonly string[];
   readonly isExhaustive?: boolean;
@@ -76,7 +76,7 @@ export function aliasesOf(test: Pick<Test, 'nodes'>): ReadonlyMap<string, string
   );
 }
 
-/** Whether a node is a store or a fake, which the code under test only uses. */
+/** Whether a node is a store or a fake, rather than code under test. */
 export function isDependency({ isStore, aliases }: NodeImplementation): boolean {
   return isStore === true || aliases !== undefined;
 }
@@ -114,7 +114,7 @@ export function hasCluster(test: Pick<Test, 'nodes'>): boolean {
   });
 }
 
-/** Why no fault can hit the process or the disk of a role; undefined if one can. */
+/** Why faults can't hit a role's process or disk, or undefined if they can. */
 export function whyUntouchable({ nodes }: Pick<Test, 'nodes'>, role: string): string | undefined {
   return nodes[role]!.live?.server && `${role} has a "url", and an existing server supports only network faults`;
 }

@@ -26,7 +26,7 @@ export class EdnLineScanner extends LineScanner {
     return at;
   }
 
-  /** A keyword without its colon, from its first letter on; an empty one, or one with two colons, does not match. */
+  /** Reads a keyword, starting after its colon. Empty and double-colon keywords don't match. */
   #readKeyword(position: number): number {
     const end = this.#skipWord(position);
     return end > position && this.bytes[position] !== COLON ? end : NO_MATCH;

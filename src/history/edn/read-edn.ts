@@ -31,7 +31,7 @@ export function isOneMapPerLine(head: Uint8Array): boolean {
   return false;
 }
 
-/** EDN maps: lines of the usual form are read from their bytes, others, and maps over several lines, with the parser. */
+/** EDN maps. Typical lines are scanned directly as bytes. Other lines and multi-line maps use the full parser. */
 export const ednLines: LineFormat = {
   scanner: (pairs) => new EdnLineScanner(pairs),
   parse: parseForm,
@@ -100,8 +100,8 @@ class EdnForms {
   }
 
   /**
-   * Takes more text; an empty one is a pause of the input. Until a pause, an incomplete form is parsed again only once
-   * its text has doubled or is too long, so that a huge form takes linear time.
+   * Appends text. An empty string signals a pause in the input. Between pauses, an incomplete form is reparsed only
+   * when its text has doubled or grown too long, so that a huge form takes linear time.
    */
   push(text: string): void {
     const source = this.#source;

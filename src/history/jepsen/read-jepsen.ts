@@ -10,13 +10,13 @@ import { NANOS_PER_MILLI } from '../../support/units.ts';
  */
 const LOG_PREFIX = /^.*?\bjepsen\.(?:util|print)\b(?:\s+-(?=\s)|:)?\s*/;
 
-/** The time of a line of the log. */
+/** A log line's timestamp. */
 const LOG_TIME = /(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})/;
 
 /** A line that is meant as an operation, even if it is damaged: a process, then a keyword in a separate column. */
 const OPERATION_LIKE = /^(?:-?\d+|:nemesis)(?:\t:|\s+:\S+\s+:)/;
 
-/** A line that is an operation even within an error text, where `:type :ok` may be a line of a printed map. */
+/** A stricter test for use inside error text, where `:type :ok` could be a line of a printed map. */
 const WITH_FUNCTION = /^\S+\s+\S+\s+\S/;
 
 const FIELDS = ['process', 'type', 'f', 'value'];
@@ -40,8 +40,8 @@ export function readJepsenText(chunks: AsyncIterable<Uint8Array>, sink: RecordSi
 }
 
 /**
- * Reads the operations in a console log of Jepsen, with the times of their lines since the first. Skips other lines. An
- * empty file is an empty history.
+ * Reads the operations in a Jepsen console log, with times relative to the first. Skips other lines. An empty file is
+ * an empty history.
  */
 export async function readJepsenLog(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   let found = 0;

@@ -96,7 +96,7 @@ class Store {
     if (offset + length > this.#bytes.length || (expected !== undefined && type !== expected))
       throw new RangeError('a block is not at its recorded offset');
     const data = this.#bytes.subarray(offset + HEADER_BYTES, offset + length);
-    // The checksum covers the data, then over the header with the checksum field zeroed.
+    // The checksum covers the data, followed by the header with its checksum field zeroed.
     const header = copyOf(this.#bytes.subarray(offset, offset + HEADER_BYTES)).fill(0, 8, 12);
     if (crc32(header, crc32(data)) !== this.#view.getUint32(offset + 8)) throw new RangeError('checksum mismatch');
     return data;
@@ -111,6 +111,6 @@ function takeStruct({ tag, fields }: Struct): unknown {
     return { ...Object.fromEntries(OPERATION_FIELDS.map((name, at) => [name, fields[at]])), ...extra };
   }
   if (tag === 'block-ref') return new BlockReference(Number(fields[0]));
-  // Vectors, sets and similar types contain their items as one list; a pair of independent objects contains its two.
+  // Vectors, sets and similar types store their items in one list field. An independent tuple has two fields.
   return fields.length === 1 ? fields[0] : fields;
 }

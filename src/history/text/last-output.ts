@@ -8,9 +8,9 @@ const MAX_LINE_LENGTH = 400;
 const MAX_PROGRESS_LENGTH = 160;
 const LINES_BEFORE_ERROR = 2;
 const LINES_FROM_ERROR = 14;
-/** The first error may be harmless, so the end of the output follows it. */
+/** The first error may be harmless, so this many final lines are shown too. */
 const LAST_LINES = 8;
-/** A level, a label or the name of an exception, but not a word in a path or a setting, such as `error.log`. */
+/** Matches a log level, label or exception name, but not part of a path or setting, such as `error.log`. */
 const ERROR =
   /\b(?:ERROR|FATAL|PANIC|CRITICAL|SEVERE)\b|(?:Error|Exception)(?::|\)| [[(]|$)|\b(?:error|fatal|panic):|\[(?:error|emerg|E)\]|level"?[=:] ?"?(?:error|fatal|[56]0)|^Traceback|^Exception in/;
 const FRAME = String.raw`\n(?:[ \t]+(?:at|from) .*|  File ".*(?:\n {4}(?!at |from ).*)*)`;
@@ -35,8 +35,8 @@ export function excerptOf(output: string, maxLastLines: number = MAX_LINES): rea
 }
 
 /**
- * The end of an error message, with an excerpt for each host; empty without lines.
- * Errors of the start-up, whose times are negative, count only if there are no later ones.
+ * Formats an excerpt of each host's output, to append to an error message. Empty if there is no output. Startup errors
+ * (which have negative times) are used only if there are no later errors.
  */
 export function formatOutput(all: readonly Line[], isLabelled = true): string {
   const hasError = (lines: readonly Line[]): boolean => lines.some(({ text }) => isErrorLine(text));

@@ -44,7 +44,7 @@ export function registerCall({ f, value, key }: Operation, hasPairs = true): Reg
   return isKeyed ? { key: value[0], argument: value[1] } : { key, argument: value };
 }
 
-/** False if the reads of a history show that it has a single register, whose values may then be pairs themselves. */
+/** False if the history's reads show that it has a single register. A pair is then a value, not a key and value. */
 export function hasKeyedValues(operations: readonly Operation[]): boolean {
   const reads = operations.filter(({ f, type }) => type === 'invoke' && READS.has(f));
   return reads.length === 0 || reads.some(({ value }) => isPair(value));
@@ -144,7 +144,7 @@ function rowsText(rows: unknown, isOk: boolean): string {
   return ` → ${listText(rows.map((row) => (isPair(row) ? row.map(item).join(' = ') : item(row)))) || 'no rows'}`;
 }
 
-/** Of more records than this, only the number and the offsets are shown. */
+/** With more records than this, only their count and offsets are shown. */
 const MAX_RECORDS = 6;
 
 function polledText(partitions: object = {}): string {
@@ -163,7 +163,7 @@ function polledText(partitions: object = {}): string {
   return texts.join('; ') || 'nothing';
 }
 
-/** A value among others: unlike in `found`, a list keeps its brackets. */
+/** Formats one of several values. Unlike `found`, this keeps a list's brackets. */
 function item(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
   return shown(value);

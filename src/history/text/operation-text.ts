@@ -32,7 +32,7 @@ function stepNotation(step: Step, isOk: boolean): string {
   return `r ${shown(key)}${isOk ? ` → ${valueText(value)}` : ''}`;
 }
 
-/** Signs and words of the outcomes, so that colour is not the only distinction. */
+/** A symbol and a word for each outcome, so that readers don't have to rely on colour. */
 export const OUTCOME_TEXT: Readonly<Record<Outcome, { readonly sign: string; readonly word: string }>> = {
   ok: { sign: '●', word: 'ok' },
   fail: { sign: '×', word: 'fail' },
@@ -51,8 +51,8 @@ export function extraFields(operation: Operation): Readonly<Record<string, unkno
 const COUNTER = /^(?:attempts|retries|throttled)$/;
 
 /**
- * Such fields in words: `commit timestamp 5.852162 s, replica n3`. Omits false and empty ones. The fields that general
- * checkers read have their own wording.
+ * Formats extra fields as text: `commit timestamp 5.852162 s, replica n3`. Omits false and empty fields. Fields that
+ * the general checkers read have their own wording.
  *
  * @param isSimulated whether timestamps count from the simulated epoch
  */

@@ -33,7 +33,7 @@ export type Part =
   | { readonly kind: 'duration' | 'timestamp'; readonly micros: number };
 
 const MAX_VALUE_LENGTH = 80;
-/** Two objects that a sentence compares often differ only in a late field. */
+/** Generous, because two compared objects often differ only in one of their last fields. */
 const MAX_OBJECT_LENGTH = 300;
 const MAX_ELEMENTS = 10;
 const ELEMENTS_AFTER_FOCUS = 2;

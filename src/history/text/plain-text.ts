@@ -95,7 +95,7 @@ export function counterWords(name: string): string {
   );
 }
 
-/** Beginnings of counter names without a singular. */
+/** Prefixes of counter names that have no singular form. */
 const UNCOUNTED = /^(?:during|while|most|on|of) /;
 
 /**
@@ -126,12 +126,12 @@ export function printable(text: string): string {
 
 const HTTP_STATUS = /^\(?[1-5]\d\d[):,.]?$/;
 
-/** A message without the words that contain a digit, such as addresses, ids and durations. An HTTP status stays. */
+/** Removes words that contain a digit, such as addresses, ids and durations. HTTP statuses are kept. */
 export function patternOf(message: string): string {
   return message.replaceAll(/\S+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '#' : word));
 }
 
-/** The name of a system or a preset as part of a file name. The name of a test's variant has a slash. */
+/** Makes a system or preset name safe for use in a file name. Test variant names contain a slash. */
 export function fileNameOf(name: string): string {
   return name.replaceAll('/', '-');
 }

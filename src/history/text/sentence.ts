@@ -60,7 +60,7 @@ export interface Cite {
   time(this: void, nanos: number): Sentence;
   /** A length of time, in microseconds. */
   duration(this: void, micros: number): Sentence;
-  /** A reading of a clock of the system under test, in microseconds. */
+  /** A clock reading from the system under test, in microseconds. */
   timestamp(this: void, micros: number): Sentence;
   /** A number with its noun, given in the singular: `1 copy`, `3 copies`. */
   count(this: void, count: number, noun: string): Sentence;

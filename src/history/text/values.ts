@@ -8,7 +8,7 @@ export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Texts that need no quotes, since they cannot be taken for another value. */
+/** Strings that need no quotes, since they can't be mistaken for another value. */
 const PLAIN_WORD = /^(?!-?\d+(?:\.\d+)?$|(?:null|nil|true|false)$)[\w.:-]+$/;
 const NUMBER = /^-?\d+$/;
 const MAX_WORDS = 12;
@@ -18,7 +18,7 @@ export function shown(value: unknown): string {
   return typeof value === 'string' && PLAIN_WORD.test(value) ? value : valueText(value);
 }
 
-/** A key in a sentence. A number would be taken for a value: `key 3`. */
+/** Formats a key for a sentence. Numeric keys become `key 3`, so that they aren't mistaken for values. */
 export function shownKey(key: unknown): string {
   return typeof key === 'number' ? `key ${key}` : shown(key);
 }
@@ -60,8 +60,8 @@ export interface Notation {
 }
 
 /**
- * A value after a word that introduces it: `trip t12, cell stadium`. Only its outermost brackets and quotes are omitted,
- * so never use it where a sentence expects one thing.
+ * Formats a value to follow an introductory word: `trip t12, cell stadium`. It drops the outermost brackets and quotes,
+ * so don't use it where the sentence needs a single noun.
  */
 export function plainValue(value: unknown, notation: Notation = {}): string {
   if (value === null || value === undefined) return '';
@@ -90,7 +90,7 @@ function nestedText(value: unknown, notation: Notation, unit: Units[string] | un
   if (value === null || value === undefined) return 'null';
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number' && unit === 'duration') return durationText(value);
-  // Zero stands for no time at all, not for a reading of a clock.
+  // Zero means "no timestamp", and is not a clock reading.
   if (typeof value === 'number' && unit === 'timestamp' && value !== 0)
     return notation.timestampText?.(value) ?? `${value} µs`;
   if (typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean') return String(value);

@@ -3,7 +3,7 @@ import type { Units } from './values.ts';
 
 /** One kind of client operation: its class, for checkers, and its wording, for reports. */
 export interface OperationDeclaration extends OperationClass {
-  /** Set for a write whose result is checked, such as a dequeue. As for a read, a client function must then return one. */
+  /** Set for a write whose result is checked, such as a dequeue. Its client function must then return a result. */
   readonly hasResult?: boolean;
   /** The request as a noun phrase, from the invocation's value: `reservation r4 of 2 units`. Default: name and value. */
   describe?(value: unknown): string;
@@ -12,7 +12,7 @@ export interface OperationDeclaration extends OperationClass {
    * there is a `describe`, otherwise whatever the completion adds to the request.
    */
   describeResult?(value: unknown): string;
-  /** The fields of the value that name the objects that it reads or writes. Pages filter and select operations by them. */
+  /** The value's fields that identify the objects read or written. Reports use them to filter and select operations. */
   readonly keyFields?: readonly string[];
 }
 
@@ -22,13 +22,14 @@ export type IsCited = (value: unknown) => boolean;
 /** One kind of observation that servers record. */
 export interface ObservationDeclaration {
   /**
-   * The observation as a predicate of which the server is the subject: `holds 3 for x`. Use `isCited` to select the
-   * relevant part of a large observation. Default, also if the result is undefined: the name and the cited fields.
+   * Describes the observation as a verb phrase that follows the server's name: `holds 3 for x`. Use `isCited` to select
+   * the relevant part of a large observation. If this is omitted or returns undefined, the name and cited fields are
+   * shown.
    */
   describe?(value: unknown, isCited: IsCited): string | undefined;
   /**
-   * Set if the observation means that its server leads a group until the next one about that group. Pages draw it as
-   * an interval. `group` and `label` are names of fields of the value.
+   * Set if the observation means that its server leads a group, until the next observation about that group. Reports
+   * draw it as an interval. `group` and `label` are field names in the value.
    */
   readonly leadership?: { readonly group: string; readonly label: string };
 }

@@ -88,7 +88,7 @@ export class Wording {
     return declared?.access === 'local' ? request : `${request} succeeded${after}`;
   }
 
-  /** An observation as a predicate of its server: `holds 3 for x`. */
+  /** Describes an observation as a verb phrase that follows the server's name: `holds 3 for x`. */
   observation({ f, value }: Operation, isCited: IsCited): string {
     const described = attempt(() => this.#observations.get(f)?.describe?.(value, isCited));
     if (described !== undefined) return described;

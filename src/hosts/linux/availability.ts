@@ -14,7 +14,7 @@ export function whyNoSupervisor(): string | undefined {
   return whyNoShell(FOR_PTRACE);
 }
 
-/** Like `whyNoSupervisor`, for isolated sessions. Those also need user namespaces. */
+/** Like `whyNoSupervisor`, for isolated sessions, which also need user namespaces. */
 export function whyNoHosts(): string | undefined {
   const folder = realpathSync(packageFile('src'));
   const host = {

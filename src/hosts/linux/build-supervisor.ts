@@ -19,12 +19,12 @@ export function buildSupervisor(): string {
   return build('supervisor', files.sort(), ['-std=gnu11', '-D_GNU_SOURCE', '-O1']);
 }
 
-/** The same for the library of `preload/mutex.c`. It names no C library, so that it works with the program's own. */
+/** Like `buildSupervisor`, for `preload/mutex.c`. It links no C library, so that it works with the program's own. */
 export function buildPreload(): string {
   return build('preload', [`${SOURCES}/preload/mutex.c`, `${SOURCES}/c/shared.h`], [...LIBRARY_FLAGS, '-nostdlib']);
 }
 
-/** The same for the library of a store's C file, whose path is from the root of the package. */
+/** Like `buildSupervisor`, for a store's C extension. `source` is relative to the package root. */
 export function buildExtension(source: string): string {
   return build('extension', [source, `${SOURCES}/preload/extension.c`, 'src/hosts/extension.h'], LIBRARY_FLAGS);
 }

@@ -12,7 +12,7 @@ const received = Buffer.allocUnsafe(2 ** 16);
 
 let waitFlag: Int32Array = new Int32Array(1);
 
-/** Sets the first element to 1 while this thread waits for a session, so that another can tell that it is not stuck. */
+/** Sets `flag[0]` to 1 while this thread waits for a session, so that other threads can tell that it isn't stuck. */
 export function showWaitsIn(flag: Int32Array): void {
   waitFlag = flag;
 }
@@ -90,7 +90,7 @@ function openPipes(): { read: number; write: number }[] {
   }
 }
 
-/** One for each thread. It ends when the thread does, since that closes its input. */
+/** One server per thread. It exits when the thread does, since that closes its input. */
 let server: { readonly pid: number; readonly channel: Channel } | undefined;
 
 function startServer(): NonNullable<typeof server> {

@@ -88,7 +88,7 @@ export function encodeNumber(number: number): Buffer {
 
 export type FileRange = Pick<ContentChange, 'from' | 'to' | 'oldSize' | 'replaced'>;
 
-/** The result refers to the given bytes. */
+/** The result shares memory with `bytes`. */
 export function decodeRange(bytes: Buffer): FileRange {
   let end = 0;
   const take = (length: number): Buffer => bytes.subarray(end, (end += length));

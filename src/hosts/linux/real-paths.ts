@@ -13,8 +13,8 @@ const STATE_VARIABLE = /^(HOME|XDG_\w+_HOME|XDG_RUNTIME_DIR)$/;
 const exists = (path: string): boolean => path.startsWith('/') && existsSync(path);
 
 /**
- * The entries of the real temporary folders that contain the existing paths in some texts, or the targets of those
- * paths. A host has temporary folders of its own, which would hide a program or a project that is installed there.
+ * Finds the entries of the real temporary folders that contain paths mentioned in `texts`, or their link targets. A
+ * host has its own temporary folders, which would otherwise hide a program or project installed there.
  */
 export function temporaryEntries(texts: readonly string[]): readonly string[] {
   const paths = texts

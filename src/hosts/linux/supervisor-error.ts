@@ -1,4 +1,4 @@
-/** The supervisor cannot start, or cannot continue. The caller adds the host, and what to use instead. */
+/** The supervisor cannot start or continue. The caller adds the host name and suggests an alternative. */
 export class SupervisorError extends Error {
   override readonly name = 'SupervisorError';
 }

@@ -45,7 +45,7 @@ export class LockstepServer {
   /** Lets the server start, until `isReady` returns true. */
   start(isReady: () => boolean): void {
     this.#scheduler.waitUntil(() => {
-      // Asked first, so that the processes that a ready server has created get their turn.
+      // Check readiness first, so that any processes created by a ready server still get their turn.
       const wasReady = isReady();
       this.#settle();
       return wasReady;

@@ -65,7 +65,7 @@ export class ProcessTable {
   /** Lets an idle process continue, and clears its signal. */
   markRunning(index: number): void {
     this.#write(offsetOf(index) + 1, [0]);
-    // Last, and only its one byte that changes: the process may overwrite it as soon as it sees it.
+    // Write this last, and only the byte that changes, since the process may overwrite it as soon as it sees it.
     writeSync(this.#file, RUNNING, 0, 1, WORD * offsetOf(index));
   }
 

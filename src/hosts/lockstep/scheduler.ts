@@ -69,7 +69,7 @@ export class Scheduler {
     return isAlive(this.#pid);
   }
 
-  /** Shows the machine's time to the server. */
+  /** Sets the server's clocks to the simulated machine's time. */
   syncClocks(): void {
     this.#now = MONOTONIC_OFFSET + this.#clocks.monotonicMicros();
     this.table.setClocks(this.#clocks.wallClockMicros(), this.#now);

@@ -25,7 +25,7 @@ export class UnixSocket {
     this.flush();
   }
 
-  /** Sends as much as the socket's buffer takes. Returns whether that was anything. */
+  /** Sends as much as fits in the socket's buffer. Returns whether any bytes were sent. */
   flush(): boolean {
     if (this.#unsent.length === 0) return false;
     const sent = withoutBlocking(() => writeSync(this.#descriptor, this.#unsent)) ?? 0;

@@ -28,7 +28,7 @@ export function isGroup(address: string): boolean {
   return GROUP.test(address);
 }
 
-/** The host that a name or address means on `from`. Names ignore case, as in DNS. */
+/** Resolves a name or address as seen from `from`. Names are case-insensitive, as in DNS. */
 export function findHost(nodes: readonly Node[], from: Node, nameOrAddress: string): Node | undefined {
   const wanted = nameOrAddress.toLowerCase();
   if (isLoopback(wanted)) return from;

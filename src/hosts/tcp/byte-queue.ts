@@ -1,4 +1,4 @@
-/** Bytes that leave in the order of their arrival, in portions of any size. */
+/** A FIFO byte queue that can be read in chunks of any size. */
 export class ByteQueue {
   length = 0;
   readonly #chunks: Buffer[] = [];

@@ -10,7 +10,7 @@ const WINDOW_UPDATE_MICROS = 100;
 /** One in this many writes is split in two. Each split costs an event. */
 const WRITES_PER_SPLIT = 8;
 
-/** The services of a host's TCP stack to one of its endpoints. */
+/** What a host's TCP stack provides to its endpoints. */
 export interface EndpointOwner {
   readonly nowMicros: number;
   send(to: string, segment: Segment): void;
@@ -49,7 +49,7 @@ export interface EndpointAddress {
   readonly isServer: boolean;
 }
 
-/** One end of a TCP connection: it numbers its segments, retransmits them, and puts those of its peer in order. */
+/** One end of a TCP connection. It numbers and retransmits its own segments, and reorders its peer's. */
 export class Endpoint implements Connection {
   readonly address: EndpointAddress;
   /** Undefined once the program has closed this end, or has been notified of an error. */

@@ -21,5 +21,5 @@ export const DEFAULT_OPTIONS: TcpOptions = {
   maxSynRetries: 6,
 };
 
-/** Typical sizes for a young connection on Linux. `c/socket-options.c` of the supervisor has the same. */
+/** Typical sizes for a new Linux connection. Must match the supervisor's `c/socket-options.c`. */
 export const SEND_BUFFER_BYTES = { remote: 262_144, local: 2_621_440 } as const;

@@ -69,8 +69,8 @@ export class TcpStack implements EndpointOwner {
   #hasAccepted = false;
 
   /**
-   * @param stacks the stacks of all hosts, by name
-   * @param aliases the hosts that fake outside services, by their further names
+   * @param stacks all hosts' stacks, by name
+   * @param aliases the hosts that fake external services, by alias
    */
   constructor(
     simulation: Simulation,
@@ -95,7 +95,7 @@ export class TcpStack implements EndpointOwner {
     return this.#simulation.kernel.nowMicros;
   }
 
-  /** Whether any boot has accepted a connection, other than those of hooks. */
+  /** Whether any boot has accepted a connection, not counting connections from hooks. */
   get hasAccepted(): boolean {
     return this.#hasAccepted;
   }
@@ -152,7 +152,7 @@ export class TcpStack implements EndpointOwner {
     return isLoopback(name) ? LOOPBACK_ADDRESS : host && addressOf(host);
   }
 
-  /** Whether a name or address is that of a host that fakes an outside service. */
+  /** Whether a name or address belongs to a host that fakes an external service. */
   isFake(host: string): boolean {
     const name = this.#aliases.size > 0 && findHost(this.#simulation.nodes, this.#node, host)?.name;
     return [...this.#aliases.values()].some((fake) => fake === name);

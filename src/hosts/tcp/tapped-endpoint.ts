@@ -2,12 +2,12 @@ import type { CallConnection, Transport } from '../../definition/calls/call-conn
 import type { ConnectionErrorCode } from '../../definition/nodes/node-implementation.ts';
 import { Endpoint, type EndpointAddress, type EndpointOwner } from './endpoint.ts';
 
-/** The layer of calls, as an endpoint uses it. */
+/** The call layer's interface to an endpoint. */
 export type Tap = (transport: Transport) => CallConnection;
 
 /**
- * A server's end of a connection, with the layer of calls between it and the program. The layer needs whole messages, so it
- * takes any amount of data from both sides.
+ * A server's end of a connection, with the call layer between it and the program. The layer needs whole messages, so it
+ * accepts any amount of data from both sides.
  */
 export class TappedEndpoint extends Endpoint {
   readonly #owner: EndpointOwner;

@@ -7,10 +7,10 @@ import type { CommandExports } from './webassembly.ts';
 /** The offsets of `stackguard0` and `stackguard1` in `runtime.g`. */
 const STACK_GUARD = 16;
 const SYSTEM_STACK_GUARD = 24;
-/** A step with preemption draws the maximum number of preemption points between two preemptions from these. */
+/** Each preempting step picks one of these as the maximum number of preemption points between preemptions. */
 const MAX_GAPS = [8, 32];
 const NEVER = 2 ** 30;
-/** Preemption costs time, and most races need several messages at once. Of the other steps, one in this many has it. */
+/** Preemption is slow, and most races need several messages at once, so only one in this many other steps uses it. */
 const QUIET_STEP_ODDS = 8;
 const PREEMPTION = purposeOf('preemption');
 
@@ -67,7 +67,7 @@ export class GoProcess implements ProgramProcess {
     go.countdown.value = 1 + this.#draw(this.#maxGap);
     const goroutine = Number(go.goroutine.value);
     const { view } = host.memory;
-    // Timers send to channels from the scheduler's stack, which cannot be preempted. Only that has a second guard.
+    // Timers send to channels on the scheduler's stack, which can't be preempted. Only that stack has a second guard.
     if (view.getInt32(goroutine + SYSTEM_STACK_GUARD, true) === -1)
       view.setBigInt64(goroutine + STACK_GUARD, BigInt(STACK_PREEMPT), true);
   }

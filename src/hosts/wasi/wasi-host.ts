@@ -48,7 +48,7 @@ export class WasiHost {
   #nowMicros = 0;
   #wallOffsetMicros = 0;
   #wakeMicros = Infinity;
-  /** The time of the first attempt of the current `poll_oneoff`. */
+  /** When the current `poll_oneoff` was first attempted. */
   #pollStartMicros: number | undefined;
 
   constructor({ module, args, seed, disk }: HostOptions, { block, onYield }: HostHooks) {

@@ -33,7 +33,7 @@ export class Reader {
     }
   }
 
-  /** Bytes that follow their length. */
+  /** Reads length-prefixed bytes. */
   bytes(): Buffer {
     const length = this.integer();
     this.position += length;

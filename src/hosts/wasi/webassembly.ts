@@ -1,4 +1,4 @@
-// The types of Node lack WebAssembly's API.
+// Node's type definitions lack the WebAssembly API.
 
 export type WasmModule = object;
 

@@ -1,4 +1,4 @@
-// Faults at the calls between servers. Random losses mostly hit idle polls, and hardly ever the one reply that matters.
+// Faults aimed at calls between servers. Random losses mostly hit idle polls, and rarely the one reply that matters.
 import { clipped } from '../../history/text/plain-text.ts';
 import type { CallListener, CallMessage } from '../../simulation/call-message.ts';
 import { hashText, mix } from '../../simulation/hash.ts';
@@ -16,15 +16,16 @@ const STALL_HALVINGS = 6;
 const MAX_SHOWN_LENGTH = 160;
 
 /**
- * The time over which the turns are spread, in percent of the fault's duration. A turn after its end is left to another
- * seed. Otherwise the many reads of an application would keep it from reaching its writes, and stalls from working at all.
+ * The time over which strikes are spread, as a percentage of the fault's duration. Strikes that fall after the fault's
+ * end are left to other seeds. Otherwise, striking an application's many reads would keep it from reaching its writes,
+ * and stalls would stop it from working at all.
  */
 const SPREAD_PERCENT = {
   'lost-call': { write: 60, other: 200 },
   'stalled-call': { write: 150, other: 600 },
 };
 
-/** With `message`, a key of a `CallMessage`, the fault hits only the first such message. */
+/** If `message` (a `CallMessage` key) is set, the fault hits only the first matching message. */
 type CallFields = { targets: 'names'; message: 'optionalText' };
 
 const AT_CALLS = {
@@ -91,8 +92,8 @@ export const STALLED_CALL: FaultDefinition<'stalled-call', CallFields & { micros
 };
 
 /**
- * Gives each distinct message a seeded time, and strikes its first occurrence from then on. So no list of the calls is
- * needed, and those that only occur after a failure get their turn too.
+ * Assigns each distinct message a seeded time, and strikes its first occurrence after that. This needs no list of
+ * calls, and also covers calls that occur only after a failure.
  */
 function sweep(
   { kernel, recorder, callListeners }: Simulation,

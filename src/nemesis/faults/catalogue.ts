@@ -206,7 +206,7 @@ export function isDiskDamage(kind: FaultKind): boolean {
   return kind === 'disk-loss' || definitionOf(kind).family === 'disk-damage';
 }
 
-/** The kinds that act on the layer of calls. */
+/** The fault kinds that act on the call layer. */
 export const CALL_FAULTS: readonly FaultKind[] = ['lost-call', 'stalled-call'];
 
 export function isCallFault(kind: string): boolean {

@@ -47,7 +47,7 @@ export interface TestFault {
   readonly aim: 'host' | 'leader';
 }
 
-/** A custom kind of a model or of a test. */
+/** A custom fault kind, defined by a model or a test. */
 export type AddedFault = CustomFaultDefinition | TestFault;
 
 /** Whether the definition of a kind allows only the leader as a random target. */

@@ -153,8 +153,8 @@ function failSyncs(simulation: Simulation, node: Node, id: number, onlySync: num
 }
 
 /**
- * Fails the sync with this number, from 1. Only the 1st, 4th, 9th … sync of each kind of file counts, so that the many
- * syncs of a log do not hide the rare one of a checkpoint.
+ * Fails the sync with this one-based number. Only the 1st, 4th, 9th … sync of each kind of file counts, so that
+ * frequent log syncs don't crowd out rare checkpoint syncs.
  */
 function failOne(number: number): (kind: string) => boolean {
   const counts = new Map<string, number>();
@@ -184,7 +184,7 @@ function failWrites(simulation: Simulation, node: Node, id: number): () => void 
   return () => {
     node.disk.fullListeners.delete(die);
     if (node.disk.fullListeners.size === 0) node.disk.freePages = undefined;
-    // A restart exposes a program that has ignored the error. Without one, it may append behind a partial record.
+    // Restarting exposes a program that ignored the error. If left running, it may append after a partial record.
     const hasLackedSpace = node.disk.files !== undefined && node.disk.rejectedWrites > rejectedWrites;
     if (isDying || (hasLackedSpace && simulation.kernel.random.below(2, mix(id, node.label), AFTERMATH) === 0))
       outage.begin();

@@ -6,7 +6,7 @@ import { cutLinks, isolate } from './partition.ts';
 
 const LOSS = purposeOf('loss of a leader');
 
-/** Long enough for commits that reach no standby. */
+/** Long enough for some commits to miss every standby. */
 export const CUT_OFF_MICROS = 700_000;
 
 export const FAIL_OVER: FaultDefinition<'fail-over', OnTargets> = {

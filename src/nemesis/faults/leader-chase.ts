@@ -15,7 +15,7 @@ import { CRASH, PAUSE, POWER_LOSS } from './process.ts';
 const CHASE = purposeOf('leader chase');
 const CHASED = 'fault leader-chase: election';
 
-/** Limits of the delay after an election: from before the leader's first message arrives to a few round trips. */
+/** Upper bounds on the delay after an election, from before the leader's first message to a few round trips. */
 const TAKEOVER_MICROS = [100, 3_000, 30_000, 150_000];
 const WRITE_WAIT_MICROS = 300_000;
 /** A strike ends after this time even if it causes no election. */

@@ -4,7 +4,7 @@ import type { FaultDefinition, RecordedFault } from '../fault-definition.ts';
 import type { Effect } from '../targets.ts';
 
 const MILLION = 1_000_000;
-/** Delay factor of a stretched message, like that of a link which waits for its retransmission timeout. */
+/** How much a stretched message is delayed, similar to a link waiting for its retransmission timeout. */
 const STRETCH_FACTOR = 100;
 const STORM_COPIES = 8;
 

@@ -45,8 +45,7 @@ export const MID_WRITE_POWER_LOSS: FaultDefinition<
     const listeners = nodes.map((node) => {
       const listener = (kind: string): void => {
         if ((strike !== undefined && !strike.isOver) || !isRare(kind, node, nodes)) return;
-        // Not the kernel's next label: this would change the labels, and so the random decisions, of the writer's next
-        // effects.
+        // Don't use the kernel's next label. That would shift the writer's later labels, and so its random decisions.
         const label = mix(id, ++occasions);
         if (toLetPass-- > 0) return;
         toLetPass = drawLetPass(simulation, label);
@@ -117,7 +116,7 @@ class Strike {
 }
 
 function isRare(kind: string, writer: Node, nodes: readonly Node[]): boolean {
-  // A simple store has only frequent file operations. Taking the squares among their counts gives those a chance too.
+  // A simple store has only frequent file operations, so treat the 1st, 4th, 9th … of each kind as rare.
   if (writer.disk.files !== undefined) return Number.isInteger(Math.sqrt(writer.disk.writes.get(kind)!));
   let ofKind = 0;
   let all = 0;

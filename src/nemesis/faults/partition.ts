@@ -10,11 +10,11 @@ import { clientsOf, namesOf, primariesOf } from '../targets.ts';
 export const NO_LINK_CUT = 'no link was cut, since all servers were on one side';
 
 /**
- * Some servers receive nothing from some others; clients are cut off together with their local server. The
- * grudge is empty for `primaries`, which are found and isolated when the fault begins. For `swizzle` it has one
- * link of one server, and at the start the first primary takes the place of this server. `replicas` cuts off one server
- * of a quorum from the others, a primary if there is one; everybody else reaches both sides. `link` cuts one link
- * between two voters, in one direction or both.
+ * Cuts links between servers. Clients are cut off together with their local server. Some shapes are special:
+ * - `primaries` has an empty grudge. The primaries are found and isolated when the fault begins.
+ * - `swizzle` cuts one link of one server. When it begins, the first primary takes that server's place.
+ * - `replicas` cuts one server (a primary, if any) off from the rest of its quorum. Other nodes reach both sides.
+ * - `link` cuts one link between two voters, in one or both directions.
  */
 export const PARTITION: FaultDefinition<'partition', { shape: 'shape'; grudge: 'grudge' }> = {
   kind: 'partition',
@@ -50,7 +50,7 @@ function replicatedVoters(servers: Topology['servers']): Topology['servers'] {
   return voters.filter((one) => voters.some((other) => other !== one && other.quorum === one.quorum));
 }
 
-/** Draws the grudge of a partition. It is empty for shapes that depend on the primaries at the start of the fault. */
+/** Generates a partition's grudge. It is empty for shapes that depend on who is primary when the fault begins. */
 export function drawGrudge(random: Random, shape: PartitionShape, topology: Topology): Grudge {
   const names = random.shuffle(topology.servers.map((server) => server.name));
   const half = names.length >> 1;
@@ -126,7 +126,7 @@ function ring(names: readonly string[]): Grudge {
 }
 
 /**
- * Adds random links between the servers with the fewest, until each receives from a majority (Jepsen's stochastic
+ * Adds random links between the least-connected servers until each hears from a majority (Jepsen's stochastic
  * majorities ring, for clusters of any size).
  */
 function stochasticRing(random: Random, names: readonly string[]): Grudge {
@@ -148,9 +148,9 @@ function stochasticRing(random: Random, names: readonly string[]): Grudge {
 const ALL_CUT_WITHIN_MICROS = 100_000;
 
 /**
- * Draws a swizzle (FoundationDB's swizzle-clogging): the links of one server fail one by one, and heal one by one in
- * another order. Each link is a separate fault. The server is isolated for about a second, long enough for others to
- * take over; then it reaches some servers earlier than others.
+ * Generates a swizzle (FoundationDB's swizzle-clogging): a server's links fail one by one, and then heal in a different
+ * order. Each link is a separate fault. The server is isolated for about a second, long enough for others to take over,
+ * and then reaches some servers before others.
  */
 export function drawSwizzle<F extends { id: number; atMicros: number }>(
   random: Random,
@@ -206,7 +206,7 @@ export function isolate(simulation: Simulation, names: readonly string[]): Grudg
   );
 }
 
-/** Exchanges the drawn server with the first primary, among these servers. Changes nothing if there is no primary. */
+/** Swaps the planned server with the first primary among these servers. Does nothing if there is no primary. */
 function aimAtPrimary(simulation: Simulation, planned: Grudge, among?: readonly string[]): Grudge {
   const [victim = ''] = Object.keys(planned);
   const isPrimary = ({ name, program }: Node): boolean =>

@@ -1,5 +1,5 @@
-// Faults that stop some steps of a protocol while all others continue. Code that does not wait for such a step then runs
-// far ahead of it. Kinds are selected by name, so a rare one is hit as often as a frequent one.
+// Faults that block some protocol steps while the rest continue, so that code which fails to wait for a blocked step
+// runs far ahead of it. Kinds are selected by name, so rare kinds are hit as often as frequent ones.
 import { hashText, mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Simulation } from '../../simulation/simulation.ts';

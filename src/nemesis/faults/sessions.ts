@@ -1,4 +1,4 @@
-// Faults from the side of a store.
+// Faults that a store inflicts on its clients.
 import { SESSION_DEMOTED, SESSION_TERMINATED, type StoreSessions } from '../../simulation/operating-system.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { FaultDefinition } from '../fault-definition.ts';

@@ -1,5 +1,5 @@
-// Replication hides one fault at a time, so many bugs need a second one at the right moment. Faults at independent times
-// would rarely meet it in a short run. Two consecutive turns are therefore combined, within the time that they had.
+// Replication masks a single fault, so many bugs need a second fault at just the right moment. Independent timing would
+// rarely achieve that in a short run, so two consecutive turns are combined within their original time slot.
 import type { Random } from '../../workloads/random.ts';
 import { drawFault, type FaultField } from '../draw-fault.ts';
 import type { Interval } from '../fault-definition.ts';
@@ -12,11 +12,11 @@ import { minorityOf } from '../test-limits.ts';
 const COMBINED_PERCENT = 60;
 const QUORUM_CHANGE_PERCENT = 40;
 const ALL_OTHERS_PERCENT = 50;
-/** A quick restart takes this part of a fault's time. */
+/** A quick restart lasts a fault's duration divided by this number. */
 const RESTARTS_PER_FAULT = 8;
 /** The shortest delay is 2,048 times less than the longest: a write takes a millisecond, and an election seconds. */
 const DELAY_HALVINGS = 11;
-/** Keeps the id of an added fault apart from those of the turns. */
+/** An offset that keeps added faults' ids distinct from the regular ids. */
 const ADDED_ID = 500_000;
 /** The kinds that keep a host from replicating, and leave its data intact. */
 const SEPARATING: readonly FaultKind[] = ['partition', 'pause', 'crash'];
@@ -31,7 +31,7 @@ interface Setting {
 /** Rearranges two consecutive faults; undefined if the pattern does not apply to them. */
 type Pattern = (first: Fault, second: Fault, setting: Setting) => readonly Fault[] | undefined;
 
-/** Combines some pairs of consecutive faults. Every kind stays, and so does the pause before the next turn. */
+/** Combines some pairs of consecutive faults. Keeps every kind, and the pause before the next turn. */
 export function combineFaults(faults: readonly Fault[], setting: Setting): readonly Fault[] {
   const { random } = setting;
   const result: Fault[] = [];
@@ -53,7 +53,7 @@ function combine(first: Fault, second: Fault, setting: Setting): readonly Fault[
   return random.pick(possible.filter((faults) => faults !== undefined));
 }
 
-/** An operator promotes or upgrades only healthy hosts. Swizzles and faults at calls have a timing of their own. */
+/** Operators promote or upgrade only healthy hosts. Swizzles and call faults have their own timing. */
 function isCombinable(fault: Fault): boolean {
   if (fault.kind === 'partition') return fault.shape !== 'swizzle';
   return definitionOf(fault.kind).isOnce !== true && !isCallFault(fault.kind);
@@ -88,7 +88,9 @@ const interrupt: Pattern = (first, second, setting) => {
   ];
 };
 
-/** The second fault follows just after a restart or a heal: on the host that recovers, or on one from which it may copy. */
+/**
+ * The second fault comes just after a restart or heal. It hits the recovering host, or a host that it may copy from.
+ */
 const hitRecovery: Pattern = (first, second, setting) => {
   const [ended, next] = setting.random.percent(50)
     ? onSameHost(first, second, setting)
@@ -97,8 +99,8 @@ const hitRecovery: Pattern = (first, second, setting) => {
 };
 
 /**
- * One minority is away, and then another one, while the host that is in both majorities restarts. Consensus relies on
- * that host alone to remember what the first majority has decided.
+ * Cuts off one minority and then another, while restarting the host that is in both majorities. Consensus relies on
+ * that host alone to remember what the first majority decided.
  */
 const changeQuorum: Pattern = (first, second, { random, preset, field, faultMicros }) => {
   const own = [first.kind, second.kind];
@@ -147,8 +149,8 @@ function onSameHost(first: Fault, second: Fault, setting: Setting): readonly [Fa
 }
 
 /**
- * Moves a fault that hits a single host, if it may hit one of these. That includes a fault at the leader, since the search
- * for one would delay it until the cluster has recovered.
+ * Retargets a single-host fault at one of these hosts, if allowed. Faults aimed at the leader are retargeted too, since
+ * searching for a leader would delay them until the cluster has recovered.
  */
 function aimAtOneOf(hosts: readonly string[], fault: Fault, { random, preset, field }: Setting): Fault {
   const eligible = field.targetsOf(fault.kind).filter((name) => hosts.includes(name));

@@ -1,4 +1,4 @@
-// The timing of faults for real applications. One that is always down or restarting does no work in which a bug could show.
+// Fault timing for real applications. An application that is always down or restarting never gets to show its bugs.
 import type { Random } from '../../workloads/random.ts';
 import { drawDuration, drawFault, expandSwizzle, type FaultField, maxFaults } from '../draw-fault.ts';
 import { definitionOf, type Fault, type FaultKind } from '../faults/catalogue.ts';
@@ -6,17 +6,17 @@ import type { Preset } from '../preset.ts';
 
 /** The possible numbers of faults in an episode. */
 const EPISODE_SIZES: readonly number[] = [1, 1, 1, 2, 2, 3];
-/** A start costs more CPU time than hundreds of operations, so servers work longer after one. */
+/** A start costs more CPU time than hundreds of operations, so let servers work for longer after each start. */
 const WORK_AFTER_START_MICROS = 2_000_000;
 const MAX_STARTUP_FAULTS = 3;
 const MAX_STARTUP_FAULT_MICROS = 1_500_000;
-/** Leaves room for the ids of the faults of a swizzle. */
+/** Leaves room for a swizzle's fault ids. */
 const ID_STEP = 1_000;
 
 /**
- * Draws episodes of up to three overlapping faults. After each, the servers have time to start, and then to work: a
- * single server for at least half as long as both took, and several for less, since a fault hits only one of them. Every
- * kind occurs before any is repeated.
+ * Generates episodes of up to three overlapping faults. After each episode, the servers get time to start and then to
+ * work. A single server works for at least half as long as the episode and its start took. Multiple servers get less,
+ * since a fault hits only one of them. Every kind occurs before any is repeated.
  *
  * @param leading the kinds that occur first
  */
@@ -46,7 +46,7 @@ export function drawEpisodes(
   return sequence.faults;
 }
 
-/** Draws up to three faults, each within the start that follows the previous one. They end by `maxStartupMicros`. */
+/** Generates up to three faults, each during the restart after the previous fault. All end by `maxStartupMicros`. */
 export function drawDuringStartup(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
   const { startMicros = 0 } = field;
   const sequence = new FaultSequence(random, preset, field);

@@ -1,4 +1,4 @@
-// Faults take turns in clusters, which need time to react to each, and in runs in real time. Those are too slow for
+// Faults run one at a time in clusters, which need time to react to each, and in live runs. Live runs are too slow for
 // many seeds, so one run must cover all kinds and targets.
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import type { Random } from '../../workloads/random.ts';
@@ -13,7 +13,7 @@ import type { Preset } from '../preset.ts';
 import type { FaultGenerator } from './schedule.ts';
 
 const LEADER_PERCENT = 70;
-/** Ten short runs in random order would often miss one of more kinds than these. */
+/** With more kinds than this, ten short runs in random order would often miss one. */
 const MAX_SHUFFLED_KINDS = 6;
 const SLOW_SYNC_MICROS = 500_000;
 /** Ranges from shorter than any timeout to longer than any lease. */
@@ -57,8 +57,8 @@ function drawInTurn(random: Random, preset: Preset, field: FaultField, turns: Tu
 }
 
 /**
- * Draws one fault at a time, each followed by a pause of half its length. Every kind occurs before any is repeated, and
- * so does every target of a kind.
+ * Generates one fault at a time, each followed by a pause half as long. Every kind occurs before any is repeated, and
+ * the same goes for each kind's targets.
  */
 function drawSingly(random: Random, preset: Preset, field: FaultField, turns: Turns): readonly Fault[] {
   const gapMicros = turns.faultMicros / 2;
@@ -79,7 +79,7 @@ function drawSingly(random: Random, preset: Preset, field: FaultField, turns: Tu
   return faults;
 }
 
-/** A random order. Short runs with many kinds begin with the next two of them, so that ten runs have all. */
+/** A random order. With many kinds, each short run starts with the next two, so that ten runs cover them all. */
 function orderOf(
   random: Random,
   kinds: readonly FaultKind[],
@@ -91,7 +91,7 @@ function orderOf(
   return [...new Set([...random.shuffle(leading), ...shuffled])];
 }
 
-/** Returns a function that draws the next fault of one kind. If there is a leader, at least half of them hit it. */
+/** Returns a function that generates the next fault of one kind. At least half of them hit the leader, if any. */
 function createDrawer(
   random: Random,
   kind: FaultKind,

@@ -1,4 +1,4 @@
-/** The number of long runs in which every kind occurs. */
+/** How many long runs it takes to cover every kind. */
 export const LONG_ROUND_SEEDS = 4;
 
 // Faults can repair each other: a crash frees the work that a lost reply has stranded. So most runs of services have one
@@ -19,8 +19,8 @@ const SERVICES = [
 export type Rotation = 'mixed' | 'swarms' | 'zones' | 'services' | 'longRuns' | 'calls';
 
 /**
- * The schedules of the seeds 1, 2, 3 and so on; each list repeats. If a system cannot have the generator of an entry, it
- * gets the first possible entry instead. Modifiers that it cannot have are left out.
+ * The schedules for seeds 1, 2, 3 and so on. Each list repeats. If a system doesn't support an entry's generator, it
+ * uses the first supported entry instead. Unsupported modifiers are dropped.
  */
 export const ROTATIONS: Readonly<Record<Rotation, readonly string[]>> = {
   mixed: [

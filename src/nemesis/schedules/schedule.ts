@@ -9,7 +9,7 @@ import type { ScheduleName } from './schedule-name.ts';
 /** The time that schedules give a cluster to start before its first fault. */
 export const STARTUP_MICROS = 200_000;
 
-/** The part of a plan that a schedule draws. */
+/** The part of a plan that a schedule generates. */
 export interface Timeline {
   readonly faults: readonly Fault[];
   /** The servers that heal, if not all do. */
@@ -25,7 +25,7 @@ export interface SchedulePart {
   readonly description: string;
   /** Set if it changes a run even if the preset has no faults. */
   readonly worksWithoutFaults?: true;
-  /** True if it can be drawn; otherwise what it requires, such as `a model`. Default: true. */
+  /** Returns true if the schedule is supported, or else what it requires, such as `a model`. Default: true. */
   supports?(preset: Preset, field: FaultField): true | string;
 }
 
@@ -35,7 +35,7 @@ export interface FaultGenerator extends SchedulePart {
 }
 
 export interface Modifier extends SchedulePart {
-  /** Whether a rotation may apply it, although nobody has asked for it. Default: true. */
+  /** Whether a rotation may apply this modifier without being asked to. Default: true. */
   suits?(field: FaultField): boolean;
   wrap(inner: Draw<Timeline>): Draw<Timeline>;
 }

@@ -1,5 +1,5 @@
-// The generators for simulated services. A campaign has few runs of them, so repeated runs of one generator take
-// different kinds.
+// The generators for simulated services. Campaigns have few service runs, so each run of a generator uses different
+// fault kinds.
 import type { Random } from '../../workloads/random.ts';
 import { drawFault, type FaultField } from '../draw-fault.ts';
 import { type Fault, type FaultKind, isCallFault } from '../faults/catalogue.ts';
@@ -8,10 +8,10 @@ import { drawDuringStartup, drawEpisodes } from './episodes.ts';
 import { drawSwarm } from './modifiers.ts';
 import type { FaultGenerator } from './schedule.ts';
 
-/** The ranges of the times for which a deployment keeps a host down, and then waits. */
+/** Ranges for how long a deployment keeps a host down, and how long it waits afterwards. */
 const DOWN_MICROS = [50_000, 300_000] as const;
 const DEPLOYED_MICROS = [400_000, 1_000_000] as const;
-/** Share of a run's time before its lost calls, if they follow deployments. */
+/** The percentage of a run spent on deployments, when lost calls follow them. */
 const DEPLOYMENTS_PERCENT = 60;
 
 const isTimed = (kind: FaultKind): boolean => !isCallFault(kind);
@@ -44,7 +44,7 @@ export const SERVICE_GENERATORS: readonly FaultGenerator[] = [
     draw(random, preset, field) {
       const third = (field.repetition ?? 0) % 3;
       const leading = preset.kinds.filter(lacksOwnGenerator).filter((_, i) => i % 3 === third);
-      // The layer of calls hides back pressure, so few mixes have it.
+      // The call layer hides back pressure, so only a few mixes use it.
       return drawMix(random, preset, field, [...leading, ...(third === 2 ? preset.kinds.filter(isCallFault) : [])]);
     },
   },
@@ -99,7 +99,7 @@ function drawMix(random: Random, preset: Preset, field: FaultField, leading: rea
   );
 }
 
-/** Divides the kinds into at most `maxShares` shares, and draws episodes of the one whose turn it is. */
+/** Splits the kinds into at most `maxShares` groups, and generates episodes from this run's group. */
 function drawShare(
   random: Random,
   preset: Preset,
@@ -123,7 +123,7 @@ function drawSweep(
   return preset.kinds.includes(kind) ? [drawFault(random, kind, interval, preset, field)] : [];
 }
 
-/** Draws the shutdowns of deployments: the hosts take turns, and each is back before the next one stops. */
+/** Generates deployment shutdowns. Hosts take turns, and each is back up before the next one stops. */
 function drawDeployments(random: Random, field: FaultField): readonly Fault[] {
   const { healMicros, startMicros = 0 } = field;
   const hosts = random.shuffle(field.targetsOf('shutdown'));

@@ -58,7 +58,7 @@ class Storm {
     this.#field = field;
   }
 
-  /** Syncs fall behind on some servers, which then lose power together, with all that they have revealed too early. */
+  /** Syncs fall behind on some servers, which then lose power together, dropping any data they exposed too early. */
   loseWrites(): this {
     const random = this.#random;
     const { healMicros } = this.#field;
@@ -120,7 +120,7 @@ class Storm {
     return this;
   }
 
-  /** Repeated requests meet pending writes, and operators move roles. */
+  /** Adds background faults: repeated requests that race with pending writes, and operators moving roles. */
   withBackground(): readonly Fault[] {
     const random = this.#random;
     const { healMicros } = this.#field;
@@ -135,7 +135,7 @@ class Storm {
     const way = this.#random.pick([...OUTAGES.filter((kind) => isDrawable(kind, this.#field)), 'freeze'] as const);
     if (way !== 'freeze') return this.#add(way, atMicros, micros, {}, AT_ROLES);
     const [victim = '', ...others] = this.#random.shuffle(this.#field.topology.servers.map(({ name }) => name));
-    // A server that wakes up alone meets its clients before it hears of its successor.
+    // A server that wakes up isolated hears from its clients before it learns of its successor.
     this.#add('pause', atMicros, micros, { targets: [victim] });
     this.#add('partition', atMicros, micros + 200_000, { shape: 'random-node', grudge: separate([[victim], others]) });
   }

@@ -11,7 +11,7 @@ export function systemPageName(system: string): string {
   return `system-${safePart(system)}.html`;
 }
 
-/** File name of a failing run's page. Valid on all file systems and in links. */
+/** A failure report's file name, which is valid on all file systems and in links. */
 export function casePageName(result: RunResult): string {
   const { system, variant, outsideFaultModel, seed } = result;
   const faults = outsideFaultModel === null ? faultsName(result) : `outside-${outsideFaultModel}`;
@@ -19,7 +19,7 @@ export function casePageName(result: RunResult): string {
   return `case-${parts.join('-')}-${seed}.html`;
 }
 
-/** File name of the page for a history from elsewhere, such as `history-store-queue-edn.html` for `store/queue.edn`. */
+/** The report file name for an external history, such as `history-store-queue-edn.html` for `store/queue.edn`. */
 export function historyPageName(name: string): string {
   const plain = name.replace(/[./]+/g, '-').replace(/^-/, '');
   return `history-${safePart(plain)}.html`;

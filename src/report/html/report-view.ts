@@ -12,7 +12,7 @@ import type { RunResult } from '../../search/plans/run-result.ts';
 import type { VariantRecall } from '../../search/recall/recall.ts';
 import type { ShrunkFrom } from '../../search/shrink/shrunk-from.ts';
 
-/** A failing run and the name of its page. */
+/** A failing run and its failure report's file name. */
 export interface CaseLink {
   readonly failure: FailureCase;
   readonly page: string;
@@ -45,7 +45,7 @@ export type SystemFacts = Pick<
   | 'source'
 >;
 
-/** A failing run with the data of its page. */
+/** A failing run, with the data for its failure report. */
 export interface FailureCase {
   /** Path of the case file, relative to the folder in which the command runs. */
   readonly caseFile: string;
@@ -105,9 +105,9 @@ export interface OtherRuns {
   readonly results: readonly RunResult[];
 }
 
-/** Further facts on the index page. */
+/** Extra measurements to show on the index page. */
 export interface Measured {
-  /** Why the runs do not prove that anything holds, such as an interruption. */
+  /** Why the runs don't prove that anything holds (for example, they were interrupted). */
   readonly incomplete?: string | undefined;
   readonly recall?: RecallSummary;
   readonly boundary?: readonly BoundaryRow[];

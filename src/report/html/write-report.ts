@@ -37,11 +37,11 @@ export async function writeReport(
 }
 
 /**
- * Writes the page of a failing case beside one of its files (`NAME.json`, `NAME.case.json` or `NAME.explain.json`). The
- * page has no link to an index.
+ * Writes a standalone failure report next to one of a case's files (`NAME.json`, `NAME.case.json` or
+ * `NAME.explain.json`). It has no link to an index.
  *
- * @returns the path of the page
- * @throws the error of the file system when it cannot be written
+ * @returns the report's path
+ * @throws the file system's error if the report cannot be written
  */
 export function writeCasePage(besideFile: string, failure: FailureCase, system: SystemFacts): string {
   const file = `${besideFile.replace(/(\.(?:case|explain))?\.json$/, '')}.html`;
@@ -50,10 +50,10 @@ export function writeCasePage(besideFile: string, failure: FailureCase, system: 
 }
 
 /**
- * Writes the page of a run without a report, under the name that it would have in one.
+ * Writes a single run report, under the name that it would have in a full report.
  *
- * @returns the path of the page
- * @throws the error of the file system when it cannot be written
+ * @returns the report's path
+ * @throws the file system's error if the report cannot be written
  */
 export function writeReportPage(directory: string, failure: FailureCase, system: SystemFacts): string {
   const file = join(directory, casePageName(failure.result));
@@ -116,7 +116,7 @@ function sortedByFile(failures: readonly FailureCase[]): readonly FailureCase[] 
   return failures.toSorted((a, b) => (a.caseFile < b.caseFile ? -1 : a.caseFile > b.caseFile ? 1 : 0));
 }
 
-/** Assigns a page to each case. Further cases with the same name, such as a shrunk one, get a number. */
+/** Assigns a page to each case. If names collide, as with a shrunk case, later cases get a number. */
 function linkCases(failures: readonly FailureCase[]): readonly CaseLink[] {
   const uses = new Map<string, number>();
   return failures.map((failure) => {

@@ -11,7 +11,7 @@ export interface ChosenReporter {
   readonly isVerbose: boolean;
 }
 
-/** Runs all reporters on the summary of a campaign. Those with a file come last, since writing may fail. */
+/** Runs all reporters on a campaign's summary. Reporters that write files go last, since writing may fail. */
 export function runReporters(
   summary: CampaignSummary,
   systems: readonly System[],

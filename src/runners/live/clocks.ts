@@ -8,8 +8,8 @@ import { unlessExited } from '../../support/processes.ts';
 const VARIABLE = 'CAPCHECK_CLOCK';
 
 /**
- * Shifts the wall clocks of servers while they run, separately for each node. Works for programs that read the clock
- * through the C library, and for those in Go that were built with the overlay of `writeGoOverlay`.
+ * Shifts each node's wall clock while its servers run. Works for programs that read the clock through the C library,
+ * and for Go programs built with the overlay from `writeGoOverlay`.
  */
 export class Clocks {
   readonly #folder: string;

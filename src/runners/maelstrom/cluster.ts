@@ -25,13 +25,13 @@ import { stderrText } from './stderr-log.ts';
 import type { ProgramWorkload } from './workloads/program-workload.ts';
 
 const SECONDS_PER_DAY = 86_400;
-/** Less than the shortest latency: without clock faults, no message arrives at an earlier time than it was sent. */
+/** Below the shortest latency, so that without clock faults no message appears to arrive before it was sent. */
 const MAX_CLOCK_OFFSET_MICROS = 200;
 const IDLE_CHECK_MICROS = MICROS_PER_SECOND;
 const START_TIME = purposeOf('start time');
 const IDLE_CHECK = purposeOf('idle check');
 
-/** Holds the folder of each run of this thread. Ctrl-C ends the process before a run can remove its own. */
+/** The parent of this thread's run folders. Needed because Ctrl-C exits before a run can remove its own folder. */
 let rootFolder: string | undefined;
 let runFolders = 0;
 
@@ -150,7 +150,7 @@ export class Cluster {
     return folder;
   }
 
-  /** Counts the messages before the probes add theirs. Further calls have no effect. */
+  /** Reports message counts before the probes add to them. Later calls have no effect. */
   #endLoad(): void {
     if (this.#isLoadOver) return;
     this.#isLoadOver = true;
@@ -164,7 +164,9 @@ export class Cluster {
     this.#simulation.kernel.hooks = { before: () => false, after: () => undefined };
   }
 
-  /** Timers of programs never end, so a shrunk plan without final operations would otherwise cost as much as a full one. */
+  /**
+   * Program timers never stop, so otherwise a shrunk plan without final operations would cost as much as a full one.
+   */
   #endWhenIdle(afterMicros: number): void {
     const { kernel, nodes } = this.#simulation;
     kernel.scheduleAction(afterMicros + IDLE_CHECK_MICROS, IDLE_CHECK, () => {

@@ -16,12 +16,12 @@ const COMMON_KINDS: readonly FaultKind[] = [...LINK_KINDS, 'crash', 'restart-loo
 const CLOCK_KINDS: readonly FaultKind[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-strobe'];
 export const DISK_KINDS: readonly FaultKind[] = ['power-loss', 'mid-write-power-loss', 'slow-disk', 'stalled-disk'];
 
-/** The faults that can be drawn for programs. Not every engine has clocks and disks. */
+/** The faults that can be generated for programs. Not every engine supports clock and disk faults. */
 export const NEMESIS_KINDS: readonly FaultKind[] = [...COMMON_KINDS, ...CLOCK_KINDS, ...DISK_KINDS];
 
 /**
- * As in Maelstrom, partitions have its four shapes, faults of each kind alternate with quiet periods, and both last up to
- * twice the interval.
+ * Mimics Maelstrom: partitions use its four shapes, and each fault kind alternates with quiet periods. Faults and quiet
+ * periods each last up to twice the interval.
  */
 export function maelstromStyle(intervalMicros: number): FaultStyle {
   return {

@@ -17,10 +17,10 @@ const ANOMALIES = {
   'failed-init': 'A node did not complete its initialization.',
 } as const;
 
-/** The value of that observation. */
+/** The value of a `misbehavior` observation. */
 export interface Misbehavior {
   readonly kind: keyof typeof ANOMALIES;
-  /** A predicate for the node's name, such as `exited with code 1.` Further lines give advice. */
+  /** A verb phrase to follow the node's name, such as `exited with code 1.` Any later lines are advice. */
   readonly problem: string;
   /** The node's last lines. */
   readonly stderr: readonly string[];
@@ -41,8 +41,8 @@ const PROTOCOL: Guarantee = {
 };
 
 /**
- * The guarantees of a workload and of the user, and the guarantee `protocol`. A run ends when a node breaks the protocol,
- * so the others are not checked then: they would only report the consequences.
+ * Combines the workload's and the user's guarantees with `protocol`. If a node breaks the protocol, the run ends and
+ * the other guarantees are skipped, since they would only report side effects.
  */
 export function withProtocol(ofWorkload: readonly Guarantee[], ofUser: readonly Guarantee[]): readonly Guarantee[] {
   const unlessEndedEarly = (guarantee: Guarantee): Guarantee => ({

@@ -8,7 +8,7 @@ import type { ProgramOptions } from './options.ts';
 import { bodyOf, type Envelope } from './protocol/envelope.ts';
 import { isClientId } from './protocol/wire.ts';
 
-/** Stands for the pipes and threads that a message passes in Maelstrom. Without it, a cycle of messages would stop time. */
+/** Models the pipes and threads that a Maelstrom message goes through. Without it, a message loop would stop time. */
 const MIN_LATENCY_MICROS = 250;
 const MAX_TRACED_LENGTH = 400;
 const LATENCY = purposeOf('latency');

@@ -11,7 +11,7 @@ export interface NamedProgram {
   readonly args: readonly string[];
 }
 
-/** As long as a digest. */
+/** The same length as a run's digest. */
 const HASH_LENGTH = 16;
 
 /**

@@ -19,14 +19,14 @@ import { StderrLog, stderrText } from './stderr-log.ts';
 /** The sender of `init`. It is not a node of the simulation. */
 export const INIT_CLIENT = 'c0';
 
-/** Nodes start at different times, so that those which seed their randomness from the clock differ. */
+/** Nodes start at different times, so that clock-seeded random generators differ between them. */
 const MAX_BOOT_DELAY_MICROS = 20_000;
 const INIT_TIMEOUT_SECONDS = 10;
 const UNFINISHED_LINE_SECONDS = 5;
 const MAX_LINE_LENGTH = 2 ** 24;
 /** Beyond the end of every run. Runtimes use huge timeouts to wait without limit. */
 const NEVER_MICROS = 1e12;
-/** Messages and wake-ups of one node. Maelstrom cannot route that many either. */
+/** Limits one node's messages and wake-ups. Maelstrom couldn't route this many either. */
 const MAX_EVENTS_PER_SECOND = 100_000;
 
 /** The part of a run that one node uses. It outlasts the node's processes. */
@@ -36,7 +36,7 @@ export interface NodeEnvironment {
   readonly engine: Engine;
   /** The node's wall clock at the start of the run, in microseconds since 1970. */
   readonly epochMicros: number;
-  /** The requests that each process must answer before any other: `init`, then those of the workload. */
+  /** The requests that each process must answer first: `init`, then the workload's setup requests. */
   readonly setup: readonly RequestBody[];
   /** Faults may delay the answers until this time of the run. */
   readonly healMicros: number;
@@ -241,7 +241,7 @@ export class ProgramNode implements Program {
     );
   }
 
-  /** Counts from the end of the faults, since a pause or a partition can delay any program. */
+  /** Counts from when the faults end, since a pause or partition can delay any program. */
   #deadline(seconds: number, action: () => void): Timer {
     const { kernel, healMicros } = this.#environment;
     return this.#after(Math.max(0, healMicros - kernel.nowMicros) + seconds * MICROS_PER_SECOND, action);

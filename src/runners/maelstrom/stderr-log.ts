@@ -32,7 +32,7 @@ export class StderrLog {
     if (this.#unfinished !== '') this.write('\n');
   }
 
-  /** The lines for an error message: the last ones, or those from a panic on. */
+  /** The lines to quote in an error message: from the start of a panic, or else the last lines. */
   excerpt(): readonly string[] {
     this.flush();
     const lines = this.#lines.filter((line) => line.trim() !== '');

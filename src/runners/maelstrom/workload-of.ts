@@ -20,7 +20,7 @@ export function workloadOf(options: ProgramOptions, label: (option: string) => s
   return workload;
 }
 
-/** @throws ModuleError for an option of other workloads that is not in `read` */
+/** @throws ModuleError if a workload-specific option is set but not listed in `read` */
 export function refuseUnreadOptions(
   options: ProgramOptions,
   read: readonly string[],

@@ -33,7 +33,7 @@ function defaultMaxSteps({ operations, durationMicros = 0 }: Plan): number {
 /** @throws UnknownNameError for an operation that no client would perform */
 function checkClients({ topology, operations }: Plan, { nodes }: Simulation): void {
   const clients = topology.clients.map(({ name }) => name);
-  // A model may add clients of its own, and a service adds those of the topology only after its setup.
+  // A model may add its own clients, and a service adds the topology's clients only after setup.
   const known = new Set([...clients, ...nodes.map(({ name }) => name)]);
   const stray = operations.find(({ client }) => !known.has(client));
   if (stray !== undefined) throw new UnknownNameError('client', stray.client, clients);

@@ -1,5 +1,5 @@
-// The kernel gives a message the operation of the event in which it was sent. That is wrong where one request wakes
-// another, as a commit does by releasing a lock, and for commands, all of whose threads share one timer.
+// The kernel attributes a message to the operation whose event sent it. That is wrong when one request wakes another
+// (say, a commit that releases a lock), and for commands, whose threads all share one timer.
 import type { TracedCall, TracedMessage } from '../../simulation/trace.ts';
 
 /** A described message. A reply has the calls that it answers, at least in part. */
@@ -8,11 +8,11 @@ export interface Exchange extends TracedMessage {
   readonly answers?: readonly TracedCall[];
 }
 
-/** Messages each of which was sent on the arrival of the previous one. A later one may reveal the operation of all. */
+/** A sequence of messages, each triggered by the previous one. A later message may reveal the chain's operation. */
 interface Chain {
   operation: number;
   isGuessed: boolean;
-  /** For the chain of a command, until it leads to a reply: the operations that were open on that host at its start. */
+  /** For a command's chain that hasn't led to a reply yet: the operations open on that host when it started. */
   start?: { readonly host: string; readonly open: readonly number[] } | undefined;
 }
 
@@ -33,8 +33,8 @@ interface Service {
 const MAX_UNANSWERED_MICROS = 5_000_000;
 
 /**
- * Corrects the operations of messages. A reply belongs to its request, and any other message to the one that made its
- * sender run. A command works only for the operations whose requests it has not answered yet.
+ * Corrects which operation each message belongs to. A reply inherits from its request, and any other message from the
+ * message that woke its sender. A command can only be working on requests that it hasn't answered yet.
  */
 export function attributeMessages(
   messages: readonly Exchange[],
@@ -58,7 +58,7 @@ export function attributeMessages(
     const open = unanswered.filter(({ fromMicros }) => fromMicros <= sentMicros).map(({ operation }) => operation);
     const isOwn = (chain: Chain): boolean =>
       chain.start?.host === host && (chain.operation < 0 || open.includes(chain.operation));
-    // A second message after the same arrival may be that of another thread.
+    // A second message after the same arrival may come from another thread.
     const cause = trigger && (trigger.continuedOn ??= connection) === connection ? trigger.chain : undefined;
     if (cause !== undefined && isOwn(cause)) return cause;
     if (cause !== undefined && open.includes(cause.operation)) return { ...cause, start: { host, open } };
@@ -106,7 +106,7 @@ export function attributeMessages(
   });
 }
 
-/** A chain has led to the reply to a request. It is in doubt if it began with another request, or before this one. */
+/** Called when a chain leads to a reply. The match is doubtful if it began with another request, or too early. */
 function conclude(chain: Chain, { operation, isGuessed }: Chain): void {
   const wasOpen = chain.start!.open.includes(operation);
   chain.isGuessed = isGuessed || !wasOpen || (!chain.isGuessed && chain.operation !== operation);

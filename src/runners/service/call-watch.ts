@@ -11,7 +11,7 @@ const MAX_NAME_LENGTH = 200;
 /** Matches Redis and HTTP replies that mean "nothing", such as no job. */
 const EMPTY_REPLY = /^(?:(?:nil|0|[[\]{}, ])*$|204 )/;
 
-/** Offers the calls of a run to its faults, and counts those that fail. */
+/** Lets faults intercept a run's calls, and counts the calls that fail. */
 export class CallWatch {
   readonly #simulation: Simulation;
   readonly #layer: CallLayer;
@@ -71,7 +71,7 @@ export class CallWatch {
     return kind === 'commit' && first !== undefined ? `${short}, after ${first}` : short;
   }
 
-  /** Long statements often differ only at their end, so a hash replaces it. */
+  /** Long statements often differ only at the end, so replace the end with a hash rather than dropping it. */
   #shorten(name: string): string {
     if (name.length <= MAX_NAME_LENGTH) return name;
     if (!this.#shortNames.has(name))

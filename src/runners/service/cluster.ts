@@ -26,7 +26,7 @@ export interface ClusterOptions {
   readonly logs?: ReadonlyMap<string, LogWatcher>;
   /** Maps lower-case aliases to the hosts that fake those external services. */
   readonly aliases?: ReadonlyMap<string, string>;
-  /** Gets the traffic between servers. It runs in events of the kernel that belong to no host, and drain no promise jobs. */
+  /** Receives server-to-server traffic. It runs in kernel events that belong to no host and drain no promise jobs. */
   readonly calls?: CallLayer | undefined;
   /** Whether the sources of calls become a part of the history, which a trace must not change. */
   readonly recordsCalls?: boolean;
@@ -80,7 +80,7 @@ export class Cluster {
     return node;
   }
 
-  /** Starts a server that is down with something other than its node. */
+  /** Boots a stopped server with a custom function instead of its usual node. */
   bootWith(name: string, boot: (machine: BootedMachine) => void): void {
     this.#nextBoots.set(name, { boot });
     this.#simulation.restart(this.#simulation.nodeNamed(name));
@@ -123,7 +123,7 @@ export class Cluster {
     return this.#stacks.get(name)!;
   }
 
-  /** The bytes that some hosts send from now on, by their receiver. */
+  /** Captures the bytes that these hosts send from now on, keyed by receiver. */
   capture(hosts: readonly string[]): ReadonlyMap<string, string> {
     const received = new Map<string, string>();
     for (const name of hosts)
@@ -142,7 +142,7 @@ export class Cluster {
     return history.hiddenFrom(address);
   }
 
-  /** The number of packets that some hosts have sent; by default, all. */
+  /** The number of packets sent by the given hosts (default: all hosts). */
   traffic(hosts: readonly string[] = [...this.#stacks.keys()]): number {
     return hosts.reduce((sum, name) => sum + this.#stacks.get(name)!.sent, 0);
   }

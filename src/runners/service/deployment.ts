@@ -44,7 +44,7 @@ export const EMPTY_STATE: InitialState = { kept: new Map(), isMigrated: false };
 /** Lets the caller of a thread see that it is making progress. */
 export interface Watcher {
   readonly onEvent: () => void;
-  /** Gets a phrase such as `starting db` when a step begins that may be slow. */
+  /** Called with a phrase such as `starting db` when a potentially slow step begins. */
   readonly onStep: (step: string) => void;
 }
 

@@ -8,23 +8,23 @@ import type { TcpStack } from '../../hosts/tcp/stack.ts';
 import { groupBy } from '../../support/group-by.ts';
 
 const MAX_CHARACTERS = 200;
-/** Of one host to one peer. A client that retries has a connection for each attempt. */
+/** Per host and peer. A retrying client has one connection per attempt, so the list could be long. */
 const MAX_REQUESTS = 3;
 
-/** A host, as far as waits concern it. */
+/** The parts of a host that are needed to describe its waits. */
 export interface WaitingHost {
   readonly name: string;
   readonly isClient: boolean;
   readonly tcp: TcpStack;
-  /** For connections to it. Default: HTTP. */
+  /** The protocol of incoming connections. Default: HTTP. */
   readonly protocol: Protocol | undefined;
   /** Set for a store that is running. */
   readonly store: BootedStore | undefined;
 }
 
 /**
- * Sentences from the cause to its effects: the locks in stores, then each server with each peer that owes it an answer,
- * then all clients together.
+ * Describes waits from cause to effect: locks in stores, then each server's unanswered requests by peer, then all
+ * clients together.
  */
 export function describeWaits(hosts: readonly WaitingHost[]): readonly string[] {
   const locks = hosts.flatMap(({ name, store }) =>

@@ -24,7 +24,7 @@ export class HookProcess {
     this.caller = spawnTestProcess(machine, test, sharedModules, 'the process of the hooks');
   }
 
-  /** A timeout is a rejection, and a hook that the role lacks returns nothing. @param host for `ready` */
+  /** Rejects on timeout, and returns nothing if the role has no such hook. @param host used only for `ready` */
   *call(role: string, hook: Hook, host?: string): Task<PromiseSettledResult<unknown>> {
     if (this.#test.nodes[role]!.live?.[hook] === undefined) return { status: 'fulfilled', value: undefined };
     const context = this.contextOf(role, `"${hook}" of ${role}`, host);
@@ -35,7 +35,7 @@ export class HookProcess {
     return outcome ?? { status: 'rejected', reason: new Error(`no response within ${millis} ms`) };
   }
 
-  /** @param user names the function that gets it, for errors */
+  /** @param user the name of the function that receives the context, for error messages */
   contextOf(role: string, user: string, host?: string): HostContext {
     const { hosts, hostsOf, directory } = roleContext(this.#test, role, this.lost);
     const guard = (described: LiveHost): LiveHost => withoutData(described, user);
@@ -49,7 +49,7 @@ export class HookProcess {
   }
 }
 
-/** A hook would find no file in the data folder, and the host would never see one that it writes. */
+/** Hides the data folder: a hook would find no files there, and the host would never see files that it wrote. */
 function withoutData(host: LiveHost, caller: string): LiveHost {
   const get = (): never =>
     runningProcess().abort(

@@ -5,9 +5,9 @@ import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Cluster } from './cluster.ts';
 
 const POLL_MICROS = 5_000;
-/** A start is a chain of requests without pauses, while a service that polls is silent for longer than this. */
+/** Startup is an unbroken chain of requests, whereas a polling service pauses for longer than this. */
 const SILENCE_MICROS = 25_000;
-/** A host that is silent and does not listen after this time is a worker. */
+/** A host that is silent and still not listening after this long is assumed to be a worker. */
 const MAX_SILENT_START_MICROS = 10_000_000;
 /** A service that listens but is never silent counts as ready after this time. */
 const MAX_BUSY_MICROS = 10_000_000;
@@ -17,7 +17,7 @@ const MAX_START_MICROS = 60_000_000;
 export interface Start {
   /** The hosts that listen. */
   readonly listeners: readonly string[];
-  /** The time until the last of them listened and the traffic of the start had ended. */
+  /** The time until the last host was listening and the startup traffic had ended. */
   readonly micros: number;
 }
 

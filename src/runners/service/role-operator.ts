@@ -109,9 +109,9 @@ export class RoleOperator implements Operator {
   }
 
   /**
-   * Simulates the start of one role after the other. The measured time is that of the slowest role, without `afterReady`.
+   * Simulates starting the roles one at a time. Measures the slowest role's startup, excluding `afterReady`.
    *
-   * @param listeners the hosts that listen once they are ready, if that is known
+   * @param listeners the hosts that listen once they are ready, if known
    * @throws ServiceError if a host does not become ready, or a hook fails
    */
   start(listeners?: readonly string[], roles: readonly string[] = startOrderOf(this.#test)): Start {

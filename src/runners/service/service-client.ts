@@ -22,7 +22,7 @@ export class ServiceClient implements Client {
   readonly #onCompletion: CompletionListener;
   readonly #backOff = new BackOff();
   #setup: Future<PromiseSettledResult<Functions>> | undefined;
-  /** The picks of the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
+  /** The hosts picked for the current operation. Retries reuse them, so that a healthy node can't hide a hung one. */
   #picks: string[] = [];
   #picked = 0;
 

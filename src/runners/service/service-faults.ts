@@ -74,7 +74,7 @@ function expectsCalls(test: ServiceTest): boolean {
 
 function styleInTurns(test: ServiceTest, hasLeader: boolean): FaultStyle {
   const partitions = choosePartitions(test);
-  // This is the shape that the isolation of the leader replaces.
+  // Leader isolation takes the place of this shape, so make sure that it is included.
   const shapes = hasLeader ? [...new Set(['random-node', ...partitions.shapes] as const)] : partitions.shapes;
   return { scopes: ['node'], gapMicros: 0, ...partitions, shapes };
 }

@@ -13,7 +13,7 @@ import { RunThread } from './run-thread.ts';
 import { describeFaults, maxDamagedDisks, supportsFault } from './service-faults.ts';
 import { fitOperations, fitTiming, servicePhases } from './timing.ts';
 
-/** The largest number fills the usual pools of ten connections on two hosts. */
+/** The largest count is enough to fill a typical ten-connection pool on two hosts. */
 const CLIENT_COUNTS: readonly number[] = [2, 4, 4, 4, 8, 30];
 const MIN_OPERATIONS_PER_CLIENT = 4;
 

@@ -18,7 +18,7 @@ export class SimulatedFaults {
   /** The number of faults that have not ended. */
   pending = 0;
   isHealed = false;
-  /** Set if one could not be ended. */
+  /** Set if a fault could not be ended. */
   ending: Ending | undefined = undefined;
   readonly #simulation: Simulation;
   readonly #hooks: HookProcess;

@@ -13,7 +13,7 @@ import { currentProcess, outside } from '../../hosts/node/process/context.ts';
 import { locatePackage, redirectImports } from '../../support/machine.ts';
 import { CODE_ROOT, entryFile, publicEntries } from '../../support/package-files.ts';
 
-/** The entries that test files use. */
+/** The package entry points that test files import. */
 const SHARED_ENTRIES = ['capcheck', 'capcheck/unstable/checkers', 'capcheck/unstable/simulation'];
 /** Client libraries read these automatically, and would connect to the developer's own database or proxy. */
 const REDIRECTING_VARIABLE = /^PG[A-Z]+$|_proxy$/i;
@@ -22,8 +22,8 @@ const REDIRECTING_VARIABLE = /^PG[A-Z]+$|_proxy$/i;
 export const usedVariables: Set<string> = new Set();
 
 /**
- * Loads the modules that the processes of a test share, instead of compiling a copy each: the entries of this package,
- * and the test file itself if it is a bundled one. The libraries that those import on demand are a process's own.
+ * Loads the modules that a test's processes share instead of each compiling a copy: this package's entry points, and
+ * the test file if it is bundled. Libraries that these import on demand are still loaded per process.
  */
 export async function loadSharedModules({ file }: ServiceTest): Promise<Readonly<Record<string, unknown>>> {
   redirectImports((name) => {
@@ -38,7 +38,7 @@ export async function loadSharedModules({ file }: ServiceTest): Promise<Readonly
   return modules;
 }
 
-/** A simulated process for the functions of a test file: those of a client, `setup`, or the hooks of roles. */
+/** A simulated process that runs a test file's functions: a client, `setup`, or role hooks. */
 export interface TestProcess {
   readonly process: SimulatedProcess;
   readonly contract: ClientContract;

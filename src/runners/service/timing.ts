@@ -16,30 +16,30 @@ import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import type { Survey } from './preparation/survey.ts';
 
 const DEFAULT_DURATION_MICROS = 15_000_000;
-/** A run of the default duration is longer by the time of this many starts, so that it has several episodes of faults. */
+/** Default-length runs are extended by this many startup times, to leave room for several rounds of faults. */
 const STARTS_PER_RUN = 10;
-/** The number of final operations for which each client has time, if all of them take until their timeout. */
+/** How many final operations each client has time for, even if they all time out. */
 const MAX_FINAL_OPERATIONS = 50;
-/** Clients that timeouts have delayed use this time for their remaining operations. */
+/** Extra time for clients that were delayed by timeouts to finish their operations. */
 const LOAD_AFTER_HEAL_MICROS = 5_000_000;
-/** The same if faults occur in turns. Real clusters are costly to simulate even while they are idle. */
+/** The shorter equivalent for sequential faults, since real clusters are expensive to simulate even when idle. */
 const LOAD_AFTER_TURNS_MICROS = 1_000_000;
-/** Longer than an election with the timeouts of most stores. */
+/** Longer than an election takes with most stores' timeouts. */
 const CLUSTER_FAULT_MILLIS = 5_000;
 const FIRST_TURN_MICROS = 1_000_000;
 const MIN_TURNS = 2;
 /** A run has time for one fault of each of the test's kinds, up to this many. */
 const KINDS_PER_RUN = 3;
 /**
- * The runs for boots above an estimated CPU time. The steps are coarse, so that most edits of a service change no plan.
- * Still longer runs gain little, since each operation costs more as the stored data grows.
+ * Run lengths by estimated boot CPU time. The steps are coarse, so that most edits to a service don't change its plans.
+ * Even longer runs would gain little, since each operation costs more as the stored data grows.
  */
 const LONG_RUNS = [
   { bootMicros: 6_000_000, operations: 960, maxRestarts: 1 },
   { bootMicros: 2_000_000, operations: 480, maxRestarts: 2 },
 ] as const;
 
-/** Set if the faults of a test take turns: on request, or since it has a cluster of real servers. */
+/** Defined if the test's faults run one at a time, either by request or because it has a real cluster. */
 export function turnsOf(test: ServiceTest): Turns | undefined {
   const { faultMillis = hasCluster(test) ? (test.live.faultMillis ?? CLUSTER_FAULT_MILLIS) : undefined } = test;
   if (faultMillis === undefined) return undefined;
@@ -98,7 +98,7 @@ export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: 
     return { healMicros, startMicros: first.micros };
   }
   const long = longRunFor(survey());
-  // Further operations make a run both longer and denser, since idle services cost CPU time too.
+  // More operations make a run denser as well as longer, since idle services use CPU time too.
   const factor = Math.sqrt(Math.max(1, Math.min(long?.operations ?? 0, operations) / TEST_OPERATIONS));
   const seconds = (factor * DEFAULT_DURATION_MICROS + STARTS_PER_RUN * restart.micros) / MICROS_PER_SECOND;
   return {
@@ -111,7 +111,7 @@ export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: 
   };
 }
 
-/** The number of operations that pays for the boots of a run, unless the test sets its length. */
+/** The number of operations needed to amortize a run's boot time, unless the test sets its own length. */
 export function fitOperations(test: ServiceTest, survey: () => Survey): number {
   const isFixed = test.timeLimitMillis !== undefined || turnsOf(test) !== undefined;
   return test.operations ?? (isFixed ? undefined : longRunFor(survey())?.operations) ?? TEST_OPERATIONS;

@@ -5,8 +5,8 @@ const CHECK_MILLIS = 5_000;
 const IDLE_CPU_MILLIS = 5;
 
 /**
- * Blocks until a thread has posted more than `replies` replies. This catches the endless loops that are not counted in
- * steps, such as those of a regular expression.
+ * Blocks until a thread has posted more than `replies` replies. This catches infinite loops that the step counter
+ * misses, such as a runaway regular expression.
  *
  * @param onWait called every few seconds
  * @returns false if the thread is stuck
@@ -22,8 +22,8 @@ export function waitForReply(counters: Int32Array, replies: number, onWait?: () 
     onWait?.();
     const used = cpuMillis() - checkedAt;
     checkedAt += used;
-    // Real time counts only for an idle process, since a busy machine can delay a thread for minutes. The CPU time
-    // includes that of other threads, but one thread cannot use more than the interval.
+    // Use real time only if the process is idle, since a busy machine can delay a thread for minutes. CPU time covers
+    // all threads, so cap it at the interval, which is the most that one thread can use.
     stuckMillis += used < IDLE_CPU_MILLIS ? CHECK_MILLIS : Math.min(used, CHECK_MILLIS);
     const latest = Atomics.load(counters, PROGRESS);
     if (latest !== progress || Atomics.load(counters, SUPERVISED) === 1) [progress, stuckMillis] = [latest, 0];

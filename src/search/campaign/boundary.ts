@@ -9,12 +9,12 @@ export interface BoundaryRow {
   /** Name of the fault outside the fault model; null for the row of runs within the fault model. */
   readonly fault: string | null;
   readonly description: string;
-  /** The guarantee that must break, according to the claim; null within the fault model, where none may break. */
+  /** The guarantee that the claim expects to break. Null within the fault model, where nothing may break. */
   readonly expected: string | null;
   readonly runs: number;
   /** Number of runs that violated each guarantee of the claim. */
   readonly violated: Readonly<Record<string, number>>;
-  /** The command that replays the first run that violated the expected guarantee or, within the fault model, any. */
+  /** The command that replays the first violation of the expected guarantee (any guarantee, within the fault model). */
   readonly reproduce?: string;
 }
 

@@ -246,7 +246,7 @@ function separateOutsideFault(
   return [[...names, past], true];
 }
 
-/** The named systems. Without names: the default ones, or those of them that have the variant. */
+/** The named systems. If no names are given: the default systems, limited to any that have the variant. */
 function systemsWith(catalog: Catalog, names: readonly string[], variant: string | undefined): readonly System[] {
   const systems = selectSystems(catalog, names);
   if (variant === undefined || names.length > 0) return systems;

@@ -1,4 +1,4 @@
-// Results that an earlier command wrote. They count only if the same code gives the same runs.
+// Results written by an earlier command. They are used only if the code is unchanged and produces the same runs.
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { requestOf } from '../../definition/plan.ts';

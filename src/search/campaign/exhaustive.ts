@@ -122,7 +122,7 @@ export class ExhaustiveTally {
   /** See `Schedule.deviable`. */
   deviable: TimeWindow | undefined = undefined;
   readonly guarantees: Map<string, GuaranteeTally> = new Map();
-  /** The first schedule that violated a guarantee. None with fewer deviations does. */
+  /** The first schedule that violated a guarantee. No schedule with fewer deviations fails. */
   violation: Schedule | undefined = undefined;
   /** The reason of the first vacuous verdict. */
   whyVacuous: string | undefined = undefined;
@@ -145,7 +145,7 @@ export class ExhaustiveTally {
     return overallVerdict([...this.guarantees.values()].map(({ runs }) => this.verdictOf(runs)));
   }
 
-  /** The worst verdict of the schedules. After an interruption, the others may have violated what held so far. */
+  /** The worst verdict over all schedules. After an interruption, an untried schedule might still be a violation. */
   verdictOf(runs: Readonly<Record<VerdictKind, number>>): VerdictKind {
     const seen = (['holds', 'violated', 'unknown', 'vacuous'] as const).filter((kind) => runs[kind] > 0);
     return overallVerdict(this.isInterrupted ? [...seen, 'unknown'] : seen);

@@ -119,13 +119,13 @@ export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'outsi
   readonly faults: readonly FaultKind[];
 }
 
-/** Whether the runs of another group have the same violation, and all faults that this group is known to need. */
+/** Whether another group's runs have the same violation, and include every fault that this group needs. */
 export function explains({ signature }: FailureGroup, necessary: readonly FaultKind[], other: FailureGroup): boolean {
   const isAlike = isDeepStrictEqual({ ...signature, faults: [] }, { ...other.signature, faults: [] });
   return isAlike && necessary.every((kind) => other.signature.faults.includes(kind));
 }
 
-/** A group that also counts the runs of another. */
+/** Returns the group with another group's runs added to its count. */
 export function absorb<Group extends FailureGroup>(group: Group, other: FailureGroup): Group {
   const faults = group.signature.faults.filter((kind) => other.signature.faults.includes(kind));
   return { ...group, signature: { ...group.signature, faults }, runs: group.runs + other.runs };

@@ -19,7 +19,7 @@ import { RunNumbers } from './campaign.ts';
 import { formatOutcome, isHead, outcomeOf, parseResultsLine, type ResultsHead } from './results-line.ts';
 import { ResultsFileError, ResultsLock } from './results-lock.ts';
 
-/** Two different results of the same run, although runs are deterministic. */
+/** Thrown when the same run has two different results, even though runs are deterministic. */
 class ConflictingResultsError extends Error {
   override readonly name = 'ConflictingResultsError';
 }

@@ -12,7 +12,7 @@ export const RESULTS_FILE = 'results.jsonl';
 /** The runs of a report. */
 export interface StoredResults {
   readonly results: readonly RunResult[];
-  /** Why they do not prove that anything holds; see `whyIncomplete`. */
+  /** Why these runs don't prove that anything holds. See `whyIncomplete`. */
   readonly incomplete: string | undefined;
 }
 

@@ -28,8 +28,8 @@ export function keepsOriginal(system: System): boolean {
 }
 
 /**
- * Repeats a run that needs confirmation. The result always has the history and the verdicts of `first`: with the trace
- * of the second run if that is equal, and otherwise marked as `unreplayable`.
+ * Repeats a run that needs confirmation. The result always keeps the history and verdicts of `first`. If the second run
+ * matches, its trace is added. Otherwise the result is marked `unreplayable`.
  */
 export async function confirmFailure(
   system: System,

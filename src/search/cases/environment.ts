@@ -17,7 +17,7 @@ export function environmentOf({ source }: HasSource, { plan, environment }: Run)
   if (source?.module === undefined && plan.runner === undefined) return undefined;
   return {
     capcheck: codeVersion({}),
-    // A model must give the same run on every Node, so another one excuses no difference.
+    // A model must run identically on every Node version, so the version never explains a difference.
     ...(plan.runner !== undefined && { Node: process.versions.node }),
     ...(source && describeSources(source)),
     ...environment,

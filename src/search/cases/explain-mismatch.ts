@@ -13,9 +13,9 @@ import { fileBeside } from './saved-run.ts';
 
 const MAX_CHANGES = 12;
 
-/** Why a run may differ from the recorded one, as lines; none if it must not. */
+/** Lists the reasons why a run may differ from its recording. Empty if it should be identical. */
 export function explainMismatch({ system, recorded }: OpenedCase, run: Run): readonly string[] {
-  // This run may not have come to read all the recorded variables.
+  // This run may have ended before reading all the recorded variables.
   const environment = { ...describeVariables(variablesIn(recorded.environment ?? {})), ...environmentOf(system, run) };
   const changes = [
     ...changedEngines(recorded, run).map(
@@ -34,7 +34,7 @@ export function explainMismatch({ system, recorded }: OpenedCase, run: Run): rea
     : [`Nothing that the case records has changed. ${advice}`];
 }
 
-/** Where a run leaves the history that is saved beside its case, as lines; none without that file. */
+/** Describes where a run diverges from the history saved next to its case. Empty if that file is missing. */
 export async function compareHistories(caseFile: string, { history }: Run): Promise<readonly string[]> {
   const path = fileBeside(caseFile, 'history.jsonl');
   if (!existsSync(path)) return [];

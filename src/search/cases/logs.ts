@@ -16,7 +16,7 @@ export function writeLogs(directory: string, output: readonly OutputLine[]): rea
   });
 }
 
-/** A message about a test that does not work, with the output around the first error unless it quotes an error already. */
+/** Appends the output around the first error to a broken test's message, unless it already quotes an error. */
 export function withFirstError(message: string, output: readonly OutputLine[]): string {
   const errors = output.filter(({ text }) => isErrorLine(text));
   const isQuoted = errors.some(({ text }) => message.includes(excerptOf(text)[0]!.trim()));

@@ -102,10 +102,10 @@ async function blame(system: System, plan: Plan): Promise<string> {
 }
 
 /**
- * Selects a failure of a case: that of `--guarantee`; by default, the one for which the case was shrunk, or else the one
- * that its variant causes. Without a new run of the case, it uses the recorded verdicts.
+ * Selects one of a case's failures: the one given by `--guarantee`, or else the one that the case was shrunk for, or
+ * else the one that its variant causes. Uses the recorded verdicts unless the case was run again.
  *
- * @throws UsageError for a case without this failure
+ * @throws UsageError if the case doesn't have this failure
  */
 export function chooseFailure(
   opened: OpenedCase,

@@ -29,9 +29,9 @@ import { savingLogs, withFirstError, writeLogs } from './logs.ts';
 
 /** Options of `runAndSave`. */
 export interface SaveOptions extends Pick<RunOptions, 'signal' | 'onOperation' | 'onProgress'> {
-  /** Receives a folder for each system, and in it one for each run. */
+  /** The output folder. It gets one subfolder per system, each with one subfolder per run. */
   readonly directory: string;
-  /** The names of the guarantees at whose first violation the run stops, if they have an online check. */
+  /** The run stops at the first violation of any of these guarantees that has an online check. */
   readonly monitored?: readonly string[];
   /** Whether the plan comes from `drawPlan`, so that requested faults can be missing. */
   readonly isDrawn?: boolean;
@@ -48,11 +48,11 @@ export const CASE_FILE = 'case.json';
 const PASS_MARKER = 'passed';
 
 /**
- * Runs a plan, checks the run, and saves it in a new folder: `case.json`, `history.jsonl` and `logs`. A run that holds
- * removes the earlier ones of its system that did. If the folder cannot be written to, for example on a full disk, the
- * files go to a temporary folder; if that fails too, the result has no `directory`.
+ * Runs and checks a plan, and saves `case.json`, `history.jsonl` and `logs` in a new folder. A passing run removes the
+ * system's earlier passing runs. If the folder isn't writable, for example on a full disk, the files go to a temporary
+ * folder. If that fails too, the result has no `directory`.
  *
- * @throws InvalidTestError if the test itself failed before any violation; and as `execute`
+ * @throws InvalidTestError if the test itself failed before any violation, or anything that `execute` throws
  */
 export async function runAndSave(system: System, plan: Plan, options: SaveOptions): Promise<CheckedRun> {
   const { signal, monitored = [], onProgress, onOperation } = options;
@@ -98,7 +98,7 @@ export async function runAndSave(system: System, plan: Plan, options: SaveOption
   return saved;
 }
 
-/** Returns a function that takes each entry, and names a guarantee as soon as it is violated. */
+/** Returns a function to call with each entry. It returns a guarantee's name as soon as that is violated. */
 function watch(guarantees: readonly Guarantee[]): (entry: Operation) => string | undefined {
   const monitors = new Map(guarantees.flatMap((one) => (one.online ? [[one.name, createMonitor(one)] as const] : [])));
   return (entry) => {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { constants, deflateSync, inflateSync } from 'node:zlib';
 import type { LoggedEvent } from '../../simulation/digest.ts';
 
-/** An event log in compressed blocks, since that of supervised processes can have a million entries. */
+/** An event log in compressed blocks, since logs of supervised processes can have a million entries. */
 export type PackedLog = readonly { readonly hash: string; readonly base64: string }[];
 
 const BLOCK_ENTRIES = 4096;

@@ -27,7 +27,7 @@ export interface ProofOptions extends Pick<Job, 'modules'> {
   readonly nodes: readonly [string, string];
   /** Node flags for both processes. */
   readonly nodeFlags: readonly string[];
-  /** See `Job.mayDiverge`. The complete event logs are then compared too, since digests lack the stops of processes. */
+  /** See `Job.mayDiverge`. Full event logs are then compared too, since digests don't cover process stops. */
   readonly mayDiverge?: boolean;
   /** Called as soon as both runs of a plan have ended. */
   readonly onPair?: (pair: Pair) => void;
@@ -55,7 +55,7 @@ export async function proveDeterminism(
   const { mayDiverge = false } = options;
   const found = await runTwice(requests, options, mayDiverge ? [...requests.keys()] : []);
   if (mayDiverge || found.size === 0) return [...found.values()];
-  // Logs slow the runs down, so only a difference pays for them. It may depend on earlier runs, so all run again.
+  // Logging is slow, so enable it only after a difference. Rerun everything, since earlier runs may be the cause.
   const located = await runTwice(requests, options, [...found.keys()].slice(0, MAX_LOCATED));
   return [...found].map(([index, problem]) => ({ ...problem, first: located.get(index)?.first ?? null }));
 }

@@ -19,7 +19,7 @@ export interface Job {
   readonly requests: readonly PlanRequest[];
   /** Whether to run the requests in another order. This reveals state that leaks between runs. */
   readonly isSecond: boolean;
-  /** See `Capabilities.mayDiverge`. The runs are then checked, and those of the second process interrupted. */
+  /** See `Capabilities.mayDiverge`. If set, runs are checked, and the second process's runs are interrupted. */
   readonly mayDiverge: boolean;
   /** Indices of the requests whose events must be logged. */
   readonly logged: readonly number[];

@@ -46,7 +46,10 @@ export function tuneV8(): void {
   setFlagsFromString('--no-parallel-scavenge');
 }
 
-/** Makes V8 optimize less code. With a few runs each of many systems, or services that each run loads anew, optimizing costs more than it saves. */
+/**
+ * Makes V8 optimize less code. Optimizing costs more than it saves when there are only a few runs per system, or when
+ * every run reloads its services.
+ */
 export function tuneV8ForFewRuns(): void {
   tuneV8();
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');

@@ -28,7 +28,7 @@ export interface BrokenRun {
   readonly message: string;
   /** Set if the test itself does not work. */
   readonly isInvalidTest?: true;
-  /** Set if the model would never have finished. Such a run ends its batch and its campaign. */
+  /** Set if the model would never have finished. A stuck run ends its batch and its campaign. */
   readonly isStuck?: true;
 }
 

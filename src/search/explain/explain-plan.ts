@@ -101,7 +101,7 @@ export async function explainPlan(
   };
 }
 
-/** The passing run that diverges from the failing one last. */
+/** The passing run that stays identical to the failing run for longest. */
 function latest(futures: readonly PassingPlan[], likelihood: readonly LikelihoodPoint[]): readonly PassingPlan[] {
   const last = likelihood.findLast(({ showing, futures: drawn }) => showing < drawn);
   const candidates = futures.filter(({ plan }) => plan.reseed?.atMicros === last?.atMicros);
@@ -183,7 +183,7 @@ export function withoutOperation(best: Best, id: number): Plan {
   return keepOperations(best, (operation) => operation.id !== id);
 }
 
-/** A step of a run, after which random decisions are drawn again. */
+/** A step in a run, after which random decisions are reseeded. */
 interface RunStep {
   readonly atMicros: number;
   readonly line: number | null;
@@ -198,9 +198,9 @@ export interface LikelihoodBudget {
 export const DEFAULT_LIKELIHOOD: LikelihoodBudget = { futures: 16, steps: 24 };
 
 /**
- * The probability of the anomaly if all random decisions after a step are drawn again. The steps are the start of the
- * run and the events of clients and faults, up to the last operation of the witness. A jump in the probability shows
- * the decisive event (the "bug likelihood over time" of Antithesis).
+ * Estimates the anomaly's probability if the run is reseeded after each step. The steps are the run's start and the
+ * client and fault events, up to the witness's last operation. A jump in probability reveals the decisive event
+ * (Antithesis's "bug likelihood over time").
  */
 async function measureLikelihood(
   plan: Plan,

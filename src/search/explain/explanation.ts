@@ -27,7 +27,7 @@ export interface ConditionNecessity {
   readonly isNecessary: boolean;
 }
 
-/** The probability of the anomaly if all random decisions after a step of the run are drawn again. */
+/** The probability of the anomaly if the run is reseeded after a given step. */
 export interface LikelihoodPoint {
   readonly atMicros: number;
   /** Index of the step in the history; null for the start of the run. */

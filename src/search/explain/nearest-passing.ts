@@ -14,7 +14,7 @@ export interface PassingPlan {
   readonly change: NearestPassing['change'];
 }
 
-/** The passing run that diverges from the failing one last; null if there is none. */
+/** The passing run that stays identical to the failing run for longest, or null if there is none. */
 export function findNearestPassing(
   system: System,
   failing: Run,

@@ -13,7 +13,7 @@ import type { PartRequest, PartsOptions } from './part-request.ts';
 const PARTS = 16;
 /** Below this size, checking a history takes less time than starting a thread. */
 const MIN_ROWS = 50_000;
-/** Searches of this many steps in all take less time than threads need to start and to compile the search again. */
+/** A search of this many steps in total finishes faster than threads could start and compile the code. */
 const EASY_STEPS = 2_000_000;
 
 /**

@@ -6,8 +6,8 @@ import { groupBy } from '../../support/group-by.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 
 /**
- * Why the history from a user's runner is not a run of its plan; undefined if it has an invocation for each planned
- * operation. The runner may add others and choose their processes, but must keep the order of each client.
+ * Explains why a custom runner's history doesn't match its plan, or returns undefined if every planned operation was
+ * invoked. The runner may add operations and choose their processes, but must keep each client's order.
  */
 export function whyNotAsPlanned(
   { claim, hasComputedInputs }: System,

@@ -5,7 +5,7 @@ import { statusOf } from '../../definition/clients/http/http-error.ts';
 import { declarationsOf } from '../../history/declarations.ts';
 import type { History } from '../../history/history.ts';
 
-/** Counts the errors that no fault explains. Checks take them for unknown outcomes, which violate nothing. */
+/** Counts the errors that no fault explains. Checks treat them as unknown outcomes, which violate nothing. */
 export function countErrorsWithoutFaults(history: History): readonly OperationErrors[] {
   const declarations = declarationsOf(history);
   return mergeErrors(

@@ -6,7 +6,7 @@ import type { Run } from '../../definition/run.ts';
 /** The name of the function, if any, then the file, line and column, in a line of a V8 stack trace. */
 const FRAME = /^ +at (?:(.*?) \()?(.+):(\d+):(\d+)\)?$/;
 
-/** Adds to each broken invariant the place at which it is asserted. */
+/** Adds the assertion's source location to each broken invariant. */
 export function withSources(claimResult: ClaimResult, { stacks }: Run): ClaimResult {
   if (stacks === undefined) return claimResult;
   const located = (anomaly: Anomaly): Anomaly => {

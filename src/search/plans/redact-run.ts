@@ -11,8 +11,9 @@ export interface RedactedRun {
 }
 
 /**
- * Checks a run, and replaces its secrets. The real history decides the verdicts. Pages and later commands check the
- * redacted one, so it must give the same: a secret stays if its placeholder would change a verdict, and a note says so.
+ * Checks a run and redacts its secrets. Verdicts come from the real history, but reports and later commands check the
+ * redacted history, so the two must agree. If a placeholder would change a verdict, the secret is kept and a note says
+ * so.
  */
 export function checkAndRedact(run: Run, secrets: Secrets, check: (history: History) => ClaimResult): RedactedRun {
   // A replay needs the plan, and compares the engines and the environment.
@@ -44,7 +45,7 @@ export function checkAndRedact(run: Run, secrets: Secrets, check: (history: Hist
   const whole = attempt(complete);
   if (whole !== undefined) return whole;
 
-  // Begins with all secrets spared, and redacts those of one name after another.
+  // Start with nothing redacted, and then redact the secrets one name at a time.
   const values = new Set([...complete.found.keys(), ...(secrets.values ?? [])]);
   const spared = new Map(groupBy([...values], (value) => complete.found.get(value) ?? { value }));
   let best: RedactedRun = { run, claimResult: real };

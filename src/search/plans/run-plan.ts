@@ -29,9 +29,9 @@ export async function runPlan(system: System, plan: Plan, options: RunOptions = 
 }
 
 /**
- * Like `execute`, for a runner that returns no promise: that of models, services or programs.
+ * Like `execute`, for the synchronous runners: models, services and programs.
  *
- * @throws TypeError for any other runner; and as `execute`
+ * @throws TypeError for any other runner, or anything that `execute` throws
  */
 export function simulate(system: System, plan: Plan, options: SimulateOptions = {}): Run {
   const output = start(system, plan, options);

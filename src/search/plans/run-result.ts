@@ -10,7 +10,7 @@ export interface RunResult {
   readonly preset: string;
   readonly outsideFaultModel: string | null;
   readonly seed: number;
-  /** The requested number of operations, if the plan was drawn from the seed and not changed. */
+  /** The requested number of operations, if the plan was generated from the seed and not changed. */
   readonly operations?: number;
   /** The user's scenario that the run followed. */
   readonly scenario?: Scenario;

@@ -45,7 +45,7 @@ export class ScenarioFile {
     return file;
   }
 
-  /** Adds the line and field of the scenario to an error from drawing a plan. Returns unrelated errors unchanged. */
+  /** Adds the scenario's line and field to an error from plan generation. Returns unrelated errors unchanged. */
   locate(error: unknown): unknown {
     if (error instanceof StepError) return this.errorAt(`/steps/${error.step}/${error.field}`, error.problem);
     const isAboutSetting =

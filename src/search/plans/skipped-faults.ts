@@ -78,7 +78,7 @@ function isAnyMix({ preset, runner, faults }: Plan): boolean {
   return isMix && faults.length > 0;
 }
 
-/** Notes on the steps of a scenario that missed, although another step of their kind did not. */
+/** Notes on scenario steps that had no effect, even though another step of the same kind did. */
 function describeMissedSteps(run: Run, skipped: readonly SkippedFault[]): readonly string[] {
   if (run.plan.scenario === undefined) return [];
   const notes = run.plan.faults.flatMap((fault) => {

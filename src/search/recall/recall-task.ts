@@ -138,7 +138,7 @@ async function shrinkFound(
   { shrinkBudget: budget, isExample: onlyRemoves = false }: DetectTask,
 ): Promise<DetectionShrunk | null> {
   const begun = threadCpuMicros();
-  // The correct system nearly always passes, so it runs only the result, unless it fails that.
+  // The correct system nearly always passes, so run it only on the final plan, unless it fails there.
   let shrunk = await shrinkPlan(system, plan, { signature, budget, onlyRemoves, isControlled: false });
   if (shrunk !== undefined && !(await passesWithoutBug(system, shrunk.plan, signature)))
     shrunk = await shrinkPlan(system, plan, { signature, budget, onlyRemoves });

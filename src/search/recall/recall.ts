@@ -4,7 +4,7 @@ import type { Module } from '../../runners/catalog.ts';
 import { inPlaceEngine, type LocalEngine, threadEngine } from '../engine/engine.ts';
 import type { CleanRuns, CleanTask, Detection, DetectTask, RecallOutcome, RecallTask } from './recall-task.ts';
 
-/** Options of a recall measurement. */
+/** Options for a recall measurement. */
 export interface RecallOptions {
   /** Number of seed ranges for each variant, and maximum number of seeds in each. */
   readonly ranges: number;

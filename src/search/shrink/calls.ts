@@ -1,4 +1,4 @@
-// A drawn fault at calls strikes dozens of messages. These passes reduce it to the ones that the failure needs.
+// A generated call fault strikes dozens of messages. These passes reduce it to the ones that the failure needs.
 import type { Plan } from '../../definition/plan.ts';
 import { type Fault, type FaultOf, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
@@ -13,8 +13,8 @@ const namesMessage = (fault: Fault): boolean => isAtCalls(fault) && fault.messag
 const byTime = (a: Fault, b: Fault): number => a.atMicros - b.atMicros;
 
 /**
- * Gives each strike a fault that names its message. The run stays the same. Each waits as long as the drawn fault did, so
- * it hits a later occurrence if its own disappears.
+ * Replaces each strike with a fault aimed at its message, without changing the run. Each new fault waits as long as the
+ * original, so it hits a later occurrence if the first one disappears.
  */
 export function withNamedMessages({ plan, observedFaults }: Best): Plan {
   if (plan.faults.filter(isAtCalls).every(namesMessage)) return plan;
@@ -68,5 +68,5 @@ const endAfterStrike = retime(({ id, atMicros, durationMicros }, { observedFault
   return { durationMicros: Math.min(durationMicros, endMicros - atMicros) };
 });
 
-/** They come before all others, since any change of the plan changes the strikes of a drawn fault. */
+/** These passes run first, since any change to the plan changes what a generated call fault strikes. */
 export const CALL_PASSES: readonly Pass[] = [nameMessages, dropMessages, strikeFirst, endAfterStrike];

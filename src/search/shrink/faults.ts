@@ -23,8 +23,8 @@ export const dropFaults: Pass = {
 };
 
 /**
- * The plan with only these faults. If it has a duration of its own and no timed operations, the time before, between and after them becomes at
- * most as long as that before its first fault.
+ * Keeps only these faults. If the plan has its own duration and no timed operations, the gaps before, between and after
+ * the faults are capped at the plan's original delay before its first fault.
  */
 function closeGaps(plan: Plan, kept: readonly Fault[]): Plan {
   const pauseMicros = plan.faults[0]?.atMicros ?? 0;
@@ -84,7 +84,7 @@ export const shortenFaults: Pass = {
 function shorter(fault: Fault): readonly Fault[] {
   const { atMicros, durationMicros } = fault;
   const halfMicros = Math.ceil(durationMicros / 2);
-  // A fault at calls only waits during its interval.
+  // A call fault spends its interval just waiting.
   if (halfMicros < SHORTEST_MICROS || isCallFault(fault.kind)) return [];
   return [
     { ...fault, durationMicros: halfMicros },
@@ -164,7 +164,7 @@ function withoutName(value: unknown, name: string): unknown {
 /** Number of ids to try for a power loss. The id decides which unsynced writes survive. */
 const DRAWS = 6;
 
-/** Replaces a fault that chooses its targets when it begins by one with these targets. */
+/** Replaces a fault's dynamically chosen targets with the targets that it actually hit. */
 export const fixFaults: Pass = {
   name: 'faults with dynamic targets',
   begin: tryEach(({ plan, observedFaults }) =>
@@ -177,7 +177,7 @@ export const fixFaults: Pass = {
   ),
 };
 
-/** Merges two faults of the same kind into one, with the combined interval or with that of either fault. */
+/** Merges two faults of the same kind into one, using either their combined interval or one fault's interval. */
 export const mergeFaults: Pass = { name: 'similar faults', begin: tryEach(mergedPlans) };
 
 /** Shapes whose servers are found when the fault begins. */

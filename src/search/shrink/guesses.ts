@@ -10,7 +10,7 @@ import { type Best, type Pass, type Proposal, tryEach } from './pass.ts';
 /** Operations and faults this close to a cited entry may have affected it. */
 const NEAR_OPERATION_MICROS = 250_000;
 const NEAR_FAULT_MICROS = 2_000_000;
-/** They differ in their phase against timers with round periods. */
+/** These start times fall at different phases of timers with round periods. */
 const OTHER_STARTS_MICROS = [0, 670_000, 1_330_000];
 const MAX_SHIFTED = 12;
 const MAX_SIMULTANEOUS = 5;
@@ -27,7 +27,7 @@ export const guessCause: Pass = {
       ),
 };
 
-/** Drops an operation that is not cited, and starts the rest together. It may only have delayed one until it met another. */
+/** Drops an uncited operation and starts the rest together. Its only role may have been to delay one into a race. */
 export const dropDelaying: Pass = {
   name: 'operations',
   begin: tryEach((best) => {
@@ -45,8 +45,8 @@ export const dropDelaying: Pass = {
 };
 
 /**
- * Tries a few operations without faults at other times. A fault may only have shifted the timers of a service into a
- * race, and would then be reported as its cause.
+ * Retries a few operations at other times, without faults. A fault may merely have shifted a service's timers into a
+ * race, and would then be wrongly reported as the cause.
  */
 export const dropShiftingFaults: Pass = {
   name: 'faults',
@@ -106,7 +106,7 @@ function guessesOf(best: Best): readonly Plan[] {
     const endMicros = Math.max(lastMicros, ...faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
     return { ...kept, faults, durationMicros: Math.min(plan.durationMicros!, secondAfter(endMicros)) };
   };
-  // A fault at a call acts at one moment, which may move a little in a smaller run.
+  // A call fault acts at a single moment, which may shift slightly in a smaller run.
   const named = withNamedMessages(best).faults;
   const near = named.flatMap((fault) => {
     const { kind, atMicros, durationMicros } = fault;

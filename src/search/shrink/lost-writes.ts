@@ -1,10 +1,10 @@
-// Lets lost writes survive, until only those are lost that the failure needs. A file or folder always keeps its first
-// unsynced changes, as if it had been synced then, so each attempt leaves a state that the disk allows.
+// Restores lost writes until only the losses that the failure needs remain. A file or folder always keeps a prefix of
+// its unsynced changes, as if it had been synced at that point, so every attempt leaves a valid disk state.
 import type { Plan } from '../../definition/plan.ts';
 import type { LostChanges, SavedChanges } from '../../history/lost-changes.ts';
 import { type Best, dropInChunks, type Pass, type Proposal } from './pass.ts';
 
-/** The runs that a search keeps for these passes: enough to bisect dozens of files, and hundreds of writes to one. */
+/** Runs reserved for these passes: enough to bisect dozens of files, and hundreds of writes to one file. */
 export const LOST_WRITE_RUNS = 20;
 
 function withSaved(plan: Plan, saved: SavedChanges): Plan {

@@ -23,7 +23,7 @@ const IDLE_CLIENTS: Droppable<string> = {
 /** Drops clients without operations, but keeps at least one client. */
 export const dropIdleClients: Pass = { name: 'idle clients', begin: dropInChunks(IDLE_CLIENTS) };
 
-/** The same in a single attempt. */
+/** Like `dropIdleClients`, but in a single attempt. */
 export const dropAllIdleClients: Pass = {
   name: 'idle clients',
   begin: tryEach((best) => {
@@ -69,8 +69,8 @@ function planWithoutServer(plan: Plan, gone: string, homes: ReadonlySet<string>)
   const fewer = prioritiesWithout(plan, new Set([gone]));
   const smaller = { ...plan, topology: { ...plan.topology, servers, clients }, faults, ...fewer };
   const next = core === undefined ? smaller : { ...smaller, core };
-  // Such a plan breaks liveness too, but lies outside every fault model, and would hide the cause of the original
-  // failure.
+  // A plan whose core is a minority also breaks liveness, but it is outside every fault model and would hide the
+  // original failure's cause.
   return isCoreMajority(plan) && !isCoreMajority(next) ? [] : [next];
 }
 

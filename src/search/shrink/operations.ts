@@ -47,8 +47,8 @@ export const dropClients: Pass = {
 };
 
 /**
- * Removes operations from a plan. The others begin at the same time as before, since their client waits instead of
- * running the removed ones. An operation that was not invoked gets the waiting times of those removed before it.
+ * Removes operations from a plan. The rest keep their start times, because clients wait in place of the removed
+ * operations. An operation that was never invoked inherits the delays of the removed operations before it.
  */
 export function keepOperations(
   { plan, timing, keepsStartTimes }: Best,

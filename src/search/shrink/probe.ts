@@ -89,7 +89,7 @@ export interface Evidence extends Pick<Run, 'isSimulated' | 'digest'> {
   readonly keepsStartTimes?: boolean;
   /** Indices of the first witness's operations in the history. */
   readonly witness: readonly number[];
-  /** Indices of the earlier operations from which those seem to have their inputs. */
+  /** Indices of the earlier operations that appear to supply the witness's inputs. */
   readonly prerequisites: readonly number[];
   /** The intervals of the witness's entries before the final phase, in microseconds. */
   readonly citedSpans: readonly (readonly [start: number, end: number])[];

@@ -52,7 +52,7 @@ export async function shrinkCase(
   const deadline = deadlineIn(maxTime);
   const early = new AbortController();
   const signal = AbortSignal.any([options.signal, early.signal, ...(timeout ? [timeout] : [])]);
-  /** For runs that cannot be repeated: that of the smallest plan so far. */
+  /** For non-repeatable runs: the failing run of the smallest plan so far. */
   let failing: CheckedRun | undefined;
   const save = async (found: Shrunk): Promise<ShrunkRun | undefined> => {
     const seen = failing && signatureOf(failing.result.claimResult, system, null, signature.guarantee);

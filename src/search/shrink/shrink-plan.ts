@@ -128,7 +128,7 @@ class Search {
     this.#withheldRuns = 0;
     const { plan, digest, lostChanges } = best;
     const decisive = lostChanges.filter((lost) => this.#passing.has(keyOf(savingUpTo(plan, lost)))).map(({ id }) => id);
-    // Another file system draws other losses, so a pass alone might be luck.
+    // A different file system loses different writes, so a passing run alone might be luck.
     const needsPosix = controls.length > 0 && isSuspect(best) && (await this.#passWhenOrdered(controls));
     return { plan, digest, decisive, ...(needsPosix && { needsPosix }) };
   }
@@ -309,8 +309,8 @@ function crowded(plan: Plan): Plan {
 const SETTINGS_DRAWS = 200;
 
 /**
- * The plan with one setting changed, such as a lower threshold. Settings may depend on each other, so only combinations
- * that the system itself draws are used; other settings from a scenario are kept.
+ * Variations of the plan with one setting changed, such as a lower threshold. Settings may depend on each other, so
+ * only combinations that the system itself generates are used. Other settings from a scenario are kept.
  */
 function otherSettings(system: System, plan: Plan): readonly Plan[] {
   const drawn = Array.from({ length: SETTINGS_DRAWS }, (_, i) => system.drawSettings(new Random(`settings/${i}`)));

@@ -11,7 +11,7 @@ export interface Shrunk {
   readonly digest?: string;
   /** If it is not minimal: the ids of the faults without which the plan is known to pass. */
   readonly needed?: readonly number[];
-  /** The ids of the entries `lost-changes` whose first change must be lost for the failure to occur. */
+  /** The ids of the `lost-changes` entries whose first change must be lost for the failure to occur. */
   readonly decisive?: readonly string[];
   /** Set if the failure disappears with the file system `ordered`. */
   readonly needsPosix?: true;

@@ -16,7 +16,7 @@ export function shrunkFile(caseFile: string): string {
   return `${caseFile.replace(/(\.case|\.shrunk)?\.json$/, '')}.shrunk.json`;
 }
 
-/** Runs the result of a search with a trace for its page, which also checks that it repeats. Undefined if it now passes. */
+/** Reruns the shrunk plan with a trace for its report, which also checks that it repeats. Undefined if it passes. */
 export async function traceShrunk(
   system: System,
   original: Plan,

@@ -25,7 +25,7 @@ function bisection(name: string, compare: (aMicros: number, bMicros: number) => 
       ...keepOperations(best, (operation) => !isTimed(operation) || !dropped.has(startOf(best, operation))),
       faults: faults.filter(({ atMicros }) => !dropped.has(atMicros)),
     });
-    // The plan still fails without `low` of the times, and no longer without `high` of them.
+    // Invariant: the plan still fails after dropping `low` of the times, but not after dropping `high`.
     const between = (low: number, high: number): Proposal | undefined => {
       const count = Math.floor((low + high) / 2);
       if (count === low) return undefined;

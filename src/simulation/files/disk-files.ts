@@ -19,7 +19,7 @@ export type DamageKind = 'bit-rot' | 'truncated-file' | 'misdirected-write';
 /** Returns a random integer from 0 to `bound - 1`. */
 export type RandomInt = (bound: number) => number;
 
-/** A file or folder. Its methods change it without the knowledge of any program. */
+/** A file or folder. Its methods change it behind the programs' backs. */
 export interface DiskFile {
   /** Its latest name, for reports. The page cache updates it. */
   path: string;
@@ -31,8 +31,8 @@ export interface DiskFile {
 
 export interface DiskFiles {
   /**
-   * A file that a power loss could have removed, had the end of the setup not made its name durable: the program syncs
-   * the file, but had not synced its folder.
+   * A file whose name is durable only because setup ended with a full sync. The program synced the file but not its
+   * folder, so a power loss could otherwise have removed it.
    */
   readonly sparedName: string | undefined;
   /** Makes all changes so far durable, as if the setup had been long ago. */

@@ -1,6 +1,6 @@
 import { PAGE_BYTES, pagesOf } from './disk-files.ts';
 
-/** A number for an inode of the simulated disk, and the original path for one of the base. */
+/** A number for inodes on the simulated disk, or the original path for inodes in the base. */
 export type InodeId = number | string;
 
 /** The fields that `chmod`, `chown` and `utimes` set. */
@@ -22,7 +22,7 @@ export abstract class Inode {
   mode: number;
   uid = 0;
   gid = 0;
-  /** The number of its names. */
+  /** The number of hard links. */
   links: number;
   /** The length of the journal after the last record that concerns it. */
   journalLength = 0;
@@ -55,7 +55,7 @@ const EMPTY = { size: 0, read: (): Buffer => Buffer.alloc(0) };
 export class File extends Inode {
   size: number;
   readonly #readInitial: () => Buffer;
-  /** Zero beyond `size`. */
+  /** All bytes beyond `size` are zero. */
   #buffer: Buffer | undefined = undefined;
   /** The pages within `size` that were never written. */
   readonly #holes = new Set<number>();
@@ -66,7 +66,7 @@ export class File extends Inode {
     this.#readInitial = initial.read;
   }
 
-  /** A view that later writes change. */
+  /** A live view, which reflects later writes. */
   get bytes(): Buffer {
     return this.#load().subarray(0, this.size);
   }

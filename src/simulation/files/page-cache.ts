@@ -42,7 +42,7 @@ export abstract class PageCache implements DiskFiles {
   readonly #ignoredSyncs = new Set<Sync>();
   /** The descriptors whose writes have failed, and that have yet to get the error. */
   readonly #unreported = new Map<DiskFile, Set<number | undefined>>();
-  /** The last change that has given each file a name. */
+  /** For each file, the last change that gave it a name. */
   readonly #namings = new Map<DiskFile, UnsyncedName>();
   /** The last change before the latest completed sync of each file. */
   readonly #syncedAt = new Map<DiskFile, number>();
@@ -116,7 +116,7 @@ export abstract class PageCache implements DiskFiles {
     return damage && `${this.#shown(damage.path)} ${damage.text}`;
   }
 
-  /** Completes a sync after the latency of the disk. `done` gets whether it has succeeded. */
+  /** Completes a sync after the disk's latency, and tells `done` whether it succeeded. */
   awaitSync(sync: Sync, done: (isSaved: boolean) => void): void {
     if (sync.files.length === 0) done(this.finishSync(sync));
     else this.disk.sync().onResolved(() => done(this.finishSync(sync)));
@@ -137,7 +137,7 @@ export abstract class PageCache implements DiskFiles {
     return !sync.hasFailed;
   }
 
-  /** The files with pages that only the cache has, since their sync has failed. */
+  /** The files with pages that exist only in the cache, because their sync failed. */
   protected get failedFiles(): readonly DiskFile[] {
     if (this.disk.failedSyncs === 0) return [];
     return [...this.#writes].flatMap(([file, { hasFailedPages }]) => (hasFailedPages && !file.isDeleted ? [file] : []));

@@ -9,7 +9,7 @@ export interface Entry {
 export interface NameChange {
   readonly from?: Entry | undefined;
   readonly to?: Entry | undefined;
-  /** The file that it moves, and any that this replaces. */
+  /** The file being moved, and any file that it replaces. */
   readonly files: readonly DiskFile[];
   readonly deletesFolder: boolean;
   /** Called after the later changes of the same names and files were undone. */
@@ -67,7 +67,7 @@ export class UnsyncedNames {
     if (this.concerns(synced)) this.#keep((change) => change.order <= order && this.isCovered(change, synced));
   }
 
-  /** Undoes the changes, except for the saved ones and those that they need. Returns the undone ones. */
+  /** Undoes all changes except the saved ones and their prerequisites. Returns the undone changes. */
   loseAll(saved: ReadonlySet<UnsyncedName>): readonly UnsyncedName[] {
     this.#keep((change) => saved.has(change));
     assertRule(!this.#isOrdered || !this.#changes.some((change) => this.isOvertaken(change)), 'names survive in order');
@@ -75,7 +75,7 @@ export class UnsyncedNames {
     return this.#changes.splice(0);
   }
 
-  /** Keeps all changes, those up to a random one, or a random half. */
+  /** Keeps either all changes, a random prefix, or a random half. */
   loseSome(saved: ReadonlySet<UnsyncedName>, randomInt: RandomInt): readonly UnsyncedName[] {
     const count = randomInt(this.#changes.length + 1);
     const ways = [() => true, (_: unknown, i: number) => i < count, () => randomInt(2) === 0];
@@ -83,7 +83,7 @@ export class UnsyncedNames {
     return this.loseAll(saved);
   }
 
-  /** Makes some changes durable, together with the earlier ones without which the tree of folders would be invalid. */
+  /** Makes the chosen changes durable, along with any earlier changes needed to keep the folder tree valid. */
   #keep(isChosen: (change: UnsyncedName, index: number) => boolean): void {
     const files = new Set<DiskFile>();
     const names = new Map<DiskFile, Set<string>>();

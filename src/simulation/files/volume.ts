@@ -1,7 +1,7 @@
 import type { Disk, SyncScope } from '../disk.ts';
 import { type Attributes, Directory, File, type FileChange, type Inode, type InodeId, SymbolicLink } from './inode.ts';
 
-/** The log of all changes of names. Each file has a log of its own for its contents and attributes. */
+/** The log of all name changes. Each file has a separate log for its contents and attributes. */
 const JOURNAL = 'file names';
 
 /** The read-only contents of a volume before its first change. Its root has the path `/`. */
@@ -14,7 +14,7 @@ export interface VolumeBase {
 
 export interface VolumeStorage {
   readonly disk: Pick<Disk, 'append' | 'read'>;
-  /** The wall clock, for the times of files. */
+  /** The wall clock, for file timestamps. */
   readonly nowMicros: () => number;
   readonly base: VolumeBase;
 }
@@ -54,7 +54,7 @@ function naming({ parent, name }: Place, target: InodeId | null): JournalChange 
  */
 export class Volume {
   readonly root: Directory;
-  /** The paths in directories of the base that were created, replaced or removed. */
+  /** The paths that were created, replaced or removed in the base's directories. */
   readonly changedNames: Set<string> = new Set();
   readonly #storage: VolumeStorage;
   readonly #inodes = new Map<InodeId, Inode | undefined>();
@@ -86,7 +86,7 @@ export class Volume {
   }
 
   create(place: Place, as: NewInode): Inode {
-    // A power loss can keep the contents of a file whose name it has lost.
+    // Skip ids that are still in use: a power loss can keep a file's contents but lose its name.
     do this.#lastId++;
     while (this.#storage.disk.read(logOf(this.#lastId)).length > 0);
     this.#commit({ create: this.#lastId, as }, naming(place, this.#lastId));

@@ -10,9 +10,9 @@ export type Setting = DefinedTest;
 export type Claim = Required<Pick<TestDefinition, 'description' | 'expect'>>;
 
 /**
- * Defines a setting with the options that all stores share. Of three nodes, each has two clients.
+ * Defines a setting with the options that all stores share. With three nodes, each has two clients.
  *
- * @param electionMillis the time in which the store replaces a leader; a fault must last longer to have an effect
+ * @param electionMillis how long the store takes to replace a leader. A fault must last longer to have an effect.
  */
 export function defineSetting<Calls extends object>(
   name: string,
@@ -33,7 +33,7 @@ export function defineSetting<Calls extends object>(
   });
 }
 
-/** The host of the role `n` that a client asks for the leader. Unlike with `home`, the history does not name it. */
+/** The host in role `n` that a client asks for the leader. Unlike `home`, it is not recorded in the history. */
 export function contactHost({ hosts, index }: ClientContext): string {
   return hosts('n')[index % hosts('n').length]!;
 }

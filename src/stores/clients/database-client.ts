@@ -32,7 +32,7 @@ export interface ConnectionOptions {
 }
 
 /**
- * Validates the arguments of a function of `clients`, and returns its choice of a host.
+ * Validates the arguments of a `clients` function, and returns its host selector.
  *
  * @param others the names of the function's own options
  */

@@ -8,7 +8,7 @@ import { Random } from '../../workloads/random.ts';
 import { sleep } from '../requests.ts';
 import type { DatabaseClient } from './database-client.ts';
 
-/** The first append inserts a row, which takes other paths in a database than an update. So keys are replaced often. */
+/** The first append inserts a row, which exercises different code than an update, so keys are replaced often. */
 const WORKLOAD = { maxWritesPerKey: 6, skewPercent: 50 };
 /** Some anomalies need whole transactions to run inside another, so stalls are few but long. */
 const STALL_PERCENT = 50;

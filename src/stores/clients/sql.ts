@@ -36,11 +36,11 @@ export interface Dialect {
   readonly driver: string;
   connect(host: string, options: SqlOptions): Promise<SqlConnection>;
   createDatabase?(host: string, options: SqlOptions): Promise<unknown>;
-  /** Precedes the level for all transactions of a session. */
+  /** The SQL prefix that sets the isolation level for the whole session. */
   readonly setLevel: string;
-  /** Precedes the assignments of an insert whose row exists. */
+  /** The SQL clause that introduces an upsert's assignments. */
   readonly onConflict: string;
-  /** The column `elements`, followed by a value. */
+  /** The SQL expression that appends a value to the `elements` column. */
   readonly appended: string;
 }
 

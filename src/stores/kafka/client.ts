@@ -72,8 +72,8 @@ export async function kafkaClient(host: string, client: number, acks: number): P
 }
 
 /**
- * The consumers of kafkajs always join a group, which takes seconds. Its connections to the brokers can fetch without
- * one, but only a partition assigner is given them.
+ * kafkajs consumers always join a group, which takes seconds. Its broker connections can fetch without a group, but
+ * they are exposed only to partition assigners.
  */
 async function clusterAt(host: string): Promise<KafkaJs.Cluster> {
   const kafka = await kafkaAt(host, ADMIN_MILLIS);

@@ -8,7 +8,7 @@ const CONTROLLER_PORT = 9093;
 const CLUSTER_ID = 'AAAAAAAAQACAAAAAAAAAAA';
 const DOWNLOAD = 'download it from https://kafka.apache.org/downloads and add its bin directory to the PATH';
 
-/** For three servers on one machine: little memory, and a fast compiler. */
+/** Tuned for three servers on one machine: a small heap and a fast compiler. */
 const JVM: Readonly<Record<string, string>> = {
   KAFKA_HEAP_OPTS: '-Xmx200m',
   KAFKA_JVM_PERFORMANCE_OPTS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',

@@ -1,5 +1,5 @@
-// Finds the rows that may have changed. The log has those that statements have written. InnoDB fires no triggers for
-// cascades or TRUNCATE, so those are inferred.
+// Finds the rows that may have changed. The log lists rows that statements wrote directly. InnoDB fires no triggers for
+// cascades or TRUNCATE, so those changes are inferred.
 import type { Row } from '../../checkers/atomicity/trial.ts';
 import type { Reference } from './catalogue.ts';
 import { EVERYWHERE, type SavedTable } from './saved-table.ts';
@@ -28,7 +28,7 @@ export async function watchChanges(
   hasTriggers: boolean,
 ): Promise<() => Promise<Places>> {
   const { query, own } = session;
-  // In other engines, a rollback removes the entry of the log, but not the change.
+  // In other storage engines, a rollback removes the log entry but doesn't undo the change.
   const findUnlogged = await watchChecksums(
     session,
     tables.filter(({ engine }) => !hasTriggers || engine !== 'InnoDB'),
@@ -79,7 +79,7 @@ async function followCascades(
   }
 }
 
-/** Counts those of the other sessions, including statements in procedures. */
+/** Counts truncations by other sessions, including statements inside procedures. */
 async function countTruncations({ query }: Session): Promise<number> {
   const scopes = await query<Row[]>(`show global ${TRUNCATIONS}; show session ${TRUNCATIONS}`);
   const [all, own] = scopes.map((rows) => rows.reduce((sum, row) => sum + Number(row['Value']), 0));

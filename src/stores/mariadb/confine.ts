@@ -1,4 +1,4 @@
-// A session of MySQL reaches every database by its name, so the names in its statements are checked and replaced.
+// A MySQL session can reach any database by name, so database names in its statements are checked and rewritten.
 import { RefusedRequest } from '../gateway/gateway.ts';
 import { isServerWide, nestedStatements } from '../sql/server-wide.ts';
 import { withoutPrefix } from '../sql/statement.ts';
@@ -15,7 +15,7 @@ const CATALOGUES = /^(information_schema|performance_schema|mysql|sys)$/i;
 export interface DatabaseNames {
   /** The real name of the test's database. */
   readonly database: string;
-  /** The names that stand for it. */
+  /** Other names that refer to the test's database. */
   readonly aliases: ReadonlySet<string>;
   /** The other databases of the server, in lower case. */
   readonly others: ReadonlySet<string>;
@@ -53,7 +53,7 @@ export function confine(sql: string, { database, aliases, others }: DatabaseName
   return result;
 }
 
-/** In `a.b`, the first part is a database, unless the statement has a table of that name whose column it may be. */
+/** In `a.b`, `a` is a database, unless the statement uses a table named `a`, in which case `b` may be its column. */
 function namesDatabase(tokens: readonly Token[], i: number): boolean {
   const keyAt = (index: number): string => tokens[index]?.key ?? '';
   const verb = keyAt(0);

@@ -43,7 +43,7 @@ interface Pending {
 }
 
 class MysqlConversation implements Conversation {
-  /** The capabilities of the server: those of MySQL, and those of MariaDB. */
+  /** The server's capability flags: MySQL's, then MariaDB's extensions. */
   #offer: readonly [number, number] | undefined = undefined;
   #features: Features | undefined = undefined;
   readonly #statements = new Map<number, Statement>();
@@ -53,7 +53,7 @@ class MysqlConversation implements Conversation {
 
   readClient(input: Buffer): ClientPart | undefined {
     const packet = readPacket(input);
-    // Only the answer to a preparation says how many parameters its executions have.
+    // Only the response to a prepare says how many parameters the statement takes.
     if (packet === undefined || this.#offer === undefined || this.#pending.at(-1)?.text === 'prepared')
       return undefined;
     const { length, payload } = packet;

@@ -20,7 +20,7 @@ export interface Statement {
   readonly longData: Set<number>;
 }
 
-/** It yields `upload` if the client is to send a file, and returns the flags of the server's status, if there are some. */
+/** Yields `upload` if the client must send a file. Returns the server's status flags, if any. */
 export type Response<T = number | undefined> = Generator<'upload' | undefined, T, Packet>;
 
 export function* readLogin(): Response {

@@ -5,7 +5,7 @@ import { groupBy } from '../../support/group-by.ts';
 import type { Reference } from './catalogue.ts';
 import { aggregate, type Named, pathOf, quote, type Session } from './session.ts';
 
-/** The place of all rows of a table. Any other place is an SQL tuple with values of the table's locator. */
+/** The place that means "all rows". Any other place is an SQL tuple of the table's locator values. */
 export const EVERYWHERE = '';
 /** An index has room for three columns of this size. */
 const MAX_LOCATOR = { columns: 3, bytes: 1_020 };
@@ -89,7 +89,7 @@ function describe(
   return {
     ...table,
     isAt,
-    // CHECKSUM TABLE ignores the boundaries of columns, and so misses a text that moves to the next one.
+    // CHECKSUM TABLE ignores column boundaries, so it misses text that moves to the next column.
     checksum: `sum(crc32(sha2(concat(${stored.map((column) => `quote(hex(binary ${valueOf(column)}))`).join()}), 256)))`,
     placeOf: (row) =>
       locator.length === 0

@@ -1,7 +1,7 @@
 import { type Sequence, Sequences } from '../sql/sequences.ts';
 import { ERROR, type Named, pathOf, type Session, unlessRefused } from './session.ts';
 
-/** Follows sequences and AUTO_INCREMENT columns. The result updates them, and returns what was drawn since its last call. */
+/** Tracks sequences and AUTO_INCREMENT columns. The returned function reports the values used since its last call. */
 export async function followSequences({ query, isTested }: Session): Promise<() => Promise<Sequences['issuedRanges']>> {
   const tables = `from information_schema.tables where table_schema ${isTested}`;
   const objects = (
@@ -14,7 +14,7 @@ export async function followSequences({ query, isTested }: Session): Promise<() 
     from information_schema.columns where table_schema ${isTested} and extra like '%auto_increment%' order by 1, 2`);
   const all = columns.map((column): Sequence => ({ ...column, id: pathOf(column) }));
   for (const id of objects) {
-    // Values from the cache would be drawn unseen.
+    // Disable the cache, or values could be handed out without us seeing it.
     await query(`alter sequence ${id} nocache`);
     const [limits] = await query<Sequence>(
       `select if(increment, increment, @@auto_increment_increment) as increment, maximum_value as max from ${id}`,

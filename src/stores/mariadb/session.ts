@@ -3,7 +3,7 @@ import type { Row } from '../../checkers/atomicity/trial.ts';
 /** The connection with which a snapshot works. */
 export interface Session {
   readonly query: <Result = Row>(sql: string) => Promise<Result[]>;
-  /** The end of a condition that holds for the names of the databases under test. */
+  /** The tail of an SQL condition that matches the names of the databases under test. */
   readonly isTested: string;
   /** The database for the snapshot's own tables. The locks that stall writes are named after it. */
   readonly own: string;
@@ -18,7 +18,7 @@ export interface Named {
 export const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 export const pathOf = ({ db, name }: Named): string => `${quote(db)}.${quote(name)}`;
 
-/** On a server that capcheck has not started: the database with the copies of another one's tables. */
+/** On a server that capcheck didn't start: the database that holds copies of `database`'s tables. */
 export const companionOf = (database: string): string => `${database}_saved`;
 
 /** The codes of errors. */

@@ -7,7 +7,7 @@ const MAX_STALL_SECONDS = 60;
 const lockName = ({ own }: Session, id: number): string => `'${own}.${id}'`;
 const getLock = (session: Session, id: number): string => `get_lock(${lockName(session, id)}, ${MAX_STALL_SECONDS})`;
 
-/** The statement with which a trigger waits during a stall. */
+/** The statement that makes a trigger wait during a stall. */
 export function passGate(session: Session): string {
   const ownerOf = (id: number): string => `is_used_lock(${lockName(session, id)})`;
   const branches = GATES.map(

@@ -61,7 +61,7 @@ export class Packet {
     return this.#offset >= this.payload.length;
   }
 
-  /** A text that ends with a zero byte. */
+  /** Reads a null-terminated string. */
   word(): string {
     const word = this.bytes(this.payload.indexOf(0, this.#offset) - this.#offset);
     this.skip(1);
@@ -88,7 +88,7 @@ export class Packet {
     return first in INTEGER_BYTES ? this.integer(INTEGER_BYTES[first]!) : first;
   }
 
-  /** Bytes that follow their count; undefined for NULL. */
+  /** Reads length-prefixed bytes. Returns undefined for NULL. */
   string(): Buffer | undefined {
     return this.payload[this.#offset] === HEADER.null ? void this.skip(1) : this.bytes(this.count());
   }

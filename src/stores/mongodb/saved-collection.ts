@@ -28,7 +28,7 @@ export function changedIds(old: Documents, now: Documents): readonly string[] {
 }
 
 export async function undoChanges(collection: Mongo.Collection, old: Documents, now: Documents): Promise<void> {
-  // The driver accepts only the values of its own copy of `bson`.
+  // The driver accepts only values created by its own copy of `bson`.
   const { BSON, MongoServerError } = await importPackage<typeof Mongo>('mongodb');
   const parse = (bytes: Buffer): Mongo.WithId<Mongo.Document> =>
     BSON.deserialize(bytes, { promoteValues: false, bsonRegExp: true }) as Mongo.WithId<Mongo.Document>;

@@ -36,6 +36,6 @@ export interface PostgresServer {
 }
 
 export interface InspectableServer extends PostgresServer {
-  /** The statements that wait for another session, once for each such session. It may open a session of its own. */
+  /** The blocked statements, listed once per blocking session. This may open its own session. */
   lockWaits(): readonly LockWait[];
 }

@@ -1,7 +1,7 @@
 import type { Querier } from '../../definition/nodes/node-implementation.ts';
 import { type Queries, runQueries } from './query.ts';
 
-/** The scans of each table that the session has not reported yet. Those of a partition count for its root. */
+/** The session's unreported scans of each table. A partition's scans count towards its root table. */
 const SCANS = `
   select relname as name, oid::regclass::text as path, scans from pg_class join (
     select coalesce(pg_partition_root(relid)::oid, relid) as oid, sum(seq_scan + coalesce(idx_scan, 0)) as scans

@@ -41,7 +41,7 @@ async function follow(standby: LiveHost, primary?: LiveHost): Promise<void> {
   await query(standby.address, `alter system set ${formatConninfo(standby, primary)}`, 'select pg_reload_conf()');
 }
 
-/** Promotes the standby that has most of the log. The others follow it. */
+/** Promotes the standby with the most complete log. The others then follow it. */
 async function promote({ hosts }: RoleContext): Promise<void> {
   // Data of the old primary may still be in transit. A standby that received it after the comparison could never follow.
   await Promise.all(

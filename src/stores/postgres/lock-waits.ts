@@ -12,7 +12,7 @@ export interface LockWait {
   readonly holder: { readonly pid: number; readonly state: string; readonly statement: string };
 }
 
-/** A transaction that waits for a row waits for the id of the transaction that has locked it, and holds a lock on the tuple. */
+/** A transaction that is blocked on a row holds a tuple lock, and waits on the blocker's transaction id. */
 const LOCK_WAITS = `
 select waiter.pid, waiter.query, holder.pid, holder.state, holder.query,
   case

@@ -14,7 +14,7 @@ import {
 } from './wire.ts';
 
 const FLUSH = encode({ type: 'H', body: Buffer.alloc(0) });
-/** Parse, Bind, Describe and Close. The server keeps its answers to them until another message follows. */
+/** Parse, Bind, Describe and Close. The server buffers its responses to these until another message follows. */
 const PREPARATIONS = 'PBDC';
 const SKIPPED = 'skipped after an error';
 
@@ -34,12 +34,12 @@ interface Portal {
   readonly resultFormats: readonly number[];
 }
 
-/** A message whose answer is not complete. A `sync` is any that is answered with ReadyForQuery. */
+/** A message that isn't fully answered yet. A `sync` is any message that is answered with ReadyForQuery. */
 interface Pending {
   readonly type: 'describe' | 'execute' | 'sync';
   readonly statement?: Statement;
   readonly resultFormats?: readonly number[];
-  /** The columns of the current result of a simple Query, which has no prepared statement to keep them. */
+  /** The current result's columns, for a simple Query, which has no prepared statement to store them in. */
   columns?: readonly Column[];
   call?: { readonly request: Request; readonly reply: SqlReply } | undefined;
 }

@@ -71,7 +71,7 @@ function rowOf(columns: readonly Field[], texts: readonly (string | null)[]): Re
   return Object.fromEntries(columns.map(({ name, dataTypeID }, i) => [name, valueOf(dataTypeID, texts[i] ?? null)]));
 }
 
-/** A number beyond the safe integers stays a text, so that different ones stay different. */
+/** Numbers beyond the safe integer range stay strings, so that distinct values stay distinct. */
 function valueOf(type: number, text: string | null): unknown {
   if (text === null) return null;
   if (type === BOOLEAN) return text === 't';

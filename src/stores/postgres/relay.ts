@@ -13,8 +13,8 @@ function* listRoles(): Queries {
 }
 
 /**
- * Opens the sessions of a server that runs as a command. It accepts any user: one that does not
- * exist at its first connection is the superuser.
+ * Opens sessions on a server that runs as a command. Any user is accepted: a user who doesn't exist on first connection
+ * is mapped to the superuser.
  *
  * @param connect opens a connection to the server
  */

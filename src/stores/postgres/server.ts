@@ -22,7 +22,7 @@ const SETTINGS = {
   timezone: 'UTC',
   // A crash ends the processes but not the real machine, so written data survives it.
   fsync: 'off',
-  // The first process takes no turns, so it must not start any processes except for connections.
+  // The postmaster doesn't run in lockstep, so it must not start any processes except for connections.
   autovacuum: 'off',
   max_worker_processes: '0',
   max_logical_replication_workers: '0',
@@ -86,7 +86,7 @@ export function realPostgres(initialize: (query: Query) => void): PostgresEngine
     initialize(query);
     return query('select oid from pg_database where datistemplate');
   });
-  // They are two thirds of the files that each run would copy.
+  // Template databases make up two thirds of the files that each run would copy.
   for (const [oid] of templates) rmSync(join(data, 'base', String(oid)), { recursive: true });
   renameSync(data, initial);
   let current: Image | undefined;

@@ -35,7 +35,7 @@ export class SessionState {
   /** The LISTEN and UNLISTEN statements of the current transaction that have not completed. */
   #listens: { readonly isListen: boolean; readonly channel: string }[] = [];
 
-  /** @param parameters those of the startup message */
+  /** @param parameters the startup message's parameters */
   constructor({ user, database: _, options = '', ...settings }: Readonly<Record<string, string>>, uses: SettingUses) {
     const flags = [...options.matchAll(/(?:-c\s*|--)([\w.]+)=(\S+)/g)].map((match) => match.slice(1));
     this.settings = assignments([...Object.entries(settings), ...flags, ['role', user === POSTGRES ? 'none' : user]]);

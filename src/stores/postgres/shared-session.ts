@@ -96,7 +96,7 @@ export class SharedSession implements InspectableServer {
     });
   }
 
-  /** Has no effect: a statement that has begun has also ended. */
+  /** Does nothing, since a statement always finishes before a cancel request can arrive. */
   cancel(): void {}
 
   readonly #query: Query = (sql) => rowsOf(this.#execute(serialize.query(sql)));

@@ -1,14 +1,14 @@
 import type { StatementStall } from '../../definition/nodes/capabilities.ts';
 import { ENABLED, GATES, stallWith } from '../sql/stall.ts';
 
-/** The first key of the advisory locks of a stall. */
+/** The first key of a stall's advisory locks. */
 const STALL_KEY = "hashtext('capcheck')";
 const isLocked = (id: number): string =>
   `(case when pg_try_advisory_lock_shared(${STALL_KEY}, ${id}) then not pg_advisory_unlock_shared(${STALL_KEY}, ${id}) else true end)`;
 const pass = (id: number): string =>
   `perform pg_advisory_lock_shared(${STALL_KEY}, ${id}), pg_advisory_unlock_shared(${STALL_KEY}, ${id});`;
 
-/** The statement with which a trigger waits during a stall. */
+/** The statement that makes a trigger wait during a stall. */
 export const PASS_GATE: string = `if ${isLocked(ENABLED)} then
   if ${isLocked(GATES[0])} then ${pass(GATES[0])} else ${pass(GATES[1])} end if;
 end if;`;

@@ -40,7 +40,7 @@ const BODY = /\b(as|do)\s*(?:language\s+\w+\s*)?(?:(\$\w*\$)([^]*?)\2|'((?:[^']|
 /** Comments and keywords that can precede a statement in a body. */
 const BEFORE_STATEMENT = /--.*|\/\*[^]*?\*\/|\b(begin|then|else|loop)\b|\bexecute\s+(format\s*\(\s*)?'+/gi;
 
-/** The bodies of functions and procedures, which are stored, and those of DO blocks. */
+/** The bodies of stored functions and procedures, and of DO blocks. */
 export function bodiesOf(sql: string): { readonly text: string; readonly isStored: boolean }[] {
   return [...sql.matchAll(BODY)].map(([, keyword = '', , dollarQuoted, quoted = '']) => ({
     text: dollarQuoted ?? quoted,

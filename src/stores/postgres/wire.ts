@@ -77,7 +77,7 @@ export function readerOf({ body }: Message): BufferReader {
   return reader;
 }
 
-/** The strings of a message that begins with some, each ended by a zero byte. */
+/** Reads the null-terminated strings at the start of a message. */
 export function stringsOf({ body }: Message, count: number): string[] {
   return body.toString().split('\0', count);
 }

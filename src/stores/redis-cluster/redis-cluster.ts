@@ -18,7 +18,7 @@ const SETTINGS = {
 
 type SlotRange = readonly [first: number, last: number, master: readonly [address: string], ...replicas: unknown[]];
 
-/** Address of the master of the first shard, according to a host. */
+/** The address of the first shard's master, according to a host. */
 export async function findFirstMaster(host: string): Promise<string> {
   const range = (await call<SlotRange[]>(host, PORT, 'CLUSTER', 'SLOTS')).find(([first]) => first === 0);
   if (range === undefined) throw new Error(`${host} knows no master of slot 0`);

@@ -3,7 +3,7 @@ import type { Argv, LiveHost, Requirement } from '../../definition/nodes/live-ro
 import { importPackage } from '../../support/machine.ts';
 
 export const PORT = 6379;
-/** With this password, a snapshot makes itself known to the gateway, which shows it the test's database as the only one. */
+/** A snapshot identifies itself to the gateway with this password, and then sees only the test's database. */
 export const SNAPSHOT_PASSWORD = 'capcheck-snapshot';
 
 export const REDIS_SERVER = { program: 'redis-server', install: 'apt-get install redis-server' } as const;

@@ -149,9 +149,9 @@ export function redisReplica(): NodeDefinition {
 
 /** Carries the writes of migrations from one run to later ones. */
 interface FirstBoot {
-  /** The records with which it begins. */
+  /** The records that the first boot starts with. */
   readonly kept?: readonly string[] | undefined;
-  /** Receives its own records. */
+  /** Collects the records that the first boot writes. */
   readonly written?: string[];
 }
 

@@ -15,7 +15,7 @@ export function bootReplica(machine: Machine): void {
   const file = new AppendOnlyFile(machine, 'everysec');
   let primary: Connection | undefined;
   machine.listen(PORT, (connection) => {
-    // Records that are still on their way from an earlier primary must not follow those of its successor.
+    // In-flight records from the old primary must not arrive after the new primary's records.
     primary?.reset();
     primary = connection;
     writeLine(connection, file.records);
@@ -84,7 +84,7 @@ export class ReplicaLink {
   }
 }
 
-/** Only for pages: it has no calls. */
+/** Used only to display traffic in reports. This protocol has no calls. */
 export const replicationProtocol: Protocol = () => ({
   readClient: (input) => describeLine(input, () => 'replicate write'),
   readServer: (input) => describeLine(input, (line) => `replica has ${(JSON.parse(line) as string[]).length} writes`),

@@ -6,7 +6,7 @@ import { parseValue, type Value } from './resp.ts';
 /** Sends a command, and returns its reply. Each character of a string stands for one byte. Commands may overlap. */
 export type Send = <Reply = string>(...words: readonly (string | number)[]) => Promise<Reply>;
 
-/** Connects without a client library, which the project of a service in another language does not have. */
+/** Connects without a client library, since a non-JavaScript project won't have one installed. */
 export async function openSession(host: string): Promise<Send> {
   const { connect } = await importPackage<typeof Net>('node:net');
   const socket = connect({ port: PORT, host, noDelay: true });

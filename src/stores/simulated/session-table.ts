@@ -4,7 +4,7 @@ import { SESSION_DEMOTED, SESSION_TERMINATED, type StoreSessions } from '../../s
 
 const MILLION = 1_000_000;
 
-/** The open sessions of one boot of a store, under the faults from the store's side. */
+/** The open sessions in one boot of a store. Store-side faults act on them. */
 export class SessionTable implements StoreSessions {
   readonly #machine: Machine;
   readonly #open = new Map<Peer, DemotableSession>();
@@ -33,7 +33,7 @@ export class SessionTable implements StoreSessions {
       receive: (bytes) => {
         if (!this.#open.has(peer)) return;
         const isHit = [...this.#terminations].some(({ perMillion }) => this.#chance(perMillion));
-        // Clients handle the end of a session in one place during a request, and in another between two.
+        // Clients use different code for a session that ends mid-request and one that ends between requests.
         if (isHit && this.#chance(MILLION / 2)) return this.#terminate(peer);
         session.receive(bytes);
         if (isHit) this.#machine.after(0, () => this.#terminate(peer));

@@ -16,7 +16,7 @@ export interface Relation {
   readonly name: string;
   /** For a partition, the name under which its rows are reported. */
   readonly root?: string | null;
-  /** The relations that hold its rows: those behind a view, and the partitions or child tables of a table. */
+  /** The relations that hold its rows: a view's base relations, or a table's partitions or child tables. */
   readonly parts: readonly string[];
   /** The relations that its policies read. */
   readonly consults?: readonly string[];

@@ -12,15 +12,15 @@ interface Counter {
   readonly increment: bigint;
   readonly max: bigint;
   next: bigint;
-  /** The distance that it needs to the next sequence above it; 0 until it is used. */
+  /** The gap needed between this sequence and the next higher one. 0 until the sequence is used. */
   room: bigint;
 }
 
 const MIN_ROOM = 20n;
-/** A trial with several requests and their retries draws more than those before it. */
+/** Leaves headroom, since a trial with several requests and retries uses more values than earlier trials. */
 const ROOM_PER_DRAW = 4n;
 
-/** Follows the sequences of a database, and keeps those in use apart, so that no two hand out the same value in a trial. */
+/** Tracks a database's sequences, and keeps the active ones far enough apart that no two overlap in a trial. */
 export class Sequences {
   /** The ranges that were handed out before the last `update`. */
   issuedRanges: (readonly [first: number, last: number])[] = [];
@@ -51,7 +51,7 @@ export class Sequences {
       if (increment < 0n) continue;
       const isFirstUse = counter.room === 0n;
       counter.room = largest(counter.room, MIN_ROOM, ROOM_PER_DRAW * (counter.next - first));
-      // A counter outside of the database, such as that of a fake, may also have begun at 1.
+      // A counter outside the database, for example in a fake, may also have started at 1.
       if (isFirstUse) await this.#advance(counter, MIN_ROOM);
     }
     await this.#separate();

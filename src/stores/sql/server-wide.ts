@@ -2,7 +2,7 @@
 // assembles at run time escapes it.
 import { type Dialect, keywords, statementsOf, type Token, tokenize } from './tokens.ts';
 
-/** The beginnings of such statements. Each token is followed by a space. */
+/** Prefixes of server-wide statements. Each token is followed by a space. */
 const STATEMENTS = {
   postgres: [
     /^(CREATE|ALTER|DROP|COMMENT ON) (DATABASE|ROLE|USER|GROUP|TABLESPACE|SYSTEM|SUBSCRIPTION|SERVER) /,
@@ -22,7 +22,7 @@ const FUNCTIONS =
   /^"?(pg_((terminate|cancel)_backend|reload_conf|promote|switch_wal|rotate_logfile|stat_\w*reset\w*|\w+_replication_slot)|dblink\w*|lo_export)"?$/i;
 /** In the body of a routine, a statement may begin after these. */
 const BEFORE_STATEMENTS = keywords('begin atomic then else loop do repeat )');
-/** After these, a text is SQL. */
+/** A string that follows one of these keywords contains SQL. */
 const BEFORE_CODE = keywords('do execute immediate');
 
 /** The statements of a text, and those in its quoted bodies and dynamic SQL. */

@@ -36,7 +36,7 @@ const BEFORE_COLUMNS = keywords('select , = on and or not as');
 /** After these, UPDATE names no table. */
 const BEFORE_ACTIONS = keywords('for key do on');
 
-/** The tables in some statements. It may also return other names, such as those of variables. */
+/** The tables that the statements use. The result may include other names too, such as variables. */
 export function tablesOf(tokens: readonly Token[], dialect: Dialect): Tables {
   const mentions: number[] = [];
   const qualified: string[] = [];

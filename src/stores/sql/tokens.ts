@@ -1,4 +1,5 @@
-// Parsers of SQL reject what their grammar lacks, but every statement needs a name and its tables. Tokens suffice for that.
+// SQL parsers reject syntax that they don't know, but we need a name and tables for every statement. Tokens are enough
+// for that.
 export type Dialect = 'postgres' | 'mysql';
 
 const TYPES = ['space', 'comment', 'literal', 'parameter', 'quoted', 'word', 'symbol'] as const;

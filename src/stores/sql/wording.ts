@@ -45,7 +45,7 @@ function isValue(token: Token | undefined): boolean {
 export function nameOf(tokens: readonly Token[]): string {
   const words: string[] = [];
   let isNaming = NAMING_VERBS.has(tokens[0]?.key);
-  /** The ranges of further rows and items, from their comma to their last token. */
+  /** The token ranges of rows and items after the first, from the comma to the last token. */
   const skipped = new Map<number, number>();
   for (let i = 0; i < tokens.length; i++) {
     const token = tokens[i]!;

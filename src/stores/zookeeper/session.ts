@@ -57,7 +57,7 @@ export class ZooKeeperSession {
     return { data: reply.toString('utf8', 4, end), version: reply.readInt32BE(end + 32) };
   }
 
-  /** Writes, if the node still has this version. Returns whether it had. */
+  /** Writes if the node still has this version. Returns whether the write happened. */
   async set(path: string, data: string, version?: number): Promise<boolean> {
     return (await this.#request(SET_DATA, [text(path), text(data), int(version ?? -1)], BAD_VERSION)) !== undefined;
   }
@@ -69,7 +69,7 @@ export class ZooKeeperSession {
   /** Returns undefined for the expected error, and throws any other. */
   async #request(type: number, fields: readonly Buffer[], expectedError?: number): Promise<Buffer | undefined> {
     const reply = await this.#send(int(this.#requests++), int(type), ...fields);
-    // The error follows the id of the request and that of the last transaction.
+    // The error code comes after the request id and the last transaction id.
     const error = reply.readInt32BE(12);
     if (error === expectedError) return undefined;
     if (error !== 0) throw new Error(`ZooKeeper returned error ${error}`);

@@ -1,4 +1,4 @@
-// Transpiles with the project's own TypeScript, for the settings whose meaning is more than the removal of types.
+// Transpiles with the project's own TypeScript, for settings that do more than strip types.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -11,7 +11,7 @@ import { isInstalled, isModuleFile, isTypeScript, type Tsconfig, tsconfigOf } fr
 import { resolveAsTypeScript } from './resolve.ts';
 
 export interface Transpiled {
-  /** With the line numbers of the source. */
+  /** The output code, which keeps the source's line numbers. */
   readonly code: string;
   readonly format: 'commonjs' | 'module';
 }
@@ -23,7 +23,7 @@ export interface Transpilation {
   run(): Transpiled;
 }
 
-/** The file of this code, for the keys of caches. */
+/** This module's URL, for use in cache keys. */
 export const COMPILER_CODE: string = import.meta.url;
 
 const IMPORT = /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/g;
@@ -90,7 +90,7 @@ export function transpilationOf(file: string, source: string): Transpilation | u
   if (compiler === undefined) return undefined;
   const { folder, version, settings } = compiler;
   const sources = new Map([[file, describeSource(source, file)]]);
-  // The metadata of an imported enum or alias is `String` or `Number`, which only the file that declares it shows.
+  // An imported enum's or alias's metadata is `String` or `Number`, and only its declaring file shows which.
   if (settings.emitDecoratorMetadata && /(^|[\s(,])@[\w$]/.test(source))
     for (const { imports } of sources.values())
       for (const target of imports.values()) if (!sources.has(target)) sources.set(target, sourceAt(target));

@@ -7,7 +7,7 @@ import { memoized } from '../memoized.ts';
 import { nearestFile } from '../nearest-file.ts';
 
 export interface Tsconfig {
-  /** With those of the files that it extends. */
+  /** Includes the options inherited through `extends`. */
   readonly compilerOptions: GetTsconfig.TsConfigJson.CompilerOptions;
   /** The absolute paths that `paths` and `baseUrl` give for a specifier. */
   readonly pathsOf: (specifier: string) => readonly string[];

@@ -26,7 +26,7 @@ function realFile(path: string): string | undefined {
   }
 }
 
-/** The file that an import means by the rules that only TypeScript has: `paths`, `baseUrl`, and `.js` or nothing for `.ts`. */
+/** Resolves an import by TypeScript's own rules: `paths`, `baseUrl`, and a `.js` or omitted extension for `.ts`. */
 export function resolveAsTypeScript(specifier: string, from: string): string | undefined {
   if (!isTypeScript(from) || isBuiltin(specifier)) return undefined;
   const paths = isPath(specifier) ? [resolve(dirname(from), specifier)] : (tsconfigOf(from)?.pathsOf(specifier) ?? []);

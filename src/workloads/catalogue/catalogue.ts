@@ -57,7 +57,7 @@ export interface CatalogueEntry {
   readonly hasKeys?: true;
   /** Set if the workload's spec rejects unknown operations and applies `fs`. */
   readonly hasSpec?: true;
-  /** Whether it checks an invocation that it does not declare. Default: that is an error. */
+  /** Whether the workload checks this undeclared invocation. By default, undeclared invocations are errors. */
   readonly accepts?: (invoke: Operation, options: WorkloadOptions) => boolean;
 }
 

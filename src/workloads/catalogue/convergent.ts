@@ -66,7 +66,7 @@ function check(history: History, settings: ConvergenceOptions): Verdict {
   const accessors = (names: readonly string[]) => Object.fromEntries(names.map((f) => [f, wholeValue]));
   const operations: KeyOperations = { reads: accessors(READS), writes: accessors(updates) };
   const { normalize = (value: unknown) => value } = settings;
-  // Sets are shown in one order, so that the first difference is a real one.
+  // Show sets sorted, so that the first visible difference is a real one.
   const describe: ConvergenceOptions['describe'] = (...copies) => {
     const [first, other] = copies.map((copy) => ({ ...copy, value: normalize(copy.value) }));
     return describeDifference(first!, other!);

@@ -2,7 +2,7 @@ import { checkOptions, type NoOptions } from '../../support/unknown-name-error.t
 import type { Workload } from '../workload.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
 
-/** Several, so that they are likely to reach every node. */
+/** Several checks, so that every node is likely to receive one. */
 const FINAL_CHECKS = 5;
 
 /**

@@ -49,7 +49,7 @@ export function leasedLock(
     name: 'leased-lock',
     operations: { acquire: grant, renew: grant, release: { access: 'write', rejections: ['not held'] } },
     guarantees: [validated(forEachKey(exclusiveLeases({ ...options, reentry })), LEASE_SIGNATURES)],
-    // A random mix also has re-entries, leases that expire, and releases by owners that have lost the lock.
+    // A random mix also covers re-entry, lease expiry, and releases by owners that have lost the lock.
     generator(random) {
       // A release that timed out may end any later lease of its owner, so no owner acquires again after a release.
       const releases: number[] = [];

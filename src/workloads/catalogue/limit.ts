@@ -53,7 +53,7 @@ export function limit(options: LimitOptions = {}): Workload<{ take(request: Take
     expected: '{"key": any value, "id": any value}, without other fields',
     fits: (value: unknown) => isFields(value) && 'key' in value && 'id' in value && Object.keys(value).length === 2,
   };
-  // Enough for the requests of several clients to meet at the limit, although some are lost.
+  // Enough takes for several clients to race at the limit, even if some requests are lost.
   const takesPerKey = 2 * max + 4;
   return {
     name: 'limit',

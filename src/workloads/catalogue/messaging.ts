@@ -215,8 +215,8 @@ function validatedSteps(guarantee: Guarantee): Guarantee {
 }
 
 /**
- * A guarantee that holds only for clients whose polls commit their offsets, and whose final polls read whole logs. Such
- * a client records the field `committed` when an `assign` completes.
+ * Restricts a guarantee to clients whose polls commit their offsets and whose final polls read whole logs. These
+ * clients record a `committed` field when an `assign` completes.
  */
 function ifCommitting(guarantee: Guarantee): Guarantee {
   return {

@@ -150,7 +150,7 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
           const charge = {
             idempotencyKey: `key-${id}`,
             account: random.pick(names),
-            // The amounts in between are those of conflicting retries.
+            // Leave gaps between amounts for conflicting retries to use.
             amount: provider ? MIN_PROVIDER_CENTS + 2 * id : random.between(1, MAX_CENTS),
           };
           charges.push(charge);

@@ -35,7 +35,7 @@ export const REGISTER_OPTIONS: readonly (keyof RegisterOptions)[] = [...LIN_KV_O
 
 const OPERATIONS: Workload['operations'] = { read: { access: 'read' }, write: { access: 'write' } };
 
-/** The `error` of a compare-and-set that found another value. */
+/** The `error` of a compare-and-set whose expected value didn't match. */
 export const PRECONDITION_FAILED = 'precondition failed';
 
 const WITH_CAS: Workload['operations'] = { ...OPERATIONS, cas: { access: 'write', rejections: [PRECONDITION_FAILED] } };
@@ -238,8 +238,8 @@ const READ: CallShape = {
 };
 
 /**
- * Guarantees about how far reads lag. They treat a value that nobody wrote as the initial one, so a further guarantee
- * checks for such values.
+ * Guarantees on read staleness. They treat a value that was never written as the initial value, so an extra guarantee
+ * checks for unwritten values.
  */
 function replicaGuarantees(
   { cache = false, initial = null }: ReplicaReadOptions,
@@ -260,7 +260,7 @@ function replicaGuarantees(
   );
 }
 
-/** Half of the operations are reads, and `casPercent` of the others expect the value of the key's previous update. */
+/** Half the operations are reads. Of the rest, `casPercent` are a `cas` that expects the key's previous value. */
 function registerGenerator(
   { independent = false, readers = false, keyCount, maxWritesPerKey }: RegisterOptions,
   casPercent: number,

@@ -72,7 +72,7 @@ export function semaphore(options: SemaphoreOptions = {}): Workload<{ hold(reque
     ],
     generator: (random) => ({
       next: (id) => hold(`holder-${id}`, random.between(1, MAX_STEPS)),
-      // Without a step, since the attempts at a final operation share their holder.
+      // The final hold takes no steps, because its retries would all share one holder id.
       final: (client) => [hold(`final-${client}`, -toleratedSteps)],
     }),
   };
@@ -90,7 +90,7 @@ function readSteps(history: History): readonly Operation[] {
   const holders = new Set<unknown>(history.invocations.map(({ invoke }) => (invoke.value as Hold | null)?.holder));
   const steps = history.observations(effectF('held'));
   const stray = steps.find(({ value }) => !holders.has(value));
-  // A history from elsewhere may consist of steps alone.
+  // An imported history may contain only steps.
   if (stray === undefined || holders.size === 0) return steps;
   throw new InvalidTestError(
     `${stray.process} recorded the "held" effect for the unknown holder ${show(stray.value)}; call recordEffect('held', holder) with the holder that hold() receives`,
@@ -99,8 +99,8 @@ function readSteps(history: History): readonly Operation[] {
 
 function boundedHolders(permits: number, toleranceMillis: number, toleratedSteps: number): Guarantee {
   /**
-   * A step is confirmed if the holder went on for the tolerance. Steps measure that without pauses. Time does too, since a
-   * live run may receive several steps at once.
+   * A step is confirmed if the holder kept going for the whole tolerance. Counting steps excludes pauses. Elapsed time
+   * is checked as well, since a live run may receive several steps at once.
    */
   const tenureOf = (steps: readonly Operation[]): readonly Tenure[] => {
     const last = steps.at(-1)!;

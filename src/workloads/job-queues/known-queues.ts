@@ -142,7 +142,7 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
       job:* queue:* queues wip:* finished:* failed:* deferred:* ready:* scheduled:* canceled:* results:* execution:* executions:*
       group:* groups rl:* rl-keys suspended`),
     workerKeys: words('worker:* workers workers:* scheduler:* scheduler-lock:* cron_scheduler* clean_*'),
-    // All but the calls that add a job to a queue, or take it out again.
+    // Every call except those that add a job to a queue or remove it.
     bookkeeping: [
       /^(?![LR]PUSH |LREM (?!\S+:intermediate )|ZADD \S+:(scheduled|deferred|canceled):|DEL \S+:job:|EVAL \w+ \S+:(job|queue):)/,
     ],

@@ -66,8 +66,8 @@ function requireVerdict({ name }: Guarantee, verdict: Verdict): Verdict {
 const CODING_ERROR = / is not (a function|a constructor|defined|iterable)|Cannot (read|set|destructure) propert/;
 
 /**
- * The recorded caveats and each kind of operation that ended in a coding error. No
- * guarantee forbids those, but they are rarely intended.
+ * The recorded caveats, plus one for each operation kind that hit a coding error. No guarantee forbids coding errors,
+ * but they are rarely intended.
  */
 export function caveatsOf(history: History): readonly string[] {
   const recorded = history
@@ -84,7 +84,7 @@ export function caveatsOf(history: History): readonly string[] {
 export type CheckedClaim = Pick<HistoryClaim, 'guarantees'> &
   Partial<Pick<HistoryClaim, 'cap' | 'operations' | 'observations' | 'units'>>;
 
-/** The history with the claim's declarations of operations, where it lacks its own. */
+/** Adds the claim's operation declarations to the history, where the history has none of its own. */
 export function declared(history: History, { cap = 'CP', operations }: CheckedClaim): History {
   const known = declarationsOf(history) ?? {};
   if (operations === undefined || Object.keys(operations).every((f) => Object.hasOwn(known, f))) return history;
@@ -120,10 +120,7 @@ export function checkGuarantees(recorded: History, claim: CheckedClaim): readonl
   });
 }
 
-/**
- * Finds an operation that a checker cannot read, by binary search for a readable prefix that becomes unreadable with
- * it.
- */
+/** Finds an operation that a checker cannot read, by binary search over prefixes of the history. */
 function findUnreadable(operations: readonly Operation[], check: Guarantee['check']): number {
   let readable = 0;
   let unreadable = operations.length;

@@ -17,9 +17,9 @@ export interface ChoiceMeasure extends Pick<ChoiceTest, 'cap'> {
 
 /** Whether a system kept its CAP choice. */
 export interface ChoiceResult {
-  /** Those of the stated choice come first. A system may make the other choice for some operations. */
+  /** Measures for the stated choice come first. A system may make the other choice for some operations. */
   readonly measures: readonly ChoiceMeasure[];
-  /** That of all guarantees, since an answer must also be correct; `vacuous` if no request tested the stated choice. */
+  /** The verdict over all guarantees, since answers must also be correct. `vacuous` if no request tested the choice. */
   readonly verdict: VerdictKind;
 }
 

@@ -4,7 +4,7 @@ import type { Guarantee, Rate } from '../guarantee.ts';
 import { combinedVerdict, type Verdict, type VerdictKind } from '../verdict.ts';
 import type { CallCount } from './call-counts.ts';
 
-/** The verdict on one guarantee in one run. `evidence` is absent for a plain checker, such as that of `check --spec`. */
+/** One guarantee's verdict in one run. `evidence` is undefined for a plain checker, as with `check --spec`. */
 export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'parameters' | 'isRequired'>> {
   readonly name: string;
   readonly verdict: Verdict;
@@ -35,7 +35,7 @@ export interface AvailabilityCost {
    */
   readonly minorityOperations: number;
   readonly minorityAnswered: number;
-  /** The reads among them, including read-only transactions. All others are writes. */
+  /** How many of the minority operations were reads or read-only transactions. The rest were writes. */
   readonly minorityReads: number;
   readonly minorityReadsAnswered: number;
   /** The longest time from the end of a client's isolation, or its first request after that, to its first success. */
@@ -57,7 +57,7 @@ export function minorityShares(cost: AvailabilityCost): { readonly writes: Share
   };
 }
 
-/** The same in words, such as `0 of 17 writes and 3 of 20 reads`; empty if no client was cut off. */
+/** Formats `minorityShares`, as in `0 of 17 writes and 3 of 20 reads`. Empty if no client was cut off. */
 export function minorityText(cost: AvailabilityCost): string {
   const { writes, reads } = minorityShares(cost);
   const text = ({ observed, of }: Share, noun: string) => (of === 0 ? [] : [partOf(observed, of, noun)]);
@@ -81,18 +81,18 @@ export function describeSkipped(skipped: readonly SkippedFault[] = []): readonly
 export interface FaultEffect {
   readonly kind: string;
   readonly count: number;
-  /** `errors` or `latency` if clients had clearly more of it during these faults than between faults. */
+  /** `errors` or `latency` if clients saw a clear increase in either during these faults. */
   readonly effect: 'errors' | 'latency' | 'none';
 }
 
 /** Client errors whose messages differ at most in numbers and ids. */
 export interface ErrorCount {
-  /** The message of the first one. */
+  /** The first error's message. */
   readonly error: string;
   readonly count: number;
 }
 
-/** The errors of one kind of operation. For a response of HTTP, `error` is like `status 500`. */
+/** The errors for one kind of operation. For HTTP responses, `error` looks like `status 500`. */
 export interface OperationErrors extends ErrorCount {
   readonly f: string;
 }
@@ -139,7 +139,7 @@ export function narrowResult(claimResult: ClaimResult, names: readonly string[])
   return { ...claimResult, guarantees, verdict: combinedVerdict(guarantees) };
 }
 
-/** The result of a run that tested nothing: what held is `vacuous`. A violation stands, whatever else went wrong. */
+/** Marks a run as having tested nothing, so `holds` becomes `vacuous`. Violations are kept. */
 export function untestedResult(claimResult: ClaimResult, reason: string): ClaimResult {
   if (claimResult.verdict === 'violated') return claimResult;
   const guarantees = claimResult.guarantees.map((result): GuaranteeResult => {

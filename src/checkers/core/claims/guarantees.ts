@@ -2,7 +2,7 @@ import type { Guarantee } from '../guarantee.ts';
 import { INVARIANTS } from '../invariants.ts';
 import type { HistoryClaim } from './vocabulary.ts';
 
-/** A guarantee of a claim by name. Results of another version of the system may name one that it no longer has. */
+/** Finds a claim's guarantee by name. It may be missing if the results come from another version of the system. */
 export function findGuarantee(
   name: string,
   claim: Pick<HistoryClaim, 'guarantees'> | undefined,

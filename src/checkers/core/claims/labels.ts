@@ -43,7 +43,7 @@ export function labelVerdict(verdict: Verdict, source: LabelSource): Verdict {
   return { ...verdict, anomalies: [labelAnomaly(first, source), ...others.map((one) => labelAnomaly(one, source))] };
 }
 
-/** Labels the verdicts of a check that is not part of a claim, so that they name clients as the history's page does. */
+/** Labels the verdicts of a standalone check, so that they use the same client names as the HTML report. */
 export function labelFindings<Finding extends { readonly verdict: Verdict }>(
   findings: readonly Finding[],
   source: LabelSource,

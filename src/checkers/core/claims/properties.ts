@@ -3,7 +3,7 @@ import type { VerdictKind } from '../verdict.ts';
 import type { Score } from './scorecard.ts';
 import type { HistoryClaim } from './vocabulary.ts';
 
-/** A well-known property, of which guarantees declare themselves instances. */
+/** A well-known property that a guarantee can declare it checks. */
 export interface Property {
   readonly name: NonNullable<Guarantee['property']>['name'];
   readonly title: string;
@@ -37,9 +37,9 @@ export const PROPERTIES: readonly Property[] = [
 
 /** Whether a system has a property that it claims. */
 export interface PropertyResult {
-  /** The subjects of its instances, such as `charges, refunds`. */
+  /** What the matching guarantees apply to, such as `charges, refunds`. */
   readonly of: string;
-  /** It holds only if every instance does. Undefined if no run checked any. */
+  /** `holds` only if every matching guarantee holds. Undefined if none was checked. */
   readonly verdict: VerdictKind | undefined;
 }
 

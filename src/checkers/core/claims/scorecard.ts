@@ -53,7 +53,7 @@ export interface Score extends Pick<ClaimResult, 'calls' | 'faultEffects' | 'cli
   readonly tradeoffs: readonly TradeoffMeasure[];
   /** Totals over all runs; for `serveAgainMicros`, the maximum. */
   readonly availabilityCost: AvailabilityCost;
-  /** The distinct caveats of all runs. One that only some runs have says which. */
+  /** The distinct caveats of all runs. A caveat that applies to only some runs says which ones. */
   readonly caveats?: readonly string[];
   /** The requested kinds of faults that occurred in none of the runs. */
   readonly skippedFaults?: readonly SkippedFault[];
@@ -67,10 +67,10 @@ export function scoreRuns(runs: readonly ScoredRun[]): Score {
 }
 
 /**
- * The score of runs that are only a part of those requested: what held so far is `unknown`, since a missing run may
- * have violated it.
+ * Adjusts a score when some requested runs are missing: `holds` becomes `unknown`, since a missing run might have found
+ * a violation.
  *
- * @param reason why runs are missing; if undefined, none is, and the score is unchanged
+ * @param reason why runs are missing. If undefined, the score is returned unchanged.
  */
 export function partialScore(score: Score, reason: string | undefined): Score {
   if (reason === undefined) return score;
@@ -120,7 +120,7 @@ export class ScoreTally {
     }
     for (const measure of claimResult.tradeoffs) this.#addTradeoff(measure);
     for (const caveat of claimResult.caveats ?? []) {
-      // Further lines quote a log, which differs in each run.
+      // Group by the first line only. The rest quotes a log, which differs between runs.
       const key = caveat.split('\n', 1)[0]!;
       const known = this.#caveats.get(key);
       const first = known !== undefined && known.seed <= seed ? known : { text: caveat, seed, reproduce };

@@ -72,12 +72,12 @@ export class Cluster {
   }
 
   /**
-   * Whether the client of an operation could use some server for at least half of the time that it waited. A moment in
-   * which it reaches no server may undo its progress, so only the time after the last such moment counts. Delays lose
-   * nothing, so the time in which all reachable servers are too slow is merely deducted.
+   * Whether an operation's client could use some server for at least half of its wait. Losing contact with all servers
+   * may undo its progress, so only the time since the last total outage counts. Delays lose no progress, so periods in
+   * which all reachable servers are too slow are just subtracted.
    *
    * @param needsDisk whether a slow or stalled disk delays the operation
-   * @param isEligible limits the servers that count, by their numbers
+   * @param isEligible filters the servers that count, by number
    */
   canReachAnyone(invocation: Invocation, needsDisk = false, isEligible = (_server: number): boolean => true): boolean {
     const home = this.topology.homes[this.clientOf(invocation)];

@@ -10,8 +10,8 @@ export function finalPhaseStart(history: History): number | undefined {
 }
 
 /**
- * Invocations of these operations in the final phase. If only a core of the cluster healed, only those of its local
- * clients: the others have no guarantees.
+ * Final-phase invocations of these operations. If only a core of the cluster healed, clients outside it are excluded,
+ * since no guarantee covers them.
  */
 export function finalInvocations(history: History, ...fs: readonly string[]): readonly Invocation[] {
   const start = finalPhaseStart(history);

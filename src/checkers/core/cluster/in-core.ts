@@ -3,10 +3,10 @@ import { Cluster } from './cluster.ts';
 import { isOfCore, readCore } from './core.ts';
 
 /**
- * Whether an operation must have reached the core of a partly healed cluster. It must if a core server served it, which
- * its completion names as `node`. Without a name, its client must be local to the core, and during the operation all core
- * servers must have been running without any partition. Otherwise a write may be only on servers that never recovered.
- * Always true if all faults ended or the history records no topology.
+ * Whether an operation definitely reached the core of a partly healed cluster. This is true if its completion's `node`
+ * is a core server. Without a `node`, the client must be local to the core, and all core servers must have been up and
+ * unpartitioned throughout. Otherwise a write might exist only on servers that never recovered. Always true if all
+ * faults ended or the history records no topology.
  */
 export function reachesCore(history: History): (invocation: Invocation) => boolean {
   const core = readCore(history);

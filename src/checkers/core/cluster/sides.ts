@@ -56,8 +56,8 @@ export function isMinority(
 }
 
 /**
- * The running servers that serve clients and to which a client had a direct two-way connection. Voters and clients'
- * local servers serve clients; other servers may serve only servers.
+ * The running client-facing servers that a client had a direct two-way connection to. Voters and clients' local servers
+ * count as client-facing. Other servers may be internal.
  */
 export function usableServers(
   { servers, homes }: RecordedTopology,

@@ -96,7 +96,7 @@ export function checkedOnline(
   return { online: { keeps, start, isExact: true }, check };
 }
 
-/** The same check with some methods replaced. `annotate` changes the verdicts of the remaining ones. */
+/** Wraps a check, replacing some methods. `annotate` is applied to the verdicts of the other methods. */
 export function overriding(
   check: IncrementalCheck,
   methods: Pick<IncrementalCheck, 'invoke'> & Partial<IncrementalCheck>,

@@ -1,6 +1,6 @@
 import type { Invocation } from '../../../history/history.ts';
 
-/** The hint for a violation that rests on final reads in a history without marks. */
+/** The hint for a violation that depends on final reads, when the history doesn't mark any. */
 export const HINT_ON_FINAL =
   'no read is marked `final?`, so the last reads count as final. If replicas may lag, end the test with marked reads after the replicas have caught up';
 

@@ -6,7 +6,7 @@ import { canonicalText, isPlainObject } from '../../../history/canonical.ts';
  */
 export type InitialValues = Readonly<Record<string, unknown>> | ((key: unknown) => unknown);
 
-/** Converts the JSON that a user gave: an object has a value for each key, and anything else is the value of all. */
+/** Converts user-supplied JSON. An object maps keys to values, and any other value applies to all keys. */
 export function toInitialValues(given: unknown): InitialValues {
   return isPlainObject(given) ? given : () => given;
 }

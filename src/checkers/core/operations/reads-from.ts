@@ -11,7 +11,7 @@ export interface TracedAccess extends Access {
   readonly register: string;
   /** For a write, itself. For a read, the write of its value, if that is not null and began before the read ended. */
   readonly write: Invocation | undefined;
-  /** For a read of null, the delete that may have taken effect last, of those that began before the read ended. */
+  /** For a read of null: the delete that may have taken effect last, among deletes invoked before the read ended. */
   readonly lastDelete: Invocation | undefined;
 }
 

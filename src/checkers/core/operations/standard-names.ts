@@ -5,7 +5,7 @@ import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 /** For each operation name that a checker defines, the system's name for it; undefined if the system has no such operation. */
 export type Names = Readonly<Record<string, string | undefined>>;
 
-/** A checker's name for an operation. One that has a name of the checker only by coincidence gets another. */
+/** Maps an operation name to the checker's name for it. Names that collide by accident are changed. */
 export function standardName(f: string, names: Names): string {
   const standard = Object.keys(names).find((name) => names[name] === f);
   return standard ?? (Object.hasOwn(names, f) ? `other-${f}` : f);

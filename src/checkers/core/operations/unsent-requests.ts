@@ -1,11 +1,11 @@
-// An operation that threw before it sent anything may still have an unknown outcome: its function may have other effects,
-// and some libraries send a queued request later. One crash causes hundreds of such operations, and each can excuse a lost
-// item of a queue or a surplus in a counter.
+// An operation that threw before sending anything may still have an unknown outcome: its function may have other
+// effects, and some libraries send queued requests later. One crash causes hundreds of these operations, and each can
+// mask a lost queue item or an excess in a counter.
 import { History } from '../../../history/history.ts';
 import type { Guarantee } from '../guarantee.ts';
 import type { Verdict } from '../verdict.ts';
 
-/** The history in which operations that sent nothing have failed; undefined if that makes no difference. */
+/** Marks operations that sent nothing as failed. Returns undefined if that leaves the history unchanged. */
 function withUnsentFailed({ operations, invocations, hasRealTime }: History): History | undefined {
   const unsent = new Set(
     invocations.flatMap(({ invoke, completion, outcome }) =>

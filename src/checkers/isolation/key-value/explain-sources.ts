@@ -68,7 +68,7 @@ export function explainSources(
   ];
 }
 
-/** The read of an increment has no value that could be wrong, so this finds one of the same key in the cited transactions. */
+/** An increment's read has no recorded value, so find an explicit read of the same key in the cited transactions. */
 function exactRead(transactions: Transactions, increment: number, cited: readonly number[]): number | undefined {
   const { opKind, opKey, opValue, opTransaction } = transactions;
   const read = opValue.findLastIndex(

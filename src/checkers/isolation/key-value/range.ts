@@ -5,7 +5,7 @@ export const RANGE_FORM: string =
   '["range", from, to, [[key, value], …], limit] with from ≤ to; bounds and keys are all numbers, strings or lists of these, and ' +
   'a null bound means unbounded. The limit is optional: a positive integer, or {"limit": n, "reverse": true} for a descending scan';
 
-/** The request of a step `["range", from, to, rows, options]`. A bound of null is none. */
+/** The request in a `["range", from, to, rows, options]` step. A null bound means unbounded. */
 export interface Range {
   readonly from: unknown;
   readonly to: unknown;
@@ -35,9 +35,9 @@ export function isWithin(key: unknown, { from, to }: Range, includesEnd: boolean
 }
 
 /**
- * Returns a test of whether a scan got as far as a key. One that reached its limit stopped at the last of these rows.
+ * Returns a predicate for whether the scan got as far as a key. A scan that hit its limit stopped at its last row.
  *
- * @param returned the keys of its rows
+ * @param returned the keys of the returned rows
  */
 export function reachedBy(range: Range, returned: readonly unknown[]): (key: unknown) => boolean {
   if (returned.length < range.limit) return () => true;

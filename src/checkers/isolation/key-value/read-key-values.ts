@@ -76,8 +76,8 @@ function stepsAt({ operations, pairs }: History, position: number): readonly Key
 }
 
 /**
- * Adds the keys that only the initial values name. Their names are strings, so `"3"` is the number 3 only if the history
- * has numbers as keys or bounds.
+ * Adds keys that appear only in the initial values. Those are named by strings, so `"3"` becomes the number 3 only if
+ * the history uses numeric keys or bounds.
  */
 function withInitialKeys(
   keys: readonly unknown[],
@@ -104,7 +104,7 @@ function parseName(name: string): unknown {
   }
 }
 
-/** A range would pass without a key that its bounds cannot be compared with. That is right only for a key of another table. */
+/** A range silently skips keys that can't be compared with its bounds. That is valid only for another table's keys. */
 function assertCoversKeys(range: Range, keys: readonly unknown[], operation: number): void {
   const isMistyped = (key: unknown): boolean =>
     !fitsBounds(key, range) && typeof key === 'string' && isWithin(withOtherType(key), range, false);

@@ -88,7 +88,7 @@ export class SourceSearch {
     const { opTransaction, completedAt } = this.#versions.transactions;
     const draft = this.#begin();
     draft.open.sort((a, b) => completedAt[opTransaction[a]!]! - completedAt[opTransaction[b]!]!);
-    // A source of unknown outcome appends its own reads.
+    // Choosing a source with an unknown outcome appends that transaction's reads to this list.
     for (const read of draft.open) {
       const versions = this.#candidates(read, draft);
       this.#spend(STEPS_PER_READ * versions.length);

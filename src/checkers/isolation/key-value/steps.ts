@@ -25,7 +25,7 @@ export type KeyValueStep = readonly unknown[];
 interface KeySpace {
   /** All keys in the history, and those with an initial value. */
   readonly keys: readonly unknown[];
-  /** Whether ranges include their end, as some returned row proves. */
+  /** Whether ranges include their end key, as inferred from the returned rows. */
   readonly includesEnd: boolean;
 }
 

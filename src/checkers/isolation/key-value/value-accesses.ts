@@ -17,7 +17,7 @@ const IMPOSSIBLE = conditionOf(() => false);
 
 /** The requirements and the effect of one transaction on a key, up to some step. */
 interface KeyUse {
-  /** The first read that constrains the value that the transaction found, or -1; and all constraints in one. */
+  /** The first read that constrains the key's incoming value (or -1), and the combined constraint. */
   op: number;
   result: unknown;
   /** Undefined before the first write. An `Increment` is relative to the value that the transaction found. */

@@ -46,7 +46,7 @@ export const ABSENT: Condition = new Condition(
   (value) => value === null,
 );
 
-/** Whether a read is of a key that a range or a predicate did not return. Such reads can miss phantoms. */
+/** Whether a read is for a key that a range or predicate didn't return. These reads can miss phantoms. */
 export function isOfAbsentRow(result: unknown): boolean {
   return result instanceof Condition && result.of === 'absent-row';
 }
@@ -115,7 +115,7 @@ export function compare(a: unknown, b: unknown): number {
   if (isNumeric(a) && isNumeric(b)) return a < b ? -1 : a > b ? 1 : 0;
   if (typeof a !== 'string' || typeof b !== 'string') return Number.NaN;
   if (a === b) return 0;
-  // Stores sort by the bytes of UTF-8, which is the order of code points. JavaScript's own order is that of UTF-16.
+  // Stores sort by UTF-8 bytes, which is code point order. JavaScript sorts by UTF-16 code units instead.
   let i = 0;
   while (a[i] === b[i]) i++;
   return (a.codePointAt(i) ?? -1) - (b.codePointAt(i) ?? -1);

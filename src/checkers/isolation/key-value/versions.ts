@@ -22,7 +22,7 @@ const STEPS_PER_CANDIDATE = 5;
 interface KeyVersions {
   /** Last writes of transactions that may have committed, by the identity of their value. */
   readonly byValue: ReadonlyMap<unknown, readonly number[]>;
-  /** The increments among them. */
+  /** The increments among those last writes. */
   readonly increments: readonly number[];
   /** All writes, including those of failed transactions. */
   readonly all: readonly number[];
@@ -73,7 +73,7 @@ export class Versions {
       this.steps++;
       if (depth++ > this.#keys[key]!.all.length) return IMPOSSIBLE;
       sum = add(sum ?? 0, written.amount);
-      // If an increment is the first write of its transaction, the read that it needs directly precedes it.
+      // If an increment is its transaction's first write, its implicit read is the preceding micro-operation.
       origin = this.#ownWrite[origin] === -1 ? readsFrom[origin - 1]! : this.#ownWrite[origin]!;
       if (origin === UNUSABLE) return OPEN;
       if (origin === INITIAL) break;
@@ -92,7 +92,7 @@ export class Versions {
     return value !== IMPOSSIBLE && agrees(result, value);
   }
 
-  /** The first `limit` versions that a read and the `others` can have seen, starting with those of their own transaction. */
+  /** The first `limit` versions that a read and the `others` may have seen. Their own transaction's come first. */
   candidates(
     read: number,
     scope: Scope,
@@ -123,7 +123,7 @@ export class Versions {
     return versions.toSorted((a, b) => placeOf(b) - placeOf(a));
   }
 
-  /** The versions that a read may see. Those that others committed are filtered by the value that was read. */
+  /** The versions that a read may see. Other transactions' commits are filtered by the value that was read. */
   *#inScope(read: number, scope: Scope): Generator<number> {
     const { opKey, opValue, opTransaction } = this.transactions;
     const { all, byValue, increments } = this.#keys[opKey[read]!]!;

@@ -19,7 +19,7 @@ export interface Accesses {
   readonly readStart: Int32Array;
   readonly readKey: Int32Array;
   readonly reader: Int32Array;
-  /** The write that each read saw, or INITIAL, or OPEN. Reads of optional members and of their writes are OPEN. */
+  /** The write that each read saw, or INITIAL, or OPEN. Reads by or from optional members are OPEN. */
   readonly source: Int32Array;
   readonly writeStart: Int32Array;
   readonly writeKey: Int32Array;

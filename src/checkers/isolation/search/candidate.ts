@@ -6,7 +6,7 @@ import type { Pruning } from './pruning.ts';
 import type { Solver } from './solver.ts';
 import type { Store } from './store.ts';
 
-/** An order of the events that is being replayed, with all that is needed to say why it is wrong. */
+/** An event order being replayed, with the data needed to explain why it fails. */
 export interface Candidate {
   readonly graph: EventGraph;
   readonly pruning: Pruning;

@@ -6,7 +6,7 @@ import { changeCounter } from './counters.ts';
 import { chosenSource } from './snapshot-reads.ts';
 import { type Clause, FALSE, TRUE } from './solver.ts';
 
-/** How a search through the past of a member reached another one: from `child`, by a ww edge or by a chosen source. */
+/** How a search of a member's causal past reached another member: from `child`, via a ww edge or a chosen source. */
 interface Sighting {
   readonly child: number;
   readonly isOverwritten: boolean;
@@ -67,7 +67,10 @@ export class CausalReads {
     return [...changeCounter(candidate, read, writer[source]!, store.found[source]!, value), this.#choice[read]! ^ 1];
   }
 
-  /** If the reader sees the version after its source, which all newer ones see, the literals that would prevent this. */
+  /**
+   * Returns the literals that would stop the reader from seeing the version after its source, if it does see it.
+   * Checking that version is enough, because all newer versions see it.
+   */
   #hideNewerVersions(read: number): number[] | undefined {
     const { graph, store, literals, budget } = this.#candidate;
     const { readKey, reader, writer } = graph.accesses;
@@ -84,7 +87,7 @@ export class CausalReads {
     return [...repairs, this.#choice[read]! ^ 1];
   }
 
-  /** The members that a member sees, until `goal` is among them or all that follow it are found. */
+  /** Collects the members that `member` sees. Stops once it finds `goal`, or has found all members after `goal`. */
   #searchPast(member: number, goal: number): Map<number, Sighting> {
     const { graph, pruning, backward, store, rank, budget } = this.#candidate;
     const { readStart, writeStart, writeKey, writer } = graph.accesses;

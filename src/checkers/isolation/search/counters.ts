@@ -46,7 +46,7 @@ export function changeCounter(
   return [...found].sort((a, b) => costOf(a) - costOf(b));
 }
 
-/** A value that is the sum of a version and of the increments between it and an event, in any order. */
+/** A version's value plus all increments between that version and an event, in any order. */
 interface Sum {
   readonly key: number;
   readonly origin: number;
@@ -61,7 +61,7 @@ function addChanges(candidate: Candidate, { key, origin, event, direction }: Sum
   const { writer } = graph.accesses;
   const start = origin === INITIAL ? undefined : graph.commit(writer[origin]!);
   const concurrent = [event, start ?? []].flat().flatMap((node) => pruning.writers.concurrentWith(key, node, budget));
-  // Of interchangeable increments, only the last one in the sum can be the first to leave, and only the next can enter.
+  // Among interchangeable increments, only the last one in the sum may leave it, and only the next one may enter.
   const leaving = new Map<unknown, number>();
   const entering = new Set<unknown>();
   if (start !== undefined) leaving.set(origin, writer[origin]!);
@@ -91,9 +91,9 @@ function addChanges(candidate: Candidate, { key, origin, event, direction }: Sum
 }
 
 /**
- * Whether a member is a lone increment of unknown outcome. Those with equal keys and amounts can be exchanged, so if any
- * order is valid, one is in which they take effect in the order of their invocations. Trying the others would take
- * exponential time. Sessions distinguish them, and under prefix they may overlap.
+ * Whether a member is a lone increment with an unknown outcome. Increments like this are interchangeable if they have
+ * the same key and amount, so it is enough to try them in invocation order. Trying every order would take exponential
+ * time. This doesn't apply with sessions, which distinguish them, or under prefix, where they may overlap.
  */
 function isInterchangeable({ accesses, base, order }: EventGraph, member: number): boolean {
   const { isOptional, readStart, writeStart, values } = accesses;

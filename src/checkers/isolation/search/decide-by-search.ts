@@ -57,7 +57,7 @@ function explainRefutation(
 
 /** Prunes to a fixed point, with exact reachability for the core. */
 function prove({ accesses, base, order }: OrderSearch, core: Core, budget: LevelBudget): Proof[] {
-  // Parallel snapshot isolation has no pruning of its own. It accepts the proofs without several anti-dependencies.
+  // Parallel snapshot isolation has no pruning of its own. It accepts proofs with at most one anti-dependency.
   const isParallel = base === 'parallel-snapshot-isolation';
   const graph = new EventGraph(accesses, isParallel ? 'snapshot-isolation' : base, order);
   const pruning = new Pruning(graph, budget, { maxChains: MAX_CHAINS, focus: core.members });
@@ -79,7 +79,7 @@ function kindOfProof({ forced, cycle }: Proof): string {
   return `${baseKinds[Math.max(...cycles.map(rankOf))]!}${suffix}`;
 }
 
-/** Describes the forced orders as steps before those of the cycle, and as data. */
+/** Describes the forced orders, both as data and as steps that precede the cycle's steps. */
 function describeProof(
   transactions: Transactions,
   proof: Proof,

@@ -59,7 +59,7 @@ export class EventGraph {
     return (member << this.#split) + this.#split;
   }
 
-  /** The event of a writer that follows the commits of earlier writers of its keys. Only prefix lets writers overlap. */
+  /** The writer's event that must follow earlier commits to its keys. Only prefix lets writers overlap. */
   entry(member: number): number {
     return this.base === 'prefix' ? this.commit(member) : this.begin(member);
   }

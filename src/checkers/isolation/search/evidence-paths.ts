@@ -4,7 +4,7 @@ import { FAN, PROCESS, REALTIME } from '../dependencies.ts';
 import { type EventGraph, WITHIN } from './event-graph.ts';
 import type { Pruning } from './pruning.ts';
 
-/** The weight of an edge is the text that it needs. Runs of session or real-time edges are reported as one. */
+/** Edges are weighted by how much text they take to explain. Runs of session or real-time edges are reported as one. */
 const WEIGHTS = { order: 1, dependency: 16, derived: 64 };
 const ORDER_LABELS = PROCESS | REALTIME | FAN | WITHIN;
 
@@ -46,7 +46,7 @@ export class EvidencePaths {
     return this.#search(from, to, (edge) => edge < limit, Infinity)!;
   }
 
-  /** The lightest cycle through one of some edges, which lie in one strongly connected component. */
+  /** The lightest cycle through any of the `seeds` edges, which are all in one strongly connected component. */
   lightestCycle(seeds: readonly number[], component: Int32Array): number[] {
     const { from, to } = this.#graph.edges;
     let [best, limit]: [number[], number] = [[], Infinity];
@@ -69,7 +69,7 @@ export class EvidencePaths {
       if (node >= graph.eventCount || node === begin || label[cycle.at(i - 1)!] === WITHIN || !arrivals.has(begin))
         continue;
       const length = ((arrivals.get(begin)! - i + cycle.length) % cycle.length) + 1;
-      // The edge within a member has the member's number.
+      // A member's begin-to-commit edge has the same number as the member.
       return this.#withoutDetours([...[...cycle, ...cycle].slice(i, i + length), graph.memberOf(node)]);
     }
     return cycle;

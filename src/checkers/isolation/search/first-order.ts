@@ -47,7 +47,7 @@ function setRecordedTimes(graph: EventGraph, times: Float64Array): void {
   });
 }
 
-/** The middle between the events that must precede a node and those that must follow it. */
+/** Places each node midway between the events that must precede it and the events that must follow it. */
 function setTimesByClocks({ graph, clocks: { before, after, chains } }: Pruning, times: Float64Array): void {
   for (let node = 0; node < graph.eventCount; node++) {
     let sum = 0;

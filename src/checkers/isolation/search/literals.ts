@@ -29,7 +29,7 @@ export class Literals {
     this.#budget = budget;
   }
 
-  /** One event precedes another. The order is total, so the negation is the opposite edge. */
+  /** The literal for "`first` precedes `second`". The order is total, so its negation is the opposite edge. */
   precedes(first: number, second: number): number {
     const { clocks, graph } = this.#pruning;
     if (clocks.reaches(first, second)) return TRUE;
@@ -46,7 +46,7 @@ export class Literals {
     return literal;
   }
 
-  /** A member took effect. */
+  /** The literal for "this member took effect". */
   tookEffect(member: number): number {
     if (this.#pruning.isOptional[member] !== 1) return TRUE;
     let literal = this.#effects.get(member);

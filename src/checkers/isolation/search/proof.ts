@@ -30,7 +30,7 @@ export interface Proof {
   readonly cycle: readonly ProofEdge[];
 }
 
-/** The number of edges of a component through which a cycle is tried. */
+/** How many edges per component to try as the start of a cycle. */
 const MAX_SEEDS = 16;
 
 /**
@@ -73,8 +73,8 @@ class ProofBuilder {
   }
 
   /**
-   * A ww edge on a cycle has both orders of its writers refuted. If the cycle is the simpler refutation, it forces the
-   * opposite order, and the witness becomes the read that missed a write.
+   * If a ww edge is on a cycle, both orders of its writers are refuted. When the cycle is the simpler refutation, use
+   * it to force the opposite order, so that the witness is the read that missed a write.
    */
   #mostInformative(events: readonly number[]): ProofEdge[] | undefined {
     const { label } = this.#pruning.graph.edges;

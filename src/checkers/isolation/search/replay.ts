@@ -104,7 +104,7 @@ export class Replay implements Theory {
     this.#candidate.isActive[member] = isActive;
   }
 
-  /** Its cost is covered by the steps of the replay that it undoes. */
+  /** Not charged to the budget, since the replay that it undoes has already paid for it. */
   #rewind(position: number): void {
     const { graph, store } = this.#candidate;
     while (this.#position > position) {

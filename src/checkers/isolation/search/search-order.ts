@@ -29,10 +29,10 @@ export type SearchResult =
 
 export const MAX_CHAINS = 128;
 
-/** Chains of reads alone are short, so further ones cost more than they prune. */
+/** Chains built from reads alone are short, so any more would cost more than they prune. */
 const MAX_CHAINS_OF_READS = 16;
 
-/** A round of pruning visits every node, so it is worth its cost only if it derives an edge for every so many. */
+/** A pruning round visits every node, so it pays off only if it derives one edge per this many nodes. */
 const NODES_PER_DERIVED_EDGE = 200;
 
 /**

@@ -57,7 +57,7 @@ function uncover(candidate: Candidate, read: number, source: number): number[] {
 
 type Edge = readonly [from: number, to: number];
 
-/** Two alternative edges. The one that was chosen before comes first, or else the one that is closer to the first order. */
+/** Orders two alternative edges. Prefers the previously chosen edge, and then the one closer to the initial order. */
 function either({ literals, solver, firstRank }: Candidate, [a, b]: Edge, [c, d]: Edge): number[] {
   const first = literals.precedes(a, b);
   const second = literals.precedes(c, d);
@@ -73,8 +73,8 @@ function repairOpenRead(candidate: Candidate, read: number): number[] {
 }
 
 /**
- * The source that the solver has chosen for an open read. If there is none, or it has not taken effect, the literals of
- * a clause that requires this.
+ * The source that the solver chose for an open read. If no source was chosen, or it hasn't taken effect, returns the
+ * literals of a clause that requires one.
  */
 export function chosenSource(candidate: Candidate, read: number): SourceChoice | number[] {
   const { graph, literals, solver, budget } = candidate;

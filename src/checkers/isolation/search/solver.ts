@@ -10,7 +10,7 @@ export interface Clause {
   readonly literals: number[];
   /** The read that the clause is about, if any. */
   readonly read?: number;
-  /** For a learned clause, those that it follows from. */
+  /** For a learned clause, the clauses that it was derived from. */
   readonly premises?: readonly Clause[];
 }
 
@@ -243,7 +243,7 @@ export class Solver {
     this.#asserted = Math.min(this.#asserted, start);
   }
 
-  /** The clauses of the theory behind a conflict without decisions. */
+  /** The theory clauses responsible for a conflict that involves no decisions. */
   #coreOf(conflict: Clause): Clause[] {
     const used = new Set([conflict]);
     for (const { literals, premises = [] } of used) {

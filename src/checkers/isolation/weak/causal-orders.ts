@@ -7,7 +7,7 @@ import { membersOf } from '../transactions.ts';
 import { NO_KEY, writes, type EmitOrder, type Observations } from './views.ts';
 
 const CLOCK_ENTRIES_PER_STEP = 16;
-/** The clocks of this many reads stay in the CPU's caches while each session is checked against them. */
+/** Sized so that a batch's clocks stay in the CPU cache while each session is checked against them. */
 const BATCH_READS = 256;
 
 /**

@@ -184,7 +184,7 @@ function explainWeak(
   return misses.length === 1 ? { ...anomaly, headline: headlineOf(transactions, misses[0]!) } : anomaly;
 }
 
-/** The last read with which the reader of a forced order returned the version of `before`. */
+/** For a forced order, the reader's last read that returned the version written by `before`. */
 function readOf({ transactions, readsFrom }: Dependencies, { before, reader, key }: ForcedOrder): number {
   const { opStart, opKind, opKey, opTransaction } = transactions;
   let read = opStart[reader + 1]! - 1;

@@ -3,7 +3,7 @@ import type { CrashedCounts } from './crashed-counts.ts';
 import { bytesHeld, finishHash, mixHash } from './tables.ts';
 import type { Limit, Timeline } from './timeline.ts';
 
-// Layout of an arena entry: these fields, the bits of linearized calls, and for some specs those of overwritten calls.
+// Arena entry layout: these fields, a bit set of linearized calls and, for some specs, one of overwritten calls.
 const RANK = 0;
 const STATE = 1;
 const CRASHED = 2;
@@ -16,7 +16,7 @@ const SIBLING = 6;
 const FIELDS = 7;
 
 const NOTHING = -1;
-/** RANK of a dropped entry, which another one includes. */
+/** The RANK of an entry that was dropped because another entry subsumes it. */
 const INCLUDED = -1;
 const INITIAL_ENTRIES = 16;
 const COMPACT_ENTRIES = 1 << 15;
@@ -80,7 +80,7 @@ export class ConfigurationStore {
     return this.#arena[entry * this.#stride + RANK]!;
   }
 
-  /** Whether an entry was dropped, because a later one includes it. */
+  /** Whether an entry was dropped because a later entry subsumes it. */
   isIncluded(entry: number): boolean {
     return this.rankOf(entry) === INCLUDED;
   }
@@ -129,7 +129,7 @@ export class ConfigurationStore {
     }
   }
 
-  /** Adds a configuration to the visited set and the queue. Returns its entry, or -1 if a visited one includes it. */
+  /** Adds a configuration to the visited set and the queue. Returns its entry, or -1 if a visited one subsumes it. */
   add(cursor: Cursor, parent: number, row: number): number {
     const { crashed } = cursor;
     const limit = this.#slots.length - 1;
@@ -207,9 +207,9 @@ export class ConfigurationStore {
   }
 
   /**
-   * Of configurations that differ only in crashed and overwritten calls, one that used fewer crashed calls, and has more calls
-   * overwritten, includes the other: it can do all that the other can. Returns false when an entry includes the new
-   * configuration; otherwise drops the entries that the new one includes.
+   * Among configurations that differ only in crashed and overwritten calls, A subsumes B if it used fewer crashed calls
+   * and has more overwritten calls, since A can then do everything that B can. Returns false if an entry subsumes the
+   * new configuration. Otherwise drops the entries that the new configuration subsumes.
    */
   #makeRoom(head: number, slot: number, cursor: Cursor): boolean {
     for (let entry = head; entry !== NOTHING; entry = this.#arena[entry * this.#stride + SIBLING]!) {
@@ -245,8 +245,8 @@ export class ConfigurationStore {
   }
 
   /**
-   * The entry that a new configuration competes with, if it would exceed the limit: the most similar one to merge with,
-   * or the one that has spent the most to drop.
+   * Picks a rival when a new configuration would exceed the limit: the most similar entry if merging, or the entry that
+   * has spent the most if dropping.
    */
   #rivalOf(head: number, cursor: Cursor, { width, kind }: Limit): number {
     let rival = NOTHING;

@@ -24,7 +24,7 @@ export class Cursor {
   /** The number of returns passed; the next one is `timeline.returns[rank]`. */
   rank = 0;
   state = 0;
-  /** The crashed calls that took effect, as a number of `CrashedCounts`. */
+  /** The set of crashed calls that took effect, as an id from `CrashedCounts`. */
   crashed = 0;
   /** A bit for each slot of the timeline. */
   readonly linearized: Int32Array;
@@ -152,9 +152,9 @@ const FIELDS = 3;
 
 /** The configurations right after a return. */
 export interface Configurations {
-  /** Without those that another one includes. */
+  /** Excludes roots that are subsumed by another root. */
   readonly roots: readonly Root[];
-  /** Pending rows that were overwritten unobserved in some of them, so they no longer need to take effect. */
+  /** Pending rows that were overwritten unobserved in some configuration, and so need not take effect. */
   readonly skippable: ReadonlySet<number>;
 }
 
@@ -234,7 +234,7 @@ export class Frontier {
     const { crashedClasses, enters } = this.#timeline;
     return crashedClasses.flatMap(({ rows }, crashedClass) => {
       const count = crashed!.countOf(id, crashedClass);
-      // A class of a relaxed problem may stand for different calls. Which of them are spent is known only if all are.
+      // In a relaxed problem, a class may mix different calls. We know which ones are spent only when all are.
       const isUncertain = this.#problem.limit !== undefined && count < rows.length && enters[rows[count]!]! < rank;
       return isUncertain ? [] : rows.slice(0, count);
     });
@@ -246,8 +246,7 @@ function rowsAt({ starts, rows }: PendingLists, rank: number): readonly number[]
 }
 
 /**
- * Removes roots that others include: of two roots with the same state, the one in which fewer optional calls took
- * effect includes the other.
+ * Removes subsumed roots. If two roots have the same state, the one that used fewer optional calls subsumes the other.
  */
 function withoutIncluded(roots: readonly Root[], isOptional: (row: number) => boolean): readonly Root[] {
   const byState = new Map<number, Root[]>();

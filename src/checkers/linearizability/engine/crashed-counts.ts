@@ -2,12 +2,12 @@ import type { MemoizedModel } from './memoized-model.ts';
 import { TupleTable } from './tables.ts';
 import type { CrashedClass } from './timeline.ts';
 
-/** A crashed call that overwrites is worth more than another one, because it is possible in every state. */
+/** An overwriting crashed call weighs more than other crashed calls, because it is possible in every state. */
 const OVERWRITING_WEIGHT = 3;
 
 /**
- * Numbers for the sets of crashed calls that took effect; 0 is the empty set. A set is a count for each class: identical calls
- * take effect in the order of their invocations.
+ * Assigns ids to sets of crashed calls that took effect, with 0 for the empty set. A set is stored as one count per
+ * class, since identical calls take effect in invocation order.
  */
 export class CrashedCounts {
   /** Units of work so far. */
@@ -36,7 +36,7 @@ export class CrashedCounts {
     return this.#table.arena[crashed * this.#width + crashedClass]!;
   }
 
-  /** The number of the crashed calls among the rows `done`. */
+  /** The id of the set of crashed calls in `done`. */
   numberOf(crashedClasses: readonly CrashedClass[], done: readonly number[]): number {
     const before = new Set(done);
     crashedClasses.forEach(({ rows }, crashedClass) => {

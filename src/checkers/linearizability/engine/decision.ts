@@ -16,14 +16,14 @@ export interface Refutation extends RefutedSpan {
   readonly steps: number;
 }
 
-/** The search of an approximate problem, of which only one outcome is a verdict. */
+/** A search of an approximate problem. Only one of its two outcomes is conclusive. */
 interface Attempt {
   readonly search: Search;
   /** Continues the search for about `steps`. */
   run(steps: number, bytes: number): void;
   /** Whether to abandon it after a run. */
   isHopeless?(): boolean;
-  /** For a relaxation: the calls that a violation refutes. Absent for a restriction, whose order is a verdict. */
+  /** For a relaxation: the calls that a violation refutes. Undefined for a restriction, which only finds orders. */
   refuted?(): RefutedSpan;
 }
 
@@ -189,7 +189,7 @@ export class Decision {
         search.run('deep', steps, bytes);
         if (search.furthest > reached) progressAt = search.steps;
       };
-      // Once it has been stuck for longer than it took to get there, a more careful one has the better chance.
+      // Once a search has been stuck for longer than it took to get there, a more cautious one is a better bet.
       const slack = limit.penalty * limit.width * STUCK_STEPS;
       yield { search, run, isHopeless: () => search.steps > 2 * progressAt + slack };
     }
@@ -211,7 +211,7 @@ export class Decision {
     this.refutation = { ...span, steps: this.steps };
   }
 
-  /** The part of `bytes` that the other searches leave to one. */
+  /** How much of `bytes` is left for this search after the others. */
   #roomFor(search: Search, bytes: number): number {
     return bytes - (this.bytes - search.bytes);
   }

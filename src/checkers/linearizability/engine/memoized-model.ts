@@ -6,7 +6,7 @@ import { PairMemo, TupleTable, UNTRIED } from './tables.ts';
 /** The result of `step` for a call that is impossible in the state. */
 export const IMPOSSIBLE = -1;
 
-/** Number of results in the dense table; those of later states are in a hash table. */
+/** The size of the dense table. Results for later states go in a hash table. */
 const MAX_DENSE = 2 ** 20;
 const MIN_STRIDE = 64;
 const BYTES_A_CHOICE = 16;
@@ -92,7 +92,7 @@ export class MemoizedModel {
     return this.#classOf(this.#tuple);
   }
 
-  /** One call of a table, without a class: those of a million calls take more memory than their history. */
+  /** Returns a call without creating its class. Classes for a million calls would outweigh the history itself. */
   callAt({ f, argument, result }: CallTable, row: number): Call {
     return this.#callOf(f[row]!, argument[row]!, result[row]!);
   }
@@ -245,7 +245,7 @@ export class MemoizedModel {
     return [arena[klass * 3]!, arena[klass * 3 + 1]!, arena[klass * 3 + 2]!];
   }
 
-  /** The class of a call, which gets a new one if it has none. */
+  /** Returns a call's class, creating it if needed. */
   classOf(call: Call): number {
     const result = call.known ? this.values.idOf(call.result) : UNKNOWN;
     return this.#classOf([this.spec.operations.indexOf(call.f), this.values.idOf(call.argument), result]);
@@ -268,7 +268,7 @@ export class MemoizedModel {
   }
 }
 
-/** The estimated bytes of a state beyond those of the smallest one. */
+/** A state's estimated size in bytes, beyond the minimum for any state. */
 function sizeOf({ state, length }: KeyedState): number {
   return length * (typeof state === 'string' ? BYTES_A_CHARACTER_OF_TEXT : BYTES_A_CHARACTER);
 }

@@ -4,7 +4,7 @@ import { hasReorderedStates } from './reordered-states.ts';
 
 const SAMPLE_SIZE = 30;
 
-/** Sentences that suggest declarations. A sample cannot prove one, so each states its condition. */
+/** Suggests declarations to add. A sample can't prove them, so each suggestion states its condition. */
 export function suggestDeclarations(model: MemoizedModel): readonly string[] {
   const { spec } = model;
   const states = sampleOf(model.states.length);

@@ -78,9 +78,9 @@ export class Lookahead {
 const MAX_READS = 256;
 
 /**
- * Merges the states that no read can observe before the object is certainly overwritten. Every update is possible in
- * them and no read, so they are equivalent. `Lookahead` can't prune them while an overwrite may still come, such as a
- * crashed `put`, and each order of the pending and crashed appends would be a separate state.
+ * Merges states that no read can observe before the object is definitely overwritten. These states allow every update
+ * and no read, so they are equivalent. `Lookahead` can't prune them while an overwrite, such as a crashed `put`, may
+ * still happen, so each order of the pending and crashed appends would otherwise be a separate state.
  */
 export class UnreadStates {
   readonly #problem: Problem;

@@ -62,7 +62,7 @@ export function problemOfSpan(
   };
 }
 
-/** The last overwriting call that was invoked of those that certainly took effect before a row's invocation. */
+/** The most recently invoked overwriting call that definitely took effect before a row's invocation. */
 export function overwriteBefore(
   { model, classes, call, ret, skippable, roots }: Problem,
   later: number,

@@ -4,7 +4,7 @@ import type { Spec } from '../spec.ts';
 import { Fingerprint } from '../state-equality.ts';
 import type { MemoizedModel } from './memoized-model.ts';
 
-/** States that differ only in their order are found one after another. */
+/** A short window is enough, since states that differ only in order are discovered consecutively. */
 const RECENT_STATES = 300;
 
 /** Whether a search is spending its time on states that differ only in the order of their entries. */

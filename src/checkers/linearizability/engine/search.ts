@@ -65,15 +65,15 @@ export class Search {
   readonly #enabling: EnablingCalls;
   /** Configurations at this return or a later one are not expanded. */
   readonly #end: number;
-  /** The calls to try next, and by class the last expansion that had one of that class. */
+  /** The calls to try next and, for each class, the last expansion that included a call of that class. */
   readonly #candidates: number[] = [];
   readonly #stamps: Int32Array;
   #stamp = 0;
   /** The configuration that explains all returns. */
   #goal = NONE;
-  /** Units of work, without those that the store and the crashed sets count. */
+  /** Units of work, excluding the work counted by the store and the crashed sets. */
   #work = 0;
-  /** The steps when depth first last reached a new return. */
+  /** The step count when the depth-first search last reached a new return. */
   #stepsAtProgress = 0;
 
   /** @param frontier records the configurations after each return; the search then visits all, and ends as `violation` */
@@ -118,8 +118,9 @@ export class Search {
   }
 
   /**
-   * Continues for about `steps`, depth first, and half breadth first while that is stuck. Depth first finds an order
-   * quickly if one exists; breadth first frees memory as it advances, and cannot get stuck on a bad early choice.
+   * Runs for about `steps`. Searches depth first, but spends half its steps breadth first when stuck. Depth-first
+   * search finds an order quickly if one exists. Breadth-first search frees memory as it advances, and can't get stuck
+   * on a bad early choice.
    */
   decide(steps: number, bytes: number): SearchState {
     const end = this.steps + steps;
@@ -236,7 +237,7 @@ export class Search {
       const row = pendingUpdates.rows[i]!;
       const klass = this.#classes[row]!;
       if (this.#store.isLinearized(entry, slots[row]!)) continue;
-      // Of identical calls that must take effect, the one that returns first goes first.
+      // Among identical calls that must take effect, the one that returns first goes first.
       if (this.#skippable?.[row] !== 1) {
         if (this.#stamps[klass] === stamp) continue;
         this.#stamps[klass] = stamp;
@@ -261,7 +262,7 @@ export class Search {
     return store.rankOf(before) === store.rankOf(entry) && store.hasSameLinearized(before, entry) ? before : NONE;
   }
 
-  /** Lets a call take effect after an entry. `crashedClass` is that of a crashed call, NONE for others. */
+  /** Applies a call after an entry. `crashedClass` is NONE unless the call crashed. */
   #tryCall(entry: number, klass: number, row: number, crashedClass: number, instead: number): void {
     const store = this.#store;
     const next = this.#model.step(store.stateOf(entry), klass);

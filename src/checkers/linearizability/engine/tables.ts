@@ -22,7 +22,7 @@ export class TupleTable {
     return arena + bytesHeld(this.#slots, this.count, this.#slots.length / 2);
   }
 
-  /** The number of a tuple; a new one when `count` grows by this call. */
+  /** Returns a tuple's id. If the tuple is new, it is added and `count` increases. */
   idOf(tuple: ArrayLike<number>): number {
     const { width, arena } = this;
     let slot = this.#hash(tuple, 0) & this.#mask;

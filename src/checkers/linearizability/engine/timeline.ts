@@ -32,11 +32,11 @@ export interface Problem {
  * "Discrete optimization with decision diagrams" (2016).
  */
 export type Limit =
-  /** Beyond `width`, merges two into one that has spent only what both have. Only `violation` is a verdict. */
+  /** Beyond `width`, merges two configurations, keeping only calls spent in both. Only `violation` is conclusive. */
   | { readonly kind: 'relaxed'; readonly width: number }
   /**
-   * Beyond `width`, drops the one that has spent the most. Only `linearizable` is a verdict. The search must be depth
-   * first, and treats each unit of weight that a configuration has spent like `penalty` returns fewer.
+   * Beyond `width`, drops the configuration that has spent the most. Only `linearizable` is conclusive. The search must
+   * be depth first, and each unit of spent weight lowers a configuration's priority by `penalty` returns.
    */
   | { readonly kind: 'restricted'; readonly width: number; readonly penalty: number };
 

@@ -8,7 +8,7 @@ import type { Call, Spec } from '../spec.ts';
 
 const SHOWN_ENDS = 28;
 const MAX_LENGTH = 120;
-/** Short enough that the description of a call is not cut off again. */
+/** Short enough that the call's description won't be truncated a second time. */
 const MAX_LIST_LENGTH = 64;
 const MAX_STATES = 5;
 
@@ -36,7 +36,7 @@ function asData(state: unknown): unknown {
     : state;
 }
 
-/** A state as JSON data. An instance of a class may hide its content, so its key stands for it. */
+/** A state as JSON data. A class instance may hide its content, so its key is used instead. */
 export function contentOf(spec: Spec, state: unknown): unknown {
   const data = asData(state);
   return spec.key !== undefined && isFields(data) && !isPlainObject(data) ? asData(spec.key(state)) : data;
@@ -61,7 +61,7 @@ export function describeCall(spec: Spec, call: Call): string {
   return `${request} → ${showEnds(isFields(argument) && isFields(result) ? resultFieldsOf(argument, result) : result)}`;
 }
 
-/** The fields of a result that are not those of the request. */
+/** The result's fields that don't just echo the request. */
 function resultFieldsOf(request: Fields, result: Fields): Fields {
   return Object.fromEntries(Object.entries(result).filter(([name, value]) => !sameValue(value, request[name])));
 }

@@ -17,8 +17,8 @@ import { nameViolation } from './name-violation.ts';
 import { Oracle } from './oracle.ts';
 import { cutAt, type Subhistory, subhistoryOf } from './subhistory.ts';
 
-// The steps for a counterexample: at most ORACLE_STEPS plus ORACLE_FACTOR times those of the proof, from a budget that all
-// objects share. When that is spent, each object still gets steps in proportion to its size.
+// A counterexample may use ORACLE_STEPS plus ORACLE_FACTOR times the proof's steps, from a budget shared by all
+// objects. Once that runs out, each object still gets steps in proportion to its size.
 const ORACLE_STEPS = 8_000_000;
 const ORACLE_FACTOR = 30;
 const OWN_STEPS = 1_000;
@@ -31,10 +31,10 @@ export interface FoundViolation {
 }
 
 /**
- * Finds and explains a minimal counterexample among the calls on an object that is not linearizable.
+ * Finds and explains a minimal counterexample for a non-linearizable object.
  *
- * @param found the violation of the polynomial checker, or that of the search
- * @param budget for the counterexamples of all objects; the steps of this one are subtracted
+ * @param found the violation found by the polynomial checker or the search
+ * @param budget shared by all objects' counterexamples. The steps used are deducted from it.
  */
 export function proveViolation(
   columns: Columns,

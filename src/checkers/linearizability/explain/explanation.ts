@@ -8,7 +8,7 @@ import { citeAt, citeState, citeStates, describeCall } from './cite-call.ts';
 import { possibleAfterReturns, type Subhistory, type SubhistoryCall, valuesIn } from './subhistory.ts';
 
 const MAX_CONFIGURATIONS = 20_000;
-/** The steps for listing configurations, even if the shared budget is spent, and at most. */
+/** Bounds on the steps for listing configurations. The minimum applies even if the shared budget is spent. */
 const MIN_STEPS = 1_000;
 const MAX_STEPS = 2_000_000;
 const MAX_NAMED = 5;
@@ -26,7 +26,7 @@ interface Explanation {
 /** Cites the call in a row of the table. */
 export type CiteRow = (row: number) => Sentence;
 
-/** Cites calls with their recorded results, of which a counterexample may contain only a part. */
+/** Cites calls with their full recorded results, since a counterexample may keep only part of a result. */
 export function rowCiter(columns: Columns, table: CallTable, model: MemoizedModel): CiteRow {
   return (row) => citeAt(columns, table.call[row]!, describeCall(model.spec, model.calls[model.classAt(table, row)]!));
 }

@@ -12,10 +12,10 @@ import type { Call, Spec } from '../spec.ts';
 import { citeStates } from './cite-call.ts';
 import type { FoundViolation } from './counterexample.ts';
 
-/** Each violation takes a scan of the history, and an error in the options shows in most of them. */
+/** Each violation costs a scan of the history. A sample is enough, since a wrong option affects most violations. */
 const MAX_EXAMINED = 50;
 
-/** Hints at errors in the history or the options that would explain the violations of a correct store. */
+/** Suggests mistakes in the history or options that could make a correct store appear to fail. */
 export function hintsOn(
   columns: Columns,
   violations: readonly FoundViolation[],
@@ -36,7 +36,7 @@ export function hintsOn(
   return [...(hint === undefined ? [] : [hint]), ...(isAborted ? [HINT_ON_FAIL] : [])];
 }
 
-/** For a `cas` from null that was refused, which is a violation only in a store that accepts such a comparison. */
+/** A hint for a rejected `cas` from null, which is a violation only if the store supports comparing with null. */
 export function hintsOnRejections(
   violations: readonly FoundViolation[],
   spec: Spec,
@@ -50,7 +50,7 @@ export function hintsOnRejections(
     : [];
 }
 
-/** For a store whose versions have gaps: some call shows a version that no `put-if-version` increments to. */
+/** A hint for stores with version gaps: a call shows a version that no `put-if-version` could have produced. */
 function gapHint({ fNames, f, type, value, values }: Columns): string | undefined {
   const put = fNames.indexOf('put-if-version');
   if (put < 0) return undefined;
@@ -66,7 +66,7 @@ function gapHint({ fNames, f, type, value, values }: Columns): string | undefine
   return undefined;
 }
 
-/** For a read of `"4"` after a write of `4`, as clients of stores that hold only strings record it. */
+/** A hint for a read of `"4"` after a write of `4`, which happens with stores that hold only strings. */
 function typeHint(columns: Columns, { anomaly, core }: FoundViolation): string | undefined {
   const read = core?.operations.findLast(({ known }) => known);
   if (anomaly.kind !== 'thin-air-read' || read === undefined) return undefined;
@@ -89,8 +89,8 @@ function textsOf(value: unknown): readonly string[] {
 }
 
 /**
- * For a read before any successful update, of a value that no earlier update explains, if no other read of an initial
- * state contradicts it. Otherwise the hint would hide a violation, or lead to another.
+ * Suggests an initial value if a read returned an unexplained value before any successful update. No other read of the
+ * initial state may contradict it, or the hint would hide a violation or cause a new one.
  */
 function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initial: string): string | undefined {
   const [read] = core?.operations ?? [];

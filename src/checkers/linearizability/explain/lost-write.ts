@@ -10,7 +10,7 @@ const SPECS: readonly string[] = ['register', 'cas-register', 'key-value', 'appe
 
 /** The evidence that an acknowledged update is gone, and was not just missed by one read. */
 type Loss =
-  /** Further reads, up to the last one, miss it too. */
+  /** Later reads, including the last one, also miss the update. */
   | { readonly kind: 'persistent' }
   /** The update in `row` was applied to a state without it. */
   | { readonly kind: 'superseded'; readonly row: number }
@@ -69,7 +69,7 @@ export function findLoss(model: MemoizedModel, table: CallTable, read: number, u
   }
 }
 
-/** Describes a loss for which there is more evidence than one stale read; undefined for any other. */
+/** Describes a lost write. Returns undefined if the only evidence is a single stale read. */
 export function describeLoss(loss: Loss, cite: CiteRow, read: number, update: number): Sentence | undefined {
   if (loss.kind === 'possible') return undefined;
   const lost = sentence`${cite(update)} was acknowledged and then lost: ${cite(read)}`;

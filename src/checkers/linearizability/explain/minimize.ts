@@ -22,7 +22,7 @@ const MAX_CONFIGURATIONS = 1_000;
 const MAX_SMALL_WINDOWS = 5;
 /** Maximum number of overwriting calls to try as a later start. */
 const MAX_STARTS = 8;
-/** The steps of each search beyond twice those of the proof. */
+/** Each search may use twice the proof's steps, plus this many. */
 const SLACK_STEPS = 200_000;
 const QUICK_STEPS = 50_000;
 
@@ -50,7 +50,7 @@ interface Effort {
 export function minimize(subhistory: Subhistory, oracle: Oracle, proof: Proof): Subhistory {
   const each = 2 * proof.steps + SLACK_STEPS;
   const effort = { oracle, steps: each, width: proof.width };
-  // Returns before the one that a relaxed search refuted are too hard to decide, or the exact search would have.
+  // If a relaxed search was needed, earlier returns are too hard to decide, or the exact search would have done so.
   const isCut = proof.width !== undefined && subhistory.model.spec.monotone === undefined;
   const overwrite = subhistory.calls.find(({ row }) => row === proof.overwrite);
   const proven = overwrite === undefined ? subhistory : startAt(subhistory, overwrite);
@@ -105,8 +105,8 @@ function startLater(part: Subhistory, whole: Subhistory, { oracle, steps }: Effo
 }
 
 /**
- * The smallest reduced window of a subhistory, if it is smaller than `best`. Of several small ones, the one with the fewest
- * configurations at its start, which is the easiest to follow.
+ * The smallest reduced window, if it is smaller than `best`. Among small windows, prefers the one with the fewest
+ * starting configurations, since it is the easiest to follow.
  */
 function smallestWindow(subhistory: Subhistory, best: Subhistory, effort: Effort): Subhistory {
   const { oracle, steps } = effort;

@@ -37,7 +37,7 @@ function shrink(
     for (let start = 0; start < left.length;) {
       if (oracle.stepsLeft <= 0) return current;
       const smaller = remove(current, new Set(left.slice(start, start + size)));
-      // The oracle pays for the calls that are left.
+      // Charge only for the removed calls. The oracle charges for the rest.
       oracle.stepsLeft -= STEPS_A_CALL * (current.calls.length - smaller.calls.length);
       if (oracle.isNotLinearizable(smaller, steps)) {
         current = smaller;

@@ -16,8 +16,8 @@ export interface SubhistoryCall {
 }
 
 /**
- * Some of the calls on an object, as a candidate counterexample. Invariant: if the whole history is linearizable, so is
- * every subhistory. So when one is not, the history is not.
+ * A subset of an object's calls, as a candidate counterexample. Invariant: if the whole history is linearizable, so is
+ * every subhistory. A non-linearizable subhistory therefore proves a violation.
  */
 export interface Subhistory {
   readonly model: MemoizedModel;
@@ -29,7 +29,7 @@ export interface Subhistory {
   readonly overwrite?: SubhistoryCall;
   /** Whether values were removed. */
   readonly lacksValues: boolean;
-  /** If values were removed before `begin` was chosen: the numbers of those that stayed. */
+  /** The ids of the values that were kept, if others were removed before `begin` was chosen. */
   readonly valuesBefore?: readonly number[] | undefined;
   /** In the order of their invocations. */
   readonly calls: readonly SubhistoryCall[];
@@ -88,7 +88,7 @@ const STEPS_A_CONFIGURATION = 4;
 interface Possible {
   /** Positions of the calls, in the order of their returns. */
   readonly returns: readonly number[];
-  /** The configurations at the start and after each return, up to the first one that is possible in none. */
+  /** The configurations at the start and after each return, up to the first return that no configuration allows. */
   readonly configurations: readonly (readonly Root[])[];
 }
 

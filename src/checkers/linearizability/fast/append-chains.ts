@@ -39,7 +39,7 @@ const thinAir: Impossible = { anomaly: 'thin-air-read', pieces: [], rows: [] };
 
 /** Reconstructs the order of appends from the texts that were read. */
 export class AppendChains {
-  /** The first chain is that of the initial text. */
+  /** The first chain starts from the initial text. */
   readonly chains: AppendChain[];
   /** For each piece, the places where it was appended. */
   readonly places: Map<string, ChainPrefix[]> = new Map();

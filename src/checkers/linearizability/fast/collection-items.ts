@@ -121,8 +121,8 @@ function firstFreeGap({ starts, ends, count }: Presence, gap: number): number {
 }
 
 /**
- * Finds a few items of which at least one is present at any time from `from` to before `to`: greedily the one that
- * stays longest. They must exist.
+ * Finds a few items that together keep the collection non-empty during [`from`, `to`), by greedily picking the item
+ * that stays longest. The caller must ensure that a cover exists.
  */
 export function coverOf(
   { count, insertReturns, takeCalls }: ItemIntervals,
@@ -166,7 +166,7 @@ export function barriersOf(items: ItemIntervals, calls: CallTable): Barriers | F
   return { gaps, sorted: gaps.slice().sort() };
 }
 
-/** Items that a take of unknown outcome may have taken, if there is such a take. */
+/** The items that a take with an unknown outcome may have removed, if there was one. */
 export function untakenValues(items: ItemIntervals): readonly number[] {
   if (items.openTakes.length === 0) return [];
   const values: number[] = [];

@@ -4,7 +4,7 @@ import { partitionPoint } from '../../../support/binary-search.ts';
 /** Decides in polynomial time whether the calls on one object are linearizable, if its preconditions hold. */
 export type FastChecker = (calls: CallTable, values: ValueNumbers, initial: unknown) => FastOutcome;
 
-/** The verdict of a polynomial checker. Rows are those of its `CallTable`. */
+/** A polynomial checker's verdict. Row numbers refer to its `CallTable`. */
 export type FastOutcome = FastLinearizable | FastViolation | Inapplicable;
 
 interface FastLinearizable {
@@ -33,7 +33,7 @@ export interface FastViolation {
 interface Alike {
   /** Rows of all calls with this anomaly, in the order of their returns. */
   readonly rows: readonly number[];
-  /** Numbers of all values that are wrong in the first of them, such as the items missing from a read. */
+  /** The ids of all wrong values in the first occurrence, such as the items missing from a read. */
   readonly values?: readonly number[];
 }
 
@@ -204,7 +204,7 @@ interface Written {
 export interface StaleReads {
   /** All stale reads, in the order of their returns. */
   readonly rows: readonly number[];
-  /** The value that had certainly replaced the result of the first one. */
+  /** The value that had definitely replaced the first stale read's result. */
   readonly newer: number;
   /**
    * Reads that prove the replacement, if the writes alone do not: one that returned the old value, or the newer one.

@@ -68,7 +68,7 @@ export function checkGrowOnlySet(calls: CallTable, values: ValueNumbers): FastOu
   return findWrongRead(calls, items, reads) ?? orderBySize(calls, items, reads);
 }
 
-/** The first read that is wrong by itself, with all that are wrong in the same way. */
+/** Finds the first read that is wrong on its own, plus all reads that are wrong in the same way. */
 function findWrongRead(calls: CallTable, items: readonly Item[], reads: readonly FullRead[]): FastOutcome | undefined {
   const { call, ret } = calls;
   const certain = new Float64Array(items.length);

@@ -189,8 +189,8 @@ class KeyValueOrder {
   }
 
   /**
-   * Adds to some rows those that prove their position in the chain: the root, the last append before each, and the
-   * longest read.
+   * Extends `rows` with the rows that prove their position in the chain: the root, the last append before each row, and
+   * the longest read.
    */
   #shown(rows: readonly number[], places: ReadonlyMap<number, ChainPrefix>, assignment: Assignment): readonly number[] {
     const around = rows.flatMap((row) => {

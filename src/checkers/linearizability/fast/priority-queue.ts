@@ -155,7 +155,7 @@ class UncoveredGaps {
   }
 }
 
-/** The priority of an item of a priority queue. */
+/** A priority queue item's priority. */
 export function priorityOf(item: unknown): Integer {
   const priority: unknown = Array.isArray(item) ? item[0] : item;
   return typeof priority === 'bigint' ? priority : Number(priority);

@@ -201,7 +201,7 @@ class RegisterCheck {
     return broken;
   }
 
-  /** Of two calls of a chain, the later one returned before the earlier one was invoked. */
+  /** Reports two calls in a chain where the later one returned before the earlier one was invoked. */
   #broken(pair: readonly [number, number]): FastOutcome {
     const isEarlierRead = this.#calls.f[pair[0]] === READ;
     return this.#contradiction(isEarlierRead ? 'stale-read' : 'future-read', [pair]);
@@ -220,8 +220,7 @@ class RegisterCheck {
   }
 
   /**
-   * The violation that pairs of rows prove, each pair within one chain, with the values that link the chain between
-   * them.
+   * Builds the violation proved by pairs of rows. Each pair is in one chain, and the values between them are included.
    */
   #contradiction(anomaly: string, pairs: readonly (readonly [number, number])[]): FastOutcome {
     const rows = pairs.flat().filter((row) => row !== NONE);

@@ -104,7 +104,7 @@ function kindsOf(calls: CallTable, values: ValueNumbers): Uint8Array | FastOutco
     if (f[row] === REMOVE && ret[row] !== NEVER && result[row] !== yes && result[row] !== no)
       return inapplicable('remove does not report whether it removed an item');
     if (f[row] !== ADD) continue;
-    // An `add` that does not report whether it changed the set did so, if nothing else ever inserted the item.
+    // If an `add` doesn't report whether it changed the set, it must have, unless another call inserted the item.
     const item = numbers.of(argument[row]!);
     const other = adders[item]!;
     adders[item] = row;

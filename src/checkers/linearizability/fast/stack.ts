@@ -153,7 +153,7 @@ class StackPeeler {
     this.#pops = new MinimumTree(pops);
   }
 
-  /** Peels all items that it can. Returns the items of a part without an outermost one, if there is such a part. */
+  /** Peels as many items as possible. If a part has no outermost item, returns that part's items. */
   peel(): readonly number[] {
     this.#fit(0, this.#times.length);
     for (let item = this.#ready.pop(); item !== undefined; item = this.#ready.pop()) this.#peelItem(item);

@@ -97,7 +97,7 @@ function afterCut(anomaly: Anomaly, key: unknown, cut: Cut, calls: readonly Trac
   return { kind: 'non-linearizable', ...onKey(key, text), occurrences };
 }
 
-/** The violation of a call whose return has no linearization, if the budget does not suffice for a counterexample. */
+/** Reports a call whose return can't be linearized, when there isn't enough budget for a counterexample. */
 export function unexplainedViolation(key: unknown, call: TrackedCall, spec: Spec): Violated {
   const text = sentence`the operations that were invoked before ${citeCall(call, spec)} returned have no valid order`;
   const occurrences = [call.invocation.completion!.index];

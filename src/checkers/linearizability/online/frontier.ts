@@ -19,7 +19,7 @@ const NO_CALLS: Calls = [];
 
 const MAX_STATE_ITEMS = 500;
 
-/** Comparing two configurations costs about this share of a step of the spec. */
+/** The cost of comparing two configurations, as a fraction of a spec step. */
 const COMPARISON_STEPS = 1 / 16;
 
 /**
@@ -72,7 +72,7 @@ export class Frontier {
     return copy;
   }
 
-  /** Takes an invocation. A call without a known result is optional, and never returns. */
+  /** Handles an invocation. A call without a known result is optional, and never returns. */
   invoke(call: TrackedCall): void {
     this.pending = [...this.pending, call];
     if (!call.known) return;
@@ -82,7 +82,7 @@ export class Frontier {
     });
   }
 
-  /** Takes a return: keeps the configurations in which the call has taken effect, after any other calls. */
+  /** Handles a return. Keeps the configurations in which the call took effect, possibly after other calls. */
   complete(returning: TrackedCall, crashed: readonly CallClass[]): void {
     const passed: Configuration[] = [];
     const queue = [...this.#configurations];
@@ -190,7 +190,7 @@ function without(calls: Calls, removed: TrackedCall): Calls {
   return calls.length === 1 && calls[0] === removed ? NO_CALLS : calls.filter((call) => call !== removed);
 }
 
-/** Of two identical calls that must both take effect, the one that returns first can take effect first. */
+/** If two identical calls must both take effect, the one that returns first can go first. */
 function goesFirst(a: TrackedCall, b: TrackedCall): boolean {
   const isEarlier = b.known && returnOf(a) < returnOf(b);
   return isEarlier && a.f === b.f && sameValue(a.argument, b.argument) && sameValue(a.result, b.result);

@@ -1,6 +1,6 @@
 import type { Cut, TrackedCall } from './tracked-call.ts';
 
-/** The calls that objects have released lately. No verdict depends on them, but explanations cite them. */
+/** Recently released calls. No verdict depends on them, but explanations cite them. */
 export class RecentCalls {
   #older: TrackedCall[] = [];
   #newer: TrackedCall[] = [];

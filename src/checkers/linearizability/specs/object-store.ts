@@ -78,7 +78,7 @@ export const objectStore: Spec<Entry> = {
     if (f === 'delete') return [ABSENT];
     if (!known) return [[null, (argument as Entry)[1]]];
     const written = result as Entry;
-    // If another value kept the version, a condition could not notice the change.
+    // If a different value kept the same version, a conditional update couldn't detect the change.
     return written[0] === version && !sameValue(written[1], value) ? [] : [written];
   },
 };

@@ -32,7 +32,7 @@ const byVersion: SeparateValues = {
   without: () => undefined,
 };
 
-/** A `cas` does not show which version it replaced, so histories with one are separated like those of a plain register. */
+/** A `cas` doesn't show which version it replaced, so histories with a `cas` are split as for a plain register. */
 const byValue: SeparateValues = {
   fromAnyState: true,
   of(call) {
@@ -122,7 +122,7 @@ function at(version: Integer, value: unknown): Versioned {
   return { version, value, floor: version };
 }
 
-/** The state if it can have this version, which is then known. Null stands for any version. */
+/** Pins the state to this version, if that is possible. Null matches any version. */
 function withVersion(state: Versioned, version: Integer | null): Versioned | undefined {
   if (version === null || version === state.version) return state;
   return state.version === null && version > state.floor ? at(version, state.value) : undefined;
@@ -131,7 +131,7 @@ function withVersion(state: Versioned, version: Integer | null): Versioned | und
 function mayBeRefused({ version, value }: Versioned, request: Request): boolean {
   const expected = expectedBy(request);
   if (expected !== null && expected !== version) return true;
-  // etcd refuses every comparison with the value of an absent key, also that with null.
+  // etcd fails every comparison with an absent key's value, even a comparison with null.
   return request.f === 'cas' && (value === null || !sameValue(value, exchangeOf(request)[0]));
 }
 

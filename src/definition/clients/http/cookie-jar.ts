@@ -3,7 +3,7 @@ import { parseSetCookie } from 'set-cookie-parser';
 interface StoredCookie {
   readonly name: string;
   readonly value: string;
-  /** Undefined for an initial cookie, which any other of its name replaces. */
+  /** Undefined for an initial cookie, which is replaced by any cookie with the same name. */
   readonly path?: string;
   readonly expiresMillis: number;
 }
@@ -30,7 +30,7 @@ export class CookieJar {
     }
   }
 
-  /** The pairs `name=value` for a request, those with longer paths first. */
+  /** The `name=value` pairs to send with a request, longest path first. */
   pairsFor({ pathname }: URL): readonly string[] {
     return this.#current()
       .filter(({ path = '/' }) => pathname === path || pathname.startsWith(path.endsWith('/') ? path : `${path}/`))

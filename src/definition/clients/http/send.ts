@@ -40,7 +40,7 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
   let url = parseUrl(request.url);
   const { hostname } = url;
   for (let redirects = 0; ; redirects++) {
-    // The hosts of a test have no domain. Any other name is an outside service, which gets no cookies.
+    // Test hosts have no domain. Any other name is an external service and receives no cookies.
     const cookies = url.hostname === hostname || !url.hostname.includes('.') ? jar : new CookieJar();
     const sent = typeof body === 'string' || body instanceof URLSearchParams ? String(body) : '(binary)';
     const exchange: Exchange = {

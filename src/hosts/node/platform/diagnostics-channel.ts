@@ -7,7 +7,7 @@ const subscribed = new WeakMap<ChannelListener, ChannelListener>();
 /** Node has one channel for each name. A subscriber must hear only its own process, and end with it. */
 export function diagnosticsChannelPatches(): readonly Patch[] {
   const sample = channel(Symbol('sample'));
-  // A channel has another prototype while it has subscribers.
+  // A channel's prototype changes while it has subscribers.
   sample.subscribe(() => undefined);
   const active = Object.getPrototypeOf(sample) as typeof sample;
   return [

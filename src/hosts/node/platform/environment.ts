@@ -19,8 +19,8 @@ const ENVIRONMENT = new Proxy(
 const settings = new WeakMap<ProcessContext, NodeJS.ProcessEnv>();
 
 /**
- * The variables that the platform obeys, such as `TZ`: those of the options, and those that the program has set. Inherited
- * ones are left out, so that a seed gives the same run in another shell.
+ * The variables that the platform honours, such as `TZ`. They come from the options or from the program itself.
+ * Inherited variables are ignored, so that a seed produces the same run in any shell.
  */
 export function settingsOf(process: ProcessContext): NodeJS.ProcessEnv {
   if (!settings.has(process)) {

@@ -1,5 +1,5 @@
-// Node's own `fetch` keeps its connections and timers in module state, and is another program in each version of Node.
-// So each process loads a pinned undici instead, which makes runs equal on all versions.
+// Node's own `fetch` keeps connections and timers in module state, and differs between Node versions. Each process
+// loads a pinned undici instead, so that runs are identical on all versions.
 import { fileURLToPath } from 'node:url';
 import type { ProcessContext } from '../process/context.ts';
 

@@ -28,7 +28,7 @@ function exportOf(module: string, name: string): (process: ProcessContext) => un
   return (process) => process.builtin<Globals>(module)[name];
 }
 
-/** Creates the globals of a process, with its `globalThis`. A global that the process assigns stays its own. */
+/** Creates a process's globals, including `globalThis`. Globals that the process assigns stay private to it. */
 export function createGlobals(process: ProcessContext): Globals {
   const globals = Object.create(null) as Globals;
   for (const [name, create] of Object.entries(OWN_GLOBALS)) defineLazily(globals, name, () => create(process));
@@ -110,7 +110,7 @@ export function claimNewGlobals({ globals }: ProcessContext, action: () => void)
   }
 }
 
-/** Overlays the globals that every process has. Call the result after restoring the global object to its state before. */
+/** Overlays the standard per-process globals. Call the returned function after restoring the global object. */
 export function overlayGlobals(): () => void {
   const before = new Set(overlaid);
   for (const name of Object.keys(OWN_GLOBALS)) overlay(name);

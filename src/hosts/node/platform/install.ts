@@ -117,7 +117,7 @@ export function installPlatform(): () => void {
   };
 }
 
-/** Returns a function that gives an object its present properties back. */
+/** Returns a function that restores an object's current properties. */
 function snapshot(owner: object): () => void {
   // The real process also has state of its own, such as its exit code and its listeners.
   const keysOf = (): readonly PropertyKey[] =>

@@ -57,12 +57,12 @@ function offsetAt(process: ProcessContext, ms: number): number {
   return (sign === '-' ? -1000 : 1000) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
 }
 
-/** A date whose fields in UTC are the local ones of the given date. */
+/** Returns a date whose UTC fields equal the given date's local fields. */
 function toLocal(process: ProcessContext, date: Date): Date {
   return new RealDate(date.getTime() + offsetAt(process, date.getTime()));
 }
 
-/** The inverse of `toLocal`. A time that a change of the offset skips or repeats has the earlier offset. */
+/** The inverse of `toLocal`. Times that are skipped or repeated by an offset change use the earlier offset. */
 export function fromLocal(process: ProcessContext, localMs: number): number {
   const offsets = [-DAY_MS, DAY_MS].map((distance) => offsetAt(process, localMs + distance));
   return localMs - (offsets.find((offset) => offsetAt(process, localMs - offset) === offset) ?? offsets[0]!);

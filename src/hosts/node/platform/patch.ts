@@ -81,7 +81,7 @@ export function refusals(
   return Object.fromEntries(names.map((name) => [name, refuse(name)]));
 }
 
-/** The same functions, each of which notes a limit of the simulation when it is called. */
+/** Wraps functions so that calling one records a simulation limit. */
 export function noting<T extends Record<string, AnyFunction>>(process: ProcessContext, limit: string, functions: T): T {
   const wrap =
     (work: AnyFunction): AnyFunction =>
@@ -89,7 +89,7 @@ export function noting<T extends Record<string, AnyFunction>>(process: ProcessCo
   return Object.fromEntries(Object.entries(functions).map(([name, work]) => [name, wrap(work)])) as T;
 }
 
-/** Time that work takes which Node does in its thread pool. */
+/** The simulated duration of a job in Node's thread pool. */
 export const THREAD_POOL_MICROS = 50;
 
 /** The callback form of a synchronous function: it works at once, and calls back in a later event. */

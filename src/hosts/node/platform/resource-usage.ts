@@ -9,7 +9,7 @@ const MEMORY = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 
 
 const zeroed = (real: object): object => Object.fromEntries(Object.keys(real).map((key) => [key, 0]));
 
-/** The functions of `process` that measure it. */
+/** The `process` functions that report resource usage. */
 export function usageFunctions(process: ProcessContext): object {
   const { rss, ...functions } = noting(process, 'node-measurements', {
     rss: () => MEMORY.rss,

@@ -33,10 +33,10 @@ const CLASSES = [
   http.Server,
 ];
 
-/** Common modules of which a process has no copy of its own. */
+/** Common modules that all processes share. */
 const MODULES = [buffer, EventEmitter, path, querystring, stream, url, util, zlib];
 
-/** The shared objects whose changes a run notes. They are restored after each run, so that every run notes the same. */
+/** Shared objects that are watched for changes. They are restored after each run, so all runs report alike. */
 export const WATCHED: readonly object[] = [
   JSON,
   Math,
@@ -58,7 +58,7 @@ function defaultsOf() {
   };
 }
 
-/** Returns a function that gives those settings their present values back. */
+/** Returns a function that restores these settings to their current values. */
 export function snapshotDefaults(): () => void {
   const { bufferedBytes, bufferedObjects, selectsFamily } = defaultsOf();
   return () => {

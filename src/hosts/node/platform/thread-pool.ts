@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import zlib from 'node:zlib';
 import { type Patch, patchMethod, THREAD_POOL_MICROS } from './patch.ts';
 
-/** The part of WebAssembly that is patched. The types of Node lack it. */
+/** The patched part of the WebAssembly API, which Node's type definitions lack. */
 interface Wasm {
   readonly Module: new (bytes: unknown) => object;
   readonly Instance: new (module: object, imports: unknown) => object;

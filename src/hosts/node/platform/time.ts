@@ -18,7 +18,7 @@ export function readUptime(process: ProcessContext): number {
   return process.uptimeMicros();
 }
 
-/** The time that the arguments of `new Date` mean. */
+/** Converts `new Date` arguments to a timestamp. */
 function timeOf(args: readonly unknown[]): number {
   if (args.length === 0) return RealDate.now();
   if (args.length === 1) return typeof args[0] === 'string' ? RealDate.parse(args[0]) : (args[0] as number);

@@ -48,7 +48,7 @@ export function createTimerPromises(
     setTimeout: untilFired.bind(undefined, timers.setTimeout),
     setImmediate: untilFired.bind(undefined, timers.setImmediate, undefined),
     async *setInterval(ms?: number, value?: unknown, options: Options = {}): AsyncGenerator {
-      // A slow consumer gets the periods that it has missed at once.
+      // A slow consumer immediately receives any ticks that it missed.
       let due = 0;
       let wake: (() => void) | undefined;
       const stop = startAbortable(

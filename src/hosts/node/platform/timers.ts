@@ -19,7 +19,7 @@ interface Loop {
   readonly ids: Map<number, Timeout>;
   /** The functions that run the pending immediates, in their order. */
   readonly immediates: Set<() => void>;
-  /** The uptime of the latest event of a timeout or an immediate. */
+  /** The uptime at which the last timeout or immediate ran. */
   timerEventMicros: number;
   /**
    * The latest immediate that an I/O callback has scheduled. Node runs it, and all earlier ones, before the next

@@ -38,14 +38,14 @@ interface Translation {
 
 export interface CompiledModule extends Omit<Translation, 'script' | 'isPlain'> {
   readonly source: string;
-  /** Takes the values of `BOUND_GLOBALS`, and returns the module's body, which takes those of `PARAMETERS`. */
+  /** Takes the `BOUND_GLOBALS` values and returns the module's body, which takes the `PARAMETERS` values. */
   readonly bind: (...globals: unknown[]) => (...parameters: unknown[]) => unknown;
 }
 
 export interface CompileOptions {
-  /** Node's rules, or those of jiti for one of its loaders, which turns ES modules into CommonJS and links nothing. */
+  /** Either Node's rules, or jiti's rules for the given loader. Jiti converts ESM to CommonJS and links nothing. */
   readonly rules: 'node' | Loader;
-  /** Whether tsconfig.json applies. It doesn't to a test file, which must mean the same as when the command loads it. */
+  /** Whether tsconfig.json applies. False for test files, which must behave the same as when the CLI loads them. */
   readonly isProgram: boolean;
 }
 
@@ -103,7 +103,7 @@ function compile(file: string, source: string, kind: string, { rules, isProgram 
   const text = source.replace(/^\uFEFF?(#!.*)?/, '');
   const transpilation = isProgram ? transpilationOf(file, text) : undefined;
   const inputs = [translatorVersion(), String(declaredFormatOf(file)), text, ...(transpilation?.inputs ?? [])];
-  // V8's code is valid only for one set of its flags, and commands differ in those.
+  // V8's code cache is valid for only one set of V8 flags, and different commands use different flags.
   const withCode = cacheEntry(file, `${kind} ${cachedDataVersionTag()}`, inputs);
   const bytes = withCode.read();
   const [translation, cachedData] =

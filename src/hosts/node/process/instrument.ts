@@ -8,7 +8,7 @@ export const IMPORT_FUNCTION = 'jitiImport';
 
 const MAY_NEED_CHANGES = /\b(?:while|for|import|then|catch|finally)\s*\(|\bawait\b/;
 const CHAINING_METHODS = new Set(['then', 'catch', 'finally']);
-/** The file of this code, for the keys of caches. */
+/** This module's URL, for use in cache keys. */
 export const INSTRUMENT_CODE: string = import.meta.url;
 
 /** Replaces `length` characters at `position`. */
@@ -74,7 +74,7 @@ function addEdits(node: AnyNode, edits: Edit[]): void {
     case 'DoWhileStatement':
     case 'ForStatement':
     case 'ForOfStatement':
-      // With its own `else`, the statement cannot capture one that follows the loop.
+      // The inserted `if` has its own `else`, so that it can't capture an `else` that follows the loop.
       edits.push({ position: node.body.start, text: ` if(${STEP_FUNCTION}(1));else ` });
       break;
     case 'AwaitExpression':

@@ -34,7 +34,7 @@ export interface Chassis {
   /** See `SimulateOptions.interrupt`. */
   readonly isInterrupted: boolean;
   readonly findsSources: Hardware['findsSources'];
-  /** Keys of the events of the run that have drawn random numbers. Shared by all hosts. */
+  /** The keys of this run's events that have generated random numbers. Shared by all hosts. */
   readonly usedKeys: Set<number>;
   /** The names of the limits that the host has reached. */
   readonly limits: Set<string>;

@@ -26,7 +26,7 @@ export class ModuleRegistry {
   readonly #esModules = new Set<Module>();
   /** The modules that are loaded by `import`, and so may wait at their top level. */
   readonly #imported = new Set<Module>();
-  /** The evaluations of those that have not ended yet. */
+  /** The evaluations of imported modules that haven't finished yet. */
   readonly #evaluations = new Map<Module, Promise<unknown>>();
   /** The files that are being loaded, outermost first. */
   readonly #loading: string[] = [];

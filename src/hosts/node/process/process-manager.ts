@@ -80,8 +80,8 @@ export class ProcessManager {
   }
 
   /**
-   * Sends SIGTERM to each process, unless it has had one. `onEnded` must end the boot before its next event, which would
-   * report the exit and restart the process.
+   * Sends SIGTERM to each process that hasn't received it yet. `onEnded` must end the boot before its next event, which
+   * would otherwise report the exit and restart the process.
    */
   terminate(onEnded: () => void): void {
     const running = this.#processes.filter(({ isAlive }) => isAlive);

@@ -5,14 +5,14 @@ export const STEP_FUNCTION = '__capcheckStep';
 
 /** Steps that one event may take: some seconds of computation. bcryptjs needs 4 million for a hash of cost 12. */
 const DEFAULT_MAX_STEPS = 1_000_000_000;
-/** An event of more steps would really block its process for a noticeable time. */
+/** An event with more steps than this would noticeably block a real process. */
 const LONG_STEPS = 100_000_000;
 /** A tick, a promise job or a reading of the clock takes far longer than a turn of a loop. */
 export const JOB_STEPS = 200;
 /** A write, a file call or a timer takes longer still, and holds memory. */
 export const CALL_STEPS = 2_000;
 
-/** The steps until the next check, and those that the event has left after them. */
+/** The steps until the next check, and the steps that the event has left after that. */
 let remaining = 0;
 let reserve = 0;
 let reportProgress: (() => void) | undefined;

@@ -58,7 +58,7 @@ export function callColumnsOf(view: CaseView): readonly CallColumn[] {
     }));
 }
 
-/** The causes and, without letters, the other operations of a minimal case, since it needs them all. */
+/** The causes, plus a minimal case's other operations (without letters), since the failure needs them all. */
 function withNeeded(view: CaseView): readonly Cited[] {
   const { failure, history, citations, endNanos } = view;
   const others = (failure?.shrunk?.end === 'minimal' ? history.invocations : [])
@@ -70,7 +70,7 @@ function withNeeded(view: CaseView): readonly Cited[] {
   return [...causesOf(view), ...others];
 }
 
-/** Writes, failures, the bounds of transactions, and the reads of written tables; of those, the ones with the input if any. */
+/** Writes, failures, transaction boundaries, and reads of written tables (preferring reads that mention the input). */
 function relevantCalls(
   { first }: Cited,
   calls: readonly SentCall[],

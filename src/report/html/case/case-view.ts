@@ -13,9 +13,9 @@ import type { CheckedHistory, FailureCase, SystemFacts } from '../report-view.ts
 import { citedBy, sentenceText } from './citation-text.ts';
 import { Citations, type Cited } from './citations.ts';
 
-/** The data that all sections of a case page share. */
+/** The data shared by all sections of a run report. */
 export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' | 'claim' | 'spec'> {
-  /** The run; undefined for a history from elsewhere. */
+  /** The run. Undefined for an external history. */
   readonly failure: FailureCase | undefined;
   readonly system: SystemFacts | undefined;
   readonly trace: TracedRun | undefined;
@@ -25,7 +25,7 @@ export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' 
   readonly wording: Wording;
   /** Whether the system's timestamps count from the simulated epoch. */
   readonly isSimulated: boolean;
-  /** Whether the anomaly of the page cites a key, name or value. */
+  /** Whether the report's main anomaly cites a key, name or value. */
   readonly isCited: IsCited;
   readonly faults: readonly FaultInterval[];
   /** The end of all faults; undefined if there were none. */
@@ -106,8 +106,7 @@ export function isSmallRun({ history }: Pick<CaseView, 'history'>): boolean {
 }
 
 /**
- * The cited entries that show how the violation arose. In a test of services, the final reads only reveal it, often much
- * later.
+ * The cited entries that show how the violation arose. In service tests, final reads only reveal it, often much later.
  */
 export function causesOf({ citations: { cited }, history, failure }: CaseView): readonly Cited[] {
   if (failure?.run.plan.durationMicros === undefined) return cited;
@@ -116,7 +115,7 @@ export function causesOf({ citations: { cited }, history, failure }: CaseView): 
   return earlier.length > 0 ? earlier : cited;
 }
 
-/** The anomaly of the page as plain text; empty without a violation. */
+/** The report's main anomaly as plain text. Empty if there is no violation. */
 export function witnessText({ witness, isSimulated }: CaseView): string {
   return witness === undefined ? '' : sentenceText(witness.anomaly.parts, isSimulated);
 }
@@ -183,7 +182,7 @@ export function isNeeded({ needed, failure }: CaseView, { id = -1 }: FaultInterv
   return needed?.has(id) ?? failure?.shrunk?.needed?.includes(id) ?? false;
 }
 
-/** The topology that the history records; undefined for a history from elsewhere. */
+/** The topology recorded in the history. Undefined for an external history. */
 function topologyOf(history: History): Topology | undefined {
   const value = history.nemesis().find((op) => op.f === 'topology')?.value;
   return isTopology(value) ? value : undefined;

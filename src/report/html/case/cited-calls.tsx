@@ -11,7 +11,7 @@ import { type CaseView, causesOf, isNeeded } from './case-view.ts';
 const MAX_TEXT_LENGTH = 180;
 const MAX_RESULT_LENGTH = 50;
 const MAX_EVENTS = 4;
-/** The columns of an insert after its fourth, if they would leave no room for the values. */
+/** Matches an insert's columns after the fourth, when they would leave no room for the values. */
 const MANY_COLUMNS = /^(INSERT INTO \S+ ?\((?:\w+, ?){4})[^()]{40,}?[)…] ?(?=VALUES)/i;
 const CAPTION =
   "Calls are matched to operations by timing: each call was sent when one of the operation's messages arrived, or led to the operation's reply.";

@@ -23,7 +23,7 @@ export function deploymentEvents(history: History): readonly DeploymentEvent[] {
   ];
 }
 
-/** Returns a function that adds to a host's name the version that it runs at a time, if it has two. */
+/** Returns a function that labels a host name with the version running at a given time, if the host has two. */
 export function versionedNames(history: History): (host: string, nanos: number) => string {
   const upgrades = new Map(
     history

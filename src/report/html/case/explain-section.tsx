@@ -91,7 +91,7 @@ function Links({ view, links }: { readonly view: CaseView; readonly links: reado
   );
 }
 
-/** The passing run that diverges from the failing one last, compared with it. */
+/** Compares the failing run with the passing run that stays identical to it for longest. */
 function NearestPassingRun({ nearest }: { readonly nearest: NearestPassing | null }): VNode | null {
   if (nearest === null) return null;
   const { change, sharedMessages, firstMessage, firstAnswer } = nearest;

@@ -8,8 +8,8 @@ const MAX_EVENTS = 50;
 const MAX_OBSERVATION_LENGTH = 200;
 
 /**
- * The faults, operations and cited observations of a run as numbered sentences, in the order in which they began. Of a
- * long run, only the operations that the anomaly cites are listed.
+ * A run's faults, operations and cited observations as numbered sentences, in start order. For long runs, only the
+ * operations that the anomaly cites are listed.
  */
 export function scenarioText(view: CaseView): readonly string[] {
   const { history, topology, wording, citations, isCited } = view;

@@ -92,7 +92,7 @@ function otherSteps(view: CaseView): readonly StoryEntry[] {
     });
 }
 
-/** The faults during the cited operations or, without any, the last two before them, unless they have been tested. */
+/** Untested faults that were active during the cited operations or, if there are none, the last two before them. */
 function UntestedFaults({ view }: { readonly view: CaseView }): VNode | null {
   if (view.needed !== undefined) return null;
   const causes = causesOf(view);

@@ -10,7 +10,7 @@ import { faultText } from '../faults.ts';
 import { type CaseView, causesOf } from './case-view.ts';
 import { deploymentEvents, versionedNames } from './deployment.ts';
 
-/** With more messages than this, only those of the cited operations are listed. */
+/** With more messages than this, only the cited operations' messages are listed. */
 const MAX_MESSAGES = 300;
 const MAX_OUTPUT_LINES = 2000;
 /** A longer table would bury the sections after it, so only its `LAST_ROWS` are shown at first. */
@@ -34,7 +34,7 @@ interface Row {
   readonly operation?: number;
 }
 
-/** The messages of services and programs, their output, exits and the faults in one table by time; nothing for other systems. */
+/** A chronological table of messages, output, exits and faults. Shown only for services and programs. */
 export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   const realOutput = view.failure?.run.output;
   if (realOutput !== undefined) return <ServerOutput view={view} all={realOutput} />;
@@ -114,7 +114,9 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   );
 }
 
-/** At most `max` rows, which end with the last cited entry unless that leaves fewer. Without one, the last rows. */
+/**
+ * Up to `max` rows, ending at the last cited entry if there are enough before it. If nothing is cited, the last rows.
+ */
 function untilViolation(rows: readonly Row[], max: number, view: CaseView): readonly Row[] {
   const times = causesOf(view).map(({ first, invocation }) => (invocation?.completion ?? first).time);
   const lastNanos = times.length === 0 ? Infinity : Math.max(...times);

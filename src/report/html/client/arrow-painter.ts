@@ -12,7 +12,7 @@ const LOST_SHARE = 0.45;
 const MIN_ROOM = 30;
 /** Positions along an arrow to try for its label, in order. */
 const LABEL_SHARES = [0.5, 0.32, 0.68];
-/** Maximum width of a request or statement. The hint and the table of requests have all of it. */
+/** Maximum width of a request or statement. The tooltip and the request table show the full text. */
 const MAX_TEXT_WIDTH = 620;
 /** Distance of a text from the end of its arrow, and the number of lines by which it may move down from there. */
 const ASIDE = 18;
@@ -200,7 +200,7 @@ function chosenLook(arrow: Arrow): ArrowStyle {
   return { ...CHOSEN, colour, dashes, hasHeads };
 }
 
-/** Draws a message of a node to itself. */
+/** Draws a message that a node sends to itself. */
 function addLoop(context: Pen, x: number, y: number, endY: number): void {
   context.moveTo(x, y);
   context.quadraticCurveTo(x + 16, (y + endY) / 2, x, Math.max(endY, y + 6));

@@ -45,7 +45,7 @@ export class Labels {
     return this.#frame.right - left;
   }
 
-  /** Reserves a rectangle if it is free and inside the frame. Returns whether it was. */
+  /** Reserves a rectangle if it is free and inside the frame. Returns true on success. */
   reserve(box: Box): boolean {
     const { left, top, right, bottom } = this.#frame;
     const isInside = left <= box.left && box.right <= right && top <= box.top && box.bottom <= bottom;
@@ -54,7 +54,7 @@ export class Labels {
     return true;
   }
 
-  /** Adds a text if its place is free. Returns whether it was. */
+  /** Adds a label if its position is free. Returns true on success. */
   add(text: string, left: number, middle: number, colour: ColourName): boolean {
     const isFree = this.reserve({
       left,

@@ -136,9 +136,7 @@ const MAX_CHARACTERS = 30;
 /** Maximum number of labels, for readability. */
 const MAX_LABELS = 60;
 
-/**
- * Draws observations and annotations as diamonds, with text if there is space. Those of selected operations come first.
- */
+/** Draws observations and annotations as diamonds, labelled if there is room. Selected operations get priority. */
 export function drawMarks(surface: Surface, model: SpaceTimeModel, grid: Grid, chosen: ReadonlySet<number>): void {
   const { fromNanos, toNanos } = grid.window;
   const shown = model.marks.filter(({ nanos }) => fromNanos <= nanos && nanos <= toNanos);

@@ -107,7 +107,9 @@ const USUAL_TIMES = 4;
  * relevant.
  */
 const MAX_STRETCHED = 32;
-/** A run of services with at most this many messages is shown whole: a violation may cite a read, but not the racing writes. */
+/**
+ * Service runs up to this many messages are shown whole, since a violation may cite a read but not the racing writes.
+ */
 const MAX_WHOLE_RUN = 56;
 
 /** Draws nodes as columns, time downwards, and messages as arrows. */
@@ -182,13 +184,15 @@ class SpaceTimePicture {
     this.#drawHeads(surface);
   }
 
-  /** The selected operations: the pinned one, or else those behind the violation, or all of a small run. */
+  /** The selected operations: the pinned one, or else the violation's causes, or every operation in a small run. */
   #chosen(): ReadonlySet<number> {
     const { pinned } = this.#state;
     return pinned === undefined ? this.#unpinned : new Set([pinned]);
   }
 
-  /** The letter of a cited operation, or the client of another, which distinguishes the statements of concurrent requests. */
+  /**
+   * Labels an operation by its letter if cited, or else by its client, to tell concurrent requests' statements apart.
+   */
   #nameOf(operation: number): string | undefined {
     const { citations, history, wording } = this.#state.model.view;
     const letter = citations.cited.find(({ first }) => first.index === operation)?.letter;

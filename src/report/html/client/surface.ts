@@ -41,7 +41,7 @@ export class Surface {
     });
   }
 
-  /** Sets the height in CSS pixels and clears the canvas. The width is that of its parent. */
+  /** Sets the height in CSS pixels and clears the canvas. The width matches the parent's. */
   resize(height: number): void {
     const scale = devicePixelRatio;
     this.height = height;

@@ -6,7 +6,7 @@ import { nameActor } from '../../../checkers/atomicity/experiment.ts';
 import type { Trial, TrialCall } from '../../../checkers/atomicity/trial.ts';
 import { groupBy } from '../../../support/group-by.ts';
 
-/** One call that matters for a finding, or consecutive calls of an actor that do not. */
+/** Either one call that matters for a finding, or a run of one actor's calls that don't. */
 export interface Step {
   readonly actor: number;
   readonly calls: readonly TrialCall[];

@@ -9,7 +9,7 @@ import { keyed, StateNumbers } from '../../../checkers/linearizability/states.ts
 import type { History, Invocation } from '../../../history/history.ts';
 import type { CaseView } from '../case/case-view.ts';
 
-/** Maximum size of a history whose page has linearization points or a proof of their absence. */
+/** The largest history for which the report shows linearization points, or a proof that there are none. */
 const MAX_LINES = 20_000;
 
 /** Linearization points of a run, or a proof that there are none. */
@@ -43,7 +43,7 @@ export function linearizationOf(view: CaseView): Linearization | undefined {
     : undefined;
 }
 
-/** Verdicts of a claim have no certificates, so the one for registers is computed again. */
+/** A claim's verdicts have no certificates, so recompute the register verdict. */
 function registerVerdict({ history, guarantees, claim }: CaseView): Verdict | undefined {
   // Without the claim, the page draws the operations that have the default names.
   const standard = linearizableRegisters({ ignore: [...new Set(history.invocations.map(({ invoke }) => invoke.f))] });

@@ -7,7 +7,7 @@ import { placeLabels } from './place-labels.ts';
 import { MIN_SAMPLE } from './share.tsx';
 import { anomalyRate, costsOf, type SystemCost } from './system-cost.ts';
 
-/** The systems that a chart can compare: those with writes while cut off, if there are at least two. */
+/** The systems that received writes while cut off. The chart needs at least two of them. */
 export function comparableCosts(view: ReportView): readonly SystemCost[] {
   const measured = costsOf(view).filter(({ writes }) => writes.of > 0);
   return measured.length < 2 ? [] : measured;

@@ -12,7 +12,7 @@ interface ComparedProps {
   readonly other: OtherRuns;
 }
 
-/** Differences between the verdicts of this report and those of other runs. */
+/** Shows how this report's verdicts differ from another set of runs. */
 export function Compared({ results, other }: ComparedProps): VNode {
   const { common, onlyHere, onlyThere, differences } = compareRuns(results, other.results);
   return (

@@ -101,7 +101,7 @@ export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNod
 
 const MAX_LINKS = 12;
 
-/** The first case by its headline, and further ones by their seeds. */
+/** Links to the first case by its headline, and to the others by their seeds. */
 function CaseLinks({ cases, facts }: Pick<Expected, 'cases' | 'facts'>): VNode {
   return (
     <ul class="cases">
@@ -117,7 +117,7 @@ function CaseLinks({ cases, facts }: Pick<Expected, 'cases' | 'facts'>): VNode {
   );
 }
 
-/** For a run without a page: the command that writes one. */
+/** For a run without a failure report, shows the command that writes one. */
 function FirstCaught({ run, facts }: Pick<Expected, 'facts'> & { readonly run: RunResult | undefined }): VNode | null {
   return run === undefined ? null : <code>{replayCommandOf(facts, run)}</code>;
 }

@@ -127,7 +127,7 @@ function titleOf(view: ReportView, result: RunResult): string {
   return `${result.system}: ${witness === undefined ? 'nothing' : words(witness.guarantee)}`;
 }
 
-/** With more presets than these, their names are vertical. */
+/** With more presets than this, their names are written vertically. */
 const MAX_LEVEL = 6;
 
 /** Violations by system or variant and fault preset; null if there are none, or only single runs of variants. */

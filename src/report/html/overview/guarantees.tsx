@@ -86,7 +86,7 @@ function GuaranteeRow({ name, claim, score: { guarantees } }: RowProps): VNode {
   );
 }
 
-/** Such as `11 of 12 held`, of guarantees. */
+/** How many guarantees held, such as `11 of 12 held`. */
 export function heldText({ guarantees }: Score): string {
   const held = guarantees.filter(({ runs }) => runs.holds > 0 && runs.violated + runs.unknown === 0).length;
   return `${held} of ${guarantees.length} held`;
@@ -98,7 +98,7 @@ export function notesOn(score: Score): readonly string[] {
 }
 
 function Notes({ view: { results, groups, factsOf, measured } }: { readonly view: ReportView }): VNode {
-  // A fault that only a variant has met must still count as skipped.
+  // A fault that occurred only in variant runs must still count as skipped.
   const runs = (groups.correct.length > 0 ? groups.correct : results).map((result) => ({
     ...result,
     reproduce: replayCommandOf(factsOf(result.system), result),

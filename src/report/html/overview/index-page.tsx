@@ -44,13 +44,13 @@ export function indexPage(view: ReportView): string {
 }
 
 interface Section {
-  /** That of an element of its content. */
+  /** The id of an element in the section's content. */
   readonly id: string;
   readonly title: string;
   readonly content: VNode;
 }
 
-/** The answer and the anomalies, and what compares systems. All other details are on the systems' pages. */
+/** The verdict, the anomalies and the system comparisons. All other details are on the per-system pages. */
 function sectionsOf(view: ReportView): readonly Section[] {
   const {
     names,

@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { rateText, type Share, type TradeoffMeasure } from '../../../checkers/core/claims/claim-result.ts';
 import { countText, shareText } from '../../../history/text/plain-text.ts';
 
-/** Fewer observations than this give no percentage, which would suggest a precision that it does not have. */
+/** With fewer observations than this, no percentage is shown, since it would suggest false precision. */
 export const MIN_SAMPLE = 30;
 
 /** A share or a rate with its sample size, such as `17.3 %` over `214 of 1,236`. A small sample has only the counts. */
@@ -20,7 +20,7 @@ export function ShareText({ share }: { readonly share: Share | TradeoffMeasure }
   );
 }
 
-/** The same with a bar. */
+/** Like `ShareText`, with a bar. */
 export function ShareBar({ share }: { readonly share: Share }): VNode {
   if (share.of === 0) return <ShareText share={share} />;
   return (

@@ -3,7 +3,7 @@ import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import type { CapChoice } from '../../../checkers/core/claims/vocabulary.ts';
 import { isViolated, type ReportView } from '../report-view.ts';
 
-/** The cost of a system's CAP choice: unanswered requests during partitions, and anomalies because of the others. */
+/** The cost of a system's CAP choice: requests left unanswered during partitions, and anomalies from answering. */
 export interface SystemCost {
   readonly name: string;
   readonly cap: CapChoice | undefined;
@@ -13,8 +13,8 @@ export interface SystemCost {
   readonly writes: Share;
   readonly reads: Share;
   /**
-   * The most frequent documented anomaly in the runs that cut off a client, out of all answered requests in them. Kinds
-   * are not added up, since one read can count for several. `name` is undefined if none was observed.
+   * The most frequent documented anomaly, as a share of answered requests in runs that cut off a client. Kinds are not
+   * summed, since one read can count as several. `name` is undefined if no anomaly was observed.
    */
   readonly anomaly: Share & { readonly name: string | undefined };
   /** Whether a run violated a guarantee, which `anomaly` does not count. */

@@ -14,7 +14,7 @@ import { Guarantees } from './guarantees.tsx';
 import { Incidents } from './incidents.tsx';
 import { TradeoffTable } from './tradeoffs.tsx';
 
-/** The page of one system as HTML. */
+/** Renders one system's page as HTML. */
 export function systemPage(report: ReportView, name: string): string {
   const view = onlyOf(report, name);
   const system = view.factsOf(name);

@@ -7,7 +7,7 @@ import { type ReportedFailure, witnessOf } from '../../html/case/case-view.ts';
 import { failureHeadline } from '../../html/case/headline.ts';
 import { nameSetting } from './reproduce.ts';
 
-/** Describes a failing run: the headline of its page, then each violated guarantee with one witness, that of the headline first. */
+/** Describes a failing run: its headline, then one witness per violated guarantee, starting with the headline's. */
 export function describeFailure(failure: ReportedFailure, system: System): string {
   const { result } = failure;
   const lines = [`${nameSetting(result)}, seed ${result.seed}:`, `  ${failureHeadline(failure, system)}`];

@@ -15,7 +15,7 @@ export function nameSetting(setting: Omit<PlanRequest, 'seed' | 'operations'>): 
     : `${what} outside its fault model (${outsideFaultModel})`;
 }
 
-/** A long list of faults would exceed the length of a file name. */
+/** A long fault list would make the file name too long. */
 const MAX_FAULTS_LENGTH = 120;
 
 /** File name of a run's case. */
@@ -40,7 +40,7 @@ export function replayCommand(code: HasSource, request: PlanRequest): string {
   return commandLine(code, ['replay', quoted(system), '--seed', String(seed), ...flags]);
 }
 
-/** Like `replayCommand`. Undefined for the result of a case, whose plan its seed may not give. */
+/** Like `replayCommand`. Undefined for a case's result, since the seed may not reproduce the case's plan. */
 export function replayCommandOf(code: HasSource | undefined, result: RunResult): string | undefined {
   const { operations } = result;
   return operations === undefined ? undefined : replayCommand(code ?? {}, { ...result, operations });

@@ -18,7 +18,7 @@ export interface Disturbance {
   readonly delayMicros?: number;
 }
 
-/** The network of a run. It resolves host names for this process and for those of the hosts. */
+/** A run's network. It resolves host names both for this process and for the hosts' processes. */
 export interface Network {
   open(): Promise<void>;
   addressesOf(host: string): Omit<LiveHost, 'name' | 'data'>;

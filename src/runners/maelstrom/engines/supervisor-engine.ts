@@ -13,14 +13,14 @@ import { type Launch, Session } from '../../../hosts/linux/session.ts';
 import { SupervisorError } from '../../../hosts/linux/supervisor-error.ts';
 
 /**
- * Variables that describe the terminal or the launcher. The environment shifts a program's addresses, and thereby the
- * order of its hash tables, so a replay from another shell must not see other values.
+ * Variables that describe the terminal or launcher. The environment affects a program's memory addresses, and so its
+ * hash table order. These are removed so that a replay from another shell behaves the same.
  */
 const VOLATILE_VARIABLES =
   /^(_|PWD|OLDPWD|INIT_CWD|SHLVL|COLUMNS|LINES|COLOR|EDITOR|NODE|DISPLAY|WINDOWID|STY|LANGUAGE|(LC_|npm_|SSH_|TERM|TMUX|VSCODE_|XDG_SESSION_|DBUS_|GITHUB_|RUNNER_|VITEST|CAPCHECK_).*)$/;
 
 function programEnvironment(folder: string): Launch['env'] {
-  // Files that one run leaves behind would change the next. Java names one in /tmp after its process id.
+  // Files left by one run would affect the next. For example, Java creates a file in /tmp named after its pid.
   const isolation = {
     TMPDIR: folder,
     PYTHONDONTWRITEBYTECODE: '1',

@@ -52,7 +52,7 @@ export class MaelstromClient implements Client {
   }
 }
 
-/** A simulated history cannot hold a `bigint`, and a number would make distinct 64-bit ids equal. */
+/** Simulated histories can't hold a `bigint`, and converting to a number would make distinct 64-bit ids equal. */
 function withoutBigints(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value);
   if (Array.isArray(value)) return value.map(withoutBigints);

@@ -15,7 +15,7 @@ export class Connection {
   readonly #wire: Wire;
   readonly #node: string;
   readonly #timeoutMicros: number;
-  /** Ids start at 1, since libraries take 0 for a missing id. */
+  /** Ids start at 1, since libraries treat 0 as a missing id. */
   #lastId = 0;
   #reply: Future<Body> | undefined;
   /** The latest message since the last request that answers none of this client's requests. */

@@ -17,7 +17,7 @@ export interface Envelope extends Message {
   readonly line: string;
 }
 
-/** A line of output is not a valid message. The message is a predicate: the caller puts the node's name before it. */
+/** Thrown for an output line that isn't a valid message. The caller prefixes the error text with the node's name. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
 }

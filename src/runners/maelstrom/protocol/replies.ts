@@ -50,7 +50,7 @@ export function fieldOf(reply: Body, name: string): unknown {
 }
 
 /**
- * A list. `null` is an empty one, since Go writes a nil slice that way.
+ * Reads a list field. `null` counts as empty, since that is how Go encodes a nil slice.
  *
  * @throws RequestFailure for any other value
  */
@@ -61,7 +61,7 @@ export function listIn(reply: Body, name: string): readonly unknown[] {
 }
 
 /**
- * The entries of an object. `null` is an empty one.
+ * Reads an object field's entries. `null` counts as empty.
  *
  * @throws RequestFailure for any other value
  */

@@ -6,7 +6,7 @@ import { MALFORMED_REPLY } from './replies.ts';
 
 const PREFIX = `${MALFORMED_REPLY}: `;
 
-/** Other guarantees take an operation with a malformed reply for one of unknown outcome, so this one must report it. */
+/** Other guarantees treat a malformed reply as an unknown outcome, so this guarantee has to report it. */
 export const VALID_REPLIES: Guarantee = {
   name: 'valid-replies',
   promise: 'Each reply has the type and the fields that the workload specifies.',

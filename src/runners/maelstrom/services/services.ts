@@ -43,7 +43,7 @@ export function addServices(simulation: Simulation, wire: Wire): void {
           const request = bodyOf(envelope);
           const { type, msg_id: requestId } = request;
           const reply = service(envelope.src, request);
-          // A node may answer a reply that it did not expect with an error. Answering that would never end.
+          // A node may answer an unexpected reply with an error. Replying to that error would loop forever.
           if (reply === undefined && (type === 'error' || (request['in_reply_to'] ?? null) !== null)) return;
           const body = reply ?? errorBody('not-supported', `${id} does not support the type ${canonicalText(type)}`);
           wire.send(host, envelopeOf(id, envelope.src, { ...body, in_reply_to: requestId }));

@@ -11,7 +11,7 @@ export interface Store {
   apply<Reply>(client: string, key: string, request: (value: string | undefined) => Outcome<Reply>): Reply;
 }
 
-/** Draws a uniform integer in [0, bound). */
+/** Returns a uniform random integer in [0, bound). */
 type RandomBelow = (bound: number) => number;
 
 /** Each request observes the latest state. */
@@ -65,7 +65,7 @@ export function sequentialStore(randomBelow: RandomBelow): Store {
 
 const REPLICAS = 2;
 
-/** The replicas of a key agree at the latest when it has not been written for this long. */
+/** A key's replicas always agree once it has gone this long without a write. */
 const CONVERGENCE_MICROS = 1_000_000;
 
 interface Version {

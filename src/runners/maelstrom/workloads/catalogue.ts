@@ -20,7 +20,7 @@ type OptionName = keyof MaelstromOptions;
 
 /** How the operations of a workload become Maelstrom's messages. */
 interface Protocol {
-  /** The options that it reads, besides those of all workloads. */
+  /** The options that this workload reads, in addition to the common ones. */
   readonly options?: readonly OptionName[];
   /** @param name of the workload in the catalogue */
   readonly define: (name: string, options: MaelstromOptions) => ProgramWorkloadDefinition;

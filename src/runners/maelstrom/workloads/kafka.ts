@@ -59,8 +59,8 @@ class Session {
   }
 
   /**
-   * Polls and commits. Checkers take a final poll for a read of the whole log, while a node may return any number of
-   * records at a time, so the final poll repeats its request. Only success moves the positions.
+   * Polls and commits. Checkers treat a final poll as a read of the whole log, but a node may return any number of
+   * records at a time, so the final poll repeats its request. Positions advance only on success.
    */
   *#poll(isFinal: boolean): Task<Completion> {
     const positions = new Map(isFinal && !this.#isRewound ? [] : this.#positions);

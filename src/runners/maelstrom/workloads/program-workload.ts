@@ -19,7 +19,7 @@ import { MESSAGE_STATISTICS } from './statistics.ts';
 /** Maelstrom's timeout of a client request. */
 const TIMEOUT_MICROS = 5_000_000;
 
-/** The longest time for final operations. It allows each client all its attempts at two of them. */
+/** The time limit for final operations. It lets each client use all its attempts on two operations. */
 export const FINAL_OPERATIONS_MICROS = 150_000_000;
 
 /** A workload for programs that speak Maelstrom's protocol. */
@@ -36,10 +36,10 @@ export interface ProgramWorkload {
 /** A workload of the catalogue, and how its operations become messages. */
 export interface ProgramWorkloadDefinition extends Partial<Pick<ProgramWorkload, 'tradeoffs' | 'setup'>> {
   readonly workload: Workload;
-  /** Called once for each run, and its result once for each client. */
+  /** Called once per run. The returned function is called once per client. */
   readonly sessions: () => (connection: Connection) => Perform;
   readonly timeoutMicros?: number;
-  /** The fraction of requests that must be answered. By default none must, until the faults have ended. */
+  /** The fraction of requests that must be answered. By default, none is required until the faults end. */
   readonly availability?: number | undefined;
 }
 

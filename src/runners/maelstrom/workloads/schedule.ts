@@ -8,7 +8,7 @@ interface Load {
   /** The number of operations before the final ones: `--rate` times `--time-limit`. */
   readonly count: number;
   readonly durationMicros: number;
-  /** The number of clients that perform them. Further clients perform only final operations. */
+  /** The number of clients that perform them. Any other clients perform only final operations. */
   readonly concurrency: number;
 }
 

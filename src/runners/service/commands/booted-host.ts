@@ -13,7 +13,7 @@ import { SocketBridge } from './socket-bridge.ts';
 const TICK_MICROS = 1_000;
 /** Shells report death by signal as this value plus the signal number. */
 const SIGNALED = 128;
-/** The CPU time between two stops in a boot, roughly: Rails takes half of it, and Spring four times as much. */
+/** The rough CPU time between two stops during a boot. Rails takes half this, and Spring four times as much. */
 const STOP_WORK_MICROS = 200;
 
 interface Command extends ManagedProcess {
@@ -28,13 +28,13 @@ export class BootedHost implements StepListener {
   readonly #sockets: SocketBridge;
   readonly #commands = new Map<number, Command>();
   readonly #output = { stdout: '', stderr: '' };
-  /** Hosts that start together must read different times, from which programs derive ids and seeds. */
+  /** Hosts that start together must read different times, because programs derive ids and seeds from the clock. */
   readonly #tickOffsetMicros: number;
   readonly #maxPauseMicros: number;
   #nextStep: { readonly micros: number; readonly timer: Cancellable } | undefined = undefined;
   #isStopped = false;
 
-  /** @param maxPauseMicros the longest sleep that stands for computing */
+  /** @param maxPauseMicros the longest sleep that still counts as work */
   constructor(machine: BootedMachine, session: Session, disk: HostDisk, maxPauseMicros: number) {
     this.#maxPauseMicros = maxPauseMicros;
     this.#machine = machine;
@@ -78,7 +78,7 @@ export class BootedHost implements StepListener {
     return command;
   }
 
-  /** Programs write a line in several parts. */
+  /** Programs may write a line in several pieces. */
   onOutput(stream: OutputStream, text: string): void {
     this.#machine.logEvent(() => `${stream} ${JSON.stringify(text)}`);
     const end = text.lastIndexOf('\n') + 1;

@@ -20,7 +20,7 @@ import { openHost } from './open-host.ts';
 const HAS_VERSION =
   /^(etcd|postgres|mariadbd|mysqld|mongod|consul|(redis|valkey|nats)-server|java|node|(python|ruby|php)[\d.]*)$/;
 
-/** Such as `etcd 3.4.23 (sha256 5f0c2a9e)`, for each program of the launches, and for the interpreter of each script. */
+/** Describes each launched program and script interpreter, as in `etcd 3.4.23 (sha256 5f0c2a9e)`. */
 export function describePrograms(test: Test, launches: readonly Launch[]): string {
   const programs = new Map(
     launches.flatMap((launch) => programsOf(launch).map((one) => [one.path, { ...one, launch }])),
@@ -32,7 +32,7 @@ export function describePrograms(test: Test, launches: readonly Launch[]): strin
     .join(', ');
 }
 
-/** The rest of the launches. Arguments and a test's own variables may be secret, so they appear only as hashes. */
+/** Describes the other launch details. Arguments and test variables may be secret, so they appear only as hashes. */
 export function describeLaunches(test: Test, role: string, launches: readonly Launch[]): Record<string, string> {
   const inherited = inheritedEnvironment();
   const listed = (texts: readonly string[]): string => [...new Set(texts)].join(', ');
@@ -82,7 +82,7 @@ function askVersion(
   { cwd, env, links = {} }: Launch,
   onPath?: PathListener,
 ): string | undefined {
-  // A program may choose its function by the name of its link.
+  // A program may behave differently depending on the link name that it is called by.
   const program = Object.keys(links).find((link) => links[link] === path) ?? path;
   const launch = {
     argv: [program, '--version'],

@@ -1,4 +1,4 @@
-// The files that the programs of a host have changed. `c/mounts.c` of the supervisor describes where those are.
+// The files that a host's programs have changed. The supervisor's `c/mounts.c` describes where they are stored.
 import { accessSync, chmodSync, constants, lstatSync, readdirSync, readFileSync, rmSync, type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { HOST_FOLDER } from '../../../hosts/linux/session.ts';
@@ -7,7 +7,7 @@ import { type Image, readImage, writeImage } from '../../../support/folder-image
 /** An absolute path in the host, and its new content: none if it was removed. A folder precedes its entries. */
 export type Change = readonly [path: string, image?: Image | undefined];
 
-/** The compiled code of Python, of Ruby's Bootsnap and of Node. Each runtime checks it against the source. */
+/** Bytecode caches for Python, Ruby's Bootsnap and Node. Each runtime validates its cache against the source. */
 const BYTECODE = /\/(?:__pycache__|cache\/bootsnap|node-compile-cache)(?:\/|$)/;
 
 export function isBytecode([path]: Change): boolean {
@@ -56,7 +56,7 @@ export function readChanges(root: string, isWanted: (file: string) => boolean = 
 export function writeChanges(root: string, changes: readonly Change[]): void {
   for (const [path, image] of changes) {
     const target = root + path;
-    // A link must go before anything is written below it, since this process would resolve it among the real files.
+    // Remove a symlink before writing below it, since this process would resolve it against the real file system.
     if (!isFolder([path, image]) || statusOf(target)?.isDirectory() !== true)
       rmSync(target, { recursive: true, force: true });
     if (image === undefined) continue;

@@ -21,7 +21,7 @@ const UNNAMED = '(unnamed)';
 class HeldFile implements DiskFile {
   path: string;
   readonly volume: number;
-  /** Set after it has lost its last name. */
+  /** Set once the file's last link is removed. */
   remains: (FileRange & { readonly isFolder: boolean }) | undefined = undefined;
   readonly #session: Session;
   readonly #id: number;
@@ -52,7 +52,7 @@ class HeldFile implements DiskFile {
     this.#hasFailedPages = hasAny;
   }
 
-  /** Call it once it has a name again. */
+  /** Call this once the file is linked again. */
   revive(): void {
     const { oldSize = 0, replaced = [] } = this.remains ?? {};
     this.remains = undefined;

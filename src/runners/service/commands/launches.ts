@@ -17,7 +17,7 @@ function stablePath(): string {
   return [...new Set(folders)].join(delimiter);
 }
 
-/** The environment changes a program's addresses and calls, so a replay from another shell must not see much of it. */
+/** The environment affects a program's addresses and calls. Inherit little, so that replays match across shells. */
 export function inheritedEnvironment(): Launch['env'] {
   const inherited = Object.entries(process.env)
     .filter(([name]) => INHERITED.test(name))

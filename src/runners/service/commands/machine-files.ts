@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { cpus, release } from 'node:os';
 
-/** As `c/machine.c` of the supervisor reports them. */
+/** Must match what the supervisor's `c/machine.c` reports. */
 const PROCESSORS = [0, 1];
 const MEMORY_BYTES = 8 * 2 ** 30;
 
@@ -27,8 +27,8 @@ function describeUsers(home: string): string {
 }
 
 /**
- * The files that describe a host's machine, by their paths in the supervisor's host folder. Those of /proc and /sys show
- * an idle machine, and are all of these folders that programs see, apart from those of `c/proc.c`.
+ * The files that describe a host's machine, keyed by path in the supervisor's host folder. The /proc and /sys files
+ * show an idle machine. Programs see nothing else in those folders, except what `c/proc.c` provides.
  *
  * @param addresses the address of each host name
  */
@@ -54,7 +54,7 @@ export function machineFiles(
       'hosts: files dns',
       ...['passwd', 'group', 'protocols', 'services'].map((kind) => `${kind}: files`),
     ),
-    // `c/udp.c` of the supervisor answers at this address.
+    // The supervisor's `c/udp.c` answers at this address.
     'resolv.conf': lines('nameserver 192.0.2.53'),
     'proc/net/if_inet6': lines(`${'1'.padStart(32, '0')} 01 80 10 80       lo`),
     passwd: describeUsers(home),
@@ -66,7 +66,7 @@ export function machineFiles(
     'proc/swaps': lines('Filename\tType\tSize\tUsed\tPriority'),
     'proc/sys/fs/file-nr': lines('0\t0\t1048576'),
     'proc/sys/kernel/random/entropy_avail': lines('256'),
-    // Those of the supervisor. Other processes show their real ones.
+    // These describe the supervisor itself. Other processes show their real values.
     'proc/self/cmdline': 'capcheck\0',
     'proc/self/comm': lines('capcheck'),
     'proc/self/mounts': mounts,

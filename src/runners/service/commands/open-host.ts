@@ -12,7 +12,7 @@ import { describeHost } from './role-context.ts';
 
 interface HostOptions extends SessionOptions {
   readonly diskMebibytes: number;
-  /** Whether the home folder and those of /var are writable. */
+  /** Whether the home folder and the /var folders are writable. */
   readonly hasStateFolders: boolean;
   /** Every command that the host may run. */
   readonly launches: readonly Launch[];

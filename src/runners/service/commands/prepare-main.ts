@@ -14,7 +14,7 @@ process.env = all;
 const test = await loadTest({ file, exportName, overrides: {} });
 process.env = new Proxy(constant, { get: (_, name: string) => constant[name] ?? all[name] });
 
-// The time that loading takes depends on caches, so the hooks begin at a signal. Only a timer keeps Node waiting for it.
+// Load time depends on caches, so the hooks wait for a signal. The timer keeps Node alive until it arrives.
 setInterval(() => undefined, 2 ** 30);
 await once(process, 'SIGTERM');
 for (const role of roles) {

@@ -7,7 +7,7 @@ import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 
 type Nodes = Pick<Test, 'nodes' | 'file'>;
 
-/** The folder that has the data folder of a host, as its processes see it. It is the same in every run. */
+/** The parent of a host's data folder, as its processes see it. It is the same in every run. */
 const DATA_ROOT: string = `${HOST_FOLDER}/data`;
 
 /** A host as the hooks and commands of a simulated run see it. Servers are the first nodes of a run, in the test's order. */

@@ -38,7 +38,7 @@ export class SocketBridge {
       });
   }
 
-  /** Performs what the program has done to a socket. */
+  /** Applies the program's socket operation to the simulated network. */
   handle({ type, id, values, bytes }: Report): void {
     const connection = this.#connections.get(id);
     if (type === 'data') connection?.write(bytes);
@@ -69,7 +69,7 @@ export class SocketBridge {
   }
 
   #listen(id: number, address: string, [port, ipv6Only]: Report['values']): void {
-    // The supervisor has checked the binding against the others of the program.
+    // The supervisor has already checked this binding against the program's other bindings.
     const binding = { address, port, isIpv6Only: ipv6Only !== 0, isShared: true };
     const stop = this.#machine.tcp.listen(binding, (connection) => this.#accept(connection));
     this.#listeners.set(id, stop);
@@ -101,7 +101,7 @@ function encodeRoute({ from, to }: Route): readonly number[] {
   return [parseAddress(from.address), from.port, to.port];
 }
 
-/** The fields are those of `report_options` in `c/socket-options.c`. */
+/** The fields match `report_options` in `c/socket-options.c`. */
 function decodeOptions(bytes: Buffer): TcpOptions {
   const field = (index: number): number => bytes.readInt32LE(4 * index);
   return {

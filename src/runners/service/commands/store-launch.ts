@@ -7,14 +7,14 @@ import { findProgram, SEARCH_PATH } from '../../../support/machine.ts';
 import { memoized } from '../../../support/memoized.ts';
 import { interpreterOf } from './interpreter.ts';
 
-/** Has a link to each program of a store. */
+/** A folder with a link to each of a store's programs. */
 const LINKS = `${HOST_FOLDER}/bin`;
 const SYSTEM_FOLDERS = ['/usr/bin', '/bin', '/usr/sbin', '/sbin'];
 export const LOCALE = { LANG: 'C.UTF-8', TZ: 'UTC' };
 
 const linkTo = (path: string): string => join(LINKS, basename(path));
 
-/** The scripts of Java's servers prefer JAVA_HOME to the PATH. */
+/** Java servers' start scripts prefer JAVA_HOME over the PATH. */
 function locate(name: string): string | undefined {
   if (name.includes('/')) return name;
   const home = name === 'java' ? process.env['JAVA_HOME'] : undefined;

@@ -55,7 +55,7 @@ export function prepareSupervised(test: Test): ReadonlyMap<string, SupervisedHos
   return new Map(roles.map((role) => [role, new SupervisedHosts(test, role, data)]));
 }
 
-/** The files of a host at the beginning of a run, by its name. Without `data`, that folder is as `prepare` left it. */
+/** Each host's files at the start of a run. Without `data`, the data folder is as `prepare` left it. */
 export type HostFiles = ReadonlyMap<string, { readonly data?: Image; readonly changes: readonly Change[] }>;
 
 /** Each host has one session for the whole run, which holds its disk. */

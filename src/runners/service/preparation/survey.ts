@@ -11,7 +11,7 @@ import { awaitStart, type Start } from '../readiness.ts';
 import { runTask } from '../setup-phase.ts';
 import type { Migrated } from './migrate.ts';
 
-/** A first start that is shorter than this is not worth keeping, so each run repeats it. */
+/** A first start shorter than this isn't worth caching, so each run repeats it. */
 const MIN_MIGRATION_MICROS = 100_000;
 /** Many servers listen first, and then load the application. */
 const LOAD_MICROS = 1_000_000;
@@ -24,13 +24,13 @@ interface MeasuredStart extends Start {
 /** How the services of a test start without faults. Plain data. */
 export interface Survey {
   readonly first: MeasuredStart;
-  /** A start from the state with which runs begin. */
+  /** A start measured from the runs' initial state. */
   readonly restart: MeasuredStart;
 }
 
 export interface Surveyed {
   readonly survey: Survey;
-  /** The state with which runs begin. */
+  /** The initial state for all runs. */
   readonly state: InitialState;
 }
 

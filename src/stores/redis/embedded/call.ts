@@ -22,7 +22,7 @@ export type Corrections = Readonly<Record<string, (call: Call) => Library.RedisV
 /** A hook around each command. The package does not export this type. */
 export type Policy = ReturnType<typeof Library.createAuthPolicy>;
 
-/** For a command whose reply for a missing key does not depend on the other arguments, valid or not. */
+/** For commands that give the same reply for a missing key whatever the other arguments are, even invalid ones. */
 export function ifKeyIsMissing(reply: Library.RedisValue): Corrections[string] {
   return ({ args: [key = ''], context, proceed }) => (context.db.getType(bytesOf(key)) === null ? reply : proceed());
 }

@@ -38,7 +38,7 @@ function getRange({ name, args: [key = '', start = '', end = ''], run }: Call): 
   return !isEmpty && Number(end) < -Number(textOf(run('strlen', key))) ? run(name, key, start, '0') : part;
 }
 
-/** Setting a bit to the value that it has does not affect those who watch the key. */
+/** Setting a bit to its current value must not trigger WATCH. */
 function setbit({ args: [key = '', offset = '', bit], run, proceed }: Call): RedisValue | CommandExecutionResult {
   const old = run('getbit', key, offset);
   return textOf(old) === bit && Number(offset) < 8 * Number(textOf(run('strlen', key))) ? old : proceed();

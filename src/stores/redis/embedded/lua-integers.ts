@@ -79,7 +79,7 @@ const CHECKED_STRUCT = `function(original)
   end
 end`;
 
-/** By the words that a script needs to use them, since they are compiled again for each call. */
+/** Keyed by the words that show a script needs them, since definitions are recompiled on every call. */
 const DEFINITIONS: readonly (readonly [RegExp, string])[] = [
   [
     /\bformat\b/,

@@ -19,7 +19,7 @@ async function script({ context: { session }, proceed }: Call): Promise<RedisRes
   return result;
 }
 
-/** Deletes key by key, since a flush does not affect those who watch a missing key. */
+/** Deletes key by key, since a flush must not trigger WATCH on a missing key. */
 function flush({ library, name, args, context }: Call): RedisResult {
   if (!/^(a?sync)?$/i.test(args.join(' '))) throw new library.RedisSyntaxError();
   for (const db of name === 'flushall' ? context.server.databases : [context.db])

@@ -106,7 +106,7 @@ export function positionOf(given: unknown): number | undefined {
   return Number.isSafeInteger(given) && Number(given) >= 0 ? Number(given) : undefined;
 }
 
-/** The part of a buffer and the position that the further arguments of `read` or `write` mean. */
+/** Parses the remaining arguments of `read` or `write` into a buffer range and a file position. */
 export function rangeOf(view: unknown, [first, second, third]: readonly unknown[]): [part: Buffer, position: unknown] {
   const buffer = bufferOf(view);
   const isObject = typeof first === 'object' && first !== null;

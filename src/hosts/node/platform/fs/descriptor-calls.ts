@@ -13,7 +13,7 @@ import { AfterSync } from './steps.ts';
 
 const { O_APPEND, O_CREAT, O_DIRECT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME, O_NOFOLLOW } = constants;
 const { O_RDONLY, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY, R_OK, W_OK } = constants;
-/** Far from real descriptors, so that one which leaks to the real `fs` touches no real file. */
+/** Far above real descriptors, so that a descriptor that leaks to the real `fs` can't touch a real file. */
 const FIRST_DESCRIPTOR = 1_000_000;
 /** Files are held in memory. */
 const MAX_FILE_BYTES = 2 ** 31;

@@ -2,10 +2,10 @@ import { getSystemErrorMap } from 'node:util';
 
 const SYSTEM_ERRORS = new Map([...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }]));
 
-/** The failure of a system call, before it has the name and the paths of the call. */
+/** A system call failure, before the call's name and paths are attached. */
 export class Errno extends Error {}
 
-/** An error with the message and the fields of Node's. */
+/** Creates an error with the same message and fields as Node's. */
 export function fileError(code: string, syscall: string, path?: string, dest?: string): Error {
   const { errno, text } = SYSTEM_ERRORS.get(code)!;
   const paths = [path, dest].flatMap((each) => (each === undefined ? [] : ` '${each}'`)).join(' ->');

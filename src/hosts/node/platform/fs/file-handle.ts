@@ -10,7 +10,7 @@ import { TRANSFERS, withBufferFirst } from './transfers.ts';
 /** Calls a function of `fs` by its name. */
 type Perform = (name: string, ...args: readonly unknown[]) => Promise<unknown>;
 
-/** The functions of `fs` by the names of the methods that call them. */
+/** Maps each `FileHandle` method to the `fs` function that it calls. */
 const METHODS = {
   ...Object.fromEntries(
     ['chmod', 'chown', 'datasync', 'stat', 'sync', 'truncate', 'utimes'].map((name) => [name, `f${name}`]),
@@ -41,7 +41,7 @@ export class FileHandle extends EventEmitter {
     this.#fd = fd;
   }
 
-  /** Node's streams know only their own class of handles, so `create` gets options that stand for this one. */
+  /** Node's streams accept only Node's own `FileHandle`, so `create` receives options that emulate this handle. */
   static openStream(handle: FileHandle, create: (options: object) => Fs.ReadStream): Fs.ReadStream {
     const close = callbackify((_fd: number) => (release(), handle.close()));
     const stream = create({ fd: handle.fd, fs: { __proto__: handle.#fs, close } });

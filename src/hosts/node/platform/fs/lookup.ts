@@ -12,7 +12,7 @@ const MAX_PATH_BYTES = 4095;
 /** The end of a path. Its `name` may be `.` or `..`. */
 export interface Location extends Place {
   readonly inode: Inode | undefined;
-  /** The way from the root, without links and dots. */
+  /** The path from the root, with links and dots resolved. */
   readonly trail: readonly Place[];
   readonly endsWithSlash: boolean;
 }
@@ -63,7 +63,7 @@ export function canonicalPath({ trail }: Location): string {
   return resolve('/', trail.map(({ name }) => name + sep).join(''));
 }
 
-/** The file or directory at an absolute path, if it has one. */
+/** The file or directory at an absolute path, if it exists. */
 export function findInode(volume: Volume, path: string): Inode | undefined {
   try {
     return locate(volume, '/', path, true).inode;

@@ -33,7 +33,7 @@ function operationsOf(system: FileSystem, form: Form): Operations {
   };
 }
 
-/** Every function of a real module, refused: one that isn't replaced must never reach the real disk. */
+/** Stubs out every function of a real module, so that one we haven't replaced can never reach the real disk. */
 function refuseAll(process: ProcessContext, name: string, real: object): object {
   return refusals(
     process,
@@ -124,7 +124,7 @@ function promiseFunctions({ runner }: FileSystem, operations: Operations, fs: ty
   };
 }
 
-/** Node's own class, which is told to call the functions of the process. */
+/** Node's own stream class, configured to call the simulated process's `fs` functions. */
 function streamClass(real: typeof realFs.ReadStream | typeof realFs.WriteStream, fs: object): Callable {
   // graceful-fs calls these constructors on objects of its own.
   function Stream(this: unknown, path: unknown, given: unknown): unknown {

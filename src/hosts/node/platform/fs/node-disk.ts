@@ -72,7 +72,7 @@ export class NodeDisk extends PageCache {
     return this.#logs.size > 0;
   }
 
-  /** Returns the number of bytes for which the disk has space. @throws Errno if that is none */
+  /** Returns the number of bytes that fit on the disk. @throws Errno if no bytes fit */
   write(path: string, file: File, descriptor: number, from: number, bytes: Buffer): number {
     const cached = this.#cache(file, path);
     this.beforeWrite(cached);
@@ -119,7 +119,7 @@ export class NodeDisk extends PageCache {
     if (this.#cached.has(file)) this.evictFailedPages(this.#cached.get(file));
   }
 
-  /** Records that the volume has given an inode a name, removed one, or both. The locations are from before that. */
+  /** Records that an inode gained a name, lost one, or both. The locations were resolved before the change. */
   recordMove(inode: Inode, from: Location | undefined, to: Location | undefined): void {
     const { volume } = this;
     const entryOf = (location: Location): Entry => ({

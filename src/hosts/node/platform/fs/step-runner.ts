@@ -34,7 +34,7 @@ function resume<T>(steps: Steps<T>, outcome: Outcome): IteratorResult<Step, T> {
   return 'error' in outcome ? steps.throw(outcome.error) : steps.next(outcome.value);
 }
 
-/** Performs the steps of file operations for a process, in its main thread or in a pool like that of libuv. */
+/** Runs the steps of a process's file operations, either on its main thread or in a libuv-style pool. */
 export class StepRunner {
   readonly #process: ProcessContext;
   readonly #queue: Job[] = [];
@@ -62,7 +62,7 @@ export class StepRunner {
     return next.value;
   }
 
-  /** @throws the error of an invalid argument. `done` gets all others, and is never called before this returns. */
+  /** @throws for an invalid argument. All other errors go to `done`, which is never called before this returns. */
   start(steps: Steps<unknown>, done: Listener): void {
     const proceed = (outcome: Outcome): void => {
       let next;

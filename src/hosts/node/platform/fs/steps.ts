@@ -1,5 +1,5 @@
-// Each function of `fs` is written once, as a generator of its system calls. Its blocking form performs them in a row. Its
-// asynchronous forms give one at a time to the thread pool, so that other calls and faults can fall between them.
+// Each `fs` function is written once, as a generator of system calls. The blocking form runs them back to back. The
+// asynchronous forms submit them to the thread pool one at a time, so other calls and faults can interleave.
 import type { Sync } from '../../../../simulation/files/page-cache.ts';
 import { Errno, fileError, hasCode } from './errors.ts';
 
@@ -17,7 +17,7 @@ export class AfterSync<T> {
 export type Step =
   | { readonly call: () => unknown }
   | { readonly concurrently: readonly Steps<unknown>[] }
-  /** A value of the program, which is awaited unless the caller blocks. */
+  /** A value supplied by the program. It is awaited, except in blocking calls. */
   | { readonly awaited: unknown }
   | { readonly sleepMillis: number };
 
@@ -27,7 +27,7 @@ export type Steps<T = void> = Generator<Step, T, unknown>;
 /** Functions of `fs` by name, with the parameters of their blocking form. */
 export type Operations = Readonly<Record<string, (...args: unknown[]) => Steps<unknown>>>;
 
-/** One system call. The name and the paths are those of its error. */
+/** One system call. `name` and `paths` are used in its error. */
 export function* systemCall<T>(name: string, paths: readonly string[], call: () => T | AfterSync<T>): Steps<T> {
   try {
     return (yield { call }) as T;

@@ -3,7 +3,7 @@ import type { Options } from './arguments.ts';
 
 const DEFAULT_READ_BYTES = 16_384;
 
-/** The names of the count and of the buffer in the result of each function. */
+/** The property names for the count and the buffer in each function's result. */
 export const TRANSFERS: Readonly<Record<string, readonly [count: string, buffer: string]>> = {
   read: ['bytesRead', 'buffer'],
   readv: ['bytesRead', 'buffers'],

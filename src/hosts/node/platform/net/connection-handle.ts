@@ -30,7 +30,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
   #endpoint: Endpoint | undefined = undefined;
   #bound: SocketAddress = { address: ANY_IPV4, port: 0 };
   #connecting: Request | undefined = undefined;
-  /** Completes the write whose rest, in `#output`, does not fit into the send buffer. */
+  /** Completes a write whose remaining bytes (in `#output`) didn't fit in the send buffer. */
   #completeWrite: ((error: string | undefined) => void) | undefined = undefined;
   readonly #output = new ByteQueue();
   readonly #input = new ByteQueue();

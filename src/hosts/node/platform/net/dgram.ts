@@ -107,7 +107,7 @@ class DatagramHandle extends Handle {
     return this.#bufferBytes[kind];
   }
 
-  /** No router lies between the hosts, so any valid number of hops suffices. */
+  /** There are no routers between the hosts, so any valid hop count works. */
   setTTL(hops: number): number {
     return hops >= 1 && hops <= 255 ? 0 : statusOf('EINVAL');
   }

@@ -34,7 +34,7 @@ export function setReadResult(countOrStatus: number): void {
   streams.streamBaseState[streams.kArrayBufferOffset] = 0;
 }
 
-/** The key of a property that is a symbol which Node does not export. */
+/** Finds a symbol property key that Node doesn't export. */
 export function hiddenKey(owner: object, description: string): symbol | undefined {
   return Object.getOwnPropertySymbols(owner).find((symbol) => symbol.description === description);
 }
@@ -44,7 +44,7 @@ export function hiddenField(owner: object, description: string): unknown {
   return key && Reflect.get(owner, key);
 }
 
-/** The form of an address that the stack compares: the shortest, and IPv4 for one that is mapped to IPv6. */
+/** Normalizes an address for comparison: uses the shortest form, and unwraps IPv4-mapped IPv6 addresses. */
 export function canonical(address: string): string {
   if (!isIpv6(address)) return address;
   const shortest = new ParsedAddress({ address, family: 'ipv6' }).address;

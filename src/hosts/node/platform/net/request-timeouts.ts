@@ -9,7 +9,7 @@ interface Parser {
 }
 
 interface ConnectionList {
-  /** The parsers that have not got their whole request. */
+  /** The parsers that haven't received a complete request yet. */
   active(): Parser[];
   expired(headersMs: number, requestMs: number): Parser[];
 }

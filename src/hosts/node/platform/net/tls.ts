@@ -1,4 +1,4 @@
-// TLS is left out: a secure socket says that it is one, and its bytes travel in the clear.
+// TLS is not simulated. A secure socket claims to be encrypted, but sends its bytes in the clear.
 import net from 'node:net';
 import type { ProcessContext } from '../../process/context.ts';
 import { copyModule, refusals } from '../patch.ts';

@@ -26,7 +26,7 @@ import type { ModuleRequest } from './translate.ts';
 
 type Exports = Record<string, unknown>;
 
-/** The rest of the modules of a process. */
+/** The process's other modules. */
 interface Registry {
   require(file: string): unknown;
   importUnchecked(file: string): Exports | Promise<Exports>;

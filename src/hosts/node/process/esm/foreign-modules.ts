@@ -21,7 +21,7 @@ abstract class ForeignModule extends ModuleRecord {
 export class ValueModule extends ForeignModule {
   readonly #value: unknown;
   readonly #names: readonly string[];
-  /** A later change of a property doesn't reach those who have imported it. */
+  /** Later changes to a property are not visible to modules that already imported it. */
   readonly #imported = new Map<string, unknown>();
 
   constructor(value: unknown, names: readonly string[] = []) {
@@ -96,7 +96,7 @@ export class CommonJsModule extends ForeignModule {
   }
 }
 
-/** A module whose names are known only when it has run, so that any may be imported: a substitute, or TypeScript. */
+/** A substitute or TypeScript module. Its exports are known only after it runs, so any name may be imported. */
 export class UncheckedModule extends ForeignModule {
   readonly #import: () => Exports | Promise<Exports>;
   #exports: Exports = {};

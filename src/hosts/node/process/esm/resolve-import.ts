@@ -13,9 +13,9 @@ const CONDITIONS = new Set(['node', 'import', 'module-sync', 'node-addons']);
 const IS_OLD = Number.parseInt(process.versions.node) < 22;
 
 export interface Target {
-  /** Identifies an instance: a query or a fragment makes another one. */
+  /** Identifies a module instance. A different query or fragment creates a separate instance. */
   readonly url: string;
-  /** The path, or the URL if it is not that of a file. */
+  /** The file path, or the URL itself if it isn't a file URL. */
   readonly file: string;
 }
 

@@ -22,7 +22,7 @@ export class SourceModule extends ModuleRecord {
   #variables!: readonly Binding[];
   #setImports!: (imports: readonly Binding[]) => void;
   #dependencies: readonly ModuleRecord[] = [];
-  /** The modules of `export *` by the names that they have. */
+  /** Maps each name to the `export *` modules that provide it. */
   #stars: Map<string, ModuleRecord[]> | undefined = undefined;
   /** A module is `running` while it is on the stack, and `started` afterwards. */
   #state: 'new' | 'linked' | 'running' | 'started' = 'new';

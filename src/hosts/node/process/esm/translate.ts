@@ -7,7 +7,7 @@ import { applyEdits, type Edit, nodesOf, parse, stepEdits } from '../instrument.
 
 /** The parameter through which the generator gets `declare` and `import.meta`. */
 export const HOST = '__capcheckModule';
-/** The file of this code, for the keys of caches. */
+/** This module's URL, for use in cache keys. */
 export const TRANSLATE_CODE: string = import.meta.url;
 const DEFAULT = '__capcheckDefault';
 const GAP = String.raw`(?:\s|//.*|/\*[^]*?\*/)*`;
@@ -28,7 +28,7 @@ export interface Imported {
 export interface ModuleInterface {
   readonly requests: ModuleRequest[];
   readonly imports: Imported[];
-  /** A number is the index of a variable of the module. */
+  /** A number is an index into the module's variables. */
   readonly exports: Map<string, number | Imported>;
   /** The requests of `export *`. */
   readonly stars: number[];

@@ -5,7 +5,7 @@ import { Phase, type ProcessCommand, type ProcessEvent, type StartRequest } from
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
 
-/** Delays the program until it has a guard, which the first line of input announces. */
+/** Delays the program until its guard is running. The first line of input signals that. */
 const GATE: readonly string[] = HAS_PROCESS_GROUPS ? ['/bin/sh', '-c', 'read -r _ && exec "$0" "$@"'] : [];
 
 function signalGroup(pid: number, signal: NodeJS.Signals): void {
@@ -65,7 +65,7 @@ function start({ program, folder, port, phase }: StartRequest): void {
   child.on('close', (code, signal) => report({ kind: 'exit', exit: code ?? signal! }));
 
   port.on('message', (command: ProcessCommand) => {
-    // The id of an ended process may belong to another one.
+    // The pid of an exited process may have been reused.
     if (Atomics.load(phase, 0) === Phase.ended) return;
     if (typeof command === 'object') stdin.write(command.stdin);
     else signalGroup(pid, ({ pause: 'SIGSTOP', resume: 'SIGCONT', kill: 'SIGKILL' } as const)[command]);

@@ -110,7 +110,7 @@ class TreeCopy {
     return Boolean(answer);
   }
 
-  /** Whether a directory is above a path, of which the last parts may be missing. */
+  /** Whether a directory is an ancestor of a path, whose last components may not exist. */
   *#contains(directory: Inode, path: string): Steps<boolean> {
     const location = yield* ignoring(
       ['ENOENT'],

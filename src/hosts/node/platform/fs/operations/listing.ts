@@ -41,7 +41,7 @@ function* entriesOf(system: FileSystem, path: string, isRecursive: boolean, foll
   return entries;
 }
 
-/** The result of `opendir`. It has the entries of that moment, as POSIX allows. */
+/** The result of `opendir`. It holds a snapshot of the entries, as POSIX allows. */
 export class Dir {
   readonly path: string;
   readonly #system: FileSystem;
@@ -91,7 +91,7 @@ export class Dir {
     return this.#entries;
   }
 
-  /** Calls take effect in their order, since Node queues those of one directory. */
+  /** Calls take effect in order, since Node queues the calls on each directory. */
   #later(action: () => unknown, callback: (() => void) | undefined): unknown {
     const start = async (): Promise<unknown> => {
       const result = action();

@@ -75,7 +75,7 @@ export function nameOperations(system: FileSystem, form: Form): Operations {
     link: withTwoPaths('link'),
     symlink: withTwoPaths('symlink'),
     readlink: resolving('readlink'),
-    // Unlike the function of the C library, Node's own removes dots before it follows links.
+    // Unlike the C library's `realpath`, Node's removes dots before it follows links.
     realpath: (path, options) =>
       form === 'promise'
         ? resolving('realpath')(path, options)
@@ -99,7 +99,7 @@ export function nameOperations(system: FileSystem, form: Form): Operations {
       try {
         return yield* makeDirectories(system, path, mode);
       } catch (error) {
-        // Node's asynchronous forms have another code for a parent that is a dangling link.
+        // Node's asynchronous forms use a different error code if the parent is a dangling link.
         const isOfParent = hasCode(error, 'ENOENT') && (error as NodeJS.ErrnoException).path !== path;
         throw isOfParent && form !== 'blocking' ? fileError('ENOTDIR', 'mkdir', path) : error;
       }
