@@ -3,11 +3,12 @@ import { purposeOf } from '../simulation/keyed-random.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import { leadOf } from './aim-at-files.ts';
 import { outsideCore } from './core.ts';
-import { behaviorOf, type Fault } from './faults/catalogue.ts';
+import { behaviorOf, definitionOf, type Fault, type FaultKind, isDiskDamage } from './faults/catalogue.ts';
 import type { AddedFault } from './faults/custom.ts';
 import { atFileOperation } from './file-operations.ts';
-import { whyDisksUnaffected } from './idle-disks.ts';
 import { type Effect, isPrimary, namesOf, nodesOf } from './targets.ts';
+
+const UNWRITTEN = 'no target wrote to its simulated disk';
 
 const AIM = purposeOf('aim fault');
 const BEGIN = purposeOf('begin fault');
@@ -119,4 +120,16 @@ export class Nemesis {
   #record(verb: 'start' | 'stop', { kind, id }: Fault, { resolved, recordsItself }: Effect): void {
     if (!recordsItself) this.#simulation.recorder.observe('nemesis', `${verb}-${kind}`, { fault: id, ...resolved });
   }
+}
+
+/** Explains why a disk fault had no effect, if its targets never used their disks in a way that it affects. */
+function whyDisksUnaffected(simulation: Simulation, kind: FaultKind, { resolved }: Effect): string | undefined {
+  const restarts = isDiskDamage(kind) || kind === 'hung-disk';
+  if (!restarts && definitionOf(kind).family !== 'disk-delay') return undefined;
+  const disks = nodesOf(simulation, resolved['targets'] as readonly string[]).map(({ disk }) => disk);
+  const delaysSyncs = kind === 'slow-disk' || kind === 'stalled-disk';
+  if (delaysSyncs && disks.some(({ wasSynced }) => wasSynced)) return undefined;
+  if (!disks.some(({ wasWritten }) => wasWritten))
+    return restarts ? `${UNWRITTEN}, so it was only a restart` : UNWRITTEN;
+  return delaysSyncs ? 'no target waited for a sync (a blocking one, such as fsyncSync, takes no time)' : undefined;
 }

@@ -4,7 +4,15 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../src/workloads/random.ts';
 import { BUILT_MAIN, startBuilt } from '../helpers/campaign/built-process.ts';
-import { CAMPAIGN, correct, FAILING, failing, SETTING, testCampaigns } from '../helpers/campaign/campaign-tests.ts';
+import {
+  CAMPAIGN,
+  correct,
+  FAILING,
+  failing,
+  NO_SHRINK,
+  SETTING,
+  testCampaigns,
+} from '../helpers/campaign/campaign-tests.ts';
 import { survive } from '../helpers/campaign/kill-campaign.ts';
 import { readResults } from '../helpers/campaign/read-results.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
@@ -20,7 +28,9 @@ describe('a campaign over local threads', () => {
 async function runInShards(args: readonly string[], cwd: string): Promise<Finished> {
   const shards = ['1/3', '2/3', '3/3'];
   const run = async (shard: string): Promise<Finished> =>
-    runBuiltCli(['campaign', ...args, '--workers', '1', '--shard', shard, '--out', shard.slice(0, 1)], { cwd });
+    runBuiltCli(['campaign', ...args, NO_SHRINK, '--workers', '1', '--shard', shard, '--out', shard.slice(0, 1)], {
+      cwd,
+    });
   const finished = await Promise.all(shards.map(run));
   for (const { code } of finished) expect(code).toBeLessThan(2);
   return runBuiltCli(['merge', '3', '1/campaign.jsonl', '2', '--out', 'whole', '--json'], { cwd });
@@ -42,9 +52,9 @@ test('a campaign that is killed at random moments and resumed reaches the same r
 test('a torn last line is detected and dropped, and its run repeated', async () => {
   const cwd = temporaryFolder();
   const path = join(cwd, 'reports/campaign.jsonl');
-  await runBuiltCli(['campaign', ...FAILING], { cwd });
+  await runBuiltCli(['campaign', ...FAILING, NO_SHRINK], { cwd });
   truncateSync(path, readFileSync(path).length - 100);
-  const { code, err } = await runBuiltCli(['campaign', '--resume'], { cwd });
+  const { code, err } = await runBuiltCli(['campaign', '--resume', NO_SHRINK], { cwd });
   expect(code).toBe(1);
   expect(err).toContain('the last line of reports/campaign.jsonl was truncated; its run will be repeated.');
   expect(readResults(join(cwd, 'reports')).lines).toEqual((await failing()).lines);
@@ -73,7 +83,7 @@ test('a merge with a missing shard exits with 2, and can be resumed', async () =
 
 test('a full disk stops a campaign with a clear error; results are kept, and it can be resumed', async () => {
   const cwd = temporaryFolder();
-  const args = [BUILT_MAIN, 'campaign', ...FAILING, '--workers', '2', '--out', 'whole']
+  const args = [BUILT_MAIN, 'campaign', ...FAILING, NO_SHRINK, '--workers', '2', '--out', 'whole']
     .map((word) => `'${word}'`)
     .join(' ');
   // In blocks of 1,024 bytes: the head of the file, some results, and a part of the next one.
@@ -86,7 +96,7 @@ test('a full disk stops a campaign with a clear error; results are kept, and it 
     'capcheck: whole/campaign.jsonl: cannot write a result: the file is too large. Earlier results are kept; free some space and continue with --resume.\n',
   );
   expect(readFileSync(join(cwd, 'whole/campaign.jsonl'))).toHaveLength(16 * 1024);
-  const resumed = await runBuiltCli(['campaign', '--resume', '--out', 'whole'], { cwd });
+  const resumed = await runBuiltCli(['campaign', '--resume', NO_SHRINK, '--out', 'whole'], { cwd });
   expect(resumed.err).toContain('the last line of whole/campaign.jsonl was truncated; its run will be repeated.');
   expect(readResults(join(cwd, 'whole')).lines).toEqual((await failing()).lines);
 });
@@ -110,8 +120,8 @@ test('a second campaign on the same results is rejected, and the first is not di
 test('shards that overlap, and one that is given twice, count each run once', async () => {
   const cwd = temporaryFolder();
   for (const shard of ['1/2', '2/3', '2/2'])
-    await runBuiltCli(['campaign', ...FAILING, '--shard', shard, '--out', shard.replace('/', '-')], { cwd });
-  const merged = await runBuiltCli(['merge', '1-2', '2-3', '2-2', '2-3', '--out', 'whole'], { cwd });
+    await runBuiltCli(['campaign', ...FAILING, NO_SHRINK, '--shard', shard, '--out', shard.replace('/', '-')], { cwd });
+  const merged = await runBuiltCli(['merge', '1-2', '2-3', '2-2', '2-3', NO_SHRINK, '--out', 'whole'], { cwd });
   expect(merged.code).toBe(1);
   expect(readResults(join(cwd, 'whole')).lines).toEqual((await failing()).lines);
   await runBuiltCli(['campaign', ...SETTING, '--shard', '2/2', '--out', 'other'], { cwd });

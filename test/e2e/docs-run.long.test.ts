@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
+import { excerptPattern } from '../helpers/docs-pages.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -68,14 +69,6 @@ function expectSuccess(cwd: string, program: string, ...args: readonly string[])
     encoding: 'utf8',
   });
   expect(status, stdout + stderr).toBe(0);
-}
-
-/** Matches output that has these lines in this order. `…` stands for any text. */
-function excerptPattern(lines: readonly string[]): RegExp {
-  const patterns = lines
-    .filter((line) => line !== '…')
-    .map((line) => `^${line.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replaceAll('…', '.*')}$`);
-  return new RegExp(patterns.join('[^]*'), 'm');
 }
 
 function runCommand(command: string, cwd: string): ReturnType<typeof runBuiltCli> {

@@ -6,6 +6,7 @@ import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { runCliIn } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 import { readCase, SYSTEMS } from '../helpers/bundled.ts';
+import { excerptPattern } from '../helpers/docs-pages.ts';
 
 describe('capcheck tour', () => {
   const cwd = temporaryFolder(afterAll);
@@ -13,6 +14,11 @@ describe('capcheck tour', () => {
 
   beforeAll(async () => {
     toured = await runBuiltCli(['tour'], { cwd });
+  });
+
+  test('prints the lines that the README quotes', () => {
+    const excerpt = /^```text\n(.*?)\n```$/ms.exec(readFileSync('README.md', 'utf8'))![1]!;
+    expect(toured.out).toMatch(excerptPattern(excerpt.split('\n')));
   });
 
   test('is ordered by the four checks', () => {

@@ -4,3 +4,11 @@ import { readdirSync } from 'node:fs';
 export const DOCS_PAGES = readdirSync(new URL('../../docs', import.meta.url), { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.md'))
   .map((name) => `docs/${name}`);
+
+/** Matches output that has these lines in this order. `…` stands for any text. */
+export function excerptPattern(lines: readonly string[]): RegExp {
+  const patterns = lines
+    .filter((line) => line !== '…')
+    .map((line) => `^${line.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replaceAll('…', '.*')}$`);
+  return new RegExp(patterns.join('[^]*'), 'm');
+}

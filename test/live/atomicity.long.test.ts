@@ -41,7 +41,9 @@ const TWINS = [
   'unique-500',
 ];
 
-test.concurrent.for(TWINS)('%s is found, and its correct twin is not', (name, context) => expectTwins(context, name, 'live'));
+test.concurrent.for(TWINS)('%s is found, and its correct twin is not', (name, context) =>
+  expectTwins(context, name, 'live'),
+);
 
 test.concurrent.for(['bee-queue', 'celery', 'rq'])('the jobs of %s are raced', (queue, context) =>
   expectQueueTwins(context, { QUEUE: queue }, 'live'),

@@ -127,7 +127,7 @@ function costOfAnswers({ claim }: System, split: Score, undisturbed: Score): rea
   });
   return costs.length === 0
     ? ['Its clients saw no more anomalies than without the partition.']
-    : ['The price is that its clients saw:', ...costs];
+    : ['In exchange, its clients saw these anomalies more often:', ...costs];
 }
 
 function describeProperties(scored: readonly Scored[]): readonly string[] {
@@ -137,7 +137,9 @@ function describeProperties(scored: readonly Scored[]): readonly string[] {
       const result = checkProperty(property, claim, score);
       if (result === undefined) return '-';
       if (property.name === 'linearizability' && claim.cap === 'AP')
-        scopes.push(`${name} is AP, and linearizable only for ${result.of}.`);
+        scopes.push(
+          `Although ${name} is AP overall, some of its operations are linearizable. That verdict covers only ${result.of}.`,
+        );
       return result.verdict === undefined ? 'not run' : paintVerdict(result.verdict);
     });
     return [name, ...cells];

@@ -1,19 +1,22 @@
 import { narrow } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { Findings } from '../core/findings.ts';
 import { add, type Integer } from '../core/operations/integer.ts';
 import { type Verdict, withAssumptions } from '../core/verdict.ts';
 import {
-  parseWorkloadLevel,
   type IsolationLevel,
   orderOf,
+  parseWorkloadLevel,
   type WorkloadLevels,
   workloadVerdict,
 } from '../isolation/level.ts';
 import { type BalanceRead, type Balances, type BankHistory, readBank, totalOf } from './bank-history.ts';
-import { credibleReads, isOpening } from './baseline.ts';
 import { replayTransfers, type Unexplained } from './replay.ts';
+
+/** Limited, because each tied total requires a scan of the transfers. */
+const MAX_TIED = 100;
 
 export interface BankOptions {
   /**
@@ -181,4 +184,28 @@ function describeUnexplained(
 
 function signed(amount: Integer): Sentence {
   return amount < 0 ? sentence`${amount}` : sentence`+${amount}`;
+}
+
+/** Whether a read completed before any transfer began. */
+function isOpening({ completedAt }: BalanceRead, { transfers }: BankHistory): boolean {
+  return completedAt < (transfers[0]?.invokedAt ?? Infinity);
+}
+
+/**
+ * The reads with the most credible total, for histories that don't state one. Any disagreement is a violation, so this
+ * only decides which reads are blamed. An opening total confirmed by a second read is preferred, since money lost early
+ * is missing from most reads. Otherwise the most frequent total wins. Ties go to the total whose first read overlapped
+ * no transfer, and then to the earlier total. Empty reads are ignored.
+ */
+function credibleReads(bank: BankHistory): readonly BalanceRead[] {
+  const voters = bank.reads.filter(({ balances }) => balances.size > 0);
+  const groups = [...groupBy(voters, ({ total }) => total).values()].sort((a, b) => b.length - a.length);
+  const isQuiet = (read: BalanceRead): boolean =>
+    bank.transfers.every(({ invokedAt, completedAt }) => completedAt < read.invokedAt || invokedAt > read.completedAt);
+  return (
+    groups.find((reads) => reads.length > 1 && isOpening(reads[0]!, bank)) ??
+    groups.slice(0, MAX_TIED).find((reads) => reads.length === groups[0]!.length && isQuiet(reads[0]!)) ??
+    groups[0] ??
+    []
+  );
 }

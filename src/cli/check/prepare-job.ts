@@ -1,17 +1,18 @@
 import type { Job } from '../../actions/check/check-files.ts';
 import type { LiveInput } from '../../actions/check/live-input.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { progressOf } from '../../checkers/progress/measure-progress.ts';
 import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
 import type { Terminal } from '../../report/terminal.ts';
+import { requireFields } from '../../support/module-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { LoadCatalog } from '../options/load-systems.ts';
 import type { CheckOptions } from './check-options.ts';
 import { chooseCheck } from './choose-check.ts';
 import { inferCheck } from './infer-check.ts';
-import { loadSpec } from './load-spec.ts';
 import { outageOption, progressGuarantees } from './progress-check.ts';
 
 const UNIT_NAMES: Readonly<Record<TimeUnit, string>> = {
@@ -81,4 +82,26 @@ function describeAnnotations(fields: ReadonlySet<string>, guarantees: readonly G
   if (unread.length === 0 || guarantees.length === 0) return [];
   const names = unread.map((name) => (name === 'error' ? '"error" of an ok' : JSON.stringify(name))).join(', ');
   return [`these fields are annotations, which the check does not read: ${names}`];
+}
+
+/** Loads the spec that is the default export of a file. */
+async function loadSpec(path: string): Promise<Spec> {
+  const { importFile } = await import('../../support/user-code.ts');
+  const { placeInUserCode } = await import('../../support/stack-frames.ts');
+  const { default: exported } = await importFile(path);
+  if (exported === undefined)
+    throw new UsageError(
+      `${path}: no spec found; expected a default export, as in: export default { name, operations, initial, step };`,
+    );
+  requireFields(path, 'spec', exported, { name: 'string', operations: 'array', step: 'function' });
+  const spec = exported as Spec;
+  const step: Spec['step'] = (state, call) => {
+    try {
+      return spec.step(state, call);
+    } catch (error) {
+      // `checkGuarantees` would blame the history for a TypeError.
+      throw error instanceof TypeError ? new UsageError(error.message + placeInUserCode(error)) : error;
+    }
+  };
+  return { ...spec, step };
 }

@@ -4,6 +4,8 @@ import { saveShard } from '../../actions/run/atomicity-shards.ts';
 import { finish } from '../../actions/run/finish.ts';
 import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from '../../actions/run/perform-runs.ts';
 import { updateBaseline } from '../../actions/run/update-baseline.ts';
+import type { Run } from '../../definition/run.ts';
+import { formatLogLine, outputOf } from '../../history/text/output-lines.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { settingsThatClaim } from '../../search/campaign/choose-guarantees.ts';
 import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
@@ -18,9 +20,8 @@ import { chooseSeeds, openResults } from '../options/campaign-options.ts';
 import { optionNames } from '../options/option.ts';
 import { chooseReporters } from '../options/reporter-options.ts';
 import { OUTPUT_OPTIONS, PLAN_OPTIONS, SAVING_OPTIONS, SEARCH_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
-import { type OptionName, refuseFlags } from '../options/table.ts';
+import { type Flags, type OptionName, refuseFlags } from '../options/table.ts';
 import { CODE_OPTIONS, PROGRAM_OPTIONS, TEST_OPTIONS } from '../options/test-options.ts';
-import { logText } from '../output/node-logs.ts';
 import { runExhaustive } from './run-exhaustive.ts';
 
 /** The flags of `run`, and of the commands that give it other defaults. */
@@ -127,4 +128,20 @@ function openInBrowser(file: string): void {
   spawn(opener, [file], { detached: true, stdio: 'ignore' })
     .on('error', () => undefined)
     .unref();
+}
+
+/** The selected events of a traced run, in time order. */
+function logText({ trace, output: real }: Run, { logStderr, logNetSend, logNetRecv }: Flags): string {
+  const messages = trace?.messages ?? [];
+  const received = (logNetRecv === true ? messages : []).flatMap(({ from, to, text, arrivals }) =>
+    arrivals.flatMap(({ micros, isLost }) => (isLost ? [] : [{ micros, text: `recv ${from} → ${to} ${text}` }])),
+  );
+  const output = (logStderr === true ? (real ?? (trace ? outputOf(trace) : [])) : []).map(({ micros, node, text }) => {
+    return { micros, text: `${node} | ${text}` };
+  });
+  const sent = (logNetSend === true ? messages : []).map(({ sentMicros, from, to, text }) => {
+    return { micros: sentMicros, text: `send ${from} → ${to} ${text}` };
+  });
+  const lines = [...received, ...output, ...sent].sort((a, b) => a.micros - b.micros);
+  return lines.map((line) => `${formatLogLine(line)}\n`).join('');
 }

@@ -51,7 +51,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   },
   {
     name: 'fills-once',
-    bug: 'A fill that has failed still counts as running, so it is never repeated.',
+    bug: 'A cache treats a failed video download as still running, so it never retries the download.',
     anomaly: 'an appliance lacks a planned file until it restarts',
     guarantee: 'placement-convergence',
     overrides: [

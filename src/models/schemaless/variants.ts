@@ -59,7 +59,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   },
   {
     name: 'index-without-repair',
-    bug: 'The leader writes the index entry after the cell and does not retry if that fails.',
+    bug: 'The leader updates the index after storing the data, and does not retry if that update fails.',
     anomaly: 'a cell that the index does not list',
     guarantee: 'index-agreement',
     preset: 'everything',

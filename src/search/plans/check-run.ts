@@ -1,20 +1,27 @@
 import { checkClaim } from '../../checkers/core/claims/check-claim.ts';
-import { type ClaimResult, untestedResult } from '../../checkers/core/claims/claim-result.ts';
+import {
+  type ClaimResult,
+  mergeErrors,
+  type OperationErrors,
+  untestedResult,
+} from '../../checkers/core/claims/claim-result.ts';
+import { beforeFaults } from '../../checkers/core/cluster/first-disruption.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { checkIncomplete } from '../../checkers/core/incomplete.ts';
 import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
-import { RECOVERY } from '../../checkers/recovery/recovery.ts';
+import { isAnswer, RECOVERY } from '../../checkers/recovery/recovery.ts';
+import { statusOf } from '../../definition/clients/http/http-error.ts';
 import type { Ending, Run } from '../../definition/run.ts';
 import type { Claim } from '../../definition/systems/claim.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { declarationsOf } from '../../history/declarations.ts';
 import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
+import { keepWithinFaultModel } from '../../nemesis/within-fault-model.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { TIMEOUTS_PER_RUN, withStepTimeout } from '../../support/endless-loops/step-timeout.ts';
-import { keepWithinFaultModel } from '../../nemesis/within-fault-model.ts';
 import { whyNotAsPlanned } from './dropped-operations.ts';
-import { countErrorsWithoutFaults } from './errors-without-faults.ts';
 import { withSources } from './invariant-sources.ts';
 import { checkAndRedact } from './redact-run.ts';
 import type { RunResult } from './run-result.ts';
@@ -170,4 +177,17 @@ function failedRecovery(host: string): Guarantee {
       return { verdict: 'violated', exercised: {}, anomalies: [anomaly] };
     },
   };
+}
+
+/** Counts the errors that no fault explains. Checks treat them as unknown outcomes, which violate nothing. */
+function countErrorsWithoutFaults(history: History): readonly OperationErrors[] {
+  const declarations = declarationsOf(history);
+  return mergeErrors(
+    beforeFaults(history).flatMap(({ invoke: { f }, completion, outcome }) => {
+      const { error, sent } = completion!;
+      if (typeof error !== 'string' || (sent !== false && isAnswer(outcome, declarations?.[f] ?? {}))) return [];
+      const status = statusOf(error);
+      return [{ f, error: status === undefined ? error : `status ${status}`, count: 1 }];
+    }),
+  );
 }

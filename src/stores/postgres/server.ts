@@ -1,5 +1,16 @@
 import { execFileSync } from 'node:child_process';
-import { chownSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import {
+  chownSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { serialize } from 'pg-protocol';
 import { ServiceError } from '../../definition/tests/service-error.ts';
@@ -9,11 +20,13 @@ import { EPOCH_MICROS } from '../../simulation/clock.ts';
 import { compileLibrary } from '../../support/compile-c.ts';
 import { type Image, readImage, writeImage } from '../../support/folder-image.ts';
 import { formatFlags } from '../command-store.ts';
-import { restoreFolder } from './data-folder.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { readLockWaits } from './lock-waits.ts';
 import { initdbFromCache, pathOf } from './programs.ts';
 import { encodeQuery, messageReader, rowsOf } from './wire.ts';
+
+/** Marks the files that have not been written since they were copied. */
+const UNCHANGED = 0;
 
 const PRIVATE_MEMORY = 'src/stores/postgres/private-memory.c';
 
@@ -141,4 +154,27 @@ function connect(server: LockstepServer): Query {
   // `pauses.c` spares the sessions with this name.
   ask(serialize.startup({ user: POSTGRES, application_name: 'capcheck-internal' }));
   return (sql, copyInput) => ask(encodeQuery(sql, copyInput));
+}
+
+/** Makes `copy` equal to `original`, with the given owner. A run changes few of the files, and only those are copied again. */
+function restoreFolder(
+  original: string,
+  copy: string,
+  { uid, gid }: { uid: number; gid: number } = statSync(original),
+): void {
+  const { mode } = statSync(original);
+  if (mkdirSync(copy, { mode, recursive: true }) !== undefined) chownSync(copy, uid, gid);
+  const added = new Set(readdirSync(copy));
+  for (const entry of readdirSync(original, { withFileTypes: true })) {
+    const from = join(original, entry.name);
+    const to = join(copy, entry.name);
+    const exists = added.delete(entry.name);
+    if (entry.isDirectory()) restoreFolder(from, to, { uid, gid });
+    else if (!exists || statSync(to).mtimeMs !== UNCHANGED) {
+      copyFileSync(from, to);
+      chownSync(to, uid, gid);
+      utimesSync(to, UNCHANGED, UNCHANGED);
+    }
+  }
+  for (const name of added) rmSync(join(copy, name), { recursive: true });
 }

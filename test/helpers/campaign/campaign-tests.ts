@@ -21,6 +21,9 @@ export const FAILING: readonly string[] = [
   '60',
 ];
 
+/** Shrinking takes longer than the campaign itself, so tests skip it unless they look at the shrunk case. */
+export const NO_SHRINK = '--no-shrink';
+
 /** The results of a campaign that ran in one thread without interruption. */
 interface Reference {
   readonly document: RunDocument;
@@ -80,12 +83,12 @@ export function testCampaigns(
 
   test('stops after the first failures with --bail, and resumes where it stopped', async () => {
     const cwd = temporaryFolder();
-    const bailed = await runBuiltCli(['campaign', ...FAILING, '--bail', '2', ...engine()], { cwd });
+    const bailed = await runBuiltCli(['campaign', ...FAILING, '--bail', '2', NO_SHRINK, ...engine()], { cwd });
     expect(bailed.code).toBe(1);
     const { length } = readResults(join(cwd, 'reports')).lines;
     expect(length).toBeGreaterThanOrEqual(2);
     if (length < 12) expect(bailed.err).toContain(`failure limit reached after ${length} of 12 runs.`);
-    const resumed = await runBuiltCli(['campaign', '--resume', ...engine()], { cwd });
+    const resumed = await runBuiltCli(['campaign', '--resume', NO_SHRINK, ...engine()], { cwd });
     expect(resumed.code).toBe(1);
     expect(readResults(join(cwd, 'reports')).lines).toEqual((await failing()).lines);
     expect(bailed.err + resumed.err).not.toContain(REDIS_PASSWORD);

@@ -1,9 +1,9 @@
 import type * as AsyncHooks from 'node:async_hooks';
 import { createRequire } from 'node:module';
+import type * as Vm from 'node:vm';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { HOME } from '../../../definition/nodes/node-implementation.ts';
 import { outside, type ProcessContext } from '../process/context.ts';
-import { createConsole } from './console.ts';
 import { createCrypto } from './crypto.ts';
 import { createDns } from './dns.ts';
 import { settingsOf } from './environment.ts';
@@ -16,7 +16,6 @@ import { createProcessObject } from './process-object.ts';
 import { createV8, MEMORY_BYTES } from './resource-usage.ts';
 import { createPerfHooks } from './time.ts';
 import { createTimers } from './timers.ts';
-import { createVm } from './vm.ts';
 
 /** Makes a process's version of a built-in module. Each factory declares the type of the real one. */
 type Factory = (process: ProcessContext, real: never) => unknown;
@@ -122,4 +121,35 @@ export function createBuiltin(process: ProcessContext, name: string): unknown {
   if (name === 'domain') return refusals(process, name, ['create', 'createDomain'], 'Use AsyncLocalStorage');
   const real = outside(() => requireReal(`node:${name}`) as never);
   return Object.hasOwn(FACTORIES, name) ? FACTORIES[name]!(process, real) : real;
+}
+
+/** The `console` of a process. Its stopwatches use the process's clock. */
+function createConsole(process: ProcessContext, { Console }: typeof console): object {
+  const { stdout, stderr } = process.builtin<NodeJS.Process>('process');
+  const own = new Console({ stdout, stderr, colorMode: false, ignoreErrors: false });
+  const starts = new Map<string, number>();
+  const timeLog = (label = 'default', ...data: unknown[]): void => {
+    const start = starts.get(label);
+    if (start !== undefined) own.log('%s: %sms', label, (process.uptimeMicros() - start) / 1000, ...data);
+  };
+  return Object.assign(own, {
+    Console,
+    time: (label = 'default') => void starts.set(label, starts.get(label) ?? process.uptimeMicros()),
+    timeLog,
+    timeEnd: (label = 'default') => (timeLog(label), void starts.delete(label)),
+  });
+}
+
+/** The module `vm` of a process. A new context has built-in objects of its own, which are not patched. */
+function createVm(process: ProcessContext, real: typeof Vm): object {
+  const { createContext, runInNewContext } = real;
+  return copyModule(real, {
+    ...noting(process, 'node-vm-context', { createContext, runInNewContext }),
+    Script: class Script extends real.Script {
+      override runInNewContext(...args: Parameters<Vm.Script['runInNewContext']>): unknown {
+        process.machine.noteLimit('node-vm-context');
+        return super.runInNewContext(...args);
+      }
+    },
+  });
 }

@@ -58,5 +58,5 @@ function causeText(failure: ReportedFailure, system: SystemFacts | undefined): s
   const exaggerated = exaggerationsOf(system, plan);
   if (exaggerated.length === 0) return 'no fault was required';
   const drawn = exaggerated.filter((one) => one.appliesTo !== undefined).map(({ setting }) => `the ${setting}`);
-  return `no fault was required, but the model exaggerates ${listText(drawn) || 'some settings'} to make rare bugs easier to hit`;
+  return `no fault was required, but the model exaggerates ${listText(drawn) || 'some settings'}`;
 }

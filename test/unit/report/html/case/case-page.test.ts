@@ -192,14 +192,8 @@ const LEASE = { setting: 'lease', value: '1 s', reason: 'More failovers.' };
 
 test.each([
   ['', []],
-  [
-    ', but the model exaggerates some settings to make rare bugs easier to hit',
-    [LEASE, { ...LEASE, setting: 'cache size', appliesTo: () => false }],
-  ],
-  [
-    ', but the model exaggerates the cache size to make rare bugs easier to hit',
-    [LEASE, { ...LEASE, setting: 'cache size', appliesTo: () => true }],
-  ],
+  [', but the model exaggerates some settings', [LEASE, { ...LEASE, setting: 'cache size', appliesTo: () => false }]],
+  [', but the model exaggerates the cache size', [LEASE, { ...LEASE, setting: 'cache size', appliesTo: () => true }]],
 ])('a headline ends with "no fault was required%s"', (ending, exaggerations) => {
   const failure = staleReadCase();
   const plan = { ...failure.run.plan, faults: [] };
