@@ -1,9 +1,9 @@
 #!/usr/bin/env node
-// This file is bundled separately, so that no outdated code has been loaded when a checkout is rebuilt.
+// This file is bundled on its own, so that it can rebuild a checkout before any stale code is loaded.
 import { refreshBuild } from '../support/fresh-build.ts';
 import { entryFile, PROGRAMS } from '../support/package-files.ts';
 
-/** As in terminal.ts. Node's own exit code after an error is 1, which would mean a violated guarantee. */
+/** Must match terminal.ts. Node exits with 1 after an uncaught error, which would look like a violated guarantee. */
 const EXIT_INTERNAL = 255;
 
 try {

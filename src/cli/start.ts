@@ -3,8 +3,8 @@ import { processTerminal } from '../report/terminal.ts';
 import { entryFile } from '../support/package-files.ts';
 import { onSlowStep } from '../support/slow-steps.ts';
 
-// This affects only modules loaded later, such as the models. To cover the shared chunk too, run Node with
-// --enable-source-maps. That is off by default because it takes longer than a small check.
+// Enables source maps for modules loaded from here on, such as the models. To cover the shared chunk too, run Node with
+// --enable-source-maps. We don't do that by default, because it takes longer than checking a small history.
 process.setSourceMapsEnabled(true);
 
 const argv = process.argv.slice(2);

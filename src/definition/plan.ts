@@ -53,7 +53,7 @@ export interface Plan {
   readonly deviations?: readonly Deviation[];
   /** The name of the runner, such as `service`, `program` or `live`; absent for a model. */
   readonly runner?: string;
-  /** The flags that changed or defined the test. They never name a file or a program. */
+  /** The flags that defined or modified the test, excluding any file or program paths. */
   readonly options?: RecordedOptions;
   /** The time until the heal. Required for live runs and service tests. Models default to their `phases`. */
   readonly durationMicros?: number;

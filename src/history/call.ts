@@ -13,8 +13,8 @@ export interface Call {
   /** Unique in a run. */
   readonly connection: number;
   /**
-   * The request without its data, so equal in all runs: `UPDATE orders SET total = ? WHERE id = ?`, `HSET order:*`,
-   * `POST /orders/*`. A commit is named by the writes of its transaction.
+   * The request with its values masked, so that the name is the same in every run: `UPDATE orders SET total = ? WHERE
+   * id = ?`, `HSET order:*`, `POST /orders/*`. A commit's name lists the tables that its transaction wrote.
    */
   readonly name: string;
   /** The request with its data, on one line of limited length. */
@@ -44,22 +44,31 @@ export interface Call {
   readonly commitsEachRow?: true;
   /** Where the call can be paused halfway, in a store-specific format. */
   readonly stallPoints?: unknown;
-  /** Set for a write that its driver sends once more after a lost connection. Both attempts have the same id. */
+  /**
+   * Identifies a retryable write. If the connection is lost, the database driver automatically resends the write with
+   * the same id.
+   */
   readonly retryId?: string;
-  /** The SQL functions that it calls, in lower case. `?` stands for code that its text does not show, as with `EXECUTE`. */
+  /** The SQL functions that the statement calls, in lower case. `?` stands for unknown code, as with `EXECUTE`. */
   readonly functions?: readonly string[];
-  /** Exact keys, or tables and user functions with any non-`public` schema. Default: `reads` and `writes`. */
+  /**
+   * The unabridged names that the call uses: exact Redis keys, or tables and user functions qualified by their schema
+   * (unless it is `public`). Default: `reads` and `writes`.
+   */
   readonly fullNames?: readonly string[];
   /** An id shared by all calls in a transaction, including the first and last. Undefined outside a transaction. */
   readonly transaction?: number;
-  /** Set if its transaction belongs to a session, and so may use another connection for each call. */
+  /**
+   * Set if the call's transaction belongs to a session rather than a connection, so its calls may use different
+   * connections.
+   */
   readonly spansConnections?: true;
   /**
    * Set if the call's transaction has no separate begin or commit call, so `transaction` may be missing. Examples: a
    * single `begin; …; commit` string or, on PostgreSQL, a multi-statement string or a batch before one Sync.
    */
   readonly isBatched?: true;
-  /** The file and line that sent it, if they are known. The path is relative to the test file. */
+  /** The file and line that made the call, if known. The path is relative to the test file. */
   readonly source?: string;
 }
 
@@ -70,11 +79,14 @@ export interface CallReply {
   /** For a reply with rows: like `text`, with the column name before each value. */
   readonly labelledText?: string;
   readonly isError?: true;
-  /** The longer values in these texts as `{ column: value }`, since only the column name reveals a secret. */
+  /**
+   * The reply's longer values, as `{ column: value }`. Redaction needs these, because it recognises secrets by their
+   * column name.
+   */
   readonly cells?: readonly Readonly<Record<string, string>>[];
-  /** The number of rows that it returned or changed, if the protocol says so. */
+  /** The number of rows returned or changed, if the protocol reports it. */
   readonly rows?: number;
-  /** Set if an upsert has found no row, and so inserted one. */
+  /** Set if an upsert inserted a new row. */
   readonly hasUpserted?: true;
   /** A checksum of all rows that the query returned, if any. */
   readonly checksum?: number;

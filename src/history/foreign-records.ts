@@ -36,7 +36,7 @@ export const FIELDS: readonly string[] = [
   'result',
 ];
 
-/** Porcupine has no pending calls; users set a return time at the end of time instead. */
+/** Porcupine can't represent pending calls, so its users give them a huge return time instead. */
 const NEVER = 2n ** 62n;
 
 const COMPLETIONS: readonly unknown[] = ['ok', 'fail', 'info'];
@@ -74,7 +74,7 @@ export class ForeignRecords {
   readonly #sorted: boolean;
   readonly #definiteErrors: readonly string[];
   readonly #isClientIrrelevant: boolean;
-  /** The name of each client's last operation, which its completion need not repeat. */
+  /** The name of each client's last invoked operation, used when a completion omits it. */
   readonly #invoked = new Map<unknown, unknown>();
   readonly #etcd = new EtcdTransactions();
   readonly #timeUnit: TimeUnit;
@@ -151,7 +151,10 @@ export class ForeignRecords {
     return known === PORCUPINE_FIELDS ? interpretKeyValue(renamed) : renamed;
   }
 
-  /** An error means that there is no result. Unless it is definite, the effect is unknown. */
+  /**
+   * Infers a call's outcome from its error. Only errors in `definiteErrors` mean `fail`. Any other error leaves the
+   * outcome unknown.
+   */
   #outcomeOf(error: unknown): string {
     if (isNothing(error)) return 'ok';
     return errorNames(error).some((name) => this.#definiteErrors.includes(name)) ? 'fail' : 'info';

@@ -65,7 +65,8 @@ export function detectFormat(head: Uint8Array): Format {
   if (text.startsWith(STORE_MAGIC)) return 'jepsen-store';
   if (/^[;(#]/.test(text) && !text.startsWith('#<')) return 'edn';
   if (/^\[\s*\[\s*\{\s*"(?:events|success)"/.test(text) || /^\{\s*"params"\s*:/.test(text)) return 'dbcop';
-  // Either objects span several lines, or the first line has several objects.
+  // It is JSON rather than JSON Lines if the first object spans several lines, or if the first line holds several
+  // objects.
   if (/^\{\s*["}]/.test(text))
     return /^.*[^}\s][^\S\n]*\n|^.*"[^\S\n]*\}[^\S\n]*\{|^.*[^{}"]\}[^\S\n]*\{\s*"/.test(text) ? 'json' : 'jsonl';
   if (text.startsWith('{')) return 'edn';

@@ -89,7 +89,7 @@ async function* prepend(head: Uint8Array, rest: AsyncGenerator<Uint8Array>): Asy
     yield head;
     yield* rest;
   } finally {
-    // A reader may stop at the head, and `rest` holds the file open.
+    // Close the file even if the reader stops within the head.
     await rest.return(undefined);
   }
 }
@@ -152,7 +152,10 @@ export async function inputOf({ size, head, chunks, close }: OpenedSource, optio
 export const SAMPLE_RECORDS = 32;
 const SAMPLE_CHUNK_BYTES = 4096;
 
-/** The head may be a mebibyte long, and a reader decodes a whole chunk at once. */
+/**
+ * Splits the head into small chunks. A reader decodes a whole chunk at once, and we need only a few records from what
+ * may be a mebibyte.
+ */
 async function* inSmallChunks(head: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < head.length; at += SAMPLE_CHUNK_BYTES) yield head.subarray(at, at + SAMPLE_CHUNK_BYTES);
 }
@@ -198,7 +201,7 @@ export async function readInput(
 ): Promise<{ readonly hasRealTime: boolean }> {
   const { lines, chunks, intake } = input;
   if (lines === undefined) return readRecords(input, take);
-  // The times of unusual lines may have any form that `readRecords` accepts.
+  // Lines that the fast scanner can't read may use any time format that `readRecords` accepts, so convert their times.
   const records = new ForeignRecords(() => undefined, {});
   await lines.read(chunks, readerFor(lines), (record, line) =>
     take(intake.accept(intake.renumber ? records.withTime(record, intake.sequence.isTimed) : record), line, true),

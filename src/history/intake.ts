@@ -144,12 +144,17 @@ function isTransaction(value: unknown): boolean {
   return Array.isArray(value) && value.length > 0 && value.every((operation) => Array.isArray(operation));
 }
 
-/** In shorter logs, the clock skew between writers may exceed the duration of the log. */
+/**
+ * Don't look for concatenated logs until this many entries have been read. Early on, ordinary clock skew could look
+ * like a jump back to the start.
+ */
 const MIN_LOG_LENGTH = 8;
 
 /**
- * Fills in missing indices and times of successive operations, and checks given ones. Exact mode: indices count from 0
- * without gaps, and time never goes back. Approximate mode: indices ascend, and time may go back, unless it restarts.
+ * Validates the indices and times of successive operations, and fills in missing values.
+ *
+ * In exact mode, indices count from 0 without gaps, and time never goes backwards. In approximate mode, indices only
+ * have to increase, and time may go backwards as long as it doesn't appear to start over.
  */
 export class Sequence {
   readonly #approximate: boolean;
@@ -217,9 +222,9 @@ export class Sequence {
   }
 
   /**
-   * Rejects concatenated logs, whose lines are not in real-time order. Ascending indices rule out concatenation. An
-   * early invocation is not enough evidence, since Jepsen may timestamp it seconds before recording it, so a completion
-   * must go backwards too.
+   * Handles a time that goes backwards. A large jump suggests that several logs were concatenated, which we reject
+   * because their lines are out of order. A file with ascending indices is trusted. Only completions trigger the error,
+   * since Jepsen may timestamp an invocation seconds before recording it.
    */
   #checkEarlyTime(time: number, type: number, hasIndex: boolean): void {
     if (!this.#approximate)
@@ -236,8 +241,8 @@ export class Sequence {
 const SORT_HINT = 'If the file consists of several logs, merge them by time with --sort (`sorted`)';
 
 /**
- * Assigns a new process number to a client that continues after `info`, as Jepsen does at run time: histories of older
- * tools reuse the number. Numbers without reuse stay unchanged. A client with a name gets the next free number.
+ * Gives a client a new process number when it continues after `info`, as Jepsen does at run time. Older tools keep
+ * using the same number. Other process numbers are unchanged, and named clients get the next free number.
  */
 export class Renumbering {
   /** Fast path: 1 for each small client number that is neither renumbered nor retired. */

@@ -56,7 +56,8 @@ export async function forEachLine(
 ): Promise<void> {
   let line = 0;
   for await (const { bytes, ended } of lineBlocks(chunks)) {
-    // In ASCII, each byte is a character, so one call of the decoder serves all lines.
+    // Decode the whole block at once. If it is ASCII, byte offsets equal character offsets, so lines can be sliced from
+    // it.
     const block = LENIENT_UTF8.decode(bytes);
     const isAscii = block.length === bytes.length && !block.includes('\uFFFD');
     for (let start = 0; start < bytes.length;) {

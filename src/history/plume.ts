@@ -28,7 +28,7 @@ export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordS
   const sessions = new Map<Integer, Map<Integer, LoggedTransaction>>();
   const fields: Fields = [0, 0, 0, 0];
   let line = 1;
-  // Some blocks are Buffers, and the scan is faster if it sees only one class.
+  // Convert Buffers to plain Uint8Arrays. The scanner is faster when V8 sees only one array type.
   for await (const { bytes } of lineBlocks(chunks))
     readLines(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
   log.emit(sink);
@@ -42,7 +42,7 @@ export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordS
       at = scanStep(bytes, start, fields);
       if (at === -1 || !isLineEnd(bytes, at))
         throw new HistoryError('invalid line; expected r(key,value,session,transaction) or w(…)', { line });
-      // The lines of a transaction are usually adjacent.
+      // A transaction's lines are usually adjacent, so look the transaction up only when it changes.
       if (transaction?.session !== fields[2] || fields[3] !== lastNumber || !transaction.isCommitted)
         transaction = transactionOf(fields[2], fields[3]);
       log.addStep(transaction, bytes[start] === W, fields[0], fields[1]);

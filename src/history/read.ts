@@ -28,7 +28,7 @@ import { nameOf, openSource, type Source } from './source.ts';
 export async function readHistory(source: Source, options: ReadOptions = {}): Promise<History> {
   const operations: Operation[] = [];
   const { hasRealTime } = await readOperations(source, options, (operation) => operations.push(operation));
-  // If time must not go back, the intake has already checked it and reported the line.
+  // Don't check the times again: the intake has already done so, with line numbers in its errors.
   return new History(operations, { approximateTime: true, hasRealTime });
 }
 
@@ -154,8 +154,8 @@ async function open(source: Source, options: ReadOptions): Promise<Input> {
 }
 
 /**
- * Adds file and line to an error that gives an operation by position, by reading the file again up to there. A pipe
- * can't be read twice, so its line stays unknown. Returns any other error unchanged.
+ * Adds the file name and line number to an error that refers to an operation by position. This rereads the file, so a
+ * pipe gets no line number. Other errors are returned unchanged.
  *
  * @param path the file that the history was read from
  */

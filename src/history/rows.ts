@@ -140,7 +140,10 @@ export class OperationReader implements UsualLines {
   readonly #intake: Intake;
   readonly #parse: LineFormat['parse'];
   readonly #take: (operation: Operation, line: number) => void;
-  /** A value `[key, value]` needs no parser if it is scanned as a pair, even if the intake does not split it. */
+  /**
+   * We first try to scan values as `[key, value]` pairs, even without `independent`, because that avoids the slower
+   * parser.
+   */
   readonly #pairs: LineScanner;
   readonly #plain: LineScanner;
   #scanner: LineScanner;

@@ -40,8 +40,8 @@ export function resolveHistoryPath(path: string): string {
 }
 
 /**
- * The folders of all runs that capcheck has saved below a path, such as `reports` or `reports/runs/TEST`. They are
- * different seeds of a test, so a later one that passed must not hide one that failed.
+ * Lists the folders of all saved runs under a path such as `reports` or `reports/runs/TEST`. Each has a different seed,
+ * so checking only the latest run could miss a failure.
  */
 export function savedRunsIn(path: string): readonly string[] {
   if (!isFolder(path)) return [];

@@ -8,13 +8,16 @@ export interface LoggedTransaction {
   readonly line: number;
   readonly isCommitted: boolean;
   stepCount: number;
-  /** The position of its last step in the log. Each step links to the previous one, since transactions may interleave. */
+  /**
+   * The log position of the transaction's last step. Transactions may interleave in the log, so each step links back to
+   * the previous step.
+   */
   lastStep: number;
 }
 
 /**
- * Collects the transactions of formats that record sessions but no real time. In these formats, 0 is a key's initial
- * value unless some transaction writes it, so nothing can be passed on before the file ends.
+ * Buffers transactions from formats that record sessions but no real time. In these formats, 0 means a key's initial
+ * value unless some transaction writes 0 to that key, so we must read the whole file before emitting anything.
  */
 export class SessionLog {
   readonly #transactions: LoggedTransaction[] = [];

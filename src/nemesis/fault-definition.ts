@@ -106,7 +106,7 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly serverState?: 'down' | 'paused' | 'intermittent';
   /** Set if the fault is available only in service tests, whether simulated or live. */
   readonly isForServices?: true;
-  /** For a kind that only some servers can have: why a run without one skips it. */
+  /** The reason to show when this fault is skipped because no server supports it. */
   readonly withoutTarget?: string;
   /** Set if the fault occurs at most once per run. */
   readonly isOnce?: true;
@@ -118,9 +118,9 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly takesEffect?: { readonly mark: string; readonly otherwise: string };
   /** The fault's plan fields, in addition to the `Interval` fields. */
   readonly fields: F;
-  /** Fields that this kind shares with others but cannot vary, each with the only value that it accepts. */
+  /** Fields that must have a fixed value for this kind of fault, mapped to that value. */
   readonly fixed?: Readonly<Record<string, number>>;
-  /** For a kind that repeats: the field with its period, and the number of rounds that a run can afford. */
+  /** For a repeating fault: the name of the field that holds its period, and the maximum number of repetitions. */
   readonly repeats?: { readonly period: string; readonly maxRounds: number };
   draw(draw: Draw): Values<F>;
   begin(simulation: Simulation, fault: PlannedFault<Kind, F>): Effect;

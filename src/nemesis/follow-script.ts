@@ -95,12 +95,13 @@ function drawStep(
     const cutOff = named ?? drawTargets(random, [scope], field.topology, field.targetsOf(kind));
     return partitionOff(interval, cutOff, field.topology);
   }
-  // A script may aim at primaries that random faults spare.
+  // Unlike random faults, a script is always allowed to target the primaries.
   const open = { ...field, primaries: undefined };
   const drawn = drawFault(random, kind, interval, { scopes: [scope], shapes: [shape ?? 'halves'] }, open);
   if (drawn.kind === 'partition') return drawn;
   if (named !== undefined) return { ...drawn, targets: named };
-  // Random disk damage and the faults of a test affect one server; in a script, the target determines how many.
+  // Randomly generated disk damage and custom faults always hit one server. In a script, the step's target decides how
+  // many.
   const isOfTest = field.customFaults?.some((one) => one.kind === kind && 'aim' in one) === true;
   if (isDiskDamage(kind) || (isOfTest && step.target !== undefined))
     return { ...drawn, targets: drawTargets(random, [scope], field.topology, field.targetsOf(kind)) } as Fault;

@@ -19,7 +19,9 @@ export interface Preset {
   readonly schedule?: string;
   /** Without `schedule`: the list of schedules through which the seeds rotate. */
   readonly rotation?: Rotation;
-  /** Mean time between two faults of one kind; between episodes, the shortest time. */
+  /**
+   * The mean time between two faults of the same kind. For schedules with episodes, the minimum time between episodes.
+   */
   readonly gapMicros: number;
   /** Minimum and maximum duration of a fault; by default, faults are short, medium or long. */
   readonly durationMicros?: readonly [min: number, max: number];

@@ -26,7 +26,7 @@ export function drawUpgrade(
     atMicros: random.between(tenth, 4 * tenth),
     durationMicros: random.between(2 * tenth, 6 * tenth),
   };
-  // Even with a full rollback, each server is up again before the next one stops.
+  // Keep the downtime short enough that each server is back before the next one stops, even with a full rollback.
   const micros = random.between(1, Math.ceil(interval.durationMicros / (3 * servers.length)));
   const fault = { kind: 'rolling-upgrade', ...interval, targets: random.shuffle(servers), micros } as const;
   const isRolledBack = upgrade.canRollBack === true && random.percent(50);

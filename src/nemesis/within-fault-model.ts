@@ -2,8 +2,8 @@ import type { FaultModel } from './fault-model.ts';
 import { definitionOf, type Fault, isDiskDamage } from './faults/catalogue.ts';
 
 /**
- * Removes faults that exceed the fault model in combination, though each alone is within it. The faults must be sorted
- * by their start, and stay so.
+ * Removes faults that are allowed individually but together exceed the fault model. The faults must be sorted by start
+ * time, and that order is preserved.
  */
 export function keepWithinFaultModel(faults: readonly Fault[], faultModel: FaultModel): readonly Fault[] {
   const { clockOffsetMicros, clockDriftPpm, accumulatedDriftMicros = Infinity } = faultModel;
@@ -31,8 +31,8 @@ function awayFromDiskDamage(faults: readonly Fault[], { settleMicros, disksLost 
 }
 
 /**
- * For systems that lose memory with the power: limits how many servers lose power before the others have saved their
- * state.
+ * Limits how many servers may lose power at about the same time, for systems that keep unsynced data in memory and rely
+ * on other replicas to save it.
  */
 function withFewPowerLosses(
   faults: readonly Fault[],
@@ -78,7 +78,10 @@ function clockErrorOf(fault: Fault, of: 'offset' | 'rate'): ClockError | undefin
   };
 }
 
-/** A rate of one ppm adds a microsecond per second, which stays when the usual rate returns. */
+/**
+ * The clock error that a drift fault leaves behind. Each ppm adds a microsecond per second, and the error remains after
+ * the fault ends.
+ */
 function accumulatedDriftOf(fault: Fault): ClockError | undefined {
   const rate = clockErrorOf(fault, 'rate');
   if (rate === undefined) return undefined;

@@ -16,17 +16,20 @@ import { withSecrets } from './with-secrets.ts';
 
 /** A test file, with the changes that flags make to its tests. Plain data. */
 export interface TestModule {
-  /** The path of the file. With `definition`, a path in the folder to which the test's paths are relative. */
+  /**
+   * The test file's path. If `definition` is set, only the folder matters: the test's relative paths are resolved
+   * against it.
+   */
   readonly file: string;
-  /** The test of a program that flags define, instead of the file's exports. */
+  /** A test built from command-line flags. If set, the file is not imported. */
   readonly definition?: TestDefinition;
   /** With `definition`: the program as the user named it. */
   readonly bin?: CodeSource['bin'];
   /** Whether the file is part of this package, so that a command finds its systems without `--module`. */
   readonly isBundled?: boolean;
-  /** Replaces the `name` of its tests. */
+  /** Overrides the `name` of the file's tests. */
   readonly name?: string;
-  /** Whether its tests run with real processes. */
+  /** Whether to run the file's tests with real processes. */
   readonly isLive?: boolean;
   readonly overrides?: TestOverrides;
   /** The flags that the other fields were derived from. Plans record them. */
@@ -64,11 +67,13 @@ const SYSTEM_FIELDS = {
 };
 
 /**
- * Loads the tests and systems that each module exports, one by one, in arrays of tests, or in a list named `systems`. A system replaces an
- * earlier one with the same name. The defaults are those of the last module: its list, or else its default export, or
- * else all its exports.
+ * Loads the tests and systems that the modules export, whether individually, in test arrays, or in a `systems` list. A
+ * system replaces any earlier system with the same name.
  *
- * @throws ModuleError for a file that cannot be loaded or has no valid systems
+ * The last module determines what runs by default: its `systems` list, or else its default export, or else all of its
+ * exports.
+ *
+ * @throws ModuleError if a file can't be loaded or has no valid systems
  */
 export async function loadCatalog(modules: readonly Module[]): Promise<Catalog> {
   const loaded: Exports[] = [];
@@ -109,7 +114,7 @@ async function loadModule(given: Module): Promise<Exports> {
   let main: System | undefined;
   for (const [exportName, value] of Object.entries(exports)) {
     if (!isDefinedTest(value) && !isDefinedSystem(value)) continue;
-    // An export that is also the default one is the same system under a second name.
+    // If a named export is also the default export, load it only once.
     const isMain = value === exports['default'];
     const open = async (name: string) => (isDefinedTest(value) ? openTest(contentOf(value), name, module) : value);
     variants.set(variantName(exportName), isMain ? (main ??= await open('default')) : await open(exportName));
@@ -121,7 +126,8 @@ async function loadModule(given: Module): Promise<Exports> {
     );
   for (const system of list) requireFields(file, 'system', system, SYSTEM_FIELDS);
   const systems = [...new Set([...variants.values(), ...(list as readonly System[])])];
-  // The cases and reports of `shop/fixed` and `shop-fixed` would overwrite each other.
+  // Compare file names rather than system names, since `shop/fixed` and `shop-fixed` would overwrite each other's
+  // reports.
   const fileNames = systems.map(({ name }) => fileNameOf(name));
   const repeated = fileNames.find((name, i) => fileNames.indexOf(name) < i);
   if (repeated !== undefined) throw new ModuleError(`${file} exports two systems named "${repeated}"; rename one.`);

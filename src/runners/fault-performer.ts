@@ -17,7 +17,7 @@ export const LEFT_OUT = 'A fault was skipped because the previous one had not en
 
 const sleep = (millis: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, millis));
 
-/** The part of a runner on which defined faults act. */
+/** The runner features that custom faults need. */
 export interface FaultEnvironment {
   readonly test: Pick<TestContent, 'nodes' | 'faults'>;
   readonly seed: number;
@@ -34,7 +34,10 @@ export interface FaultEnvironment {
   restart(host: string, mode: string | undefined): Promise<void>;
 }
 
-/** A `stop` never succeeded. The servers are then in an unknown state, so the final operations would prove nothing. */
+/**
+ * Thrown if a fault's `stop` never succeeds. The servers are then in an unknown state, so the final operations would
+ * prove nothing.
+ */
 export class UnendedFaultError extends Error {
   override readonly name = 'UnendedFaultError';
 }
@@ -117,7 +120,7 @@ class Injection {
     this.#record(`stop-${kind}`, this.#host, problem);
   }
 
-  /** A repeated fault has taken effect if any of its calls has. */
+  /** Calls `start`, repeatedly if `repeatMillis` is set. The fault counts as injected if any call succeeds. */
   async #start(): Promise<Outcome> {
     const { start, repeatMillis } = this.#definition;
     let outcome = await this.#call('start', start);
@@ -130,7 +133,10 @@ class Injection {
     }
   }
 
-  /** Other faults may keep `stop` from succeeding, so its time limit starts at the heal. */
+  /**
+   * Retries `stop` until it succeeds. The timeout only starts at the heal, since other faults may make `stop` fail
+   * until then.
+   */
   async #stop(started: unknown): Promise<void> {
     const { name, stop } = this.#definition;
     if (stop === undefined) return;
@@ -165,7 +171,7 @@ class Injection {
   #context(isOver: () => boolean): FaultContext {
     const { test } = this.#environment;
     const nameOf = (host: LiveHost, needsCommand: boolean): string => {
-      // A call keeps running after its timeout, and nothing would undo what it does then.
+      // A hook that timed out keeps running. Don't let it touch the hosts, since nothing would undo its changes.
       if (isOver()) throw new Error('the call has already ended');
       if (!allHosts(test).includes(host?.name))
         throw new ServiceError(`expected "host" or one of "hosts", not ${JSON.stringify(host)}.`);

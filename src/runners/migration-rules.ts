@@ -14,7 +14,10 @@ export function rolesBeforeMigrations(test: Test): readonly string[] {
   );
 }
 
-/** A service that is already running could also change the data, and its files are not traced. */
+/**
+ * Caching is impossible if a service starts before the migrations: it could change the data too, and we don't trace the
+ * files it reads.
+ */
 export function whyOrderPreventsCaching(test: Test): string | undefined {
   const service = rolesBeforeMigrations(test).find((role) => !isDependency(test.nodes[role]!));
   return service && `${service} starts before them; if they do not need it, list it after ${migratingRolesOf(test)[0]}`;

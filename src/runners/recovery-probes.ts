@@ -9,9 +9,12 @@ import type { Completion } from '../workloads/planned-operation.ts';
 import { Random } from '../workloads/random.ts';
 import type { Call, Inputs, OperationGenerator, Workload } from '../workloads/workload.ts';
 
-/** One answer is not enough: it may be an early rejection, or come from a healthy shard. Each failure adds one more. */
+/**
+ * How many consecutive answers a probe needs, plus one for each earlier failure. A single answer proves little: it
+ * could be an early rejection, or come from the one healthy shard.
+ */
 const ANSWERS_IN_A_ROW = 3;
-/** Failures between successes may come from the dead connections in the pools of several workers. */
+/** Tolerate more failures if some attempts succeed, since each worker's pool may still hold dead connections. */
 const MAX_SCATTERED_FAILURES = 5 * FINAL_ATTEMPTS;
 /** An operation kind is not probed if the generator doesn't produce it within this many tries. */
 const MAX_DRAWS = 10_000;
@@ -26,7 +29,10 @@ export interface Route {
 /** One attempt. The runner performs it, and passes its completion to the generator. */
 export interface Probe extends Route {
   readonly call: Call;
-  /** For the first attempt of each repetition, before which the runner pauses: the number of that repetition. */
+  /**
+   * The retry round, which tells the runner how long to back off before this attempt. It is 0 for all but the first
+   * attempt in a round.
+   */
   readonly repetition: number;
 }
 
@@ -44,7 +50,10 @@ export interface ProbeOptions {
   readonly inputs: Inputs | undefined;
   /** Clients that don't pick a host are assigned round-robin to this many hosts. */
   readonly homes: number;
-  /** Whether only the declared reasons are rejections. Clients of a built-in workload may use their own words. */
+  /**
+   * Whether an error counts as a rejection only if it exactly matches a declared reason. False for built-in workloads,
+   * whose clients may word errors differently.
+   */
   readonly hasExactRejections: boolean;
   /** Records the result of a probe for a client. */
   readonly onResult: (client: string, result: ProbeResult) => void;
@@ -56,15 +65,16 @@ export function probeOptionsOf({
   nodes,
 }: ServiceTest): Pick<ProbeOptions, 'workload' | 'homes' | 'hasExactRejections'> {
   const homes = Math.max(...Object.values(nodes).map(({ count }) => count));
-  // No built-in workload has `inputs`.
+  // Only custom workloads have `inputs`, so it distinguishes them from built-in workloads.
   return { workload, homes, hasExactRejections: workload.inputs !== undefined };
 }
 
 /**
- * Decides which operations to try after the final operations, which are usually just reads. It probes each kind that
- * succeeded during the run, on each route where it succeeded. It performs no I/O, so all runners share it.
+ * Checks that every kind of operation works again after recovery, since the final operations are usually just reads.
+ * Each kind that succeeded during the run is probed on every route where it succeeded. This class does no I/O, so every
+ * runner can use it.
  *
- * Probes are recorded as observations rather than operations, since a write after the final reads would look lost.
+ * Probes are recorded as observations rather than operations, because a write after the final reads would look lost.
  */
 export class RecoveryProbes {
   readonly #options: ProbeOptions;
@@ -74,7 +84,10 @@ export class RecoveryProbes {
   readonly #unanswered = new Set<number>();
   readonly #working = new Set<string>();
   readonly #generator: OperationGenerator;
-  /** Contains only probe results. The run's results may be used up, like orders that have all been paid. */
+  /**
+   * Computes inputs from earlier probes only. Results from the run itself may be used up, for example if every order
+   * has already been paid.
+   */
   readonly #freshInputs: Inputs | undefined;
   #nextId = 0;
 
@@ -114,7 +127,7 @@ export class RecoveryProbes {
     }
   }
 
-  /** Returns whether the target is decided. */
+  /** Probes one target. Returns true when it is finished, or false if it should be retried in the next round. */
   *#probe(target: Target, setup: unknown, repetition: number): Generator<Probe, boolean, Completion> {
     const { client, host, f, kind } = target;
     const number = clientNumber(this.#options.plan.topology.clients[client]!.name, client);
@@ -130,7 +143,8 @@ export class RecoveryProbes {
         continue;
       }
       const isRefusal = (type === 'fail' && extra?.['sent'] !== false) || (statusOf(error) ?? 500) < 500;
-      // If the operation works, a refusal concerns its input, or comes from a host that has become a standby.
+      // Count a refusal as an answer if the operation is known to work. The input was probably unsuitable, or this host
+      // is now a standby.
       if (isRefusal && (this.#working.has(kind) || (type === 'fail' && this.#isRejection(f, error)))) continue;
       if (++target.failures < (target.successes > 0 ? MAX_SCATTERED_FAILURES : FINAL_ATTEMPTS)) return false;
       return this.#decide(target, isRefusal ? 'refused' : target.successes > 0 ? 'unreliable' : 'failed', error);
@@ -161,14 +175,16 @@ export class RecoveryProbes {
     return readSteps !== undefined && hasOnlyReads(value, readSteps) ? `read-only ${f}` : f;
   }
 
-  /** A generator may count its keys and values, and a service may fail on a duplicate. */
+  /**
+   * Advances the generator past the values used in the run, since the service might reject duplicate keys or values.
+   */
   #skipUsedValues(): void {
     const clients = this.#options.plan.topology.clients.length;
     this.#nextId = Math.max(MIN_SKIPPED_DRAWS, 2 * this.#nextId);
     for (let id = 0; id < this.#nextId; id++) this.#generator.next(id, id % clients);
   }
 
-  /** Each attempt is a new operation, since a write need not be safe to repeat. */
+  /** Generates a fresh operation for each attempt, since writes may not be safe to repeat. */
   #draw({ client, kind, failures, successes }: Target, number: number, setup: unknown): Call | undefined {
     const { inputs } = this.#options;
     for (let draws = 0; draws < MAX_DRAWS; draws++) {

@@ -41,14 +41,14 @@ const IDLE_MICROS = 5_000_000;
 
 const EVENTS_PER_BATCH = 32;
 
-/** A part of a run that pauses after every few events, so that a runner can tell a long run from a stuck one. */
+/** A generator that runs part of a simulation, yielding every few events so that the runner can check for progress. */
 export type Batches = Generator<void, void, void>;
 
 /** How a runner's quiet and final phases end. By default, they end as planned, or after the final operations. */
 interface PhaseOptions {
   /**
-   * Simulates the quiet phase of servers whose recovery takes an unknown time, at least until the planned final phase.
-   * Returns an ending if they do not recover.
+   * Runs the quiet phase for servers whose recovery time isn't known in advance. It must run at least until the planned
+   * start of the final phase. Returns an `Ending` if the servers don't recover.
    */
   readonly recover?: (() => Ending | undefined) | undefined;
   /** Whether a run without final operations ends once the servers have no more effects. */
@@ -73,7 +73,7 @@ export function runPhases(
   const phases = withHealAt(system.phases, plan.durationMicros);
   const simulation = new Simulation(plan.seed, { ...options, phases });
   const { kernel, recorder } = simulation;
-  // If a run changed its plan, the next run of this plan would differ.
+  // The run must not modify its plan, or replaying the plan would produce a different run.
   kernel.share(plan);
   kernel.network.hasSteadyLatency = plan.steadyLatency === true;
   let { reseed } = plan;
@@ -160,12 +160,12 @@ function* advance(kernel: Kernel, untilMicros: number): Batches {
 }
 
 /**
- * Runs until the clients are done and their effects have settled, or until the given time. For a model, the plan must
- * have final operations: without them (`shrink` may remove them), the violation may come from later background work of
- * the servers.
+ * Runs until the clients are done and their effects have settled, or until `plannedEndMicros`. For a model, use this
+ * only if the plan has final operations. If shrinking has removed them, stopping early could miss a violation caused by
+ * the servers' background work.
  *
- * @param isRenewed whether each successful operation restarts the time limit, so that the end of a long series of
- *   operations is not mistaken for a stuck request
+ * @param isRenewed whether each successful operation restarts the time limit, so that a long series of operations isn't
+ *   mistaken for a stuck request
  */
 function* runUntilDone(
   { kernel, nodes, recorder }: Simulation,
@@ -177,7 +177,7 @@ function* runUntilDone(
   let endMicros = plannedEndMicros;
   const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
   while (kernel.nowMicros < endMicros && isBusy()) {
-    // Clients may sleep for days, and nothing changes between events.
+    // Skip ahead to the next event, since clients may sleep for days of virtual time.
     const periods = Math.max(1, Math.ceil((kernel.nextEventMicros - kernel.nowMicros) / settleMicros));
     yield* advance(kernel, Math.min(kernel.nowMicros + periods * settleMicros, endMicros));
     if (!isRenewed || kernel.nowMicros < endMicros) continue;
@@ -206,7 +206,7 @@ function recordWaits(simulation: Simulation): void {
   if (tasks.length > 0) simulation.recorder.observe('nemesis', 'wait-for', { tasks });
 }
 
-/** Records which servers the core names as possible holders of a last copy. */
+/** Records the servers that, according to the servers in `core`, may hold the last copy of some data. */
 function recordLastCopies({ nodes, recorder }: Simulation, core: readonly string[]): void {
   const copies = nodes.flatMap(({ name, program }) => (core.includes(name) ? (program?.lastCopies?.() ?? []) : []));
   if (copies.length > 0) recorder.observe('nemesis', 'last-copies', { servers: [...new Set(copies)].sort() });

@@ -45,14 +45,14 @@ export class TracedEntry<T> {
 
   /**
    * @param name identifies the entry, which holds only the latest result
-   * @param key all that the result depends on, except for files
+   * @param key everything other than files that the result depends on
    */
   constructor(name: readonly string[], key: readonly string[]) {
     this.#file = join(cacheFolder(), 'prepared', hashOf([...name, CODE_ROOT.href]));
     this.#entry = cacheEntryAt(this.#file, [ownCode(), process.version, ...key]);
   }
 
-  /** Undefined if there is no result for the key and the current files. */
+  /** Returns the cached result, or undefined if there is none or if the key or an input file has changed. */
   read(): T | undefined {
     const known = attempt(
       () => deserialize(inflateSync(this.#entry.read()!)) as { inputs: readonly Input[]; result: T },
@@ -69,8 +69,8 @@ export class TracedEntry<T> {
   }
 
   /**
-   * Lets only one thread on this machine compute the result. Returns false if another one still holds the lock after a
-   * second. The kernel releases the lock of a process that dies. Without the program `flock`, every caller gets the lock.
+   * Takes a machine-wide lock, so that only one thread computes the result. Returns false if the lock is still taken
+   * after a second. The kernel releases the lock if its holder dies. If `flock` isn't installed, this always succeeds.
    */
   tryLock(): boolean {
     const folder = join(cacheFolder(), 'locks');
@@ -126,7 +126,10 @@ function computeEntry<T>(entry: TracedEntry<T>, compute: (onPath: PathListener) 
   return result;
 }
 
-/** The fingerprint of a file includes its ctime, since tools can set the mtime back. */
+/**
+ * Returns a string that changes when the file or folder does. It includes a file's ctime, because tools can reset the
+ * mtime.
+ */
 export function fingerprintOf(path: string, isListed: boolean): string {
   const status = statusOf(path);
   if (status === undefined)
@@ -137,7 +140,10 @@ export function fingerprintOf(path: string, isListed: boolean): string {
   return `folder ${status.ino} ${isListed ? hashOf(attempt(() => listingOf(path)) ?? []) : ''}`;
 }
 
-/** Omits capcheck's own report and Python's bytecode, which appear beside the sources after the first command. */
+/**
+ * Lists a folder without capcheck's reports and Python's bytecode. The first run creates these next to the sources,
+ * which would otherwise invalidate the cache.
+ */
 export function listingOf(folder: string): readonly string[] {
   const isReport = (name: string): boolean =>
     name === 'reports' &&

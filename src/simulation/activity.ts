@@ -1,6 +1,6 @@
 /**
- * Tells whether the nodes are still reacting to something. Work is any scheduled event that ends by itself, such as a
- * packet in flight or a disk sync. A sleep or a timeout is not work. Tracking it does not influence the run.
+ * Tracks outstanding work, so that we can tell when the nodes are idle. Packets in flight and disk syncs count as work,
+ * but sleeps and timeouts don't. Tracking has no effect on the run.
  */
 export class Activity {
   /** How many pieces of work have been scheduled so far. */

@@ -29,7 +29,7 @@ interface Log {
   version: number;
   /** Number of records in the last replacement. They become durable together or not at all. */
   replacedLength: number;
-  /** The durable version of the log, while a replacement of it isn't durable yet. */
+  /** The log's previous contents, kept until an unsynced `replace` becomes durable. */
   shadow: { readonly version: number; readonly records: readonly unknown[] } | undefined;
   /** Index of the first unreadable record; `Infinity` for an undamaged log. */
   damagedFrom: number;
@@ -44,9 +44,9 @@ interface Log {
 export type SyncScope = string | { readonly log: string; readonly length: number };
 
 /**
- * A node's disk: named logs of records. A write is volatile until a sync of its log that began after it ends. A process
- * crash loses nothing, since the operating system keeps its cache. A power loss keeps, loses or tears each unsynced
- * record, and a reader stops at the first record that is incomplete. The hosts of services also have `files`.
+ * A node's disk, modelled as named logs of records. A write becomes durable when a later sync of its log completes. A
+ * process crash loses nothing, since the OS cache survives. A power loss may keep, lose or tear each unsynced record,
+ * and reading stops at the first incomplete record. Service hosts also have a file system, in `files`.
  */
 export class Disk {
   files: DiskFiles | undefined = undefined;
@@ -60,7 +60,10 @@ export class Disk {
   /** The free space that a fault has left, and the number of writes rejected for lack of space. */
   freePages: number | undefined = undefined;
   rejectedWrites = 0;
-  /** Whether a write that does not fit gets the space that is left. With large folios, ext4 may give it none. */
+  /**
+   * Whether a write that doesn't fit is partly written. If false, it fails entirely, as it can on ext4 with large
+   * folios.
+   */
   hasShortWrites = true;
   /** Whether a crash follows the current file operation. */
   isCrashDue = false;
@@ -69,15 +72,15 @@ export class Disk {
   readonly #slowed = new Set<() => void>();
   /** Number of active faults that make syncs report success without making anything durable. */
   lyingSyncFaults = 0;
-  /** Called for each rejected record. The disk is full, and rejects all records, while there is a listener. */
+  /** Called for each record that a full disk rejects. The disk counts as full whenever this set is non-empty. */
   readonly fullListeners: Set<() => void> = new Set();
   /**
-   * Number of appended records and file operations by kind, and listeners called for each. Faults use both to choose
-   * their moment.
+   * `writes` counts appends and file operations by kind, and `writeListeners` are notified of every write. Faults use
+   * them to strike at a particular write.
    */
   readonly writes: Map<string, number> = new Map();
   readonly writeListeners: Set<(kind: string, log?: string) => void> = new Set();
-  /** Whether a program has ever tried to write, and whether one has called `sync`. Faults need these to have an effect. */
+  /** Whether a program has ever written to this disk, or synced it. If not, disk faults can't have had any effect. */
   wasWritten = false;
   wasSynced = false;
   readonly #kernel: DiskKernel;
@@ -85,11 +88,11 @@ export class Disk {
   #logs = new Map<string, Log>();
   /** The logs that were read before their first write. */
   readonly #emptyLogs = new Set<string>();
-  /** Number of power losses and wipes. A sync that was running during one never completes. */
+  /** Incremented on every power loss and wipe, so that syncs in progress at the time never complete. */
   #generation = 0;
   /** The generation in which the periodic write-back runs. */
   #writingBackIn = -1;
-  /** The log of each stall; undefined for the whole disk. */
+  /** The stalled logs, one entry per active stall. `undefined` stalls the whole disk. */
   readonly #stalls: (string | undefined)[] = [];
   /** Completions of syncs that wait for the end of a stall. */
   #stalled: (() => void)[] = [];
@@ -141,8 +144,8 @@ export class Disk {
   }
 
   /**
-   * Starts to make all writes so far to the named logs durable (fsync), or to all logs if none is named (sync). The
-   * future resolves when they are.
+   * Syncs the named logs (like fsync), or all logs if none is named. The future resolves once all earlier writes to
+   * them are durable.
    */
   sync(...scopes: readonly SyncScope[]): Future<true> {
     this.wasSynced = true;
@@ -182,8 +185,8 @@ export class Disk {
   }
 
   /**
-   * Syncs all logs periodically, as the operating system does: also while the process is paused or dead. Ends with a power
-   * loss or a wipe. Does nothing if it runs already.
+   * Starts periodic background syncs of all logs, like OS write-back. They continue while the process is paused or
+   * dead, and stop at a power loss or wipe. Does nothing if write-back is already running.
    */
   beginWriteBack(everyMicros: number): void {
     const generation = this.#generation;
@@ -212,7 +215,10 @@ export class Disk {
     return (bound) => this.#random.below(bound, label, UNSYNCED + position++);
   }
 
-  /** Returns a test of whether a sync has covered all writes to a log so far. @throws RangeError for an unknown log */
+  /**
+   * Returns a function that reports whether all writes made to the log before this call have been synced.
+   * @throws RangeError for an unknown log
+   */
   watchSync(name: string): () => boolean {
     const log = this.#logs.get(name);
     if (log === undefined && this.#emptyLogs.has(name)) return () => true;
@@ -232,7 +238,7 @@ export class Disk {
     return (this.#logs.get(name)?.shadow?.records ?? []) as readonly T[];
   }
 
-  /** Stalls one log or the whole disk: no sync of it completes. Each `beginStall` needs its own `endStall`. */
+  /** Stops syncs of one log, or of the whole disk, from completing. Each `beginStall` needs a matching `endStall`. */
   beginStall(log?: string): void {
     this.#stalls.push(log);
   }
@@ -396,7 +402,7 @@ function markDurable({ log, version, records, length }: Extent): void {
     log.shadow = { version, records: records.slice(0, length) };
 }
 
-/** Truncates a log at its first damaged record, as a reader does; new records follow there. */
+/** Truncates a log at its first damaged record, as a real program would when reading it. */
 function cutAtDamage(log: Log): void {
   log.records = log.records.slice(0, log.damagedFrom);
   log.durable = Math.min(log.durable, log.records.length);

@@ -11,7 +11,7 @@ const STRETCH = purposeOf('stretch');
 
 /** A fault's effect on the messages of some links. Probabilities are in millionths. */
 export interface Disturbance {
-  /** Key of its random decisions, which makes them independent of other disturbances. */
+  /** Seeds this disturbance's random choices, so that they are independent of other disturbances. */
   readonly key: number;
   readonly from: ReadonlySet<string>;
   readonly to: ReadonlySet<string>;
@@ -43,7 +43,7 @@ export interface Disturbance {
    */
   readonly occupiesMicros?: number;
   readonly freeAtMicros?: Map<string, number>;
-  /** The time at which it releases all messages and copies that it still holds back. Default: never. */
+  /** When to release any messages and duplicates that are still delayed. Default: never. */
   readonly releaseMicros?: number;
 }
 
@@ -53,7 +53,7 @@ export interface DisturbedMessage {
   readonly label: number;
   readonly kind: string;
   readonly isReply: boolean;
-  /** Whether its sender is handling a request that has arrived more than once. */
+  /** Whether the message was sent while handling a duplicated request. */
   readonly isEcho: boolean;
   readonly nowMicros: number;
   readonly undisturbedMicros: number;
@@ -82,7 +82,7 @@ export function disturbedArrivals(
     if (occupiesMicros > 0) held += queueFor(disturbance, link, nowMicros, occupiesMicros);
     delay += Math.min(held, Math.max(0, releaseMicros - nowMicros - delay));
     maxDelay = Math.max(maxDelay, releaseMicros - nowMicros);
-    // A storm that copied the effects of its own copies would grow exponentially along a chain of calls.
+    // Don't duplicate messages that duplicates caused, or a storm would grow exponentially along a chain of calls.
     if (isEcho && copies > 1) continue;
     if (random.chance(duplicatePerMillion, own, DUPLICATE))
       for (let copy = 0; copy < copies; copy++)

@@ -1,23 +1,23 @@
 const INITIAL_CAPACITY = 256;
 
 /**
- * A priority queue of payloads by (time, insertion order): a 4-ary heap on typed arrays. Determinism needs the second
- * key. Times are integer microseconds. A payload stays in its slot while the heap moves slot numbers, which reduces
- * garbage collection.
+ * A priority queue ordered by time (in integer microseconds), with ties broken by insertion order to keep runs
+ * deterministic. It is a 4-ary heap on typed arrays. Payloads stay in fixed slots and the heap moves only slot numbers,
+ * which reduces garbage collection.
  */
 export class EventQueue<T> {
   /** Number of entries in the heap, including a popped root. */
   #length = 0;
   /**
-   * Whether the root's payload was popped. Most events schedule another that is due soon, which then replaces the root
-   * with little sifting.
+   * Whether the root has been popped but is still in the heap. Removal is deferred because most events schedule another
+   * event that is due soon, which can take over the root with little sifting.
    */
   #isRootSpent = false;
-  /** By heap position. */
+  /** The due time at each heap position. */
   #times = new Float64Array(0);
-  /** By heap position; from `#length` on, the free slots. */
+  /** The slot at each heap position. The entries from `#length` onwards are the free slots. */
   #slots = new Int32Array(0);
-  /** By slot. */
+  /** The heap position of each slot. */
   #positions = new Int32Array(0);
   #sequences = new Float64Array(0);
   readonly #payloads: (T | undefined)[] = [];

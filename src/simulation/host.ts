@@ -24,10 +24,11 @@ interface World {
 export type ProgramFactory = (host: Host<Message>) => Program;
 
 /**
- * A program's access to its node: name, clock, disk and network. Valid for one incarnation.
+ * A program's interface to its node: name, clock, disk and network. Valid until the node restarts.
  *
- * `P` is the protocol that the program may send; a plain `Host` sends nothing. A host can be passed to code that needs
- * only a part of its protocol. Factories of programs get a `Host<Message>`, which fits every protocol.
+ * `P` is the type of the messages that the program may send, so a plain `Host` can't send anything. A host can be
+ * passed to code that uses only a subset of `P`. Program factories receive a `Host<Message>`, which works with any
+ * protocol.
  */
 export class Host<in P extends Message = never> {
   readonly name: string;
@@ -64,7 +65,10 @@ export class Host<in P extends Message = never> {
     return this.#node.clock.read(this.#simulation.kernel.nowMicros);
   }
 
-  /** The uncertainty that the node's clock reports when `micros` is the true one. Faults can make it report less. */
+  /**
+   * The uncertainty that the node's clock reports, given a true uncertainty of `micros`. Faults can make the clock
+   * under-report.
+   */
   reportedClockUncertainty(micros: number): number {
     return this.#node.clock.reportedUncertainty(micros);
   }
@@ -99,8 +103,8 @@ export class Host<in P extends Message = never> {
   }
 
   /**
-   * Sends a request to several nodes, and waits until `accepts` is true for `need` replies, until that has become
-   * impossible, or for the timeout.
+   * Sends a request to several nodes and waits for `need` replies that satisfy `accepts`. Gives up on timeout, or as
+   * soon as too few replies remain.
    */
   quorum<K extends P['kind']>(
     to: readonly string[],
@@ -159,8 +163,8 @@ export class Host<in P extends Message = never> {
   }
 
   /**
-   * Like `spawn`, for a name that is unique on the node. The name alone keys the task's random decisions, so that
-   * earlier tasks don't change them.
+   * Like `spawn`, but the task's random choices are derived from its name alone, so earlier tasks can't affect them.
+   * The name must be unique on the node.
    */
   spawnNamed<T>(name: string, task: Task<T>): Future<T> {
     return this.#simulation.kernel.spawn(this.#node, name, task, mix(this.#node.label, hashText(name)));
@@ -177,39 +181,45 @@ export class Host<in P extends Message = never> {
   }
 
   /**
-   * Asserts that all writes to a log so far are synced before the current request is answered. This needs no power loss,
-   * whose damage replication often hides. Requests that the network has duplicated are not checked.
-   *
-   * @throws RangeError for a log that this node has neither read nor written
+   * Asserts that all writes to a log so far are synced before the current request is answered. This catches a missing
+   * sync directly, whereas replication often hides the data loss after a power failure. Requests duplicated by the
+   * network are not checked.
+   * @throws RangeError if this node has never read or written the log
    */
   assertDurableReply(log: string): void {
     const call = this.#servedCall;
     if (call === undefined || this.#node.isFailing) return;
     const isSynced = this.#node.disk.watchSync(log);
-    // The stack at the reply would not show the assertion, so the details identify it.
+    // The check runs at reply time, when the stack no longer shows the assertion, so report the request and log
+    // instead.
     (call.replyChecks ??= []).push(() => {
       if (!isSynced()) this.#break('a reply waits for the sync of its record', () => ({ request: call.kind, log }));
     });
   }
 
-  /** Calls `assertDurableReply` after the current request's next write, for a request that may not write at all. */
+  /**
+   * Calls `assertDurableReply` after the current request's next write. Use this when the request might not write at
+   * all.
+   */
   assertNextWriteDurable(): void {
     const call = this.#servedCall;
     if (call !== undefined) call.checksNextWrite = true;
   }
 
-  /** Asserts that a sync has covered the first `length` records of a log, for code that keeps such a count. */
+  /**
+   * Asserts that the first `length` records of a log are synced. Use this to check a program's own count of durable
+   * records.
+   */
   assertSynced(log: string, length: number): void {
     const synced = this.#node.disk.syncedLength(log);
     this.always(length <= synced, 'only synced records count as durable', () => ({ log, length, synced }));
   }
 
   /**
-   * Asserts that no node, before or after a restart, commits another entry at this position of a replicated log (Raft's
-   * state machine safety). This finds a lost entry even if no client reads it. The program learns nothing from the call.
-   *
-   * @param log a name that all replicas of this log use, and no others
-   * @param entry plain data, which is compared as JSON and must not change afterwards
+   * Asserts that no node ever commits a different entry at this position of a replicated log (Raft's state machine
+   * safety). This detects a lost entry even if no client reads it. The call doesn't affect the program.
+   * @param log a name that is unique to this log and shared by all its replicas
+   * @param entry plain data, which is compared as JSON and must not be modified afterwards
    */
   assertAgreed(log: string, position: number, entry: unknown): void {
     if (this.#node.isFailing) return;
@@ -223,8 +233,9 @@ export class Host<in P extends Message = never> {
   }
 
   /**
-   * The earlier contents of a log, which a power loss could bring back until its `replace` is synced; otherwise empty.
-   * Use it only in assertions and coverage marks, since a real program cannot know this.
+   * Returns a log's contents from before an unsynced `replace`, which a power loss could still bring back. Empty if
+   * there is no unsynced `replace`. Use this only in assertions and coverage marks, since a real program couldn't know
+   * it.
    */
   readReplaced<T>(log: string): readonly T[] {
     return this.#node.disk.readReplaced<T>(log);
@@ -269,12 +280,13 @@ export class Host<in P extends Message = never> {
   }
 
   /**
-   * Asserts an invariant. If `condition` is false, the history records it, once for each incarnation of the node, and the run
-   * violates the guarantee `invariants`. The program continues. While the condition holds, the call doesn't influence the run.
+   * Asserts an invariant. If `condition` is false, the run violates the `invariants` guarantee, but the program
+   * continues. Each failure is recorded at most once between restarts. A passing assertion doesn't affect the run.
    *
-   * @param invariant a constant statement, such as `the commit index never decreases`; it identifies the failure
-   * @param details the values for the report, computed only on failure. The report also has the file and line of the call,
-   *   or of the call of a helper that is itself named `always`.
+   * The report shows the caller's file and line, skipping any helper that is also named `always`.
+   *
+   * @param invariant a fixed description that identifies the failure, such as `the commit index never decreases`
+   * @param details returns values for the report, and is called only on failure
    */
   always(condition: boolean, invariant: string, details?: () => object): void {
     if (condition || this.#broken.has(invariant)) return;
@@ -314,7 +326,10 @@ export class Host<in P extends Message = never> {
   }
 }
 
-/** A copy that a history can hold. The broken invariant must be reported even if its details cannot be. */
+/**
+ * Converts the details to JSON data for the history. Never throws, so that the broken invariant is reported even if
+ * `details` fails.
+ */
 function asPlainData(details: () => object): object {
   try {
     const text = JSON.stringify(details(), (_, value: unknown) => {

@@ -50,7 +50,7 @@ export class Kernel implements Scheduler {
   /** Events that were due while their node was paused, in order. */
   readonly #backlogs = new Map<Node, QueuedEvent[]>();
   readonly #kindHashes = new Map<string, number>();
-  /** The current event's identity. Combined with its effect count, it gives each effect a unique identity. */
+  /** The current event's label. `nextLabel` combines it with `#effects` to label everything that the event causes. */
   #cause = 0;
   #effects = 0;
   /** The call that the current event handles. Tasks spawned by the event serve it. */
@@ -69,9 +69,8 @@ export class Kernel implements Scheduler {
   }
 
   /**
-   * Must be called for everything that is sent, stored or recorded. Returns the value.
-   *
-   * @throws as `freezePlainData` does
+   * Freezes a value and returns it. Call this on everything that is sent, stored or recorded.
+   * @throws the same errors as `freezePlainData`
    */
   share<T>(value: T): T {
     return freezePlainData(value);
@@ -143,8 +142,8 @@ export class Kernel implements Scheduler {
   }
 
   /**
-   * Schedules an action that can be cancelled. With a node, the delay counts on its oscillator, a pause holds the action
-   * back, and a crash drops it.
+   * Schedules an action that can be cancelled. If a node is given, the delay is measured on that node's clock, a pause
+   * postpones the action, and a crash cancels it.
    */
   scheduleTimer(node: Node | undefined, delayMicros: number, label: number, action: () => void): Timer {
     const timer = new Timer(this.#queue, node, action);
@@ -178,7 +177,8 @@ export class Kernel implements Scheduler {
   /** Resumes a task as the last action of the current event, if it is still in this wait. */
   resume(runner: TaskRunner<Node>, waitNumber: number, value: unknown): void {
     if (!runner.isWaiting(waitNumber)) return;
-    // Few timeouts expire. If left in the queue, the rest would dominate it and keep finished tasks in memory.
+    // Remove the wait's timeout. Most timeouts never fire, and they would clog the queue and keep finished tasks in
+    // memory.
     if (runner.timeoutSlot !== NO_TIMEOUT) this.#queue.remove(runner.timeoutSlot);
     runner.timeoutSlot = NO_TIMEOUT;
     runner.label = mix(runner.label, waitNumber);
@@ -216,7 +216,9 @@ export class Kernel implements Scheduler {
     this.expectWork(delayMicros);
   }
 
-  /** Declares that an event that is scheduled with this delay is work, and not a sleep. See `Activity`. */
+  /**
+   * Marks the system as busy for this long, because the scheduled event is work rather than a sleep. See `Activity`.
+   */
   expectWork(delayMicros: number): void {
     this.activity.add(this.nowMicros + delayMicros);
   }
@@ -285,8 +287,8 @@ export class Kernel implements Scheduler {
   }
 
   /**
-   * Defers an event whose node is paused or slowed down: to the node's backlog until the node resumes, or until its
-   * processor has time for it. Returns false if the event can happen now.
+   * Defers an event if its node is paused (until the node resumes) or slowed down (until its CPU is free). Returns
+   * false if the event can run now.
    */
   #defer(event: QueuedEvent, node: Node): boolean {
     if (event.from !== undefined && node.os !== undefined) return false;
@@ -306,7 +308,10 @@ export class Kernel implements Scheduler {
     return true;
   }
 
-  /** A number that distinguishes events of one kind in the digest, beside their labels. */
+  /**
+   * Extra data to hash into the digest along with the label: the message kind for a delivery, otherwise the wait
+   * number.
+   */
   #detailOf(event: QueuedEvent): number {
     if (event.kind !== EventKind.Deliver) return event.waitNumber;
     const { kind } = event.subject as Message;

@@ -115,7 +115,7 @@ export class Network {
   #clogged: QueuedEvent[] = [];
   /** The same links by the sender's id, then the receiver's, with their latencies. Filled on first use. */
   readonly #routes: Route[][] = [];
-  /** The arrival of an undisturbed message: one array for all, since nearly all messages are undisturbed. */
+  /** A reusable result array for undisturbed messages, which avoids an allocation in the common case. */
   readonly #undisturbed: [number] = [0];
 
   constructor(kernel: NetworkKernel) {
@@ -131,7 +131,7 @@ export class Network {
   /** Sends the reply to a call. */
   #reply(from: Node, call: Call, value: unknown): void {
     this.#kernel.share(value);
-    // With several copies of a request, it is unknown which of them wrote a record.
+    // Skip the durability checks for a duplicated request, since we can't tell which copy wrote the record.
     if (call.deliveries === 1) call.replyChecks?.forEach((check) => check());
     this.#transmit(EventKind.Reply, from, call.caller, value, call);
   }
@@ -245,8 +245,8 @@ export class Network {
   }
 
   /**
-   * Puts a message into the memory of a paused or busy process, which handles it later. No cut can lose it any more,
-   * but a crash of the process does. Returns false if the message was lost in flight.
+   * Buffers a message in a paused or busy process. From then on a partition can't drop the message, but a crash of the
+   * process will. Returns false if the message was already lost in flight.
    */
   receive(event: QueuedEvent, from: Node, to: Node): boolean {
     if (event.receivedBy >= 0) return true;
@@ -265,7 +265,7 @@ export class Network {
     return true;
   }
 
-  /** Breaks both directions, since messages behind a lost message can't arrive without it. */
+  /** Resets the connection in both directions. On an ordered link, nothing can be delivered after a lost message. */
   #breakConnection(one: string, other: string): void {
     this.reset((from, to) => (from === one && to === other) || (from === other && to === one));
   }
@@ -349,7 +349,7 @@ export class Network {
   #route(from: Node, to: Node): Route {
     const row = (this.#routes[from.id] ??= []);
     return (row[to.id] ??= {
-      // Faults change only the links in `#links`.
+      // A reliable link gets a private state object that isn't in `#links`, so faults never touch it.
       link:
         this.model?.isReliable(from, to) === true ? healthyLink(from.name, to.name) : this.#link(from.name, to.name),
       latency: latencyBetween(from, to),
@@ -362,8 +362,8 @@ function healthyLink(from: string, to: string): LinkState {
 }
 
 /**
- * Whether the incarnation that must handle the event still runs: the caller for a reply, the sender for a message of a
- * process to itself, and the receiver for a message that is already in its memory.
+ * Whether the event's target process is still the same, rather than a restarted one. This matters for replies, for
+ * messages that a process sends to itself, and for messages that it has already buffered.
  */
 function isForIncarnation(event: QueuedEvent, from: Node, to: Node): boolean {
   if (event.receivedBy >= 0 && event.receivedBy !== to.epoch) return false;

@@ -19,7 +19,7 @@ import { Trace } from './trace.ts';
 export class Simulation {
   readonly kernel: Kernel;
   readonly recorder: Recorder;
-  /** Set by the runner, since a plan may move them. */
+  /** The run's phases. The runner supplies them, since a plan may change their times. */
   readonly phases: Phases | undefined;
   /** Set if servers run under the supervisor. */
   operator: Operator | undefined = undefined;
@@ -82,8 +82,8 @@ export class Simulation {
   }
 
   /**
-   * Ends a setup phase: the present becomes time 0 of the plan and the history. Nodes notice nothing, since their clocks
-   * continue. Earlier entries of the history get the time 0. Call it before the first fault.
+   * Ends the setup phase by making the current moment time 0 in the plan and the history. Earlier history entries are
+   * moved to time 0. The nodes' own clocks are unaffected. Call this before the first fault.
    */
   resetTime(): void {
     for (const { clock } of this.#nodes) clock.rebase(this.kernel.nowMicros);
@@ -111,7 +111,7 @@ export class Simulation {
       this.#kill(node);
       onDown(isKilled);
     };
-    // From now on, the end of another fault does not start the program again.
+    // Count the node as crashed right away, so that another fault can't restart it when that fault ends.
     node.activeCrashes++;
     let hasExpired = false;
     const grace = kernel.scheduleTimer(undefined, node.os!.graceMicros ?? 0, label, () => end((hasExpired = true)));
@@ -158,7 +158,9 @@ export class Simulation {
     for (const event of this.kernel.takeBacklog(node)) this.kernel.schedule(0, event);
   }
 
-  /** Loads the installed version into the running program. A paused or crashed one gets it when it runs again. */
+  /**
+   * Hot-swaps the running program to the installed version. A paused or crashed program is upgraded when it next runs.
+   */
   swapCode(node: Node): void {
     if (node.activePauses > 0 || node.runningVersion === node.version) return;
     node.runningVersion = node.version;
@@ -170,7 +172,8 @@ export class Simulation {
   }
 
   /**
-   * Delays every event of the node by its processor, one at a time. Each `beginSlowdown` needs its own `endSlowdown`.
+   * Slows the node's CPU, so that events run one at a time and each takes `micros` longer. Each call needs a matching
+   * `endSlowdown`.
    */
   beginSlowdown(node: Node, micros: number): void {
     node.slowMicros += micros;
@@ -183,7 +186,9 @@ export class Simulation {
     this.kernel.requeueWork(node);
   }
 
-  /** Makes every running program record what it knows as observations. If `core` is given, only its servers do. */
+  /**
+   * Asks every running program to record its state in the history. If `core` is given, only those servers are asked.
+   */
   report(core?: readonly string[]): void {
     for (const node of this.#nodes) if (core === undefined || core.includes(node.name)) node.program?.report?.();
   }

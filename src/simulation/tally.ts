@@ -1,6 +1,6 @@
 import { StuckError } from '../support/endless-loops/stuck-error.ts';
 
-/** Counts that reveal a faulty program. */
+/** Counters that detect bugs in a model, such as a livelock or a forgotten `yield*`. */
 export class Tally {
   /** Number of waits that were created but not yielded, to detect a forgotten `yield*`. */
   unstarted = 0;

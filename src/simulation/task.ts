@@ -6,7 +6,7 @@ export interface Pending {
   resolve(value: unknown): void;
 }
 
-/** The node of a task. A new epoch ends all tasks of earlier ones. */
+/** The node that a task runs on. When its epoch changes, all its earlier tasks end. */
 interface Owner {
   readonly epoch: number;
 }
@@ -30,8 +30,8 @@ export interface Need {
 }
 
 /**
- * Something that blocks a task. A task gets the result with `yield*`. A wait is its own iterator, and its own
- * result of each step, which saves two objects: it yields itself once, then returns the answer of the runner.
+ * Something that a task blocks on with `yield*`. To save two allocations, a wait acts as its own iterator and iterator
+ * result: it yields itself once, and then returns the runner's answer.
  */
 export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   done = false;

@@ -81,7 +81,10 @@ export function buildTopology(
   return { servers, clients: Array.from({ length: clients }, (_, i) => clientAt(i)) };
 }
 
-/** The number of a client, from 0. A name such as `c3` decides it, because shrinking removes clients and so changes positions. */
+/**
+ * Returns a client's zero-based number. It is derived from the name (such as `c3`) where possible, because positions
+ * change when shrinking removes clients.
+ */
 export function clientNumber(name: string, position: number): number {
   return /^c[1-9]\d*$/.test(name) ? Number(name.slice(1)) - 1 : position;
 }

@@ -17,14 +17,17 @@ export const STORE_NAMES: readonly string[] = [
   'nats',
 ];
 
-/** The stores that take the `url` of a server that already runs. */
+/** Gateways for the stores that can use an existing server through the `url` option. */
 export const GATEWAYS: Readonly<Record<string, (address: ServerAddress) => Promise<Gateway>>> = {
   postgres: async (address) => (await import('./postgres/gateway.ts')).openPostgres(address),
   mariadb: async (address) => (await import('./mariadb/gateway.ts')).openMariadb(address),
   redis: async (address) => (await import('./redis/gateway.ts')).openRedis(address),
 };
 
-/** The stores by their names in a simulation, where `kafka` is a reference system. Live runs accept both names. */
+/**
+ * Maps simulation names to stores. The Kafka store is called `kafka-cluster`, because `kafka` is taken by a reference
+ * system. Live runs accept both names.
+ */
 export const SIMULATED_STORES: ReadonlyMap<string, string> = new Map(
   STORE_NAMES.map((store) => [store === 'kafka' ? 'kafka-cluster' : store, store]),
 );

@@ -87,7 +87,10 @@ export function formatFlags(settings: ServerSettings = {}, prefix = '--'): reado
   return Object.entries(settings).map(([name, value]) => `${prefix}${name}=${value}`);
 }
 
-/** For stores whose nodes must listen on the addresses under which their peers know them. */
+/**
+ * Throws if proxies are in use. Call this for stores whose nodes must listen on the same address that their peers
+ * connect to.
+ */
 export function requireNamespaces({ hosts }: RoleContext): void {
   if (hosts.some(({ address, bind }) => address !== bind))
     throw new Error('this store does not work behind proxies; it requires network namespaces (see --doctor)');

@@ -42,7 +42,7 @@ export function compileLibrary(sources: readonly string[], output: string): void
 
 /** Like `compileC`, but copies the output from the cache if possible. */
 export function compileCached(sources: readonly string[], flags: readonly string[], output: string): void {
-  // The compiler prints its version and its target.
+  // Include the compiler's version and target in the cache key.
   const compiler = String(spawnSync('cc', ['-v']).stderr);
   const entry = cacheEntry(fileURLToPath(packageFile(sources[0]!)), 'library', [
     compiler,

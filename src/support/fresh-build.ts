@@ -1,4 +1,5 @@
-// Vitest runs the sources, but the command runs the build. If they differed, a failing test's seed could pass on replay.
+// Keeps `dist` up to date in a checkout. Vitest runs the sources but the CLI runs the build, so with a stale build, a
+// seed that fails in a test could pass on replay.
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { filesBelow } from './files-below.ts';
@@ -56,7 +57,7 @@ function hashInputs(read: (path: string) => string | Buffer): string {
   const paths = INPUT_FOLDERS.flatMap((folder) => filesBelow(ROOT + folder).map((path) => `${folder}/${path}`));
   // Editors keep hidden lock and swap files beside the sources.
   const inputs = paths.filter((path) => !path.includes('/.') && /\.(tsx?|json)$/.test(path));
-  // Loaded here, so that an installed package starts without it.
+  // Load `node:crypto` lazily, since an installed package never gets here and starts faster without it.
   const hash = process.getBuiltinModule('node:crypto').createHash('sha256');
   for (const path of ['package.json', ...inputs.sort()]) hash.update(path).update(read(ROOT + path));
   return hash.digest('hex');

@@ -84,10 +84,9 @@ export function locatePackage(name: string, directory?: string): string {
 }
 
 /**
- * Imports a client library, which is not a dependency of capcheck, or a built-in module that does I/O. Simulated
- * processes share capcheck's own modules, so a static import would give them the real network.
- *
- * @throws Error when it is not installed
+ * Dynamically imports a client library (which capcheck doesn't depend on) or a built-in I/O module. A simulated process
+ * gets its own simulated copy, whereas a static import would give it the real network.
+ * @throws Error if the package isn't installed
  */
 export function importPackage<Module>(name: string): Promise<Module> {
   return (importInProcess?.(name) ?? import(locatePackage(name))) as Promise<Module>;
@@ -116,7 +115,10 @@ export const NOBODY = 65_534;
 /** The command prefix with which root runs a program as `nobody`. */
 export const AS_NOBODY: readonly string[] = ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
 
-/** Whether this process is root, and can give files and processes to `nobody`, as it also can in a rootless container. */
+/**
+ * Whether this process is root and the user `nobody` exists in its user namespace. This can be true in a rootless
+ * container too.
+ */
 export function canBecomeNobody(): boolean {
   return process.getuid?.() === 0 && userRanges().some(({ first, count }) => first <= NOBODY && NOBODY < first + count);
 }
@@ -124,7 +126,7 @@ export function canBecomeNobody(): boolean {
 /** Prefix of the command line for a program that refuses to run as root. */
 export function asNobody(): readonly string[] {
   if (canBecomeNobody()) return AS_NOBODY;
-  // This namespace has no other user. A nested one maps the same user to another id.
+  // This user namespace has only one user, so create a nested namespace that maps that user to `nobody`.
   return rights() === 'inside' ? ['unshare', '--user', `--map-user=${NOBODY}`, `--map-group=${NOBODY}`] : [];
 }
 

@@ -59,8 +59,8 @@ export function publicEntries(): Readonly<Record<string, string>> {
 }
 
 /**
- * The built file of a program or a public entry point. Tests that import the sources get it too, since each process would
- * take seconds to compile them.
+ * Returns the built file for a program or public entry point. Even tests that run from source use the build here, since
+ * compiling would add seconds to every process.
  */
 export function entryFile(entry: string): URL {
   return packageFile(`dist/${entry}.js`);

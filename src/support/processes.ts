@@ -5,19 +5,18 @@ import type { Readable } from 'node:stream';
 import { findPackage } from './machine.ts';
 
 /**
- * Prefix of the command line for a program that the kernel must signal when this process ends for any reason. If this
- * process has ended already, the program doesn't start.
+ * Returns a command prefix that makes the kernel signal a child program when this process exits, for whatever reason.
+ * If this process has already exited, the program doesn't start.
  */
 export function endWithThisProcess(signal: NodeJS.Signals = 'SIGKILL'): readonly string[] {
   return ['setpriv', '--pdeathsig', signal, 'sh', '-c', '[ "$PPID" = "$0" ] && exec "$@"', String(process.pid)];
 }
 
 /**
- * Like `endWithThisProcess`, on any Unix: a shell kills these processes when this one ends, which closes the shell's input.
- * Returns a function that cancels it.
- *
- * @param pids negative for process groups
- * @param warning a signal that they get a second before the kill
+ * Like `endWithThisProcess`, but works on any Unix. A watchdog shell kills the given processes when its stdin closes,
+ * which happens when this process exits. Returns a function that cancels the watchdog.
+ * @param pids process ids, negative for process groups
+ * @param warning a signal to send one second before the kill
  */
 export function killAfterThisProcess(pids: readonly number[], warning?: NodeJS.Signals): () => void {
   const send = (signal: string): string => `kill -s ${signal.replace('SIG', '')} -- "$@"`;
@@ -28,7 +27,10 @@ export function killAfterThisProcess(pids: readonly number[], warning?: NodeJS.S
   return () => void stdin.end('\n');
 }
 
-/** The command line that runs a JavaScript or TypeScript file with this Node, and lets it import these others. */
+/**
+ * Returns the command line that runs a file with the current Node binary. Adds a TypeScript loader if `file` or any of
+ * `imported` needs it.
+ */
 export function nodeArgv(file: string, ...imported: readonly string[]): readonly string[] {
   const hasTypeScript = [file, ...imported].some((path) => /\.[cm]?tsx?$/.test(path));
   return [process.execPath, ...(hasTypeScript ? ['--import', findPackage('jiti/register')!] : []), file];
@@ -53,7 +55,7 @@ export function forEachLine(input: Readable, listener: (line: string) => void): 
   createInterface({ input, crlfDelay: Infinity }).on('line', (line) => line !== '' && listener(line));
 }
 
-/** The ids of a process and all its descendants; only its own on a machine with neither /proc nor `ps`. */
+/** Returns the pids of a process and all its descendants. Without /proc or `ps`, descendants can't be found. */
 export function treeOf(pid: number): readonly number[] {
   return existsSync(`/proc/self/task/${process.pid}/children`) ? treeFromProc(pid) : treeFromPs(pid);
 }

@@ -6,7 +6,10 @@ export interface Shard {
 
 export const WHOLE: Shard = { index: 1, of: 1 };
 
-/** The items of a shard. Items are dealt out in turn, since neighbours tend to cost the same. */
+/**
+ * Returns a shard's items. Items are assigned round-robin to balance the load, since adjacent items tend to have
+ * similar costs.
+ */
 export function itemsOfShard<Item>(items: readonly Item[], { index, of }: Shard): readonly Item[] {
   return items.filter((_, i) => i % of === index - 1);
 }

@@ -1,18 +1,18 @@
-// Under any command, a runner can block for a minute while a service boots. These reports tell the user why.
+// Progress messages for slow steps. Any command can block for a minute while a service boots, and the user should see
+// why.
 import { channel } from 'node:diagnostics_channel';
 
 const steps = channel('capcheck:slow-step');
 
 const FIRST_REPORT_MILLIS = 3_000;
-/** The pause before a line that says something new, and before one that repeats the previous line. */
+/** The minimum time between messages: shorter if the step has changed, longer if it is the same. */
 const CHANGE_MILLIS = 5_000;
 const REPEAT_MILLIS = 15_000;
 
 /**
- * Returns a function to call at any rate with the current step of a wait, such as `starting db`. It prints a line every
- * few seconds, so that a terminal is never silent for long, and a CI log stays short.
- *
- * @param print by default, the listeners of `onSlowStep` get the lines
+ * Returns a throttled function that reports the current step, such as `starting db`. Call it as often as you like. It
+ * prints only every few seconds, so the terminal shows progress without flooding a CI log.
+ * @param print defaults to notifying the `onSlowStep` listeners
  */
 export function slowStepReporter(print = (line: string): void => steps.publish(line)): (step: string) => void {
   const startMillis = performance.now();

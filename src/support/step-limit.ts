@@ -4,10 +4,10 @@ const DEFAULT_SECONDS = 300;
 const MAX_SECONDS = 1_000_000;
 
 /**
- * The real time for which simulated code may compute without waiting. This is the last resort against an endless loop
- * that no count reveals. It depends on the machine, so reaching it must be an error, and never a verdict.
- *
- * @throws ModuleError if the variable is invalid
+ * How long simulated code may compute without yielding, in real time. This is the last defence against endless loops
+ * that the step counters miss. It depends on the machine's speed, so exceeding it must produce an error, never a
+ * verdict.
+ * @throws ModuleError if CAPCHECK_MAX_STEP_SECONDS is invalid
  */
 export function maxStepMillis(defaultSeconds: number = DEFAULT_SECONDS): number {
   const text = process.env['CAPCHECK_MAX_STEP_SECONDS'];

@@ -34,7 +34,10 @@ export class Attempts {
     return this.#kinds.get(f)!.attempts;
   }
 
-  /** Rendezvous hashing: within a block, the choice stays the same when shrinking removes any other operation. */
+  /**
+   * Picks a matching attempt by rendezvous hashing, so that the choice within a block doesn't change when shrinking
+   * removes other operations.
+   */
   pick(f: string, salt: number, where: (attempt: Attempt) => unknown): Attempt | undefined {
     const attempts = this.of(f);
     const { ids } = this.#kinds.get(f)!;

@@ -104,7 +104,7 @@ export class ClientProgram implements Program {
       const { phase, earliestMicros = 0 } = operation;
       const thinkMicros = Math.max(operation.thinkMicros, earliestMicros - elapsed, this.#client.backOffMicros ?? 0);
       if (phase === 'chaos' && elapsed + thinkMicros >= this.#phases.quietMicros) continue;
-      // One microsecond after the servers' reports, which must come first.
+      // Start one microsecond into the final phase, so that the servers' reports come first in the history.
       const wait = phase === 'final' ? Math.max(0, this.#phases.finalMicros + 1 - elapsed) : 0;
       yield* this.#host.sleep(wait + thinkMicros);
       if (phase === 'final') yield* this.#awaitFinalPhase();
@@ -138,8 +138,8 @@ export class ClientProgram implements Program {
     const process = this.#process;
     const { f, value } = operation;
     const isFinal = operation.phase === 'final';
-    // Without any marks, checks treat the last reads as final, which is wrong if shrinking removed all final
-    // operations.
+    // If shrinking removed all final operations, mark the rest as explicitly not final. In a history without any marks,
+    // checkers assume that the last reads are final.
     const isMarked = this.#phases.marksFinal === true && (isFinal || !this.#hasFinalOperations);
     const flags = isMarked ? { 'final?': isFinal } : undefined;
     this.#recorder.invokedAt.set(operation.id, this.#recorder.record(process, 'invoke', f, value, flags));

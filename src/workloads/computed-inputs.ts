@@ -16,7 +16,7 @@ import type { Call, Caller, Inputs, Step } from './workload.ts';
 export interface InputContext<Name extends string = string> {
   /** An integer that is unique in the run. Include it in what you write, so each value can be traced to its write. */
   readonly id: number;
-  /** The client's zero-based index, the same as `index` in the test's `client`. It survives timeouts. */
+  /** The client's zero-based index, the same as `index` in the test's `client`. It doesn't change after a timeout. */
   readonly client: number;
   /** The only permitted source of randomness. */
   readonly random: Pick<Random, 'below' | 'between' | 'percent' | 'pick' | 'shuffle'>;
@@ -65,7 +65,7 @@ export interface OperationDefinition<Name extends string = string> {
   readonly rejections?: readonly string[];
 }
 
-/** A definition with its defaults. */
+/** An operation definition with its defaults filled in. */
 export type OperationKind = Required<Omit<OperationDefinition, 'until'>> & {
   readonly until: OperationDefinition['until'];
 };
@@ -79,14 +79,17 @@ export interface Draw {
 
 /** Thrown to abort an input function when the result that it needs does not exist. */
 const NO_RESULT = new Error('there is no such earlier result');
-/** Loop rounds are not in the plan, so their ids start above all planned ids. They still fit a 32-bit column. */
+/** The first id for iterations of an `until` loop. It is above all ids in the plan, but still fits a 32-bit column. */
 const FIRST_ROUND_ID = 1_000_000_000;
-/** A round may take no virtual time, so only a pause ensures that a loop reaches its deadline. */
+/** An iteration may take no virtual time at all, so without a minimum pause a loop might never reach its deadline. */
 const MIN_PAUSE_MICROS = 10_000;
-/** A loop pauses for this share of the time since its last new answer, so that waiting does not flood the history. */
+/**
+ * Between iterations, a loop pauses for this fraction of the time since it last got a new answer. The backoff keeps a
+ * long wait from flooding the history.
+ */
 const PAUSE_SHARE = 0.1;
 
-/** The `Inputs` of `defineWorkload`. It performs no I/O, so all runners share it. */
+/** Computes operation inputs for `defineWorkload`. It does no I/O, so every runner can use it. */
 export class ComputedInputs implements Inputs {
   readonly #kinds: ReadonlyMap<string, OperationKind>;
   readonly #attempts: Attempts;
@@ -168,7 +171,8 @@ export class ComputedInputs implements Inputs {
       yield* this.steps({ id, f, value: { seed, salt: seed } satisfies Draw }, false, caller);
       const { answer } = this.#rounds.get(client)!;
       this.#rounds.delete(client);
-      // Another client may have met the condition. One extra round makes this client's result at least as recent.
+      // Stop one iteration after the condition is met. Another client's result may have met it, and this client's last
+      // result must be at least as recent.
       if (isMet) break;
       if (answer === undefined) unansweredAt = nowMicros();
       else if (!answers.has(answer)) {
@@ -186,7 +190,7 @@ export class ComputedInputs implements Inputs {
   }
 
   #isMet(f: string, client: number): boolean {
-    // A condition may call `ok` once for each message, so each list is copied only once.
+    // Cache the copied lists, because a condition may call `ok` many times (once per message, say).
     const lists = new Map<string, readonly Attempt[]>();
     const ok = (name: string) => lists.get(name) ?? lists.set(name, [...this.#successes.of(name)]).get(name)!;
     try {
@@ -199,7 +203,7 @@ export class ComputedInputs implements Inputs {
   }
 }
 
-/** A promise would count as true. */
+/** Throws if a condition returned a promise, which would otherwise always be truthy. */
 function synchronous<T>(result: T): T {
   if (!isPromise(result)) return result;
   // An unhandled rejection would end the process before the error below is shown.

@@ -23,7 +23,10 @@ type InputOf<Definition> = Definition extends (context: never) => infer Input
 
 const OPTIONS = ['input', 'weight', 'access', 'final', 'until', 'deadlineMillis', 'rejections'];
 const NAME = /^[a-z][a-zA-Z0-9]*$/;
-/** The share of operations that pick the contended result, and the number of operations after which it changes. */
+/**
+ * To create contention, `percent` of operations pick the same earlier result. That result changes every `operations`
+ * operations.
+ */
 const CONTENDED = { percent: 60, operations: 16 };
 /** Longer than the 30 seconds after which many queues redeliver a message. */
 const DEADLINE_MILLIS = 60_000;

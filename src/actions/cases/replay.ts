@@ -107,7 +107,7 @@ function failureOf({ system, opened, request }: Subject, shown: CheckedRun, case
   };
 }
 
-/** The verdict of a run without a violation, and the guarantees that it did not test. */
+/** Formats the verdict of a run that has no violation, and lists the guarantees that the run did not test. */
 function describeVerdict({ result }: FailureCase, { verdict, guarantees }: Score): string {
   const held = guarantees.filter((guarantee) => guarantee.verdict === 'holds');
   const untested = guarantees.filter((guarantee) => guarantee.verdict === 'vacuous').map(({ name }) => name);

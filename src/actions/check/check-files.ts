@@ -38,7 +38,7 @@ interface FileResult {
   readonly stopped?: Stop;
 }
 
-/** One file's findings, before they are explained. An online check also provides the entries that it kept. */
+/** One file's raw findings. After an online check, `recent` holds the entries that are still in memory. */
 interface Checked {
   readonly findings: readonly Finding[];
   readonly recent?: RecentEntries;
@@ -48,12 +48,12 @@ interface Checked {
 const STOPPED_NOTE =
   '  note: stopped at the first violation; to list all, save the history (tee FILE) and check the complete file\n';
 
-/** A file with its check. */
+/** A history file and the check to run on it. */
 export interface Job extends Check {
   readonly file: string;
-  /** Valid after the file has been read. */
+  /** Lists the assumptions made about the file. Call this only after the file has been read. */
   readonly assumed: () => readonly string[];
-  /** The outcomes and the progress of the history. Valid after the file has been read. */
+  /** Call `outcomes` and `progress` only after the file has been read. */
   readonly outcomes: () => OutcomeLog;
   readonly progress: () => Progress;
   readonly progressGuarantees: readonly ProgressGuarantee[];
@@ -71,7 +71,7 @@ async function checkProgress(job: Job, stopped: Stop | undefined): Promise<reado
   }
 }
 
-/** The job's guarantees, including those about progress, and the wording of its operations. */
+/** Returns the job's claim with the progress guarantees added. */
 function fullClaim({ claim, progressGuarantees }: Job): Check['claim'] {
   return { ...claim, guarantees: [...claim.guarantees, ...progressGuarantees] };
 }
@@ -82,7 +82,7 @@ function verdictOnAll(verdicts: readonly VerdictKind[]): VerdictKind {
   return overall === 'holds' && verdicts.includes('vacuous') ? 'vacuous' : overall;
 }
 
-/** Judges progress and safety separately, since neither is evidence of the other. */
+/** Judges progress and safety separately, so that passing one kind of check can't hide that the other was vacuous. */
 function verdictOnFile(findings: readonly Finding[], job: Job): VerdictKind {
   const groups = groupBy(findings, ({ name }) => job.progressGuarantees.find((one) => one.name === name));
   return verdictOnAll([...groups.values()].map((group) => combinedVerdict(group)));
@@ -99,11 +99,11 @@ async function checkWhileReading(file: HistoryFile, claim: Check['claim']): Prom
   try {
     const { hasRealTime } = await file.operations((operation) => fold.add(operation));
     const verdict = fold.end();
-    // An online check stops at a malformed result, whereas the whole history may show other anomalies too.
+    // An online check stops at the first malformed result. Fall back to the full check, which may find more anomalies.
     const isPartial = verdict.verdict === 'violated' && verdict.anomalies[0].kind in MALFORMED_RESULTS;
     return hasRealTime && !isPartial ? [resultOf(guarantee, verdict)] : undefined;
   } catch (error) {
-    // The invalid entry may precede the current line, and only the whole history can locate it.
+    // The invalid entry may be on an earlier line. Fall back to the full check, which can report the right line.
     if (error instanceof HistoryError || error instanceof TypeError) return undefined;
     throw error;
   }
@@ -177,7 +177,7 @@ export async function checkFiles(
     return explainFindings(job.file, job.read, findings, fullClaim(job), recent);
   }
 
-  /** Checks a complete file. Errors that name an operation by position get its line number. */
+  /** Checks a complete file. If an error refers to an operation, the operation's line number is added. */
   async function checkOne(job: Job): Promise<Checked> {
     const { file, read, claim } = job;
     const source = historyFile(file, read, options.threads);
@@ -232,7 +232,7 @@ export async function checkFiles(
         pages.push(await writeHistoryPage(options.out, { ...content, assumed: job.assumed(), ...(spec && { spec }) }));
       }
     } catch (error) {
-      // Print the verdicts first.
+      // Report the write error later, so that the verdicts are still printed.
       unwritten.push(error);
     }
     return findings;

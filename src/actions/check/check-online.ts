@@ -31,13 +31,13 @@ export interface OnlineResult {
   readonly stopped?: Stop;
 }
 
-/** An early end of an online check, after a number of entries of the history. */
+/** Why an online check stopped early, and how many entries it had read. */
 export interface Stop {
   readonly reason: 'violation' | 'interrupt';
   readonly entries: number;
 }
 
-/** Thrown through the reader at the first violation. */
+/** Thrown from the reader's callback to stop reading at the first violation. */
 class ViolationFound extends Error {}
 
 /**
@@ -105,7 +105,7 @@ class OnlineRun {
   readonly #check: Check;
   readonly #terminal: Terminal;
   readonly #monitors: readonly (readonly [Guarantee, Monitor])[];
-  /** The number of entries that the monitors have taken. */
+  /** The number of entries passed to the monitors so far. */
   #fed = 0;
   #hasFailed = false;
   readonly #notes = new Set<string>();
@@ -167,7 +167,10 @@ class OnlineRun {
     return { recent: this.#recent, findings: this.#inFull(findings, this.#recent.history()), stopped };
   }
 
-  /** While all entries are in memory, the offline check of linearizability can explain a violation with all of them. */
+  /**
+   * Rechecks a linearizability violation offline if no entries were dropped, so that the explanation can use the whole
+   * history.
+   */
   #inFull(findings: readonly Finding[], history: History): readonly Finding[] {
     const isViolated = ({ verdict }: Finding): boolean => verdict.verdict === 'violated';
     if (this.#check.spec === undefined || this.#recent.dropped > 0 || !findings.some(isViolated)) return findings;

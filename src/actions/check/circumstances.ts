@@ -18,7 +18,7 @@ import type { RecentEntries } from './recent-entries.ts';
 export interface Headline {
   readonly what: string;
   readonly circumstances: string;
-  /** The anomaly whose message is the first line, and so need not be repeated. */
+  /** Set if `what` quotes this anomaly's message, so that the message isn't printed twice. */
   readonly quoted: Anomaly | undefined;
 }
 
@@ -87,7 +87,7 @@ function headlineOf(
   };
 }
 
-/** The index at which an anomaly starts. For a cycle, its last operation, which completes the contradiction. */
+/** Returns the index at which an anomaly first shows. A cycle only shows once its last operation closes it. */
 function startOf({ occurrences, operations, cycle }: Anomaly): number {
   return (cycle === undefined ? occurrences?.[0] : undefined) ?? Math.max(...operations);
 }
@@ -103,7 +103,8 @@ function circumstancesOf(
   const wanted = new Set(alike.flatMap(({ occurrences, operations }) => occurrences ?? operations));
   const total = anomaly.count ?? (anomaly.occurrences === undefined ? alike.length : wanted.size);
   const occurrences = found?.operations.filter(({ operation }) => wanted.has(operation.index)) ?? [];
-  // Each of several anomalies occurs at its last operation; the earlier ones may be innocent.
+  // If there are several anomalies, date each anomaly by its last operation, since its earlier operations may be
+  // correct.
   const ends = new Set(alike.flatMap((one) => one.occurrences ?? Math.max(...one.operations)));
   const moments = total > 1 ? occurrences.filter(({ operation }) => ends.has(operation.index)) : occurrences;
   const first = moments[0];
@@ -141,7 +142,7 @@ function namesText(all: readonly string[]): string {
   );
 }
 
-/** The faults that were active at an entry or, if there were none, the last one before it. */
+/** Describes the faults that were active at an entry. If none were, describes the most recent fault. */
 function faultsAt({ index, time }: Operation, allEvents: readonly Operation[], isTimed: boolean): readonly string[] {
   const events = allEvents.filter((event) => event.index < index);
   const describe = (fault: Pick<FaultInterval, 'kind' | 'value'>): string => faultText(fault).replace(/\.$/, '');

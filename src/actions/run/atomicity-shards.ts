@@ -1,4 +1,5 @@
-// The shards of an atomicity test. Each saves its trials in one file, and merging checks all of them again as one run.
+// Sharding for atomicity tests. Each shard saves its trials to a file, and `capcheck merge` rechecks the trials of all
+// shards as a single run.
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -52,9 +53,9 @@ export function saveShard(system: System, run: Run, directory: string, terminal:
 }
 
 /**
- * Reads the shard files among some files and directories, in the order of their numbers. Empty if there are none.
- *
- * @throws UsageError if only some of the paths have shards; CaseError for an unreadable file
+ * Finds and reads the shard files at or under `paths`, sorted by shard number. Returns an empty list if there are none.
+ * @throws UsageError if only some of the paths contain shards
+ * @throws CaseError if a file is unreadable
  */
 export function readShards(paths: readonly string[]): readonly SavedShard[] {
   const lists = paths.map((path) => {

@@ -39,7 +39,10 @@ import type { Limits } from './run-with-progress.ts';
 
 /** A finished campaign, with options for its summary. */
 export interface Finished extends KeepOptions, Pick<Limits, 'guarantee'> {
-  /** Only in-memory results get a report, since a file may hold millions. For a file, use `capcheck report`. */
+  /**
+   * An HTML report is written only for in-memory results. A results file may hold millions of runs, so it is left to
+   * `capcheck report`.
+   */
   readonly results: Results;
   readonly ended: StopReason;
   /** Whether a report is written even without failures. */
@@ -55,7 +58,8 @@ export async function finish(
   terminal: Terminal,
 ): Promise<{ readonly summary: CampaignSummary; readonly code: number }> {
   const errors: unknown[] = [];
-  // Still reports the results of all runs if saving fails, for example on a full disk.
+  // If saving fails (on a full disk, say), summarise again without writing files, so that the results are still
+  // reported.
   const summary = await summarize(finished, terminal).catch((error: unknown) => {
     errors.push(error);
     return summarize({ ...finished, directory: null }, terminal);
@@ -140,7 +144,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   const [expected = null, another] = new Set(scores.map((one) => one.expected));
   const verdicts = settings.map(({ score }) => score.verdict);
   const overall = overallVerdict(incomplete === undefined ? verdicts : [...verdicts, 'unknown']);
-  // A system that holds must not hide another one that tested nothing.
+  // If any system's runs tested nothing, the overall verdict is vacuous, even if the other systems pass.
   const isVacuous = overall === 'holds' && scores.some(({ score }) => score.verdict === 'vacuous');
   const report = isReported
     ? await keepingViolation(overall, terminal, () =>
@@ -224,10 +228,10 @@ function exitCode({ broken, canary, ended, verdict, unexpected }: CampaignSummar
   return exitCodeOf(verdict, unexpected.length > 0);
 }
 
-/** Reports all other problems on standard error, and returns the exit code. */
+/** Prints problems other than violations, such as broken runs or an early stop, to stderr. Returns the exit code. */
 export function reportProblems(summary: CampaignSummary, terminal: Terminal): number {
   const { broken, canary, ended, planned, finished } = summary;
-  // An error in the test itself is usually the same in every run.
+  // An invalid test usually causes the same error in every run, so print that error only once.
   const distinct = [...groupBy(broken, (run) => (run.isInvalidTest ? run.message : run)).values()].map(([run]) => run!);
   for (const { request, message, reproduce } of distinct)
     terminal.err(`capcheck: ${nameSetting(request)}, seed ${request.seed}: ${message}\nreproduce: ${reproduce}\n`);

@@ -49,7 +49,7 @@ export interface KeepOptions extends Pick<Catalog, 'systems'> {
   readonly deadline?: number;
   /** The last run, if runs were saved. */
   readonly lastRun?: CheckedRun | undefined;
-  /** Whether exact runs are shrunk. */
+  /** Whether to shrink failures. Only runs that replay exactly are shrunk. */
   readonly shrink?: boolean;
 }
 
@@ -58,7 +58,7 @@ interface SavedCase {
   readonly caseFile: string;
   /** The result of the run saved in `caseFile`. */
   readonly result: RunResult;
-  /** The same run, or a smaller one. */
+  /** The run to show in the report: the shrunk run if there is one, otherwise the original. */
   readonly shown: FailureCase;
 }
 
@@ -105,7 +105,10 @@ export async function keepFailures(
   return { groups: groups.flatMap((group) => kept.get(group) ?? []), shown, broken };
 }
 
-/** A variant's own anomaly comes first, then the main violations of other runs, and among them the most frequent. */
+/**
+ * Sorts failure groups: first the anomaly that the variant is meant to cause, then each run's main violation. Ties go
+ * to the more frequent failure.
+ */
 function byImportance(system: System, groups: readonly FailureGroup[]): readonly FailureGroup[] {
   const rank = ({ fastest, signature }: FailureGroup): number =>
     Number(witnessOf({ result: fastest }, system)?.guarantee === signature.guarantee) +
@@ -131,7 +134,10 @@ function describeSaved(system: System, { caseFile, shown }: SavedCase, group: Fa
   };
 }
 
-/** A failure report shows one violation from its run, or all causes for an atomicity test. */
+/**
+ * Returns a group's case file, plus a headline if the failure report covers the group. A report covers only one
+ * violation, except that an atomicity report covers every cause.
+ */
 function describeCase(
   system: System,
   failure: FailureCase,
@@ -148,8 +154,9 @@ function describeCase(
 }
 
 /**
- * Engines return no traces, so an exact run is repeated for its failure report, which also confirms its digest. Any
- * other run already has a case, unless it could not be saved.
+ * Finds or writes the case for a group's fastest run. Engines don't return traces, so a deterministic run is repeated
+ * to get a trace for the report and to confirm the digest. Other runs were already saved when they ran, unless saving
+ * failed.
  */
 async function recoverCase(
   system: System,
@@ -181,7 +188,7 @@ async function recoverCase(
   const first = original ?? (await runPlan(system, drawPlan(system, requestOf(result)), { trace: true }));
   let saved: SavedCase | undefined;
   if (budget?.isSpent === false && first.run.digest === result.digest) {
-    // The case must survive if the command is killed while it shrinks.
+    // Save the case first, in case the command is killed during shrinking.
     saved = await keep(first);
     const smallest = await budget.shrink(first.run, { guarantee: signature.guarantee, kind: signature.anomaly });
     if (smallest !== undefined) {
@@ -192,12 +199,12 @@ async function recoverCase(
   }
   if (isSlow) terminal.err(`tracing seed ${result.seed} for the failure report\n`);
   const confirmed = await keep(await confirmFailure(system, first, { trace: true }));
-  // A run that cannot be replayed was saved under a different name.
+  // A run that turns out not to be replayable is saved under a new name, so remove the earlier copy.
   if (saved !== undefined && saved.caseFile !== confirmed.caseFile) removeRun(saved.caseFile);
   return confirmed;
 }
 
-/** Writes the case of an exact run that there was no time to repeat. */
+/** Saves just the plan of a deterministic run, when there is no time left to repeat the run. */
 function keepPlan(system: System, directory: string | null, group: FailureGroup): KeptGroup {
   const { fastest, signature } = group;
   const kept = { ...group, necessary: null, hasPage: false } as const;
@@ -211,8 +218,8 @@ function keepPlan(system: System, directory: string | null, group: FailureGroup)
 }
 
 /**
- * Saves failures of supervised processes that have no failure report, since no second run has shown that they are
- * reproducible. Returns their cases by `caseName`.
+ * Saves the failing runs of supervised processes that get no failure report. These runs were never repeated, so their
+ * seeds might not reproduce them. Returns the case files, keyed by `caseName`.
  */
 export async function keepOthers(
   { systems, directory }: KeepOptions,
@@ -236,7 +243,7 @@ export async function keepOthers(
 /** Writes the case of a run into a directory of results, and returns its path. */
 export async function keepCase(system: System, directory: string, checked: CheckedRun): Promise<string> {
   const { run, result } = checked;
-  // A later run of the same seed must not overwrite the only copy of a history.
+  // If the run can't be replayed, add its digest to the name, so that a later run of the same seed can't overwrite it.
   const suffix = run.unreplayable === undefined ? '' : `-${run.digest}`;
   const caseFile = join(directory, 'cases', caseName(result).replace(/\.json$/, `${suffix}.json`));
   makeFolderFor(caseFile);

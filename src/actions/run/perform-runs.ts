@@ -29,7 +29,7 @@ export const DEFAULT_SLOW_SEEDS = 10;
 
 /** Options of `performRuns`. */
 export interface PerformOptions extends EngineOptions, Omit<Limits, 'stopsIfBroken' | 'isPerSystem'> {
-  /** Whether each run is saved when it happens. Runs in real time always are. */
+  /** Whether to save every run to disk. Real-time runs are always saved. */
   readonly save?: boolean;
   /** Whether failures are shrunk. Default: true. */
   readonly shrink?: boolean;
@@ -40,9 +40,9 @@ export interface PerformOptions extends EngineOptions, Omit<Limits, 'stopsIfBrok
 }
 
 /**
- * Performs the missing runs: here if they are saved, otherwise on threads or through a queue. `finish` takes the result.
- *
- * @throws UsageError for options that do not suit the systems
+ * Performs the runs that have no result yet. Runs that must be saved execute in this thread, and others go to worker
+ * threads or a queue. Pass the result to `finish`.
+ * @throws UsageError if the systems don't support an option
  */
 export async function performRuns(
   catalog: Catalog,
@@ -92,11 +92,12 @@ export async function performRuns(
     throw new UsageError('--workers must be 1, because real-time runs cannot run in parallel.');
   prepareDirectory(directory);
   const { signal } = terminal;
-  // A Ctrl-C handler would have to wait until the blocked run ends.
+  // A run may block the event loop, which would delay our Ctrl-C handler. Remove the handler so that Ctrl-C works at
+  // once.
   if (mayBlock && !isAtomic && !signal.aborted) terminal.releaseSignal?.();
   let lastRun: CheckedRun | undefined;
   const { onOperation, ...narration } = narrateRuns(terminal);
-  // Other runs are short enough to finish after the deadline.
+  // Only atomicity runs are aborted at the deadline. Other runs are short, so they are allowed to finish.
   const timeLimit =
     isAtomic && deadline < Infinity ? [AbortSignal.timeout(Math.max(0, Math.ceil(deadline - Date.now())))] : [];
   const shard = options.experimentShard;

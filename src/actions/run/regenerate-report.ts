@@ -17,15 +17,15 @@ import { caseFilesIn, readMeasured, readOther, storedResults, type Tolerance } f
 
 interface RegenerateOptions {
   readonly systems: readonly System[];
-  /** Reads a case, and loads its system with the options that it records. */
+  /** Reads a case file and loads the system under test, using the options saved in the file. */
   readonly openCase: (path: string) => Promise<OpenedCase>;
   /** The report's folder. Default: the results folder. */
   readonly out?: string;
-  /** The directory of other results, which the report compares with these. */
+  /** A directory of results to compare against. */
   readonly compare?: string;
 }
 
-/** Writes the report of stored results and cases. Damaged files are named and left out. Returns the exit code. */
+/** Rebuilds the report from stored results and cases, skipping damaged files with a warning. Returns the exit code. */
 export async function regenerateReport(
   directory: string,
   options: RegenerateOptions,
@@ -48,7 +48,7 @@ export async function regenerateReport(
   for (const path of caseFilesIn(directory, stored))
     await unlessDamaged(path, async () => {
       const opened = await options.openCase(path);
-      // With --save, a run of supervised processes is saved twice.
+      // Skip duplicates: with --save, a run of supervised processes is saved twice.
       if (
         capabilitiesOf(opened.system).mayDiverge &&
         basename(path) === CASE_FILE &&

@@ -12,7 +12,7 @@ import { requestOfOutcome, type RunOutcome } from '../../search/engine/run-batch
 import { settingKey, settingOf } from '../../search/plans/setting.ts';
 import { hasPassed } from '../../support/deadline.ts';
 
-/** Each failure ends the search earlier by the time of this many runs, to leave time for shrinking and reports. */
+/** For each failure, the search reserves the duration of this many runs for shrinking and reports. */
 const RESERVED_RUNS = 20;
 const MAX_RESERVED_SHARE = 0.25;
 
@@ -20,7 +20,7 @@ const MAX_RESERVED_SHARE = 0.25;
 export interface Limits {
   /** The `Date.now()` value after which no more runs start. The first run always starts. */
   readonly deadline?: number;
-  /** Number of failing runs. */
+  /** Stop after this many failing runs. */
   readonly bail?: number;
   /** The guarantees whose violations count. Default: all. */
   readonly guarantee?: readonly string[];
@@ -47,7 +47,8 @@ export async function runWithProgress(
   const signals = [terminal.signal, bailing.signal, timeLimit.signal];
   const startedAt = Date.now();
   const countAtStart = results.count;
-  // For engines that wait without giving an outcome, such as a queue without workers.
+  // `onOutcome` checks the deadline too, but is never called if the engine is stuck, as with a queue that has no
+  // workers.
   const timer =
     deadline === Infinity ? undefined : setTimeout(() => timeLimit.abort(), Math.max(0, deadline - startedAt));
   const progress = startProgress(terminal, total, results.count);
@@ -56,7 +57,8 @@ export async function runWithProgress(
   const stopped = new Set<string>();
   let isCutShort = false;
   const onOutcome = (outcome: RunOutcome): void => {
-    // An interruption cuts a real-time run short. If it found nothing, `--resume` must repeat it.
+    // Ctrl-C cuts a real-time run short. Unless the run failed, leave it out of the results file, so that `--resume`
+    // repeats it.
     const isStopped = terminal.signal.aborted && 'result' in outcome && outcome.result.directory !== undefined;
     isCutShort ||= isStopped;
     const isFailure = !isCanary(results.head, outcome) && hasFailed(narrowOutcome(outcome, limits.guarantee));

@@ -23,7 +23,7 @@ const LONG_PARTITION: Scenario = {
   steps: [{ at: '0.9s', for: '9s', fault: 'partition', target: 'zone' }],
 };
 
-/** The system that shows the cost of a choice. */
+/** Returns the system that the tour uses to illustrate the cost of choosing CP or AP. */
 function exampleOf({ defaults }: Catalog, cap: CapChoice): System | undefined {
   return defaults.find(({ claim }) => claim.cap === cap);
 }

@@ -18,7 +18,10 @@ import { recall, type RecallOptions } from '../../search/recall/recall.ts';
 import type { Detection } from '../../search/recall/recall-task.ts';
 import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
 
-/** Cases are shrunk as by `run`, but with enough runs to finish, which is required to know their cause. */
+/**
+ * Cases are shrunk as in `run`, but with a budget large enough to finish, since only a fully shrunk case shows the
+ * cause.
+ */
 const EFFORT = {
   ranges: 1,
   seeds: 300,

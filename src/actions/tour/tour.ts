@@ -29,7 +29,8 @@ export async function tour(catalog: Catalog, options: TourOptions, terminal: Ter
   const settings = chooseTourSettings(catalog);
   prepareDirectory(directory);
   tuneV8ForFewRuns();
-  // Both parts share their threads, since compiling the systems again would cost as much as a part.
+  // Both parts of the tour share the same threads, since recompiling the systems would take as long as running one
+  // part.
   const engine = localEngine(catalog, workers, Infinity);
   terminal.out(
     `capcheck tests distributed systems. This tour simulates small models of ${countOf(catalog.defaults.length, 'system')}, injects faults such as crashes and network partitions, and checks what the clients see for ${CHECKS}.\n\n` +

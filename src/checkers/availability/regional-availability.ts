@@ -7,9 +7,9 @@ import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
 
 /**
- * Regions are independent. A region is the quorum that serves a client. A request must be answered if no fault disrupted
- * its region from `settleMicros` before its invocation until its completion; that is the time to elect leaders after a
- * fault or the start. A partition between regions affects neither of them. O(operations × faults).
+ * Checks that regions fail independently. A client's region is the quorum that serves it. A request must be answered if
+ * its region had no fault during the request or in the preceding `settleMicros`, which allows time for leader
+ * elections. A partition between two regions doesn't count as a fault in either. O(operations × faults).
  */
 export function regionalAvailability({ settleMicros }: { readonly settleMicros: number }): Guarantee {
   return {

@@ -64,7 +64,7 @@ function checkAvailability(history: History, covers: Covers, mustAnswer: Duty): 
   });
   const cluster = Cluster.of(history);
   if (cluster === undefined) return verdictOf([], { operations: requests.length }, 'the history records no topology');
-  // No server may acknowledge a write that its stalled disk has not stored.
+  // Writes also need a working disk: a server with a stalled disk is right not to acknowledge them.
   const isWrite = (request: Invocation): boolean => classOf(history, request).access === 'write';
   const reachable = withoutInterrupted(
     history,
@@ -82,7 +82,10 @@ function checkAvailability(history: History, covers: Covers, mustAnswer: Duty): 
   );
 }
 
-/** A client outside the core may spend the final phase on timeouts, and begin a request just before the run ends. */
+/**
+ * Drops requests that were merely cut off by the end of the run. A client outside the healed core may spend the whole
+ * final phase on timeouts, and start a request at the last moment.
+ */
 function withoutInterrupted(history: History, requests: readonly Invocation[]): readonly Invocation[] {
   const isHealed = isOfCore(history);
   const end = history.operations.at(-1);

@@ -6,7 +6,7 @@ import { add, type Integer, isInteger } from '../core/operations/integer.ts';
 import type { ResultPart, Shape } from '../core/operations/signatures.ts';
 import { invalidValue } from '../core/operations/values.ts';
 
-/** An account without an entry is empty. */
+/** Balances by account. A missing account has a balance of 0. */
 export type Balances = ReadonlyMap<string, Integer>;
 
 type Row = readonly [account: string | null, balance: Integer | null];
@@ -81,7 +81,7 @@ export function balancesReadBy({ invoke, completion }: Invocation): readonly Res
   return !READS.includes(invoke.f) ? [] : [{ kind: 'read', value: completion!.value, shape: BALANCES, isRead: true }];
 }
 
-/** Undefined unless the value is an object or a list of integers. */
+/** Parses an object or list of integer balances. Returns undefined for anything else. */
 export function toBalances(value: unknown): Balances | undefined {
   const rows = rowsOf(value);
   return rows?.every(isComplete) ? new Map(rows) : undefined;
@@ -118,7 +118,7 @@ function isName(name: unknown): name is string | Integer {
 function transferOf({ value, index }: Operation): Pick<Transfer, 'from' | 'to' | 'amount'> {
   const { from, to, amount } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (isName(from) && isName(to) && isInteger(amount)) return { from: String(from), to: String(to), amount };
-  // Sums of floating-point numbers are not exact.
+  // Fractional amounts are rejected because floating-point sums aren't exact.
   const advice = typeof amount === 'number' && !Number.isInteger(amount) ? '; use cents instead of fractions' : '';
   throw new HistoryError(
     `invalid transfer ${show(value)}; expected {from, to, amount} with an integer amount${advice}`,

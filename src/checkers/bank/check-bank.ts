@@ -15,7 +15,7 @@ import {
 import { type BalanceRead, type Balances, type BankHistory, readBank, totalOf } from './bank-history.ts';
 import { replayTransfers, type Unexplained } from './replay.ts';
 
-/** Limited, because each tied total requires a scan of the transfers. */
+/** How many equally frequent totals to consider. Each costs a scan of all transfers. */
 const MAX_TIED = 100;
 
 export interface BankOptions {
@@ -38,8 +38,8 @@ const LEVELS: WorkloadLevels = {
 };
 
 /**
- * The levels that each kind of anomaly refutes, strongest evidence first. A negative balance refutes none: the store
- * need not know that overdrafts are forbidden.
+ * The isolation levels that each kind of anomaly rules out, strongest evidence first. Negative balances are not listed,
+ * because the store may not know that overdrafts are forbidden.
  */
 const REFUTES: readonly (readonly [kind: string, levels: readonly IsolationLevel[]])[] = [
   ['wrong-total', LEVELS.forbiddenBy],
@@ -124,7 +124,9 @@ function hasMoved({ transfers }: BankHistory, [first, ...later]: readonly Balanc
   return transfers.some(({ outcome }) => outcome === 'ok') || (transfers.length > 0 && later.some(differs));
 }
 
-/** An account's row may appear or disappear, but not with more money than all of its transfers could move. */
+/**
+ * Reports accounts that appear or vanish between reads with a larger balance than their transfers could account for.
+ */
 function compareAccounts(
   { transfers }: BankHistory,
   reads: readonly BalanceRead[],
@@ -154,7 +156,7 @@ function compareAccounts(
   });
 }
 
-/** @param witnesses the reads from which the total was assumed; the nearest one is cited */
+/** @param witnesses the reads from which the expected total was inferred. The message cites the closest of them. */
 function describeTotal(read: BalanceRead, total: Integer, witnesses: readonly BalanceRead[]): Sentence {
   const witness = witnesses.findLast(({ completedAt }) => completedAt < read.completedAt) ?? witnesses[0];
   const source = witness ? sentence`; ${citeRead(witness)} found ${total}` : sentence``;
@@ -192,10 +194,12 @@ function isOpening({ completedAt }: BalanceRead, { transfers }: BankHistory): bo
 }
 
 /**
- * The reads with the most credible total, for histories that don't state one. Any disagreement is a violation, so this
- * only decides which reads are blamed. An opening total confirmed by a second read is preferred, since money lost early
- * is missing from most reads. Otherwise the most frequent total wins. Ties go to the total whose first read overlapped
- * no transfer, and then to the earlier total. Empty reads are ignored.
+ * Infers the correct total when none was given, and returns the reads that saw it. Differing totals are a violation in
+ * any case, so the choice only affects which reads are blamed.
+ *
+ * We prefer the opening total if a second read confirms it, because if money is lost early, most reads are wrong.
+ * Otherwise the most frequent total wins. Ties go to a total whose first read overlapped no transfer, and then to the
+ * earliest total. Empty reads are ignored.
  */
 function credibleReads(bank: BankHistory): readonly BalanceRead[] {
   const voters = bank.reads.filter(({ balances }) => balances.size > 0);

@@ -4,7 +4,10 @@ import type { Guarantee } from './guarantee.ts';
 import { createMonitor } from './online/create-monitor.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Without the final operations, a history can show a violation, but not its absence. */
+/**
+ * Checks a history that ended before its final operations. The verdict can be `violated` or `unknown`, but never
+ * `holds`.
+ */
 export function checkIncomplete(guarantee: Guarantee, history: History, cause: string): Verdict {
   const verdict = guarantee.online === undefined ? guarantee.check(history) : findLastingViolation(guarantee, history);
   if (verdict?.verdict === 'violated') {
@@ -18,7 +21,10 @@ export function checkIncomplete(guarantee: Guarantee, history: History, cause: s
   return { verdict: 'unknown', exercised: verdict?.exercised ?? {}, reason };
 }
 
-/** Uses the online check, since the full check would report messages as lost that final operations might deliver. */
+/**
+ * Finds a violation that no later operation could undo. This uses the online check, because the full check would report
+ * messages as lost even though the final operations might have delivered them.
+ */
 function findLastingViolation(guarantee: Guarantee, { operations }: History): Verdict | undefined {
   const monitor = createMonitor(guarantee);
   for (const entry of operations) if (monitor.add(entry) !== undefined) break;

@@ -46,15 +46,18 @@ interface Event {
 }
 
 /**
- * An addition that fails never counts, so events wait until all earlier invocations have completed. A thorough check
- * runs ahead on a copy of the sums, in which open additions may have taken effect.
+ * Failed additions don't count, so each event is queued until the outcomes of all earlier invocations are known. A
+ * thorough check also processes the queue on a copy of the sums, assuming that pending additions may have taken effect.
  */
 class CounterCheck implements IncrementalCheck {
   readonly #eventual: boolean;
   readonly #sums: Sums;
   readonly #events: Event[] = [];
   readonly #anomalies: Anomaly[] = [];
-  /** For a history without marks: the last read of each process if it succeeded, and the end of the last addition. */
+  /**
+   * Used to find the final reads when there are no `final?` marks: each process's last read (if it succeeded), and when
+   * the last addition ended.
+   */
   readonly #lastReads = new Map<unknown, BoundedRead>();
   #lastUpdate = -1;
   /** The number of additions that have begun and will complete without failing. */

@@ -40,7 +40,7 @@ export class Sums {
   #now: Bounds = { lower: 0, upper: 0 };
   #acknowledged: Integer = 0;
   #unknown: Amounts | undefined;
-  /** The additions that will be acknowledged, and the reads that will succeed. */
+  /** Pending additions and reads that are known to succeed later. */
   #adding = new Set<Invocation>();
   #reading = new Map<Invocation, BoundedRead>();
 

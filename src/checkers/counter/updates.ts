@@ -43,7 +43,8 @@ export function updateShapes(amount: Shape): Readonly<Record<string, CallShape &
       expected: `nothing. If the update returns the new value, record it as ${f}-and-get and use the counter spec`,
       fits: () => true,
     },
-    // A result of 1 may be a row count, but any other number is a sum that would go unchecked.
+    // Accept an echoed argument, or 1 (which may be a row count). Reject other numbers: they are probably the counter's
+    // new value, which we wouldn't check.
     repeats: (argument: unknown, result: unknown) =>
       result === argument || result === 1 || ![result].flat().some(isInteger),
   });

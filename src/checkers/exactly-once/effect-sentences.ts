@@ -5,7 +5,7 @@ import type { Anomaly } from '../core/verdict.ts';
 import { belongsIn, type Request } from './effect-requests.ts';
 import { type Attempt, type EffectWords, endOf, type Sighting, startOf } from './effects.ts';
 
-/** An effect in a sighting. */
+/** A request's effect, and the read or delivery in which it was seen. */
 export interface Seen {
   readonly request: Request;
   readonly sighting: Sighting;
@@ -39,7 +39,7 @@ export class EffectSentences {
     return sentence`${this.#seen(request.id, [sighting])}, although ${cite.list(outcomes)}${retry}.`;
   }
 
-  /** Every attempt that could explain the effect repeats one that got a final error. */
+  /** The effect was seen even though the request got a final error, and every other attempt was just a retry of it. */
   refused({ request, sighting }: Seen, { operation }: Attempt): Sentence {
     return sentence`${this.#seen(request.id, [sighting])}, although ${operation} ${cite.outcome(operation)}, which is final.`;
   }
@@ -150,8 +150,8 @@ export class EffectSentences {
 }
 
 /**
- * The attempts that contradict an effect. These are normally its candidates, but if a candidate matches and began too
- * late, the earlier attempts are returned.
+ * Selects the attempts to cite against an unexpected effect. Normally these are the request's `candidates`. If a
+ * candidate matches the effect but began too late to cause it, we cite the earlier attempts instead.
  */
 function causesOf(
   { candidates, attempts }: Request,

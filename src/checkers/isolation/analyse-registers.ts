@@ -32,7 +32,7 @@ export function analyseRwRegister(transactions: Transactions, assumptions: reado
   );
 }
 
-/** A history in which the write behind each read is known, but not the version order beyond `assumed`. */
+/** A history whose reads have been matched to their writes. The version order is unknown, apart from `assumed`. */
 interface MatchedReads {
   readonly transactions: Transactions;
   readonly reads: RegisterReads;
@@ -41,13 +41,13 @@ interface MatchedReads {
 }
 
 export interface RegisterAnalysis extends Analysis {
-  /** The refutation of a level by a cycle of certain dependencies, if there is one. */
+  /** Looks for a cycle of known dependencies that violates the level. */
   refute(base: GraphLevel, order: RespectedOrder, budget: LevelBudget): LevelDecision | undefined;
 }
 
 /**
- * For each level that may be slow, the bases of the easier levels. Sessions and real time let the search prune, and
- * snapshot isolation prunes more than the levels that it implies.
+ * For each level that can be slow to check, the base levels whose stronger forms are faster to check. Session and
+ * real-time order help the search prune, and snapshot isolation prunes more than the weaker levels that it implies.
  */
 const EASIER_BASES: Partial<Record<BaseLevel, readonly BaseLevel[]>> = {
   serializable: ['serializable'],
@@ -69,8 +69,8 @@ export function analyseReads(
 ): RegisterAnalysis {
   let certain: Dependencies | undefined;
   const dependencies = (): Dependencies => (certain ??= registerDependencies(transactions, reads, assumed, findings));
-  // Weak levels and explanations need only the reads and the ww edges. Those edges, and any findings about them, come
-  // from assumed version orders. Without such orders, the graph can wait until another level needs it.
+  // Build the dependency graph now only if there are assumed version orders. Weak levels and explanations need just the
+  // reads and the ww edges, and without assumptions there are no ww edges.
   const observed =
     assumed.length > 0
       ? dependencies()
@@ -79,7 +79,7 @@ export function analyseReads(
   const explain = (cycle: Cycle, alike?: CyclesOfKind) => explainCycle(transactions, cycle, explainDependency, alike);
   let cyclic: { readonly search: CycleSearch | undefined } | undefined;
   let accesses: Accesses | undefined;
-  /** Serializable and repeatable read are the same search. */
+  /** Cached, because serializable and repeatable read use the same search. */
   let plainSerializable: LevelDecision | undefined;
   return {
     findings,
@@ -116,7 +116,7 @@ export function analyseReads(
     if (!isSearched(base)) return refute(base, order, budget) ?? { verdict: 'holds' };
     const search = (): LevelDecision =>
       decideBySearch({ accesses: (accesses ??= accessesOf(dependencies())), base, order }, budget, explainDependency);
-    // This is the only level whose search doesn't start from the known anti-dependencies.
+    // Look for a cycle first. Unlike the other searches, this level's search doesn't use the known anti-dependencies.
     if (base === 'parallel-snapshot-isolation') return refute(base, order, budget) ?? search();
     const decision = base === 'serializable' && order === 'none' ? (plainSerializable ??= search()) : search();
     return decision.verdict === 'holds' ? decision : (refute(base, order, budget) ?? decision);

@@ -66,7 +66,7 @@ export function assumedVersions(
 type Edge = readonly [key: number, before: number, after: number];
 
 function edgesOf(transactions: Transactions, reads: RegisterReads, assumption: Assumption): Edge[] {
-  // Its edges are always present: see `registerDependencies`.
+  // `registerDependencies` always adds the `initial-state` edges, so there is nothing to add here.
   if (assumption === 'initial-state') return [];
   if (assumption === 'writes-follow-reads') return followReads(transactions, reads);
   if (assumption === 'sequential-keys') return followSessions(transactions, reads);
@@ -114,7 +114,7 @@ function within({ key, versions }: Touch): Edge[] {
   return versions.slice(1).map((version, i): Edge => [key, versions[i]!, version]);
 }
 
-/** For each key, edges from each transaction to those that it precedes in real time, without transitive ones. */
+/** For each key, orders transactions by real time, omitting edges that follow by transitivity. */
 function followTime(transactions: Transactions, { readsFrom, present }: RegisterReads): Edge[] {
   const byKey: Touch[][] = transactions.keys.map(() => []);
   for (let t = 0; t < transactions.count; t++) {
@@ -128,7 +128,7 @@ function precedences({ invokedAt, completedAt, outcome }: Transactions, touches:
   const endOf = ({ transaction }: Touch): number =>
     outcome[transaction] === 'ok' ? completedAt[transaction]! : Infinity;
   const edges: Edge[] = [];
-  // Transactions that may still directly precede a later one: no other transaction lies between.
+  // Transactions that could still be the immediate predecessor of a later transaction.
   let recent: Touch[] = [];
   for (const touch of touches) {
     const invoked = invokedAt[touch.transaction]!;

@@ -45,14 +45,17 @@ const WORKLOADS: readonly TransactionKind[] = ['list-append', 'rw-register', 'ke
 const DEFAULT_STEP_BUDGET = 500_000_000;
 const DEFAULT_MEMORY_BYTES = 2 ** 30;
 
-/** Extra cycles and other levels get as many steps as the verdict took, clamped to about 0.8 to 4 seconds. */
+/**
+ * The budget for finding more cycles and checking other levels equals the steps spent on the verdict, clamped to this
+ * range (about 0.8 to 4 seconds).
+ */
 const MIN_EXTRA_STEPS = 20_000_000;
 const MAX_EXTRA_STEPS = 100_000_000;
 
 /** An explanation may repeat the search and then use this many extra steps. */
 const EXPLANATION_STEPS = 50_000_000;
 
-/** Cost of reading and analysing a micro-operation, which no budget limits. */
+/** The estimated cost of reading and analysing one micro-operation. This work is done regardless of the budget. */
 const STEPS_PER_OPERATION = 30;
 
 /**
@@ -106,7 +109,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
       : `the budget of ${steps} steps was exhausted; raise it with --steps`;
     return { verdict, exercised, reason: `${limit}, ${adviseOnSearch(transactions, level)}` };
   }
-  // Assumptions about the version order can contradict the writes alone.
+  // A history without reads is vacuous, unless there are version order assumptions, which writes alone can contradict.
   if (verdict === 'holds' && exercised['reads'] === 0 && (options.assume ?? []).length === 0)
     return {
       verdict: 'vacuous',
@@ -117,7 +120,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
     return { verdict: 'vacuous', exercised, reason: 'no write succeeded, and every read returned the initial state' };
   const hasOtherLevels = options.allLevels === true && placement.undecided().length > 0;
   if (verdict === 'violated' || hasOtherLevels) options.onDecided?.(verdict, exercised);
-  // Cycles refute most other levels without separate searches.
+  // Find more cycles first. They rule out most other levels without a separate search for each.
   if (verdict === 'violated')
     withinSteps(extra, extra.steps.stepsLeft / 2, (half) => placement.analysisOf(level).searchCycles(half.steps));
   if (hasOtherLevels) placement.decideAll(extra, steps);
@@ -129,7 +132,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
     ...(undecided.length > 0 ? { undecided } : {}),
   };
   const assumed = [...(options.workload === 'list-append' ? [] : namesOf(options.assume)), ...transactions.assumed];
-  // A lost append is a cycle of writes in real time.
+  // Skip the search for lost appends if strong-read-committed holds, since any lost append would violate that level.
   const loss = placement.verdictOf('strong-read-committed') === 'holds' ? undefined : warnOfLoss(analysis, verdict);
   const isCurrent = placement.verdictOf('strict-serializable') === 'holds';
   const warning = loss ?? (isCurrent ? undefined : describeMissingAtEnd(transactions));
@@ -199,8 +202,8 @@ function analyse(transactions: Transactions, options: IsolationOptions): Analysi
 }
 
 /**
- * Counts how thoroughly a history tests isolation. `concurrentTransactions` overlap another one; conflicts are keys
- * that one transaction reads and another writes.
+ * Computes statistics on how thoroughly a history tests isolation. `concurrentTransactions` counts transactions that
+ * overlap at least one other. A conflict is a read and a write of the same key by different transactions.
  */
 function countExercised(transactions: Transactions): Exercised {
   const { count, outcome, opStart, opKind, opKey, opValue, keys } = transactions;
@@ -216,7 +219,7 @@ function countExercised(transactions: Transactions): Exercised {
     const before = reads + writes;
     for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
       if (opKind[op] !== READ) writes++;
-      // The read of an increment has no recorded value.
+      // Don't count an increment's implicit read, which has no recorded value.
       else if (opValue[op] !== ANY_INTEGER) reads++;
       const key = opKey[op]!;
       const own = opKind[op] === READ ? firstReader : firstWriter;

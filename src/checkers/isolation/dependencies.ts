@@ -8,12 +8,13 @@ export const RW = 4;
 export const PROCESS = 8;
 export const REALTIME = 16;
 /**
- * Leaves a helper node that stands for many anti-dependencies of one key. Continues the RW edge that entered the node.
+ * The label of an edge out of a helper node that represents many anti-dependencies on one key. It continues the RW edge
+ * into that node.
  */
 export const FAN = 32;
 /**
- * A wr edge to a reader whose own appends follow the element. It parallels a ww edge and so closes no new cycle; only
- * prefix consistency, which treats the two differently, needs it.
+ * A wr edge to a reader that then appended to the same list. There is always a parallel ww edge, so it adds no cycles.
+ * Only prefix consistency needs it, because that level treats wr and ww edges differently.
  */
 export const WR_BENEATH = 128;
 

@@ -10,8 +10,8 @@ import { type TransactionCheckOptions, transactionGuarantee } from './transactio
 import type { TransactionKind } from './transactions.ts';
 
 /**
- * {@link transactionGuarantee} for the kind of transaction that each history has. Its verdicts name the operations
- * that are not transactions as assumptions.
+ * Like {@link transactionGuarantee}, but infers the kind of transaction from the history. Operations that aren't
+ * transactions are listed in the verdict's assumptions.
  */
 export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
   const guaranteeFor = (kind: TransactionKind | undefined): Guarantee => {
@@ -28,7 +28,8 @@ export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
       return guaranteeFor(kind).check(history);
     } catch (error) {
       if (kind !== 'rw-register') throw error;
-      // Repeated register values need the key-value check. If that throws too, the repeats were not the problem.
+      // The register check rejects duplicate values, so retry with the key-value check. If that fails too, report the
+      // original error.
       try {
         return guaranteeFor('key-value').check(history);
       } catch {
@@ -43,7 +44,7 @@ export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
     check,
     async checkFile(file) {
       if (!file.isRegular) return check(await file.history());
-      // Reads look the same in all kinds, so the file is read as registers until a step rules that out.
+      // Reads look the same in every workload, so assume registers until some step proves otherwise.
       let kind: TransactionKind | undefined;
       const operations: HistoryFile['operations'] = (visit) =>
         file.operations((operation) => {
@@ -56,7 +57,7 @@ export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
         const verdict = await guaranteeFor('rw-register').checkFile!({ ...file, operations });
         if (kind !== undefined) return verdict;
       } catch {
-        // The next check reports the error again, unless its cause was the kind or a repeated value.
+        // Retry below. If the error wasn't caused by a wrong guess or duplicate values, the retry will throw it again.
         if (kind !== undefined && kind !== 'rw-register') return guaranteeFor(kind).checkFile!(file);
       }
       return check(await file.history());

@@ -20,9 +20,9 @@ interface KeyFacts {
 }
 
 /**
- * Suggests `--initial` if the reads that no write explains are consistent with one initial value for each key. Never
- * suggests a value that would contradict another read, or that only reads after an acknowledged write returned: that
- * would cause a violation or hide one.
+ * Suggests `--initial` if giving each key an initial value would explain the reads that no write explains. A value
+ * isn't suggested if it contradicts another read (causing a false violation), or if it was only read after an
+ * acknowledged write (hiding a real one).
  */
 export function hintOnInitial(transactions: Transactions): string | undefined {
   const { workload, initial, opKind, opValue, keys, hasRealTime } = transactions;
@@ -40,7 +40,8 @@ export function hintOnInitial(transactions: Transactions): string | undefined {
   const values = firsts.filter(({ value }) => value !== 'null');
   if (!values.some(({ isEarly }) => isEarly)) return undefined;
   const { value } = values[0]!;
-  // One value for all keys would also change what queries must return. An object would be mistaken for a map of keys.
+  // Don't suggest a single value for all keys if that would change what queries must return, or if it is an object,
+  // which would be read as a map of keys.
   const canBeShared = !value.startsWith('{') && !opValue.some((one) => one instanceof Condition && one !== ABSENT);
   if (canBeShared && firsts.every((first) => first.value === value))
     return `${value} was read before any transaction wrote it; if all keys start with this value, pass --initial ${quoted(value)} (option \`initial\`)`;

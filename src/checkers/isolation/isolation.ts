@@ -33,7 +33,8 @@ export function isolation(options: IsolationOptions): Guarantee {
     reading: { isClientIrrelevant: options.level === 'strict-serializable' },
     check: (history) => checkIsolation(history, options),
     async checkFile(file) {
-      // The keys of a range are known only at the end of the history.
+      // Key-value histories can't be streamed, because we need the whole history to know which keys a range query
+      // covers.
       if (options.workload === 'key-value') return checkIsolation(await file.history(), options);
       const builder = new TransactionsBuilder(options.workload, options.initial);
       const { hasRealTime } = await file.operations((operation) => builder.push(operation));

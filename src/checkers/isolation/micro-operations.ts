@@ -37,7 +37,7 @@ export function microOperations(
   const { value } = ok ?? invoke;
   const isSingle = SINGLES[workload].includes(f) && !hasSteps(invoke.value);
   if (isSingle && key !== undefined) return singleOperation(f, key, invoke.value, ok?.value, workload, position);
-  // The empty result of a single operation is not a transaction without steps.
+  // Don't mistake a single operation's result of `[]` for an empty transaction.
   const isSteps =
     isSingle && isPair(invoke.value) ? hasSteps(value) : Array.isArray(value) && value.every(isMicroOperation);
   if (isSteps || (f === 'txn' && value === null)) {

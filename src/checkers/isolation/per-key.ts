@@ -128,10 +128,10 @@ export function plainKeys(
 }
 
 /**
- * Writes `rank * transactions + transaction` into `places`. A writer ranks just after the version that it extends, and
- * a reader just after the writer of the version that it read.
+ * Computes a sort key (`rank * count + transaction`) for each transaction on a key, and stores it in `places`. A writer
+ * ranks just after the version that it appends to, and a reader just after the writer of the version that it read.
  *
- * @returns the number of placed transactions, or -1 if one has no unique rank
+ * @returns the number of transactions stored, or -1 if some transaction's rank is ambiguous
  */
 function placeAll(
   { transactions, present }: Dependencies,
@@ -153,7 +153,7 @@ function placeAll(
     for (; i < end && opTransaction[ops[i]!] === transaction; i++) {
       const op = ops[i]!;
       if (opKind[op] === READ) {
-        // Without findings, a read after the transaction's own append ends with it.
+        // Skip reads that follow the transaction's own append. Earlier checks ensure that they end with that append.
         if (writes > 0) continue;
         const length = lists.length[op]!;
         if (seen !== -1 && seen !== length) return -1;
@@ -167,15 +167,15 @@ function placeAll(
     }
     if (present[transaction] === 0 || (first === -1 && seen === -1)) continue;
     if (seen !== -1 && first !== -1 && seen !== first) return -1;
-    // The order at one version: transactions that only read it, those that read it and append, those that only append.
-    // Unread appends of several transactions may share a rank.
+    // Within one version, readers come first, then transactions that read and append, then those that only append.
+    // Appends that nobody read may share a rank.
     const turn = first === -1 ? 0 : seen === -1 ? 2 : 1;
     places[placed++] = (3 * Math.max(first, seen) + turn) * count + transaction;
   }
   return placed;
 }
 
-/** Whether no transaction completed before the invocation of one that precedes it in the order. */
+/** Whether the order in `places` respects real time. */
 function isInTime({ invokedAt, completedAt, outcome, count }: Transactions, places: Float64Array): boolean {
   let latest = -1;
   for (const place of places) {

@@ -106,8 +106,7 @@ export class TransactionsBuilder {
 
   /**
    * Returns the columns. Operations without a completion have an unknown outcome. Don't use the builder afterwards.
-   *
-   * @throws HistoryError if only completions list micro-operations, so that they are missing for unknown outcomes
+   * @throws HistoryError if a transaction has an unknown outcome and its invocation doesn't list its micro-operations
    */
   finish(hasRealTime = true): Transactions {
     for (const open of this.#open.values()) this.#take(open, 'info', open.invoke, open.position);
@@ -118,7 +117,7 @@ export class TransactionsBuilder {
       );
     const members = membersOf({ count: this.#count }, (t) => this.#isOther[t] === 0);
     const pick = <Column extends Int32Array | Float64Array>(column: Column): Column => {
-      // Members ascend, so this overwrites no entry that is still needed.
+      // Compact in place. This is safe because `members` is ascending, so no entry is overwritten before it is read.
       if (members.length < this.#count) members.forEach((t, i) => (column[i] = column[t]!));
       return column.subarray(0, members.length) as Column;
     };
@@ -175,7 +174,8 @@ export class TransactionsBuilder {
       this.#assumed.add(`${f} is not a transaction and changed nothing`);
       return;
     }
-    // Key-value steps were compared before their conversion to reads and writes of single keys.
+    // Check that the completion matches the invocation. Key-value transactions were already checked when they were
+    // converted to reads and writes.
     if (outcome === 'ok' && this.#workload !== 'key-value' && invoke['key'] === undefined && micros !== invoke.value)
       assertSameMicroOperations(requestedSteps(invoke), micros, position);
     if (micros !== source.value && hasUncheckedResult(SINGLE_SIGNATURES, f, invoke.value, source.value))
@@ -212,7 +212,7 @@ export class TransactionsBuilder {
     this.#lists.push(list);
   }
 
-  /** Sorts micro-operations from the order of completions into the order of invocations. */
+  /** Reorders the micro-operations from completion order to invocation order. */
   #sortOperations(
     members: Int32Array,
   ): Pick<Transactions, 'opStart' | 'opKind' | 'opKey' | 'opValue' | 'opTransaction' | 'lists'> {

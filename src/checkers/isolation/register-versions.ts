@@ -27,7 +27,7 @@ import {
 } from './read-anomalies.ts';
 import { laterWrites, READ, type Transactions, WRITE, WriteIndex } from './transactions.ts';
 
-/** An order of two versions of a key. Versions are numbers of writes, or INITIAL for the first. */
+/** States that one version of a key precedes another. A version is identified by its write's number, or INITIAL. */
 export interface VersionEdge {
   readonly key: number;
   readonly before: number;
@@ -76,7 +76,10 @@ export function matchRegisterReads(transactions: Transactions, findings: Finding
   return { readsFrom, present };
 }
 
-/** Maps each read to the write of its value, or -1. A separate loop lets the lookups overlap their cache misses. */
+/**
+ * Maps each read to the write of its value, or -1. Doing the lookups in their own tight loop lets the CPU overlap the
+ * cache misses.
+ */
 function findWrites({ opKind, opKey, opValue }: Transactions, writes: WriteIndex): Int32Array {
   const found = new Int32Array(opKind.length).fill(UNUSABLE);
   for (let op = 0; op < opKind.length; op++) if (opKind[op] === READ) found[op] = writes.find(opKey[op]!, opValue[op]);
@@ -133,9 +136,8 @@ function checkWriter(
 }
 
 /**
- * Finds pairs of transactions that read the same version of a key before writing it.
- *
- * @param updates the reads with which acknowledged transactions first access a key that they write later
+ * Finds pairs of transactions that read the same version of a key and then both wrote that key.
+ * @param updates reads by committed transactions that are the first access to a key and are followed by a write to it
  */
 function checkLostUpdates(transactions: Transactions, updates: readonly number[], findings: Findings): void {
   const { opKey, opValue, opTransaction } = transactions;
@@ -292,8 +294,8 @@ interface RegisterPair {
   readonly first: number;
   readonly second: number;
   /**
-   * Whether the data alone proves the edge: the first read the initial value, or the second read the same version
-   * before it wrote.
+   * Whether the values alone prove the edge. For an rw edge, the reader must have seen either the initial value, or the
+   * same version that the writer read before writing.
    */
   readonly certain: boolean;
 }

@@ -165,15 +165,15 @@ export function firstDifference({ lists: { codes, start, length } }: Transaction
 }
 
 /**
- * Finds the write of a value to a key. Integers, which generators write, are in a hash table with open addressing,
- * partitioned by key: active keys change over time, and their partitions stay in the CPU caches. Other values are in a
- * map for each key.
+ * An index from a key and value to the write that produced it. Integer values, the common case, go in an
+ * open-addressing hash table with one partition per key. Only a few keys are active at a time, so their partitions stay
+ * in the CPU cache. Other values go in one Map per key.
  */
 export class WriteIndex {
   readonly #transactions: Transactions;
   /**
-   * The partition of a key starts at `#start[key]`, ends where the next begins, and has a power of two of slots. A slot
-   * holds the write + 1; 0 is free.
+   * Each key's partition runs from `#start[key]` to `#start[key + 1]`, and its size is a power of two. A slot holds the
+   * write's number plus 1, or 0 if it is free.
    */
   readonly #table: Int32Array;
   readonly #start: Int32Array;
@@ -218,7 +218,7 @@ export class WriteIndex {
     return before ?? -1;
   }
 
-  /** The slot that holds an integer of a key, or the free one where it belongs. */
+  /** Returns the slot that holds this key and value, or the free slot where they should go. */
   #slotOf(key: number, value: number): number {
     const { opValue } = this.#transactions;
     const table = this.#table;

@@ -79,7 +79,7 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
   const namesOwners = given.some(({ owner }) => owner !== null);
   const claimants = new Set(given.flatMap(({ owner }, i) => (calls[i]!.invoke.f === 'release' ? [] : [owner])));
   const tokens = new Set<unknown>(given.flatMap(({ token }) => token ?? []));
-  // Jepsen's times may go back a little from one entry to the next, which must not make an order impossible.
+  // Jepsen's timestamps can go slightly backwards between entries. Make them monotonic to avoid false violations.
   let latest = -Infinity;
   const times = new Map(history.operations.map((entry) => [entry, (latest = Math.max(latest, entry.time))]));
   const lastOwners = new Map<unknown, Owner | null>();

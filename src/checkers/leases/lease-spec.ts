@@ -27,7 +27,10 @@ export interface Lease {
   readonly depth: number;
 }
 
-/** Every call takes effect as early as it can, because an earlier expiry rules out no later call. */
+/**
+ * The lock's state. Each call is assumed to take effect as early as possible. That loses no valid order, because a
+ * lease that expires sooner never makes a later call illegal.
+ */
 interface State {
   readonly now: number;
   readonly lease: Lease | null;
@@ -39,9 +42,11 @@ interface State {
 export type OnConflict = (request: number, obstacle: Lease | number) => void;
 
 /**
- * A lock whose leases last for at least their duration, as a sequential spec. The argument of `request` is an index into
- * `requests`. A request of unknown outcome has no time of its own here: a `tick` before it advances the clock instead, so
- * that the search can treat an owner's timed-out releases as interchangeable.
+ * The sequential spec of a lock whose leases last at least as long as their TTL. The argument of `request` is an index
+ * into `requests`.
+ *
+ * A request with an unknown outcome doesn't advance the clock. A separate `tick` before it does so instead, which lets
+ * the search treat an owner's timed-out releases as interchangeable.
  */
 export function leaseSpec(requests: readonly LeaseRequest[], rules: LeaseRules, onConflict: OnConflict): Spec<State> {
   const isHolder = (lease: Lease | null, { owner }: LeaseRequest): lease is Lease =>
@@ -68,7 +73,8 @@ export function leaseSpec(requests: readonly LeaseRequest[], rules: LeaseRules, 
       const owner = request.owner ?? lease.owner;
       const reentered = startingAt(now, lease.depth + (mode === 'count' ? 1 : 0), owner);
       const kept = mode === 'keep' ? { ...reentered, lease: { ...lease, owner } } : reentered;
-      // A lease that starts later can only help if it resets the count, or may have another owner.
+      // The request could also have started a new lease after the old lease expired. Explore that only if it makes a
+      // difference: when it resets the reentry count, or when the owner is unknown.
       return rules.reentry === 'count' || request.owner === null ? [kept, ...afterExpiry] : [kept];
     }
     if (mayTake && afterExpiry.length === 0) onConflict(number, lease!);

@@ -16,8 +16,8 @@ import { type Lease, type LeaseRules, leaseSpec } from './lease-spec.ts';
 type Options = LeaseRules & BudgetOptions;
 
 /**
- * A lock with leases is linearizable: it is granted to another owner only after a release or an expiry, and its fencing
- * tokens increase. Durations are measured on the clock of the history.
+ * Checks that a leased lock is linearizable: a new owner gets the lock only after a release or an expiry, and fencing
+ * tokens increase. Lease durations are measured with the history's timestamps.
  */
 export function exclusiveLeases(options: Options): Guarantee {
   return {
@@ -72,9 +72,11 @@ const isRenewal = ({ call }: LeaseRequest): boolean => call.invoke.f === 'renew'
 const isCertainOrRelease = ({ call }: LeaseRequest): boolean => call.outcome === 'ok' || call.invoke.f === 'release';
 
 /**
- * Returns undefined if the requests are linearizable. Grants with an unknown outcome make the search much slower, and
- * only help if they explain a renewal or shorten a lease. So we include them only if the search fails without them, and
- * a relaxed search that never needs them succeeds.
+ * Searches for an anomaly, and returns undefined if the requests are linearizable.
+ *
+ * Grants with an unknown outcome slow the search down a lot, and matter only if they explain a renewal or shorten a
+ * lease. So the first search leaves them out. If it fails, a second search uses relaxed rules under which those grants
+ * are never needed. The full search runs only if the relaxed search finds no anomaly.
  */
 function decide(requests: readonly LeaseRequest[], options: Options): Anomaly | Unknown | undefined {
   const found = search(requests.filter(isCertainOrRelease), options);
@@ -88,7 +90,8 @@ function decide(requests: readonly LeaseRequest[], options: Options): Anomaly | 
 
 function search(requests: readonly LeaseRequest[], options: Options): Anomaly | Unknown | undefined {
   const obstacles = new Map<number, Lease | number>();
-  // The closest miss explains a failure best: the lease that expires first, or if there is none, the earliest token.
+  // Ranks the obstacles that blocked a request, so that the report cites the nearest miss: the lease that expires first
+  // or, if no lease was in the way, the earliest conflicting token.
   const isCloser = (a: Lease | number, b: Lease | number): boolean =>
     typeof a === 'number'
       ? typeof b === 'number' && acknowledgedAt(requests[a]!.call) < acknowledgedAt(requests[b]!.call)

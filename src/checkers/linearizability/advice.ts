@@ -21,7 +21,7 @@ export function unknownOperation(columns: Columns, position: number, spec: Spec)
   const name = columns.fNames[columns.f[position]!]!;
   const isVersioned = versionedWrite(columns) !== undefined;
   const others = specsWith(namesIn(columns)).filter((other) => !isVersioned || other === 'versioned-register');
-  // Renaming another data type's operations, or leaving out updates, would make a correct history look violated.
+  // Suggest a matching spec first. Renaming or skipping operations could make a correct history look like a violation.
   const advice =
     others.length > 0
       ? `Specs that support all operations in this history: ${others.join(', ')}.`

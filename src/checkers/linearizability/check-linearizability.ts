@@ -102,8 +102,8 @@ export function checkColumns(
 }
 
 /**
- * Checks the calls without their rejections first: that can use the polynomial checkers, and a violation that it finds
- * doesn't depend on the meaning of an error.
+ * Checks the history first without rejected calls, and then with them. The first pass can use the polynomial checkers,
+ * and its violations don't depend on how errors are interpreted.
  */
 function checkWithRejections(
   given: Columns,
@@ -308,10 +308,10 @@ export function showsEffect(spec: Spec, initial: unknown, call: Call): boolean {
   return after.length === 0 || after.some((state) => !isSameState(keyed(spec, state), before));
 }
 
-/** Whether any completed call could have been wrong, given the calls on its object. */
+/** Whether any object has enough completed calls for a violation to be possible at all. */
 function canBreak({ values }: Columns, partitions: readonly Partition[], spec: Spec, initial: unknown): boolean {
   const { minCallsToFail } = spec;
-  // An initial state other than the spec's counts as a call, because a result can contradict it.
+  // A custom initial state counts as one call, since a result can contradict it just as it can contradict a write.
   const before = isDefaultInitial(spec, initial) ? 0 : 1;
   return partitions.some(({ calls: { length, f, argument, result, ret } }) => {
     const completed = ret.reduce((sum, time) => sum + (time === NEVER ? 0 : 1), before);

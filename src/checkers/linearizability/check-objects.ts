@@ -24,12 +24,15 @@ export interface ObjectCheckOptions extends Required<BudgetOptions> {
   readonly generic: boolean;
   /** Whether to prove violations, and to continue after the first object that is not linearizable. */
   readonly explain: boolean;
-  /** Whether a pass may rest on the spec's `footprint` and `replay`. If not, `step` replays each whole object. */
+  /**
+   * Whether the spec's `footprint` and `replay` can be trusted. If not, each object's full linearization is replayed
+   * through `step`.
+   */
   readonly trustsHints: boolean;
   readonly share: Share;
 }
 
-/** A violation, with the calls that it refutes: all calls on the object `key` up to the history position `end`. */
+/** A violation and its extent: the calls on object `key` up to history position `end` are not linearizable. */
 export interface ObjectViolation extends FoundViolation {
   readonly key: number;
   readonly end: number;
@@ -37,12 +40,12 @@ export interface ObjectViolation extends FoundViolation {
 
 /** The verdicts on all objects of a history. */
 export interface ObjectVerdicts {
-  /** The linearizable objects, each with a linearization: rows of its calls. */
+  /** The linearizable objects. `order` lists the row numbers of an object's calls in linearization order. */
   readonly objects: readonly { readonly partition: Partition; readonly order: ArrayLike<number> }[];
   readonly violations: readonly ObjectViolation[];
-  /** The reason for each object whose search ended without a verdict. */
+  /** One message per undecided object, saying why its search gave up. */
   readonly undecided: readonly string[];
-  /** Unmet preconditions of the polynomial checker, with the number of objects concerned. */
+  /** Reasons why the polynomial checker couldn't be used, with the number of objects affected by each. */
   readonly fallbacks: ReadonlyMap<string, number>;
   readonly polynomial: number;
   readonly searched: number;
@@ -84,12 +87,15 @@ export function checkObjects(
   };
 }
 
-/** The search of one object, which takes turns with others. */
+/** The state of one object's search. The searches of different objects take turns. */
 interface ObjectSearch {
   readonly partition: Partition;
   /** Set only between the first and last turn, so that objects decided in one turn can reuse the same memory. */
   running?: { readonly model: MemoizedModel; readonly decision: Decision } | undefined;
-  /** The state of the search that ignores the order of entries; undefined until it is needed. */
+  /**
+   * The status of the approximate search, which ignores the order of entries within a state. Undefined if it hasn't
+   * been tried.
+   */
   approximation?: 'running' | 'failed';
   /** Memory in use after its last turn. */
   bytes: number;
@@ -104,16 +110,16 @@ const LAST_ROUND_AFTER_VIOLATION = FIRST_ROUND_STEPS * ROUND_FACTOR ** 2;
 const EXPLANATION_STEPS = 10_000_000;
 
 /**
- * The call classes for a search. A call of unknown outcome whose value no result shows, such as an add that is never
- * read, becomes a read without a result. It can be assumed not to have taken effect, and the search would otherwise try
- * every subset of such calls.
+ * Turns calls with an unknown outcome into no-ops if their value is never observed, such as an add that no read
+ * returns. We can safely assume that these calls had no effect, which saves the search from trying every subset of
+ * them.
  */
 function withoutUnseen(model: MemoizedModel, { ret }: CallTable, classes: Int32Array): Int32Array {
   const [f] = model.spec.readOnly ?? [];
   if (f === undefined || model.spec.values === undefined || !ret.includes(NEVER)) return classes;
   const seen = new Set<number>();
   const isUnseen = (klass: number): boolean => model.withoutValues(klass, (value) => !seen.has(value)) === -1;
-  // A call whose value is observed can depend on others, as one `cas` depends on the value of another.
+  // Iterate to a fixed point: if the new value of a `cas` is observed, its expected value counts as observed too.
   for (let before = -1; seen.size > before;) {
     before = seen.size;
     classes.forEach((klass, row) => {
@@ -130,7 +136,10 @@ class ObjectChecker {
   /** Steps of all searches so far. */
   steps = 0;
   readonly #orders = new Map<Partition, ArrayLike<number>>();
-  /** Where `step` returned several states: the index of the chosen one, by the position of the call's invocation. */
+  /**
+   * For calls where `step` returned several states, the index of the state that the search chose. Keyed by invocation
+   * position.
+   */
   readonly #choices = new Map<number, number>();
   /** The remaining search budget. Becomes negative once counterexamples use their extra steps. */
   #stepsLeft: number;
@@ -167,8 +176,8 @@ class ObjectChecker {
   }
 
   /**
-   * Searches objects in turns that grow from round to round, so that a hard object does not delay a violation elsewhere.
-   * Returns the reasons why objects are undecided when the budgets are spent.
+   * Searches the objects round-robin with growing step limits, so that a hard object can't delay finding a violation in
+   * another. Returns a message for each object that is still undecided when the budget runs out.
    */
   search(partitions: readonly Partition[]): readonly string[] {
     const { stepBudget, memoryBytes } = this.#options;
@@ -212,7 +221,8 @@ class ObjectChecker {
     if (orders.length < components.length) return undefined;
     if (orders.length === 1) return orders[0]!.order;
     const rows = mergeOrders(object.calls, orders);
-    // The states of the whole object differ from a component's, so choices can only be repeated by their index.
+    // Repeat the search's choices by index. The chosen states belong to a component, so they can't be compared with the
+    // whole object's states.
     const choose: Linearization['choose'] = (row, states) => {
       const index = this.#choices.get(object.calls.call[row]!) ?? 0;
       return states.slice(index, index + 1);

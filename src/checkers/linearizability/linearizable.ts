@@ -38,9 +38,10 @@ const ANOMALIES: Guarantee['anomalies'] = {
 };
 
 /**
- * The guarantee that operations are linearizable with respect to a sequential spec, as in
- * `linearizable({ spec: 'cas-register' })`. Its name is `linearizable-` and the name of the spec. It has an online form.
- * Its check is {@link checkLinearizability}, which throws a HistoryError for an operation that the spec does not know.
+ * Guarantees that operations are linearizable with respect to a sequential spec, as in `linearizable({ spec:
+ * 'cas-register' })`. The guarantee is named `linearizable-<spec name>`, and can also be checked online.
+ *
+ * It uses {@link checkLinearizability}, which throws a HistoryError if an operation isn't in the spec.
  *
  * @param options.spec the name of a built-in spec, or a {@link Spec}
  * @param options.independent operations have the value `[key, value]`, and each key is a separate object
@@ -57,14 +58,14 @@ export function linearizable(options: LinearizabilityOptions & { readonly indepe
   const spec = typeof given === 'string' ? specOf(given) : given;
   const unknown = fs.find((f) => !spec.operations.includes(f));
   if (unknown !== undefined) throw new UnknownNameError(`${spec.name} operation`, unknown, spec.operations);
-  // Reports an unknown condition before a history is read.
+  // Validate the `rejections` option now, before any history is read.
   rejectionsOf(spec, spec.initial, options);
   const guarantee: Guarantee = {
     name: `linearizable-${spec.name}`,
     property: { name: 'linearizability', of: `the ${spec.name}` },
     promise: 'Each operation behaves as if it took effect at one instant between its call and its return.',
     evidence: 'black-box',
-    // Every read must be as current as a final one.
+    // Accept `final?` marks. They make no difference here, since every read must be up to date.
     fields: ['final?'],
     anomalies: ANOMALIES,
     linearizability: { ...options, spec },

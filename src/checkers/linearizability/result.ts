@@ -6,7 +6,7 @@ import type { FoundViolation } from './explain/counterexample.ts';
 export interface Evidence {
   /** Whether any result could have been wrong (see `Spec.minCallsToFail`). */
   readonly canBreak: boolean;
-  /** Whether any update is known to have taken effect. A store that drops all updates passes other histories. */
+  /** Whether any update is known to have taken effect. If not, even a store that drops every update would pass. */
   readonly hasEffect: boolean;
 }
 
@@ -29,6 +29,6 @@ export interface LinearizabilityResult extends Evidence {
   readonly warning?: string | undefined;
   /** The reason for each undecided object. */
   readonly undecided: readonly string[];
-  /** Unmet preconditions of the polynomial checker, with the number of objects concerned. */
+  /** Reasons why the polynomial checker couldn't be used, with the number of objects affected by each. */
   readonly fallbacks: ReadonlyMap<string, number>;
 }

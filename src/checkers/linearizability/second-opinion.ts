@@ -59,12 +59,12 @@ export interface SecondOpinion {
 }
 
 /**
- * Checks linearizability by Porcupine's algorithm, which shares only the spec with the other checkers. It may take
- * exponential time in the number of operations on an object; when the steps run out, the verdict is `unknown`.
+ * Checks linearizability with Porcupine's algorithm, which shares nothing but the spec with our own checkers. It can
+ * take time exponential in the number of operations per object. If the budget runs out, the verdict is `unknown`.
  *
- * @param options.stepBudget for all objects together: each call or return that the search visits is a step, and each
- * state of the spec several, depending on its size. The default is that of `checkLinearizability`.
- * @throws HistoryError for an operation that the spec does not know, or values that do not fit it
+ * @param options.stepBudget the total for all objects. Visiting a call or return costs one step, and each state costs
+ *   several, depending on its size. The default is the same as for `checkLinearizability`.
+ * @throws HistoryError if an operation or value doesn't match the spec
  */
 export function checkWithPorcupine(history: History, options: PorcupineOptions): SecondOpinion {
   const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
@@ -197,10 +197,10 @@ interface Path extends KeyedState {
 }
 
 /**
- * The calls in a linearization that must take effect, each with the state after it: all calls of known outcome, and those
- * of unknown outcome that later calls depend on.
+ * Reduces a linearization to the calls that must have taken effect, and returns the state after each. A call with an
+ * unknown outcome is kept only if later calls depend on it.
  *
- * @param order a possible sequence of calls, if those of unknown outcome may be omitted
+ * @param order a sequence that is legal if calls with unknown outcomes may be skipped
  */
 export function effectiveOrder(
   spec: Spec,
@@ -229,9 +229,10 @@ type PorcupineModel = Model<readonly KeyedState[], Call, undefined, number>;
 type PorcupineOperation = Operation<Call, undefined, number>;
 
 /**
- * Converts a spec into a Porcupine model in which a call of unknown outcome may or may not take effect. One step of
- * Porcupine applies the spec to a set of states, which can be of any size. So the model charges the budget itself, and
- * rejects every call once that is spent, which ends the search.
+ * Converts a spec into a Porcupine model in which calls with unknown outcomes are optional.
+ *
+ * A single Porcupine step can apply the spec to any number of states, so the model tracks the budget itself. Once the
+ * budget is spent, the model rejects every call, which ends the search.
  */
 function modelOf(spec: Spec, initial: unknown, budget: Budget): PorcupineModel {
   return toModel<KeyedState, Call, undefined, number>({

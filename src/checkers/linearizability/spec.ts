@@ -90,9 +90,9 @@ export interface Spec<State = unknown> extends Signatures {
   /** Operations whose removal never makes a legal sequence illegal. Always true of `readOnly` operations. */
   readonly omittable?: readonly string[];
   /**
-   * Number of completed calls that an object needs before this one can be wrong: `Infinity` for a `write`, which is
-   * always possible and returns nothing; 2 for an `acquire`. A history in which no call can be wrong is vacuous.
-   * Default: 1.
+   * The minimum number of completed calls on an object for this call to be able to cause a violation. For example, an
+   * `acquire` needs 2, and a `write` (always legal, with no result) needs `Infinity`. If no call could cause a
+   * violation, the verdict is vacuous. Default: 1.
    */
   minCallsToFail?(call: Call): number;
   /** How to remove a value, with all calls that involve it, from a history. */
@@ -143,22 +143,23 @@ export interface InitialStates<State = unknown> {
 }
 
 /**
- * States that only grow: a read shows everything that was appended before it, so it rules out most earlier states. A log that
- * was read as `[1, 2]` can't have been `[2]` before. Every update must be possible in every state.
+ * Describes states that only grow, such as logs. A read shows everything appended so far, which lets the search discard
+ * most earlier states: a log that reads as `[1, 2]` can never have been `[2]`. Every update must be legal in every
+ * state.
  */
 export interface Monotone<State = unknown> {
   /** Whether updates may lead from `state` to one in which `read` is possible. Updates that reset the state don't count. */
   leadsTo(state: State, read: Call): boolean;
   /**
-   * Whether `read` may become possible after `update` from any state: `put` starts a new text. Such updates are
-   * `overwriting`.
+   * Whether `update` could make `read` legal regardless of the previous state, as a `put` that replaces the whole text
+   * can. These updates must be listed in `overwriting`.
    */
   resets(update: Call, read: Call): boolean;
 }
 
 /**
- * Values that are independent of each other, such as the items of a queue. A legal sequence stays legal if one value is
- * removed from it, by replacing each call by the result of `without`.
+ * Describes values that are independent of each other, such as a queue's items. Removing one value from a legal
+ * sequence, by applying `without` to every call, must leave the sequence legal.
  */
 export interface SeparateValues {
   /** The values that a call involves. */
@@ -202,8 +203,8 @@ export function listAtFirst(expected: string): InitialStates<readonly unknown[]>
 }
 
 /**
- * `Spec.minCallsToFail` for specs in which these operations are always possible and return nothing, and any other call
- * can be wrong by itself.
+ * Builds a `Spec.minCallsToFail` in which the listed operations can never be wrong, and any other call can be wrong on
+ * its own.
  */
 export function exceptFor(...operations: readonly string[]): (call: Call) => number {
   return ({ f }) => (operations.includes(f) ? Infinity : 1);

@@ -1,9 +1,14 @@
-// Two states are equal if no `step` could tell them apart. So the order of the entries of a Map, a Set or an object counts,
-// and so does the difference between `null` and `undefined`, or `1` and `1n`. One object in two places differs from two
-// equal objects, since `structuredClone` preserves that, and a change of the copy shows it.
+// Two states are equal only if no `step` function could tell them apart. So entry order matters in Maps, Sets and
+// objects, `null` differs from `undefined`, and `1` differs from `1n`.
+//
+// Aliasing matters too: one object referenced twice differs from two equal objects. `structuredClone` preserves
+// aliasing, so a `step` that modifies a cloned state would see the difference.
 import { NESTING_LIMIT } from '../../history/canonical.ts';
 
-/** A state contains something whose content cannot be read, such as private fields. The message names it. */
+/**
+ * Thrown if a state contains a value that we can't inspect, such as an object with private fields. The message
+ * describes the value.
+ */
 export class IncomparableError extends Error {}
 
 type Fields = Readonly<Record<PropertyKey, unknown>>;
@@ -37,7 +42,7 @@ function constructorOf(prototype: object): { readonly name: string; toString(): 
   return Object.hasOwn(prototype, 'constructor') ? prototype.constructor : undefined;
 }
 
-/** The values that can be read from any object, as a flat list, and whether the object holds no others. */
+/** Lists everything that can be read from an object. `isComplete` is false if the object may also have hidden state. */
 export function visibleContentOf(value: object): { readonly parts: readonly unknown[]; readonly isComplete: boolean } {
   if (typeof value === 'function') return { parts: [], isComplete: false };
   const known = findKind(value);
@@ -80,7 +85,7 @@ function partsOf(value: object, kind: Kind): ArrayLike<unknown> {
   }
 }
 
-/** The names and values of own properties, if `partsOf` may miss one, or a hole in an array. */
+/** Returns the names and values of own properties, to cover what `partsOf` misses: extra properties and array holes. */
 function otherPartsOf(value: object, kind: Kind): readonly unknown[] {
   if (kind === 'Object' || kind === 'bytes') return [];
   const isDense = Array.isArray(value) && !value.includes(undefined) && Object.values(value).length === value.length;
@@ -92,7 +97,10 @@ export function areEqual(a: unknown, b: unknown): boolean {
   return Object.is(a, b) || new Comparison().match(a, b);
 }
 
-/** Pairs the objects of two values one to one. */
+/**
+ * A deep comparison that also checks aliasing, by pairing each object in one value with exactly one object in the
+ * other.
+ */
 class Comparison {
   readonly #partners = new Map<object, object>();
   readonly #taken = new Set<object>();
@@ -150,7 +158,7 @@ export class Fingerprint {
     }
     if (typeof value === 'string') return this.#addText(start, value);
     if (typeof value !== 'object' || value === null) return this.#addText(~start, String(value));
-    // The parts of an object or a Map are two levels below it.
+    // Double the limit, because `partsOf` adds an extra level of nesting to each object and Map.
     if (depth > 2 * NESTING_LIMIT) throw new IncomparableError(`a cycle, or more than ${NESTING_LIMIT} levels`);
     const kind = kindOf(value);
     const parts = partsOf(value, kind);

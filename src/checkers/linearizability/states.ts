@@ -114,7 +114,10 @@ export function statesAfter(spec: Spec, from: KeyedState, call: Call): readonly 
   });
 }
 
-/** Undefined for values that cannot change, or whose content cannot be read. */
+/**
+ * Hashes a call's argument and result, to detect whether `step` mutates them. Returns undefined if they are immutable
+ * or can't be inspected.
+ */
 function hashOfValues({ argument, result }: Call): number | undefined {
   if (isPrimitive(argument) && isPrimitive(result)) return undefined;
   try {
@@ -125,7 +128,10 @@ function hashOfValues({ argument, result }: Call): number | undefined {
   }
 }
 
-/** Detects Porcupine-style `[isPossible, state]` results. Read as two states, they would accept every call. */
+/**
+ * Detects a `step` that returns Porcupine's `[isPossible, state]`. We would misread that as two next states, and accept
+ * every call.
+ */
 function isPorcupinePair(states: readonly unknown[], before: unknown, { argument }: Call): boolean {
   if (states.length !== 2 || typeof states[0] !== 'boolean') return false;
   return [states[1], before, argument].flat().every((value) => typeof value !== 'boolean');

@@ -1,5 +1,6 @@
-// Every linearization is verified here before it becomes a verdict, whichever checker found it. The checkers rely on
-// merged states, memoized steps, theorems about unique values, and the hints of the spec. This replay relies on none of them.
+// Replays every linearization before it becomes a verdict, whichever checker found it. The replay is an independent
+// check: it uses none of the checkers' shortcuts, such as state merging, memoization, theorems about unique values, or
+// spec hints.
 import { type CallTable, NEVER, UNKNOWN } from './call-table.ts';
 import type { Call, Spec } from './spec.ts';
 import { isBuiltIn } from './specs/catalog.ts';
@@ -16,10 +17,10 @@ export interface Linearization {
 }
 
 /**
- * Checks that an order has every completed call once, respects real time, and is possible according to the spec.
+ * Checks that an order contains every completed call exactly once, respects real time, and is allowed by the spec.
  *
- * @param values the values of the history, by their numbers in `calls`
- * @throws HintError if it is not a linearization; Error for a built-in spec, where that is a bug in a checker
+ * @param values the history's values, indexed by the numbers in `calls`
+ * @throws HintError if the order is invalid. For a built-in spec that means a checker bug, so a plain Error is thrown.
  */
 export function verifyOrder(
   spec: Spec,
@@ -63,8 +64,8 @@ export function verifyOrder(
 }
 
 /**
- * The state that a search chose after a row, from among the states that `step` returned. Returns all of them if the
- * search replaced its choice by a state that no read can tell apart.
+ * Given the states that `step` returned for a row, picks the state that the search chose. If none matches, because the
+ * search substituted an equivalent state, returns them all.
  */
 export function chosenStates(
   spec: Spec,
@@ -72,7 +73,7 @@ export function chosenStates(
   row: number,
   states: readonly unknown[],
 ): readonly unknown[] {
-  // Only calls that change nothing have no choice.
+  // The search records a choice for every call except read-only calls.
   if (!choices.has(row)) return states.slice(0, 1);
   const chosen = keyed(spec, choices.get(row));
   const index = states.findIndex((state) => isSameState(keyed(spec, state), chosen));

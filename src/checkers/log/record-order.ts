@@ -44,7 +44,7 @@ interface Position {
   readonly operation: Invocation | undefined;
 }
 
-/** The assignment of partitions to a process, which its polls follow until the next one. */
+/** A process's partition assignment, which applies to its polls until it is reassigned. */
 interface Assignment {
   readonly number: number;
   readonly isFromStart: boolean;
@@ -123,8 +123,8 @@ class Walk {
       if (offset !== undefined) this.#send(`${process}/${partition}`, partition, { offset, value, operation });
     if (polls.length === 0) return;
     const generation = this.#log.dialect.generationOf?.(operation);
-    // A consumer group may reassign partitions at any time. Without a generation the moment is unknown, so each poll
-    // resets the position.
+    // A consumer group may rebalance at any time. Without a recorded generation we can't tell when, so don't compare
+    // positions across polls.
     const since = assignment?.isSubscribed === true && generation === undefined ? operation.invoke.index : -1;
     const reader = `${process}/${assignment?.number ?? -1}/${canonicalText(generation)}/${since}`;
     for (const run of polls) this.#poll(`${reader}/${run.partition}`, run, operation, assignment?.isFromStart === true);
@@ -181,7 +181,7 @@ class Walk {
     this.findings.add(kind, () => {
       const verb = kind.endsWith('send') || kind === 'int-send-skip' ? sentence`wrote` : sentence`returned`;
       const record = sentence`${operation} ${verb} ${cite.value(value)} at offset ${offset} of ${cite.key(partition)}`;
-      // The operation that reported the skipped record may be the wrong one.
+      // Also cite the operation that showed the skipped record, since that operation may be the one at fault.
       const skipped = (): Sentence => {
         const next = this.#places.get(partition)!.offsets[before.place + 1]!;
         return sentence`${this.#log.partitions.get(partition)!.at.get(next)![0]!.operation} shows a record at offset ${next}`;

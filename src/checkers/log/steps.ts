@@ -51,7 +51,8 @@ export function stepsOf({ invoke, completion, outcome }: Invocation): LogSteps {
   const requested = readSteps(invoke);
   const hasResult = outcome === 'ok' ? (completion?.value ?? null) !== null : Array.isArray(completion?.value);
   const steps = hasResult ? readSteps(completion!) : requested;
-  // A dialect's transaction may decide what to send from what it polled.
+  // Only the standard operations must echo their steps. Other kinds of transaction may decide what to send based on
+  // what they polled.
   if (['send', 'poll', 'txn'].includes(invoke.f) && !isResultOf(requested, steps))
     throw new HistoryError(
       `the result ${show(completion!.value)} of "${invoke.f}" does not match the steps of its invocation, ${show(invoke.value)}`,

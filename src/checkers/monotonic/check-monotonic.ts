@@ -10,9 +10,9 @@ import { findCycle } from './cycle.ts';
 import { type Observation, observationsOf, type Order, orderOf, splitByType } from './observations.ts';
 
 /**
- * Values such as timestamps and sequence numbers increase in real time. `generate` and `inc` return a value that is
- * greater than every earlier one, and `read` a value that is no smaller. If operations return several keys at once, one
- * order of the operations must fit all keys, as in Jepsen's `monotonic` test. O(n log n).
+ * Checks that values such as timestamps and sequence numbers increase in real time. `generate` and `inc` must return
+ * more than every earlier result, and `read` at least as much. If operations return several keys at once, a single
+ * order of the operations must work for all keys, as in Jepsen's `monotonic` test. O(n log n).
  */
 export const MONOTONIC: Guarantee = {
   name: 'monotonic',
@@ -58,7 +58,7 @@ function checkMonotonic(history: History): Verdict {
       if (i > 0 && order(issued[i - 1]!, again) === 0)
         findings.add('duplicate-value', () => sentence`${describe(again)}, and so did ${issued[i - 1]!.call}.`);
   }
-  // Every cycle on a single key contains one of the pairs above, which are easier to read.
+  // Look for cycles only across keys. A cycle on one key would already have been reported above, as a simpler pair.
   const cycle = byKey.length > 1 && findings.counts.size === 0 ? findCycle(calls, byKey, order) : undefined;
   if (cycle !== undefined) findings.add('monotonic-cycle', () => cycle);
   const untested = increases === 0 ? 'no value increased from one operation to a later one' : undefined;
@@ -66,9 +66,8 @@ function checkMonotonic(history: History): Verdict {
 }
 
 /**
- * Pairs each observation with the highest one that was acknowledged before it began.
- *
- * @param observations of one key, in the order of their invocations
+ * Pairs each observation with the highest value acknowledged before the observation began.
+ * @param observations one key's observations, in invocation order
  */
 function* withHighestBefore(observations: readonly Observation[], order: Order): Generator<[Observation, Observation]> {
   const waiting = observations.toSorted((a, b) => acknowledgedAt(b.call) - acknowledgedAt(a.call));

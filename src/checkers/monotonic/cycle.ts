@@ -10,7 +10,7 @@ import type { Observation, Order } from './observations.ts';
 
 const PRECEDES = 1;
 
-/** Why one call must precede another; undefined if it need not. */
+/** Explains why `first` must precede `second`, or returns undefined if nothing forces that order. */
 type Reason = (first: Invocation, second: Invocation) => Sentence | undefined;
 
 /** Finds a cycle of operations in which each must precede the next, either in real time or by a key's values. */
@@ -42,8 +42,9 @@ export function findCycle(
 }
 
 /**
- * The first nodes are the calls. An edge for each ordered pair would be quadratic, so every sorted list gets a chain of
- * extra nodes: link `i` follows the first `i + 1` items, and each item follows the link of its last predecessor.
+ * Builds the "must precede" graph, in which node `n` is `calls[n]`. One edge per ordered pair would be quadratic, so
+ * each sorted list gets a chain of helper nodes instead. Helper `i` comes after items 0 to `i`, so an item needs only
+ * one incoming edge, from its last predecessor's helper.
  */
 function precedenceGraph(
   calls: readonly Invocation[],
@@ -68,7 +69,7 @@ function precedenceGraph(
   return buildGraph(nodeCount, edges);
 }
 
-/** Removes calls from a cycle as long as their neighbours are ordered without them. */
+/** Shortens a cycle by repeatedly dropping a call whose two neighbours are directly ordered. */
 function shorten(cycle: readonly Invocation[], why: Reason): readonly Invocation[] {
   const kept = [...cycle];
   for (;;) {

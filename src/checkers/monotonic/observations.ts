@@ -20,7 +20,10 @@ export function valuesIn(result: unknown): ReadonlyMap<string | undefined, unkno
   return new Map(entries.map(([key, value]) => [key, plain(value)]));
 }
 
-/** A read covers the keys in its argument, or else all keys. A covered key missing from the result counts as null. */
+/**
+ * Returns one observation per call and key. A read observes the keys in its argument, or all keys by default. If one of
+ * those keys is missing from the result, its value is null.
+ */
 export function observationsOf(calls: readonly Invocation[]): readonly Observation[] {
   const results = calls.map((call) => valuesIn(resultOf(call).value));
   const allKeys = new Set(results.flatMap((values) => [...values.keys()].filter((key) => key !== undefined)));
@@ -42,7 +45,7 @@ export function observationsOf(calls: readonly Invocation[]): readonly Observati
 /** Negative if the values prove that `a` took effect before `b`, positive for the opposite, and otherwise 0. */
 export type Order = (a: Observation, b: Observation) => number;
 
-/** Whether a value has a place in the order: a number, a string, or a tuple of them such as `[term, index]`. */
+/** Whether a value can be compared: a number, a string, or a tuple of those, such as `[term, index]`. */
 export function isOrdered(value: unknown): boolean {
   if (Array.isArray(value)) return value.length > 0 && value.every(isOrdered);
   return Number.isFinite(value) || typeof value === 'bigint' || typeof value === 'string';
@@ -55,14 +58,14 @@ const DECIMAL = /^(\d+)\.(\d+)$/;
 const isNumeric = (text: string): boolean => NUMERALS.test(text) || DECIMAL.test(text);
 
 /**
- * Splits a key's observations by whether they have the majority type. Otherwise a stray error string among numbers
- * would be ordered with them, and the correct results around it would be blamed.
+ * Separates a key's values of the most common type from stray values of other types. If an error string were compared
+ * with numbers, for example, the correct results around it would be reported as out of order.
  *
- * @throws HistoryError for strings of different lengths, since "id-9" may come before or after "id-10"
+ * @throws HistoryError for strings of different lengths, since it is unclear whether "id-9" comes before "id-10"
  */
 export function splitByType(observations: readonly Observation[]): Record<'regular' | 'stray', readonly Observation[]> {
   const present = observations.filter(({ value }) => value !== null);
-  // Some hexadecimal ids consist of digits by chance.
+  // A hexadecimal id may happen to contain only digits. Among other hexadecimal ids, it still counts as text.
   const areHex = present.every(({ value }) => typeof value === 'string' && /^[\da-f]+$/i.test(value));
   const areIds = areHex && !present.every(({ value }) => isNumeric(value as string));
   const typeOf = ({ value }: Observation): 'number' | 'text' | 'tuple' => {

@@ -1,11 +1,11 @@
-// A final loop is one client's repetition of a final operation that has the option `until`.
+// In a final loop, a client repeats a final operation until the operation's `until` condition is met.
 import type { History, Invocation } from '../../history/history.ts';
 import type { ObservationDeclaration } from '../../history/text/vocabulary.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkIncomplete } from '../core/incomplete.ts';
 
-/** The `f` of a client's observation whose value is a `LoopEnd`. */
+/** The history entry that a client records when its loop ends. The value is a `LoopEnd`. */
 export const LOOP_END = 'loop-end';
 
 export interface LoopEnd {
@@ -27,9 +27,9 @@ export const LOOP_END_OBSERVATION: ObservationDeclaration = {
 };
 
 /**
- * Wraps a guarantee so that it holds only if every loop met its condition. Anything that a stalled loop did not return
- * is really missing, so violations count. A loop that was cut short might yet have returned it, so its history is
- * treated as incomplete.
+ * Wraps a guarantee so that it holds only if every final loop met its condition. If a loop stalled, any data that it
+ * didn't return is really missing, so violations are reported. If a loop was cut short, more data might still have
+ * arrived, so the history is treated as incomplete.
  *
  * @param repeated the names of the operations with `until`
  */
@@ -39,7 +39,8 @@ export function afterFinalLoops(guarantee: Guarantee, repeated: readonly string[
     ...guarantee,
     notes: (history) => [...(guarantee.notes?.(history) ?? []), ...describeEnds(history, 'stalled')],
     check(history) {
-      // Shrinking may remove a loop, and every message would then look lost.
+      // Require a finished loop from every client. Otherwise, shrinking could remove a loop and make every message look
+      // lost.
       const clients = lastOfEachClient(history, history.invocations).length;
       const unfinished = repeated.find((f) => loopEndsIn(history).filter((end) => end.f === f).length < clients);
       const [cause = unfinished && `a client did not finish its final ${unfinished}`] = describeEnds(

@@ -13,13 +13,14 @@ import { explainWait, readWaitGraphs, type WaitGraph } from './wait-graph.ts';
 type Core = ReadonlySet<string> | undefined;
 
 /**
- * Nothing waits forever: every operation completes before the history ends, and every final operation succeeds.
+ * Checks that nothing waits forever: every operation completes before the history ends, and every final operation
+ * succeeds. O(operations + recorded tasks).
  *
- * If only a core of the cluster healed, this applies to its local clients, whose earlier operations must complete
- * before the recovery time ends. An operation that requires a `dependency` may then be stuck if its chain of waiting
- * tasks ends outside of the core. If a server there may hold the last copy of durable data, operations that need more
- * than `any-server` may be stuck or refused. The idea is TigerBeetle's liveness mode.
- * O(operations + recorded tasks).
+ * If only part of the cluster (the core) healed, as in TigerBeetle's liveness mode, only the core's clients are
+ * checked, and their earlier operations must complete within the recovery time. There are two exceptions:
+ * - An operation that requires a `dependency` may be stuck if it is ultimately waiting for a server outside the core.
+ * - If the last copy of some durable data may be outside the core, operations that require more than `any-server` may
+ *   be stuck or refused.
  */
 export const LIVENESS: Guarantee = {
   name: 'liveness',
@@ -83,7 +84,8 @@ function reportStuck(
     return task === undefined ? [] : [explainWait(graph, task, core)];
   });
   const unjustified = waits.find(({ isLegitimate }) => !isLegitimate);
-  // The core is a quorum, so any other operation that waits for a dead server has missed a failover.
+  // Only `dependency` operations may wait for a dead server. The core is a quorum, so any other operation should have
+  // failed over.
   if (waits.length > 0 && unjustified === undefined && classOf(history, invocation).requires === 'dependency')
     return [];
   const shown = unjustified ?? waits[0];
@@ -105,10 +107,10 @@ function reportFailure(invocation: Invocation, core: Core): Anomaly {
 }
 
 /**
- * Whether a server outside of the core may hold the last copy of durable data, as core servers report. A system that
- * prefers waiting to data loss has to wait for it.
+ * Whether the core servers report that the last copy of some durable data may be outside the core. If so, a system that
+ * refuses to lose data has no choice but to wait.
  *
- * @throws HistoryError if the copies are not names
+ * @throws HistoryError if a report is not a list of server names
  */
 function hasCopyOutside(history: History, core: ReadonlySet<string>): boolean {
   const reports = history.nemesis().filter(({ f }) => f === 'last-copies');

@@ -37,30 +37,38 @@ export const SET_FULL: Guarantee = {
   ...checkedOnline('every element and the latest read', () => new SetCheck()),
 };
 
-/** A set may have millions of elements, so an acknowledged one keeps a few numbers instead of its entries. */
+/**
+ * What we know about one element. A set may have millions, so once an element is acknowledged we keep only a few
+ * numbers rather than its history entries.
+ */
 interface Element {
   readonly value: unknown;
-  /** The invocation of its first addition. */
+  /** `f`, `process` and `invokeIndex` describe the first attempt to add the element. */
   readonly f: string;
   readonly process: Operation['process'];
   readonly invokeIndex: number;
-  /** The first acknowledgement. */
+  /** The history index at which an add of this element first succeeded. */
   okIndex: number | undefined;
-  /** The first completion that proved that the element exists: an acknowledgement or a read. */
+  /**
+   * The history index at which the element was first known to exist, because an add succeeded or a read returned it.
+   */
   proofIndex: number | undefined;
   proofNanos: number;
-  /** The number of the latest read that returned it. */
+  /** The sequence number of the latest read that returned the element. */
   seenIn: number;
   /** Reads that missed the element after it was known to exist: the latest invocation, and the first final read. */
   missed: { latest: Operation; final?: Invocation } | undefined;
-  /** Released when its only addition is acknowledged. */
+  /** The attempts to add the element. Dropped to save memory if there was only one attempt and it succeeded. */
   sources: Sources | undefined;
 }
 
 interface Sources {
-  /** In the order of their invocations. */
+  /** In invocation order. */
   readonly adds: Invocation[];
-  /** The first read that returned the element while all additions could still fail. Later reads have no fewer sources. */
+  /**
+   * The first read that returned the element while its adds were still pending. If they all fail, this read is an
+   * aborted read. Later reads needn't be kept, since any add that explains this read explains them too.
+   */
   doubt: Invocation | undefined;
 }
 
@@ -94,7 +102,8 @@ class SetCheck implements IncrementalCheck {
     const element = known ?? elementOf(call.invoke);
     if (known === undefined) {
       this.#elements.set(identity, element);
-      // Assigned separately. In the element's literal, V8 would pretenure these short-lived objects.
+      // Keep this out of the element's object literal, or V8 would allocate these short-lived objects in the old
+      // generation.
       element.sources = { adds: [call], doubt: undefined };
     } else known.sources?.adds.push(call);
     return () => this.#completeAddition(call, element);
@@ -179,7 +188,7 @@ class SetCheck implements IncrementalCheck {
     }
   }
 
-  /** Checks what one read shows by itself, and marks its elements as seen. */
+  /** Checks one read for duplicate, unexpected and aborted elements, and marks the elements it returned as seen. */
   #scan(read: Invocation): void {
     const unexpected = new Set<unknown>();
     for (const value of listOf(resultOf(read))) {
@@ -199,7 +208,7 @@ class SetCheck implements IncrementalCheck {
     }
   }
 
-  /** Checks that an addition which began before a read returned did not fail. */
+  /** Reports an aborted read if every add that could have supplied the element has failed. */
   #checkSource(read: Invocation, element: Element): void {
     const end = resultOf(read).index;
     const begun = element.sources!.adds.filter(({ invoke }) => invoke.index < end);
@@ -232,7 +241,7 @@ function prove(element: Element, call: Invocation): void {
   element.proofNanos = resultOf(call).time;
 }
 
-/** The addition that was acknowledged first, or else the first to begin. */
+/** Cites the element's first acknowledged add or, if none was acknowledged, its first add. */
 function citeAddition({ value, f, process, invokeIndex: index, okIndex, sources }: Element): Citable {
   if (sources) return sources.adds.find((add) => resultOf(add).index === okIndex) ?? sources.adds[0]!;
   const invoke: Operation = { index, time: index, process, type: 'invoke', f, value };

@@ -51,8 +51,8 @@ export function checkLevel(history: History, level: TimestampLevel): Verdict {
 }
 
 /**
- * The verdict if the columns suffice for it: the history is vacuous, or the level is serializable and the history is
- * plainly consistent. Otherwise undefined.
+ * Returns a verdict if the fast path can decide: the history is vacuous, or the level is serializable and
+ * `isPlainlyConsistent` passes. Otherwise returns undefined.
  */
 export function quickVerdict(columns: TimestampedColumns, level: TimestampLevel): Verdict | undefined {
   if (columns.count === 0)

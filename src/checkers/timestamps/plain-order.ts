@@ -138,9 +138,9 @@ export class TimestampedBuilder {
 }
 
 /**
- * Whether a history is plainly consistent: every read sees exactly the acknowledged commits below it, and timestamps
- * respect real time. If it is not, it may still be consistent, when reads saw writes of unknown outcome. One sort and
- * two sweeps over typed arrays.
+ * A fast check for the common case: every read sees exactly the acknowledged commits up to its timestamp, and
+ * timestamps respect real time. A false result is inconclusive, since reads may have seen writes with unknown outcomes.
+ * Takes one sort and two passes over typed arrays.
  */
 export function isPlainlyConsistent(columns: TimestampedColumns): boolean {
   const newestSeen = new Float64Array(columns.count).fill(-Infinity);
@@ -224,7 +224,8 @@ function isSame(a: unknown, b: unknown): boolean {
 }
 
 /**
- * Whether every operation has a timestamp above those that were visible at its invocation; see `checkFloor`.
+ * Whether each operation's timestamp is later than every commit that was already visible when the operation began. See
+ * `checkFloor`.
  */
 function followsRealtime(columns: TimestampedColumns, newestSeen: Float64Array): boolean {
   const { count, historyLength, kind, timestamp, invokedAt, completedAt } = columns;

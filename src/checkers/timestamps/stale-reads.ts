@@ -6,11 +6,10 @@ import { describeGap } from '../isolation/describe.ts';
 import { type Access, introduce, name, type TimestampedOperation } from './timestamped.ts';
 
 /**
- * Reports the strong reads in which a client could notice that timestamps contradict real time: the read's timestamp is
- * below an acknowledged commit on the same key, and its result lacks that write. Each is also a `stale-order`, so this
- * changes no verdict, but it is the more convincing witness. O(n log n).
- *
- * @param operations in the order of their invocations
+ * Finds strong reads that visibly missed a write: the write was acknowledged before the read began, yet the read has a
+ * lower timestamp and doesn't return it. These are also reported as `stale-order`, so the verdict is the same, but a
+ * stale read is more convincing evidence. O(n log n).
+ * @param operations in invocation order
  */
 export function findStaleReads(operations: readonly TimestampedOperation[]): readonly Anomaly[] {
   const findings = new Findings();
@@ -36,7 +35,8 @@ export function findStaleReads(operations: readonly TimestampedOperation[]): rea
       });
     }
   }
-  // Seeing other clients' commits is what external consistency adds to session guarantees, so that kind comes first.
+  // List `stale-read` first. Missing another client's commit is specific to external consistency, whereas missing one's
+  // own write already breaks session guarantees.
   return findings.all().toSorted((a, b) => Number(b.kind === 'stale-read') - Number(a.kind === 'stale-read'));
 }
 

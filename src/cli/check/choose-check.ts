@@ -59,7 +59,8 @@ export async function chooseCheck(
       onEarlyVerdict?.(`${claim.guarantees[0]!.name}: ${verdict}; ${rest}`);
   };
   const claim = subject.create(checksTransactions ? { ...options, onDecided } : options);
-  // A system may have replaced the `check` of a built-in guarantee, and kept its other fields.
+  // With --claim, always run `check` on the whole history. A system may have overridden a built-in guarantee's `check`
+  // without updating its streaming variants.
   const needsHistory = flags.claim !== undefined;
   const sole = needsHistory || claim.guarantees.length > 1 ? undefined : claim.guarantees[0];
   const check = { read: { ...read, ...subject.read, ...sole?.reading }, claim, needsHistory, rejections: [] };
@@ -136,7 +137,7 @@ async function chooseWorkload(name: string, flags: CheckOptions): Promise<Subjec
   if (options.includes('ttlMillis') && flags.ttl === undefined)
     throw new UsageError(`${name} requires --ttl: the duration of a lease, such as 10s.`);
   if (hasKeys === undefined) return { name: `workload ${name}`, options, create: (own) => workloadNamed(name, own) };
-  // The reader turns pairs into the field `key`.
+  // The reader handles --independent here, by moving the key of each `[key, value]` pair into the `key` field.
   return {
     name: `workload ${name}`,
     options: [...options, 'independent'],

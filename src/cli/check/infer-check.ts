@@ -99,7 +99,10 @@ async function inferWorkload(
   return workload === undefined ? undefined : { workload, source: 'the operations' };
 }
 
-/** The workload with these operations. Transactions are left out, since they do not show their isolation level. */
+/**
+ * Guesses the workload from the operation names. Transactional workloads aren't guessed, because the operations don't
+ * reveal the isolation level.
+ */
 function inferFromOperations(invocations: readonly Invocation[]): string | undefined {
   const names = new Set(invocations.map(({ invoke }) => invoke.f));
   const consistsOf = (required: string, ...others: readonly string[]): boolean =>

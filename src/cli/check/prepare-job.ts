@@ -39,7 +39,7 @@ export async function prepareJob(
     (options.maxRecovery ?? options.settle ?? options.tolerance ?? options.ttl) !== undefined;
   if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
   const onAssumedTimeUnit = ({ unit, isConventional }: AssumedTimeUnit): void => {
-    // Nanoseconds are only the fallback here, and with a wrong unit no lease would ever expire.
+    // Don't fall back to nanoseconds with --ttl. If that guess were wrong, no lease would ever appear to expire.
     if (unit === 'ns' && !isConventional && (options.ttl ?? '0') !== '0')
       throw new UsageError(`${file}: cannot infer the time unit, which --ttl depends on; set --time-unit.`);
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
@@ -68,7 +68,7 @@ export async function prepareJob(
     ...chosen,
     file,
     files,
-    // The guarantees of a system may read any field that it records.
+    // With --claim, don't list unread fields, since a system's own guarantees may read any field.
     assumed: () => [...assumed, ...(flags.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [])],
     progress: () => progressOf(outcomes, counted),
     outcomes: () => outcomes,
@@ -99,7 +99,7 @@ async function loadSpec(path: string): Promise<Spec> {
     try {
       return spec.step(state, call);
     } catch (error) {
-      // `checkGuarantees` would blame the history for a TypeError.
+      // Convert the spec's TypeErrors, which `checkGuarantees` would otherwise report as an invalid history.
       throw error instanceof TypeError ? new UsageError(error.message + placeInUserCode(error)) : error;
     }
   };

@@ -7,10 +7,10 @@ import type { CommandInput } from '../command.ts';
 import { openCase } from '../options/open-case.ts';
 
 /**
- * Selects the claim of the system that recorded a saved run. As for `replay`, a test file is loaded only if `--module`
- * names it.
- *
- * @throws UsageError if the run ended early; CaseError if its system is not loaded
+ * Selects the claim of the system that produced a saved run. As with `replay`, a test file must be passed with
+ * `--module`.
+ * @throws UsageError if the run ended early
+ * @throws CaseError if the run's system is not loaded
  */
 export async function inferSavedClaim(
   caseFile: string,

@@ -55,7 +55,10 @@ export const CHECK: CommandDefinition = {
 /** Below this size, only a search can take long. */
 const SMALL_BYTES = 262_144;
 
-/** The size of a compressed file or a pipe is no guide. A missing file is left for the reader to report. */
+/**
+ * Whether the input may be large. Compressed files and pipes are assumed to be. Missing files are ignored here and
+ * reported by the reader.
+ */
 function mayBeLarge(files: readonly string[]): boolean {
   const sizeOf = (file: string): number => {
     if (!existsSync(file)) return 0;

@@ -67,7 +67,8 @@ export const MAELSTROM: CommandDefinition<'seeds'> = {
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS)],
   listsMaelstromFlags: true,
   defaults: { seeds: '1' },
-  // Maelstrom inherits them from Jepsen, for remote machines and its own log.
+  // Accepted for compatibility. Maelstrom inherits these flags from Jepsen, where they configure remote machines and
+  // logging.
   ignored: {
     flags: [
       '--username <user>',

@@ -16,9 +16,8 @@ import { type Flags, type OptionName, parseFlags, refuseFlags, type TypedFlags }
 import { PROGRAM_OPTIONS, TEST_OPTIONS } from './test-options.ts';
 
 /**
- * Loads the systems of a command on demand, since that takes longer than some commands do.
- *
- * @param changes replaces the flags that change or define a test, or the file. The plan of a case has its own flags.
+ * Loads a command's systems. This is done lazily, because loading takes longer than some entire commands.
+ * @param changes overrides the test flags or the file. For a case, the flags come from its plan.
  */
 export type LoadCatalog = (
   changes?: { readonly flags?: TypedFlags; readonly file?: string } | { readonly path: string; readonly plan: Plan },
@@ -56,7 +55,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
     const options = readRecorded(path, plan);
     const [name = ''] = plan.system.split('/');
     const isStore = STORE_NAMES.includes(name) || SIMULATED_STORES.has(name);
-    // Without its code, the catalog lacks the system of the case, and `validateCase` says what to do.
+    // If the user didn't pass the case's code, load nothing. `validateCase` will then explain which flag is missing.
     if ((options['workload'] !== undefined) !== (bin !== undefined)) return [];
     if (options['live'] === true && !file && bin === undefined && !isStore) return [];
     return chooseModules(options, bin, { ...code, file, names: [plan.system] });

@@ -10,9 +10,9 @@ import type { CommandInput } from '../command.ts';
 import { type OptionName, refuseFlags, type TypedFlags } from './table.ts';
 
 /**
- * Reads a case file, and loads its system with the options that it records.
+ * Reads a case file and loads the system under test, using the options saved in the file.
  *
- * @throws CaseError for an invalid file; UsageError for the name of a system
+ * @throws CaseError if the file is invalid; UsageError if `path` is a system name
  */
 export async function openCase(
   { load, terminal }: Pick<CommandInput, 'load' | 'terminal'>,
@@ -23,7 +23,8 @@ export async function openCase(
       `${path} is a system; expected a case file, which \`capcheck run ${path}\` writes for each failure.`,
     );
   const content = readCaseFile(path);
-  // The test file may set variables itself, or fail to load for lack of one.
+  // Compare environment variables after loading, since the test file may set some. Warn even if loading fails, since a
+  // missing variable may be the cause.
   const catalog = await load({ path, plan: content.plan }).finally(() => {
     const names = changedVariables(content.environment ?? {}).join(', ');
     if (names !== '')
@@ -40,7 +41,7 @@ export async function openCase(
   return { path, catalog, system: { ...system, runner: { ...runnerOf(system), replay: 'repeat' } }, recorded };
 }
 
-/** @throws UsageError for the flags of `shrink` and `explain`, which have no effect on a case of an atomicity test */
+/** @throws UsageError if a `shrink` or `explain` flag was given. These flags have no effect on atomicity tests. */
 export function refuseSearchFlags(given: TypedFlags): void {
   const others = (Object.keys(given) as OptionName[]).filter((name) => name !== 'module');
   refuseFlags(given, others, 'does not apply to an atomicity test, whose cases need no search');

@@ -7,7 +7,10 @@ import { count, inGroup, repeated, type Table, text, toggle, value } from './opt
 const MAX_NODES = 1_000;
 const MAX_CLIENTS = 10_000;
 
-/** Flags that name code. A case never records them, so a file that someone sends cannot choose the code that runs. */
+/**
+ * Flags that select code to run. They are never stored in a case, so that an untrusted case file can't run arbitrary
+ * code.
+ */
 export interface CodeFlags {
   readonly module: string;
   readonly bin: string;

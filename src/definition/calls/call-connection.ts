@@ -5,7 +5,7 @@ import { lineOf } from './source-line.ts';
 import { Splitter } from './splitter.ts';
 import type { Transactions } from './transactions.ts';
 
-/** The I/O of a connection. Its functions are also called from the methods of a `HeldCall`. */
+/** A connection's I/O. These functions may also be called later, when a `HeldCall` is released. */
 export interface Transport {
   toServer(bytes: Buffer): void;
   toClient(bytes: Buffer): void;
@@ -33,7 +33,7 @@ interface Forwarded {
   readonly onEnd: (reply: CallReply | undefined, unsent?: UnsentReply) => void;
 }
 
-/** One connection of a `CallLayer`. It keeps the buffers that it gets, so the caller must not reuse them. */
+/** One connection in a `CallLayer`. Buffers passed in are not copied, so the caller must not reuse them. */
 export class CallConnection {
   readonly #identity: Identity;
   readonly #transport: Transport;
@@ -86,7 +86,7 @@ export class CallConnection {
     this.#advance();
   }
 
-  /** The end of the stream waits behind held calls. */
+  /** Handles the client closing its side. The server sees the close only after all held calls have been forwarded. */
   endFromClient(): void {
     if (this.#client === 'open') this.#client = 'ending';
     this.#advance();
@@ -104,8 +104,8 @@ export class CallConnection {
   }
 
   /**
-   * Reads and forwards until nothing can move. A callback may change the connection, so each step checks its state
-   * again.
+   * Reads and forwards data until no more progress is possible. Callbacks may change the connection's state, so it is
+   * rechecked after every step.
    */
   #advance(): void {
     if (this.#isAdvancing) return;
@@ -133,7 +133,7 @@ export class CallConnection {
     return true;
   }
 
-  /** Where output to the client goes. It must not overtake a stalled reply. */
+  /** The buffer for output to the client. While a reply is stalled, later output queues up behind it. */
   get #sink(): Buffer[] {
     return this.#stalls.at(-1)?.parts ?? this.#output.toClient;
   }
@@ -246,7 +246,7 @@ export class CallConnection {
     return parts.length > 0;
   }
 
-  /** Passes on the end of a stream, after any incomplete message. */
+  /** Forwards a pending end-of-stream, after flushing any incomplete message. */
   #endStream(): boolean {
     const { client, server } = this.#splitter;
     if (this.#server === 'ending' && this.#stalls.length === 0) {

@@ -6,11 +6,14 @@ import type { Call, CallReply } from '../../history/call.ts';
  */
 export interface HeldCall {
   readonly call: Call;
-  /** The value of `CallSource.turn` when its bytes arrived. It may have waited behind another held call since then. */
+  /**
+   * The value of `CallSource.turn` when the call's bytes arrived. The call may have been queued behind another held
+   * call since.
+   */
   readonly turn: number;
-  /** The turns of this call and of the unread bytes that wait behind it. */
+  /** The arrival turns of this call and of any data queued behind it. */
   queuedTurns(): readonly number[];
-  /** Whether its client has closed the connection, as it does after a timeout. */
+  /** Whether the client has closed the connection, for example after a timeout. */
   isAbandoned(): boolean;
   /** Forwards the call. `onEnd` is called once, with the reply, or with undefined if the connection ends first. */
   forward(onEnd: (reply: CallReply | undefined, unsent?: UnsentReply) => void): void;
@@ -22,19 +25,19 @@ export interface HeldCall {
 
 /** A message that has not reached its client yet. */
 export interface HeldMessage {
-  /** The client. */
+  /** The client's host name. */
   readonly host: string;
   readonly connection: number;
   deliver(): void;
 }
 
-/** A reply, or its last part, that is sent when `onEnd` returns. */
+/** A reply, or the rest of a reply, that will be sent to the client as soon as `onEnd` returns. */
 export interface UnsentReply {
-  /** Whether it waits behind a stalled reply. */
+  /** Whether the reply is queued behind a stalled reply. */
   readonly isQueued: boolean;
   /** Resets the connection instead of sending the reply. */
   lose(): void;
-  /** Holds the reply, and all later ones of its connection, until the returned function is called. */
+  /** Holds this reply and all later replies on the connection. Returns a function that releases them. */
   stall(): () => void;
 }
 
@@ -47,8 +50,8 @@ export interface CallSource {
   /** A logical clock that the interceptor may advance, to learn when each call was sent. */
   turn: number;
   /**
-   * Whether the calls of simulated `node()` hosts get a `source`. That takes a stack trace for each promise, so set it only
-   * during operations whose calls will be shown. Comments in SQL give a source in any case.
+   * Whether to record the `source` line of calls from simulated `node()` hosts. This captures a stack trace for every
+   * promise, so enable it only for calls that will be shown. Sources from SQL comments are always recorded.
    */
   findsSources?: boolean;
   /** The servers that received server-to-server traffic which could not be split into calls. */

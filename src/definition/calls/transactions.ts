@@ -7,13 +7,19 @@ export interface Transaction {
   hasWritten: boolean;
 }
 
-/** Tracks one connection's transactions. Pipelines run ahead of their replies, so state is predicted from requests. */
+/**
+ * Tracks one connection's transactions. A pipelining client doesn't wait for replies, so we predict the state from its
+ * requests.
+ */
 export class Transactions {
   readonly #nextId: () => number;
   readonly #byKey: Map<string, Transaction>;
   #open: Transaction | undefined = undefined;
 
-  /** @param byKey transactions shared by all connections. Entries outlive their commit, which may be resent. */
+  /**
+   * @param byKey transactions shared by all connections. Entries are kept after a commit, in case the commit is
+   *   retried.
+   */
   constructor(nextId: () => number, byKey: Map<string, Transaction>) {
     this.#byKey = byKey;
     this.#nextId = nextId;

@@ -79,7 +79,10 @@ export interface View {
 
 const millisOf = ({ time }: Operation): number => time / (NANOS_PER_MICRO * MICROS_PER_MILLI);
 
-/** The context of one call of a check. It notes what the check reads, to explain its result. */
+/**
+ * The context for one call of an invariant's check. It records what the check reads, so that the result can be
+ * explained.
+ */
 export class Reading {
   readonly sources: Map<string, Source> = new Map();
   /** The highest number of successes among the final operations that the check asked for. */
@@ -88,7 +91,7 @@ export class Reading {
   missing: string | undefined;
   readonly #history: History;
   readonly #view: View;
-  /** An operation is the same object in `ok` and in `possible`. */
+  /** Cached, so that `ok` and `possible` return the same object for the same operation. */
   readonly #items = new Map<Invocation | Operation, object>();
   readonly #values = new Map<string, unknown>();
 
@@ -147,7 +150,7 @@ export class Reading {
       for (const entry of entries) if (!this.#items.has(entry)) this.#items.set(entry, present(entry));
       return [entries, entries.map((entry) => this.#items.get(entry))];
     }) as readonly unknown[];
-    // Each call gets its own list, which it may sort.
+    // Return a copy, so that the check can safely sort it.
     return [...items];
   }
 

@@ -16,7 +16,8 @@ const CONFIRMATION_STEPS = 200_000;
 
 /** Checks a history against the spec of a model, whose states keep their order of insertion. */
 export function checkModel(history: History, spec: Spec, explain = true): Verdict {
-  // A model gives no hints of its own, and cannot compare by identity, since each step gets a clone of the state.
+  // Trusting hints is safe here. Models can't declare hints, and can't compare objects by identity because each step
+  // gets a cloned state.
   const check = (options: LinearizabilityOptions): Verdict =>
     linearizable({ ...options, trustHints: true }).check(history);
   let verdict: Verdict;
@@ -32,7 +33,10 @@ export function checkModel(history: History, spec: Spec, explain = true): Verdic
   return exact.verdict === 'holds' || exact.verdict === 'vacuous' ? exact : verdict;
 }
 
-/** Each step is repeated with the entries in reverse, and throws a SpecError if that changes its outcome. */
+/**
+ * Wraps a spec so that states which differ only in entry order are merged. As a safeguard, each step also runs with the
+ * entries reversed, and throws a SpecError if the outcome differs.
+ */
 function ignoringOrder(spec: Spec): Spec {
   return {
     ...spec,

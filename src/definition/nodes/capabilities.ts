@@ -1,40 +1,52 @@
-// The ways in which a store supports atomicity tests, besides restoring its data. Each is independent of the others.
+// Optional features that a store can offer to atomicity tests, beyond restoring its data. A store may implement any
+// subset.
 import type { Call, CallReply } from '../../history/call.ts';
 
 export interface Capabilities {
-  /** The store knows its own schema. Without this, a call is assumed to touch only the tables that it mentions. */
+  /**
+   * For stores that can inspect their schema. In other stores, a call is assumed to touch only the tables it mentions.
+   */
   readonly catalogue: {
-    /** Adds the tables that a call reaches indirectly, as through views and foreign keys. */
+    /** Returns the tables that a call touches, including those reached through views or foreign keys. */
     footprintOf(call: Call): Footprint;
   };
-  /** The store generates numeric ids that are never reset and never overlap, so equal new ids mean the same row. */
+  /**
+   * For stores that generate numeric ids. Ids are never reused or shared between sequences, so a new id identifies one
+   * row.
+   */
   readonly sequences: {
-    /** The ranges of values that were handed out between the last `restore` and the one before. */
+    /** The ranges of ids generated between the last two calls to `restore`. */
     issuedRanges(): readonly (readonly [first: number, last: number])[];
   };
-  /** One call can block another. Without this, the scheduler waits for the reply to each call. */
+  /**
+   * For stores in which a call can block on another call's lock. With other stores, the scheduler simply waits for
+   * every call's reply.
+   */
   readonly locks: {
-    /** Whether some session waits for another session's lock. A stall does not count. */
+    /** Whether any session is waiting for another session's lock. Sessions that capcheck has paused don't count. */
     hasWaiter(): Promise<boolean>;
   };
-  /** Two statements can be advanced together, one write at a time. */
+  /** For stores that can run two statements side by side, one write at a time. */
   readonly lockstep: {
     /** Makes all statements wait at each of their writes. */
     stall(): Promise<Stall>;
   };
-  /** One statement can be held halfway while others run. */
+  /** For stores that can pause a statement partway through while other statements run. */
   readonly preemption: {
     /**
-     * Makes statements wait at each stall point, such as after a changed row or before a commit. A store may instead hold
-     * only this call at this point, which counts from 1, and return undefined if the call has no such point.
+     * Pauses statements at every stall point, such as after changing a row or before committing. Alternatively, a store
+     * may pause only `call`, at its `stallPoint` (counted from 1), and return undefined if the call doesn't have that
+     * many stall points.
      */
     stall(call: Call, stallPoint: number): Promise<StatementStall | undefined>;
   };
-  /** The store can report calls that it cannot race, or changes that it cannot undo. */
+  /**
+   * For stores that can report what went untested, such as calls that can't be raced or changes that can't be undone.
+   */
   readonly limits: {
     /**
-     * Called after the last trial, with the calls that the operations send to this store. Returns one sentence with a remedy
-     * for each gap. Any gap prevents a pass.
+     * Called after the last trial, with the calls that were sent to this store. Returns one message per coverage gap,
+     * saying how to fix it. A test with gaps can't pass.
      */
     gapsIn(calls: readonly (Call & Footprint)[]): Promise<readonly string[]>;
   };
@@ -62,7 +74,10 @@ export interface StatementStall extends Stall {
   admitOthers(): Promise<unknown>;
 }
 
-/** Whether a call may write in several steps, or after a read, so that another actor can come in between. */
+/**
+ * Whether a call may run in several steps (several writes, or a read and then a write) that another actor could
+ * interleave with.
+ */
 export function hasSteps(call: Call & Footprint & { readonly reply?: CallReply }): boolean {
   const { kind, isCompound, commitsEachRow, runsCode, reply } = call;
   if (commitsEachRow) return (reply?.rows ?? Infinity) > 1;

@@ -61,7 +61,10 @@ export function libraryClient(
     );
 }
 
-/** Avoids `fetch`, which would take a fifth of a simulated run to load and run in each client process. */
+/**
+ * Uses `node:http`, because loading and running `fetch` in every client process would take a fifth of a simulated run's
+ * time.
+ */
 function post(url: string, body: string | undefined): Promise<{ readonly status: number; readonly text: string }> {
   return new Promise((resolve, reject) => {
     const request = process.getBuiltinModule('node:http').request(url, { method: 'POST' }, (response) => {

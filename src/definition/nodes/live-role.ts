@@ -188,7 +188,7 @@ export interface KeptData {
   afterRestart?(host: LiveHost): Promise<unknown>;
 }
 
-/** The live side of a node definition. */
+/** The part of a node definition that describes how to run it as real processes. */
 export interface LiveRole extends RoleHooks {
   /** Called at each start of a host. Must always return the same number of processes. */
   processes(context: StartContext): readonly ProcessCommand[];
@@ -198,9 +198,12 @@ export interface LiveRole extends RoleHooks {
   readonly mayNotListen?: true;
   /** The store's usual port, if proxies can move it to another. Other stores need one address per host. */
   readonly storePort?: number;
-  /** The store's front, if any. It runs as a process if the host has its own network, or else inside the proxy. */
+  /**
+   * A relay in front of the store's server, if needed. It runs as a process if the host has its own network, and
+   * otherwise inside the proxy.
+   */
   readonly front?: { readonly port: number; readonly argv: Argv; open(dataFolder: string): Front };
-  /** For a store that has no processes, since its server already runs. */
+  /** Set for a store that uses an existing server instead of starting processes. */
   readonly server?: RunningServer;
   /** For a store whose migrated data can be cached. */
   readonly keptData?: KeptData;
@@ -214,7 +217,7 @@ export interface LiveRole extends RoleHooks {
   demote?(host: LiveHost, isDemoted: boolean): Promise<unknown>;
   /** For a store: extra faults that any test using it can select. */
   readonly faults?: readonly DefinedFault[];
-  /** For a store that needs an operator after two failures at once. */
+  /** Set for a store that can't recover from two simultaneous failures without manual help. */
   readonly assumesSingleFaults?: boolean;
   /** Caveats to print with the verdict of any test that uses this role. */
   readonly caveats?: readonly string[];

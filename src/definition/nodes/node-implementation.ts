@@ -18,7 +18,10 @@ export interface NodeImplementation extends ServerOptions {
   readonly ids?: readonly string[];
   /** Set for a program that speaks Maelstrom's protocol: its path and arguments as the user gave them. */
   readonly program?: { readonly path: string; readonly args: readonly string[] };
-  /** Its variables, arguments and other settings, as plain data of any shape. The secrets in them are redacted in results. */
+  /**
+   * The node's environment variables, arguments and other settings, as arbitrary plain data. Any secrets found here are
+   * redacted from results.
+   */
   readonly configuration?: unknown;
   /** Set for a database. By default, only network and session faults affect it. */
   readonly isStore?: true;
@@ -34,9 +37,15 @@ export interface NodeImplementation extends ServerOptions {
   readonly query?: Querier;
   /** Splits this node's incoming traffic into calls, and makes it readable in reports. Default: HTTP/1. */
   readonly protocol?: Protocol;
-  /** Set if atomicity tests can restore its data. Called in the process of the experiments, in either runner. */
+  /**
+   * Takes a snapshot of the node's data, so that atomicity tests can restore it. Called from the process that runs the
+   * experiments.
+   */
   readonly save?: (host: string) => Promise<Snapshot>;
-  /** Matches requests that prevent caching migrations: their effect is lost on restart, or the server reads a file. */
+  /**
+   * Migrations aren't cached if they send a request that matches this pattern. It should match requests whose effects
+   * don't survive a restart, or that make the server read a file.
+   */
   readonly uncacheable?: RegExp;
   /** Set for a store that the faults `terminated-session` and `read-only` can hit. */
   readonly hasSessions?: true;
@@ -45,13 +54,13 @@ export interface NodeImplementation extends ServerOptions {
   /** The new version's name for reports, if the `rolling-upgrade` fault starts different code. */
   readonly upgrade?: string;
   /**
-   * Called once per thread, before any run, to load modules or start a real server. Paths are relative to `directory`,
-   * the folder of the test file. Without it, the simulation runs the processes of `live` under the supervisor.
+   * Called once per thread before any run, to load modules or start a real server. Paths are relative to `directory`,
+   * the test file's folder. If this method is missing, the simulation runs the `live` processes under the supervisor.
    */
   prepare?(context: { readonly role: string; readonly directory: string }): Promise<PreparedNode>;
   /** How the node runs under `capcheck live`. */
   readonly live?: LiveRole;
-  /** The differences from `live` under the supervisor. */
+  /** Overrides of `live` for running under the supervisor. */
   readonly supervised?: SupervisedRole;
 }
 
@@ -60,7 +69,10 @@ export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>> {
   readonly extension?: string;
   /** Set if all the store's data is in its folder after SIGTERM. Returns a hash of the data that `afterReady` adds. */
   initialData?(directory: string): string;
-  /** Called at each boot, to serve a port in place of a helper process, which would be costly to supervise. */
+  /**
+   * Called at each boot to serve the store's front port in-process, since a helper process would be expensive to
+   * supervise.
+   */
   front?(machine: Machine): BootedStore;
 }
 
@@ -120,8 +132,8 @@ export interface BootedStore {
 }
 
 /**
- * One boot of a simulated host. Its callbacks run as events of the host: they wait during a pause, and never run after
- * a crash. The promise jobs that a callback starts run in the same event. An error that it throws fails the run.
+ * A simulated host, from one boot until the next crash. Callbacks run as host events, so a pause delays them and a
+ * crash cancels them. Promise jobs started by a callback run in the same event. If a callback throws, the run fails.
  */
 export interface Machine {
   /** The kernel's view of the host: name, disk and keyed randomness. */
@@ -225,8 +237,8 @@ export interface SocketCounts {
 export interface SimulatedProcess {
   readonly sockets: Readonly<SocketCounts>;
   /**
-   * Runs `action` in the process, in an event of its own whose random decisions are keyed by the caller. The future
-   * resolves when the result settles; it never does if the process ends first.
+   * Runs `action` in the process as a separate event, whose randomness is derived from the calling event. The future
+   * resolves when the result settles, or never if the process ends first.
    */
   call<T>(action: () => T | PromiseLike<T>): Future<PromiseSettledResult<T>>;
   /** Loads the process's own copy of a module, by absolute path or as seen from `cwd`. Only for `main` and `call`. */

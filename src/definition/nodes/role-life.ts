@@ -26,7 +26,9 @@ export function startOrderOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] 
   return Object.keys(nodes).sort((a, b) => rank(a) - rank(b));
 }
 
-/** The role whose leader faults target: the first role that can have a leader, or else the first target role. */
+/**
+ * The role that leader-targeting faults apply to: the first role that can have a leader, or else the first target role.
+ */
 export function leadingRoleOf({ nodes, targets }: Pick<Test, 'nodes' | 'targets'>): string {
   const roles = [...targets, ...Object.keys(nodes)];
   const having = (hook: 'leader' | 'promote') => roles.find((role) => nodes[role]!.live?.[hook] !== undefined);

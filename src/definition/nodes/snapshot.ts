@@ -22,7 +22,10 @@ export interface TableVersions {
   readonly now: readonly Row[] | null;
 }
 
-/** Calls refer to tables without their schema, so the schema becomes a column. */
+/**
+ * Diffs SQL tables. Calls refer to tables without their schema, so tables with the same name get an extra `(schema)`
+ * column.
+ */
 export function compareTables(tables: readonly TableVersions[]): readonly RowChange[] {
   return [...groupBy(tables, ({ schema, table }) => `${schema}.${table}`).values()].flatMap((partitions) => {
     const { table, schema, fullName, key } = partitions[0]!;

@@ -6,8 +6,9 @@ import { hostsOf, isDependency, isSupervised, type Test } from '../tests/test.ts
 export const WORKER_IDLE_MILLIS = 3_000;
 
 /**
- * The command roles that need not listen. An idle server looks just like a worker, so a role is excluded if the test
- * mentions its address. If the test mentions no service's address, the first service is assumed to be the server.
+ * Returns the `command()` roles that may be workers, and so don't have to listen. A server that isn't listening yet
+ * looks just like a worker, so we treat a role as a server if the test mentions its address. If no address is
+ * mentioned, the first service is assumed to be the server.
  */
 export function possibleWorkersOf(test: Test): readonly string[] {
   const { nodes, file } = test;
@@ -25,7 +26,10 @@ export function possibleWorkersOf(test: Test): readonly string[] {
     .filter((role) => !servers.includes(role) && isSupervised(nodes[role]!));
 }
 
-/** Why a host without `ready` is not ready. @param where restricts the ports that count */
+/**
+ * Explains why a host without a `ready` hook isn't ready.
+ * @param where a phrase to append to "any TCP port"
+ */
 export function describeNotListening(mayBeWorker: boolean, where = ''): string {
   return mayBeWorker
     ? 'it is not listening on a TCP port, and has not connected to another node and become idle; if that is expected, set "ready"'

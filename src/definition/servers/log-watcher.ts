@@ -5,11 +5,14 @@ import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { quotedLine } from '../../history/text/exit.ts';
 import { roleOf, type TestContent } from '../tests/test.ts';
 
-/** Enough for both stacks of a data race. */
+/** How many lines to keep after a match. This is enough for both stack traces in a data race report. */
 const FOLLOWING_LINES = 30;
 
 interface LogPattern {
-  /** A checksum of the other fields. Unlike a pattern that contains a secret, it survives the redaction of a history. */
+  /**
+   * Identifies the pattern in the history. We use a checksum because the pattern's text would be redacted if it
+   * contained a secret.
+   */
   readonly id: number;
   readonly pattern: RegExp;
   readonly roles: readonly string[] | undefined;
@@ -17,7 +20,7 @@ interface LogPattern {
 
 export type LogGuarantee = Guarantee & { readonly logPattern?: LogPattern };
 
-/** The observation of a host's first line that matches a pattern. */
+/** The history entry recorded the first time that a host logs a line matching a pattern. */
 export const LOG_MATCH = 'log-match';
 export interface LogMatch {
   readonly id: number;
@@ -27,7 +30,7 @@ export interface LogMatch {
   readonly output: readonly string[];
 }
 
-/** The observation that a host's logs have been searched until the end of the run. */
+/** The history entry recorded at the end of a run, to confirm that a host's logs were searched. */
 export const LOG_SEARCH = 'log-search';
 export interface LogSearch {
   readonly id: number;
@@ -67,7 +70,10 @@ export class LogWatcher {
   readonly #streams = new Map<string, Stream>();
   readonly #matches = new Map<number, { readonly stream: Stream; readonly following: string[] }>();
 
-  /** @param hasOutput false if the runner can't see a store's output. Matters only to patterns that list its role. */
+  /**
+   * @param hasOutput false if the runner can't capture this host's output. Unless the host has log files, it is then
+   *   checked only against patterns that list its role explicitly.
+   */
   constructor(test: Logged, host: string, hasOutput: boolean, sink: LogSink) {
     const role = roleOf(test, host);
     const patterns = logPatternsOf(test).filter(({ roles }) => roles?.includes(role) ?? true);
@@ -79,7 +85,11 @@ export class LogWatcher {
       this.gaps.set('stderr', `the output of ${host} is not available in this run`);
   }
 
-  /** @param writer separates partial lines from different writers. If set, a file's lines are not shown. */
+  /**
+   * Searches a chunk of log data.
+   * @param writer identifies who wrote the chunk, so that partial lines from different writers aren't mixed. If set,
+   *   log file lines are not copied to the host's output.
+   */
   write(source: string, data: Buffer | string, writer = ''): void {
     if (this.#patterns.length + this.files.length === 0) return;
     const key = source + writer;

@@ -22,7 +22,7 @@ const IO_ERRORS: readonly string[] = ['full-disk', 'sync-error'] satisfies Fault
 const FILE_DAMAGE: readonly string[] = ['bit-rot', 'truncated-file', 'misdirected-write'] satisfies FaultKind[];
 /** SIGFPE and SIGSEGV. A server may exit or abort when its disk fails, but these signals are never deliberate. */
 const ACCIDENT_CODES = [136, 139];
-/** A server that hits an error at the very end of a fault needs some time to stop. */
+/** A grace period after a fault ends, since a server that hit an error at the last moment takes time to exit. */
 const STOPPING_NANOS = 1e9;
 
 /** Guarantees that no process exits on its own. Part of every service test. Its notes list the tolerated exits. */

@@ -30,7 +30,7 @@ const DEFAULT_FAULT_MODEL: FaultModel = {
   settleMicros: 0,
 };
 
-/** For systems with their own runner, since the runner declares which faults it supports. */
+/** A fault model that allows everything, for systems whose own runner decides which faults are supported. */
 const OPEN_FAULT_MODEL: FaultModel = {
   faults: FAULTS.map(({ kind }) => kind),
   clockOffsetMicros: 500_000,

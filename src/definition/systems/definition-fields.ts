@@ -73,7 +73,10 @@ const VARIANT = keysOf<VariantDefinition>()([
   'mechanisms',
 ]);
 
-/** A module is not type-checked when it is loaded. @throws UnknownNameError for a field that would be ignored */
+/**
+ * Validates a system definition's fields, since user modules aren't type-checked when loaded.
+ * @throws UnknownNameError for an unknown field
+ */
 export function checkFields<Mechanisms>(definition: SystemDefinition<Mechanisms>): void {
   const { claim = {}, variants = [], presets = [], upgrade = {} } = definition;
   checkOptionNames('defineSystem()', definition, SYSTEM);

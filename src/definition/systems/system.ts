@@ -209,7 +209,10 @@ export interface Runner {
   readonly capabilities?: Partial<Capabilities>;
   /** Extra advice to print when a replay differs from its case. */
   readonly advice?: {
-    /** A sentence about the inputs that a case does not record. Without it, a difference is an internal error. */
+    /**
+     * Describes the inputs that a case doesn't record, and that could explain the difference. If omitted, any
+     * difference is reported as an internal error.
+     */
     readonly divergence?: string;
     /** How to select the engine that a case names. */
     readonly engine?: string;

@@ -26,9 +26,8 @@ type StoredDifference = Omit<KnownDifference, 'finding' | 'reason' | 'column'> &
 };
 
 /**
- * Reads `shop.baseline.json` for the default export of `shop.ts`, and `shop.VARIANT.baseline.json` for another one. A missing
- * file has no entries.
- *
+ * Reads a test's baseline: `shop.baseline.json` for the default export of `shop.ts`, or `shop.VARIANT.baseline.json`
+ * for a named export. A missing file is an empty baseline.
  * @throws ModuleError if the file is invalid
  */
 export function readBaseline({ file: testFile, exportName }: TestOrigin): Baseline {

@@ -262,7 +262,10 @@ function checkFaults(definition: TestContent): void {
     throw new TypeError(`cannot inject ${lacking}: ${NOT_DEFINED}.`);
 }
 
-/** Experiments replace clients and faults, and invariants can't track data that is constantly restored. */
+/**
+ * Rejects options that make no sense in an atomicity test. It chooses its own requests and faults, and it restores the
+ * data after every trial, so invariants wouldn't work.
+ */
 function checkAtomicOptions(definition: TestContent): void {
   const given = Object.keys(definition).find((option) => !ATOMIC_OPTIONS.includes(option));
   if (given !== undefined)

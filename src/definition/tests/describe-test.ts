@@ -52,7 +52,7 @@ export function describeTest(test: Test): TestBasics {
     drawTopology: () => buildTestTopology(test),
     build(_simulation, { topology }) {
       const planned = topology.servers.map((server) => server.name);
-      // Shrinking removes the last nodes of a program.
+      // The plan may have fewer program nodes than the test, because shrinking removes nodes from the end.
       const expected = hasPrograms(test) ? hosts.slice(0, planned.length) : hosts;
       if (planned.join() !== expected.join())
         throw new Error(`the plan has the nodes ${planned.join(', ')}, but the test has ${hosts.join(', ')}`);
@@ -60,7 +60,10 @@ export function describeTest(test: Test): TestBasics {
   };
 }
 
-/** Each node has a zone of its own. Clients are local to the nodes that are not stores, if there are any. */
+/**
+ * Puts each node in its own zone. Clients are placed next to the services, or next to the stores if there are no
+ * services.
+ */
 export function buildTestTopology(test: Test): Topology {
   const votes = hasPrograms(test);
   const servers = allHosts(test).map((name, i) => ({ name, votes, ...zonePlace(i) }));

@@ -32,7 +32,7 @@ const ATOMIC_TIMEOUT_MILLIS = 30_000;
 export function completeTest(definition: TestContent, origin: TestOrigin): Test {
   const { file, exportName, overrides } = origin;
   const { nodes, live = {} } = definition;
-  // In an array, `name` is the name of the variant.
+  // For a test exported in an array, `name` is the variant's name, so use the file name as the base.
   const name = (exportName.startsWith('[') ? undefined : definition.name) ?? toWords(basename(file, extname(file)));
   const { clients = String(definition.clients ?? (hasPrograms(definition) ? '2n' : DEFAULT_CLIENTS)) } = overrides;
   const { recoveryMillis = definition.recoveryMillis ?? 10_000, ...others } = overrides;
@@ -64,9 +64,9 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
 }
 
 /**
- * A test without programs, with its workload as an object.
- *
- * @throws UnknownNameError for an unknown workload; ModuleError for an invalid baseline
+ * Converts a test that has no Maelstrom programs to a `ServiceTest`, resolving its workload.
+ * @throws UnknownNameError for an unknown workload
+ * @throws ModuleError for an invalid baseline
  */
 export function asServiceTest(test: Test): ServiceTest {
   const workload = typeof test.workload === 'string' ? workloadNamed(test.workload) : test.workload;
@@ -92,10 +92,9 @@ export async function loadTest(origin: TestOrigin): Promise<ServiceTest> {
 }
 
 /**
- * Loads all tests of a file, by the names of `--variant`. The default export comes first, under its other name if it has
- * one.
- *
- * @throws ModuleError if the file cannot be loaded, or exports no test
+ * Loads all of a file's tests, keyed by `--variant` name. The default export comes first. If it is also a named export,
+ * that name is used.
+ * @throws ModuleError if the file can't be loaded or exports no test
  */
 export async function loadTests(file: string): Promise<ReadonlyMap<string, Test>> {
   const exported = Object.entries(withArrayMembers(file, await importFile(file))).filter(

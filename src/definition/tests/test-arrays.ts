@@ -4,7 +4,7 @@ import { variantName } from './test-names.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** The exports of a file that are meant as arrays of tests. The list `systems` has its own rules. */
+/** Returns the exports that appear to be arrays of tests, except for `systems`, which is handled separately. */
 export function testArraysOf(exports: Exports): readonly (readonly [exportName: string, tests: readonly unknown[]])[] {
   return Object.entries(exports).flatMap(([name, value]) => {
     if (!Array.isArray(value) || value === exports['systems']) return [];

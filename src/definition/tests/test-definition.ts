@@ -52,7 +52,10 @@ export type ClientFunctions<Calls> = keyof Calls extends never
 /** Expands a type so that compiler errors list its fields. */
 type Expanded<Type> = Type extends unknown ? { [Name in keyof Type]: Type[Name] } : never;
 
-/** Parameters of methods are bivariant, so each function may declare the type of its argument. */
+/**
+ * Uses method syntax because method parameters are bivariant, which lets each client function declare its own argument
+ * type.
+ */
 type UntypedFunctions = Readonly<Record<string, { perform(value: unknown): unknown }['perform']>>;
 
 type TypedFunctions<Calls> = {
@@ -100,8 +103,9 @@ export interface TestDefinition<
   /** Replaces `client` for Maelstrom programs: how to build each operation's request and read its reply. */
   readonly messages?: Readonly<Record<string, OperationMessages>>;
   /**
-   * Set this if each client function sends one request and has no other effect. An operation that fails to connect
-   * before writing to any socket is then recorded as `fail`. By default, a verdict that depends on this is `unknown`.
+   * Set this if each client function sends a single request and has no other effects. An operation that can't connect,
+   * and hasn't written to any socket, is then recorded as `fail`. Without this option, a verdict that relies on that
+   * assumption is `unknown`.
    */
   readonly singleRequests?: boolean;
   /**

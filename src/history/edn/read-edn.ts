@@ -43,7 +43,7 @@ export const ednLines: LineFormat = {
       if (next !== NO_MATCH) forms.begin();
       return next;
     };
-    // A pause has no lines, so `readLines` would not report it.
+    // An empty chunk signals a pause in the input. `readLines` would swallow it, so pass it to the parser here.
     async function* watchPauses(): AsyncGenerator<Uint8Array> {
       for await (const chunk of chunks) {
         if (chunk.length === 0) forms.push('');
@@ -92,8 +92,8 @@ class EdnForms {
   }
 
   /**
-   * Records that the first form was a map and was read elsewhere, so a later bracket does not open a collection of
-   * records.
+   * Notes that the fast scanner has already read a map, so a later bracket can't be the start of a top-level
+   * collection.
    */
   begin(): void {
     this.#started = true;

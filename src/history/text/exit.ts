@@ -7,7 +7,10 @@ const LAST_LINES = 24;
 const KEPT_CHARACTERS = 2 ** 21;
 /** Go and Rust print the cause of a crash before a long stack trace. */
 export const PANIC: RegExp = /^(?:panic: |fatal error: |SIG[A-Z]+: |thread '.*panicked at)/;
-/** The middle of a long stack trace or of a printed object, which would push the error out of the last lines. */
+/**
+ * Matches a long indented block, such as a stack trace. We cut out the middle, so that the error message above it stays
+ * within the quoted lines.
+ */
 const LONG_INDENTATION = /((?:\n[ \t].*){5})(?:\n[ \t].*){2,}((?:\n[ \t].*){4})/g;
 /** Shells report death by signal as 128 plus the signal number. These numbers are the same on every Unix. */
 const SIGNALS: Readonly<Record<number, string>> = {
@@ -63,7 +66,7 @@ export class OutputTail {
   }
 }
 
-/** A line of output as a history records it. */
+/** Clips a line of output and makes it printable, for recording in the history. */
 export function quotedLine(line: string): string {
   return printable(clipped(line, MAX_QUOTED_LENGTH).replace(/^\t/, '    '));
 }

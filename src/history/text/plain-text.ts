@@ -57,7 +57,7 @@ export function instantText(nanos: number): string {
   return `${hours}:${String(minutes).padStart(2, '0')}:${seconds.padStart(6, '0')}`;
 }
 
-/** A system's timestamp as time since the start of the run, when all clocks were equal, such as `5.852162 s`. */
+/** Formats a simulated clock reading as the time since the start of the run, such as `5.852162 s`. */
 export function stampText(micros: number): string {
   return `${((micros - CLOCKS_BEGIN_MICROS) / MICROS_PER_SECOND).toFixed(6)} s`;
 }

@@ -13,7 +13,7 @@ export const HOST_FOLDER = '/run/capcheck';
 const PRELOAD = `${HOST_FOLDER}/preload.so`;
 
 export interface SessionOptions {
-  /** Interrupts the running thread at random real times, which must change nothing. */
+  /** Interrupts the running thread at random moments in real time, to check that this doesn't affect the run. */
   readonly interrupt?: boolean;
   /** Reports each stop of a thread. */
   readonly reportStops?: boolean;
@@ -26,7 +26,9 @@ export interface Isolation {
   /** IPv4, as a number. */
   readonly address: number;
   readonly diskMebibytes: number;
-  /** An absolute path without links. The host sees its real files, and keeps its changes to itself. */
+  /**
+   * An absolute path without symlinks. The host can read the real files in this folder, but its changes are private.
+   */
   readonly folder: string;
   /** Entries of the real temporary folders that are also visible in the host's temporary folders. */
   readonly visible: readonly string[];
@@ -56,7 +58,7 @@ export interface StepListener {
 export class Session {
   /** How often its threads have stopped so far, mostly at system calls. */
   stops = 0;
-  /** Whether the last step has ended before all threads waited. */
+  /** Whether the last step ended while some threads were still runnable. */
   isBusy = false;
   readonly #onPath: PathListener | undefined;
   readonly #pid: number;

@@ -12,10 +12,13 @@ export interface LockstepOptions extends ServerCommand {
   afterTurn?(): void;
 }
 
-/** Less output than this cannot have filled a socket's buffer, however small its writes were. */
+/** A process that wrote at least this much may be blocked on a full socket buffer, so it gets another turn. */
 const MAY_FILL_BUFFER_BYTES = 1024;
 
-/** A store's extension pauses for less than this to imitate computing: see `sleep_in_simulation`. */
+/**
+ * Sleeps shorter than this count as work, because a store's extension uses them to simulate CPU time. See
+ * `sleep_in_simulation`.
+ */
 export const MAX_PAUSE_MICROS = 4_000;
 
 interface Link {
@@ -120,7 +123,7 @@ export class LockstepServer {
     }
   }
 
-  /** Gives turns to a process until it no longer waits for room or data in a socket. */
+  /** Runs a process repeatedly, until it has no more socket data to send or receive. */
   #run(process: number): void {
     for (let mayContinue = true; mayContinue;) {
       const isAlive = this.#scheduler.turn(process);

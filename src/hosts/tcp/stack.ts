@@ -21,7 +21,7 @@ const TCP_TIMER = purposeOf('TCP timer');
 const SPLIT = purposeOf('split of a segment');
 
 interface Program {
-  /** Runs an action as one of its events. */
+  /** Runs an action as an event of the program. */
   schedule(action: () => void): void;
   noteLimit(name: string): void;
 }
@@ -29,20 +29,20 @@ interface Program {
 interface Listener extends Binding {
   /** Sets the handler of the endpoint. */
   readonly accept: (endpoint: Endpoint) => void;
-  /** How many more connections may wait for the program. */
+  /** The free space in the accept backlog. */
   room: number;
 }
 
 /**
- * The TCP/IP stack of a host, over the kernel's messages. It lasts for the whole run, like an operating system: it
- * completes handshakes while the program is paused, and closes or refuses connections when the program is dead.
+ * A host's TCP/IP stack, built on the kernel's messages. Like an operating system, it outlives the program: it
+ * completes handshakes while the program is paused, and closes or refuses connections once the program has died.
  *
- * Acknowledgements, window updates and probes are not messages. They take effect at once, unless their link is cut.
+ * ACKs, window updates and probes aren't sent as messages. They take effect immediately, unless the link is cut.
  */
 export class TcpStack implements EndpointOwner {
   /** The number of packets that this host has sent. */
   sent = 0;
-  /** Whether this boot has tried to connect to another host. */
+  /** Whether the host has tried to connect to another host since it last booted. */
   hasConnected = false;
   onSend: ((to: string, packet: Packet) => void) | undefined = undefined;
   /** Returns the call layer's tap for a connection from a host, if the connection should have one. */
@@ -54,7 +54,7 @@ export class TcpStack implements EndpointOwner {
   readonly #simulation: Simulation;
   readonly #node: Node;
   readonly #stacks: ReadonlyMap<string, TcpStack>;
-  /** Closed endpoints stay, so that a late duplicate never opens its connection again. */
+  /** Closed endpoints are kept, so that a late duplicate packet can't reopen a connection. */
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #unflushed = new Set<Endpoint>();
   readonly #aliases: ReadonlyMap<string, string>;
@@ -100,7 +100,7 @@ export class TcpStack implements EndpointOwner {
     return this.#hasAccepted;
   }
 
-  /** The open connections that the program has made, each with the other end unless that is gone. */
+  /** The program's open outgoing connections, each paired with the server's endpoint if that still exists. */
   outgoing(): readonly (readonly [own: Endpoint, server: Endpoint | undefined])[] {
     return [...this.#endpoints.values()]
       .filter(({ address, isReceiving }) => !address.isServer && isReceiving)
@@ -158,11 +158,11 @@ export class TcpStack implements EndpointOwner {
     return [...this.#aliases.values()].some((fake) => fake === name);
   }
 
-  /** The error of a socket with this binding that cannot reach a destination, if any. */
+  /** Returns the error code if a socket bound to `from` can't reach the destination. */
   checkRoute(from: SocketAddress, { address, port }: SocketAddress): 'EINVAL' | 'ENETUNREACH' | undefined {
     if (isLoopback(address) || address === this.address) return undefined;
     if (isIpv6(address)) return (this.#program?.noteLimit('ipv6'), 'ENETUNREACH');
-    // A resolver would wait for a name server outside the test.
+    // Fail DNS queries to outside name servers immediately, or the resolver would wait for a reply that never comes.
     if (port === DNS_PORT && this.#resolve(address) === undefined) return 'ENETUNREACH';
     return isLoopback(from.address) && !isWildcard(from.address) ? 'EINVAL' : undefined;
   }
@@ -284,7 +284,7 @@ export class TcpStack implements EndpointOwner {
   }
 
   #flush(endpoint: Endpoint): void {
-    // The program dies of a failed disk write, so nothing that it has written since may leave the host.
+    // The program is about to crash on a failed disk write, so drop anything that it sent after that write.
     if (this.#node.isFailing) endpoint.abort();
     else endpoint.flush();
   }
@@ -322,7 +322,7 @@ export class TcpStack implements EndpointOwner {
   }
 }
 
-/** Both ends of a loopback connection are in one stack. */
+/** The key includes the side, because both ends of a loopback connection are in the same stack. */
 function keyOf(connection: string, isServer: boolean): string {
   return isServer ? `${connection} server` : connection;
 }

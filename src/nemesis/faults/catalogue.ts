@@ -166,13 +166,19 @@ export function behaviorOf(kind: FaultKind, custom: readonly AddedFault[] = []):
   };
 }
 
-/** The kind for a name, which is not checked. A custom kind needs no prefix, unless it would hide a complete built-in one. */
+/**
+ * Converts a fault name to its kind, without validating it. Custom faults can be named without their prefix, unless
+ * that would shadow a fully implemented built-in fault.
+ */
 export function kindNamed(name: string, customKinds: readonly FaultKind[] = []): FaultKind {
   const isCustom = customKinds.includes(customKindOf(name)) && (!BY_KIND.has(name) || needsDefinition(name));
   return isCustom ? customKindOf(name) : (name as FaultKind);
 }
 
-/** Whether a built-in kind only calls a method of a model. For real servers, a test or a store must define it. */
+/**
+ * Whether a built-in fault is implemented only for models. To use it on real servers, the test or a store must define
+ * it.
+ */
 export function needsDefinition(kind: string): boolean {
   return ['membership-change', 'leader-transfer', 'bad-configuration'].includes(kind);
 }
@@ -224,7 +230,10 @@ export function supportsInSimulation(kind: FaultKind): true | string {
   return definitionOf(kind).isForServices === true ? 'it is available only in service tests' : true;
 }
 
-/** `Runner.supports` of real code in the simulation. Some kinds only set a value that models read. */
+/**
+ * Implements `Runner.supports` for real code in the simulation. Some faults work only on models, which have to
+ * cooperate with them.
+ */
 export function supportsForRealCode(kind: FaultKind): true | string {
   if (kind === 'selective-loss' || kind === 'selective-stall')
     return 'only models label their messages and records by kind';

@@ -10,7 +10,7 @@ const FULL = purposeOf('death of a full disk');
 const SPACE = purposeOf('space on a full disk');
 const SHORT_WRITES = purposeOf('short writes on a full disk');
 const AFTERMATH = purposeOf('restart after a disk error');
-/** With a little space, a write can succeed in part. */
+/** How many pages a full disk leaves free. Leaving a few lets a write partly succeed. */
 const FREE_PAGES: readonly number[] = [0, 0, 1, 1, 2, 8];
 
 export const SLOW_DISK: FaultDefinition<'slow-disk', { targets: 'targets'; micros: 'micros' }> = {
@@ -143,10 +143,12 @@ function failSyncs(simulation: Simulation, node: Node, id: number, onlySync: num
   return () => {
     disk.syncErrors.delete(fails);
     if (disk.failedSyncs === failedSyncs) return;
-    // A program that has ignored the error answers from its memory, until it must read its files again.
+    // Restart the program. If it ignored the error, it would otherwise keep answering from memory and hide the data
+    // loss.
     const outage = new Outage(simulation, node, id);
     outage.begin();
-    // Two out of three restarts reboot the machine. After the rest, the program may rely on data that isn't on disk.
+    // Two out of three restarts are reboots, which drop the failed pages. Otherwise the program still sees cached data
+    // that isn't on disk.
     if (simulation.kernel.random.below(3, mix(id, node.label), AFTERMATH) > 0) disk.files?.evictFailedPages();
     outage.end();
   };
@@ -184,7 +186,8 @@ function failWrites(simulation: Simulation, node: Node, id: number): () => void 
   return () => {
     node.disk.fullListeners.delete(die);
     if (node.disk.fullListeners.size === 0) node.disk.freePages = undefined;
-    // Restarting exposes a program that ignored the error. If left running, it may append after a partial record.
+    // After a rejected write, restart half of the time. A restart reveals whether the program ignored the error, while
+    // leaving it running may make it append after a partial record.
     const hasLackedSpace = node.disk.files !== undefined && node.disk.rejectedWrites > rejectedWrites;
     if (isDying || (hasLackedSpace && simulation.kernel.random.below(2, mix(id, node.label), AFTERMATH) === 0))
       outage.begin();

@@ -1,5 +1,8 @@
-// A takeover lasts a few round trips, so faults at fixed times rarely interrupt one, and almost never several in a row.
-// That is what makes logs diverge in more than one term, as in figure 8 of the Raft paper.
+// The leader chase attacks each new leader soon after its election. Each attack (a "strike") pauses or isolates the
+// leader.
+//
+// Logs diverge across several terms, as in figure 8 of the Raft paper, only if several takeovers in a row are
+// interrupted. A takeover lasts just a few round trips, so faults at fixed times almost never achieve that.
 import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
@@ -15,7 +18,10 @@ import { CRASH, PAUSE, POWER_LOSS } from './process.ts';
 const CHASE = purposeOf('leader chase');
 const CHASED = 'fault leader-chase: election';
 
-/** Upper bounds on the delay after an election, from before the leader's first message to a few round trips. */
+/**
+ * Upper bounds for the delay between an election and the strike. The shortest lands before the leader's first message,
+ * and the longest allows a few round trips.
+ */
 const TAKEOVER_MICROS = [100, 3_000, 30_000, 150_000];
 const WRITE_WAIT_MICROS = 300_000;
 /** A strike ends after this time even if it causes no election. */
@@ -57,7 +63,10 @@ class Chase implements Effect {
   /** Increment this to cancel all pending waits. */
   #step = 0;
   #isAiming = false;
-  /** Servers may replicate several logs. Following only one of them makes the strikes add up. */
+  /**
+   * The replication group being chased. Servers may replicate several logs, and the damage only accumulates if every
+   * strike hits the same log.
+   */
   #group: string | undefined;
 
   constructor(simulation: Simulation, fault: PlannedChase) {
@@ -85,7 +94,7 @@ class Chase implements Effect {
     else this.#after(random.below(random.pick(TAKEOVER_MICROS)), () => this.#strike(leader));
   };
 
-  /** Waits for the leader's next write, which then never reaches the majority. */
+  /** Strikes at the leader's next disk write, so that the written entry doesn't reach a majority. */
   #strikeAtWrite(): void {
     const voters = nodesOf(this.#simulation, this.#random.shuffle(this.#fault.targets));
     const elected = this.#simulation.leaders.get(this.#group ?? '');
@@ -135,9 +144,9 @@ class Chase implements Effect {
   #drawPartition(leader: string): Values<typeof PARTITION.fields> {
     const random = this.#random;
     const others = random.shuffle(this.#fault.targets.filter((name) => name !== leader));
-    // Followers that stay with the leader get ahead of the others.
+    // Sometimes leave followers on the leader's side, so that their logs get ahead of the rest.
     const side = [leader, ...others.splice(0, random.percent(30) ? random.below(others.length) : 0)];
-    // A leader that still receives requests collects more entries that it cannot commit.
+    // In a one-way partition the leader still receives requests, so it piles up entries that it can't commit.
     return random.percent(35)
       ? { shape: 'one-way', grudge: Object.fromEntries(others.map((name) => [name, side])) }
       : { shape: 'halves', grudge: separate([side, others]) };
@@ -148,7 +157,10 @@ class Chase implements Effect {
     for (const heal of this.#heals.splice(0)) heal();
   }
 
-  /** Begins an ordinary fault and records it, so that checkers need not know about chases. Returns its heal. */
+  /**
+   * Starts an ordinary fault and records it in the history, so checkers need no special case for chases. Returns a
+   * function that heals the fault.
+   */
   #inject<Kind extends string, F extends FaultFields>(
     definition: FaultDefinition<Kind, F>,
     fields: NoInfer<Values<F>>,

@@ -53,7 +53,7 @@ function disturbing<const Kind extends string>(fault: Disturbing<Kind>): Message
     ...messageFields(share, micros),
     begin(simulation, { id, targets, perMillion, micros, durationMicros }) {
       const { kernel, phases } = simulation;
-      // On an ordered link, a message that outlasted its fault would hold back all later ones.
+      // On ordered links, release delayed messages when the fault ends, or they would keep blocking all later messages.
       const endMicros = kernel.network.isOrdered ? kernel.nowMicros + durationMicros : Infinity;
       const releaseMicros = Math.min(endMicros, phases?.healMicros ?? Infinity);
       const disturbance = { key: id, releaseMicros, ...disturb(perMillion, micros) };
@@ -197,7 +197,7 @@ export const MALFORMED_RESPONSE: MessageFault<'malformed-response'> = disturbing
   describe: ({ who }) => `Responses from ${who} are malformed and dropped.`,
 });
 
-/** For services. It belongs to no family, so a fault model must list it by name. */
+/** Meant for services. This fault isn't part of any fault family, so a fault model must list it by name. */
 export const LOST_REPLY: MessageFault<'lost-reply'> = disturbing({
   kind: 'lost-reply',
   nouns: ['burst of lost replies', 'bursts of lost replies'],

@@ -12,7 +12,10 @@ import type { Modifier } from './schedule.ts';
 /** Longer than the timeouts and leases of most models. */
 const IDLE_MICROS = [10_000_000, 60_000_000] as const;
 
-/** About half of the kinds, since some bugs need the absence of a fault (Groce et al., "Swarm Testing", ISSTA 2012). */
+/**
+ * Picks about half of the fault kinds at random, since some bugs appear only when a certain fault is absent (Groce et
+ * al., "Swarm Testing", ISSTA 2012).
+ */
 export function drawSwarm(random: Random, kinds: readonly FaultKind[]): readonly FaultKind[] {
   const drawn = kinds.filter(() => random.percent(50));
   return drawn.length > 0 || kinds.length === 0 ? drawn : [random.pick(kinds)];
@@ -50,7 +53,9 @@ const SAME_TARGETS: Modifier = {
   },
 };
 
-/** With faults everywhere, no region would ever be healthy during another's outage. */
+/**
+ * Confines faults to one region. Otherwise the other regions would never be fully healthy during that region's outage.
+ */
 const ONE_REGION: Modifier = {
   name: 'one-region',
   description: 'all faults hit one region, which tests that the others keep serving',
@@ -85,7 +90,10 @@ const IDLE: Modifier = {
   },
 };
 
-/** Other faults last seconds, so a system can outwait them on its leases and caches without really tolerating them. */
+/**
+ * Keeps one server down for a long time. Ordinary faults last only seconds, so a system can ride them out on leases and
+ * caches without really tolerating them.
+ */
 const LONG_OUTAGE: Modifier = {
   name: 'long-outage',
   description: 'one server is down until the heal, from the start of the idle period or else of the run',
@@ -106,7 +114,7 @@ const LONG_OUTAGE: Modifier = {
   },
 };
 
-/** A full heal hides a failover that never completes. */
+/** Leaves some servers failed for good. Healing every server would hide a failover that never completes. */
 const PERMANENT: Modifier = {
   name: 'permanent',
   worksWithoutFaults: true,
@@ -128,12 +136,15 @@ function withoutKinds(field: FaultField, isExcluded: (kind: FaultKind) => boolea
   return { ...field, targetsOf: (kind) => (isExcluded(kind) ? [] : field.targetsOf(kind)) };
 }
 
-/** A server that stays down uses up the redundancy, so no other fault may remove a copy. */
+/**
+ * Excludes faults that destroy a copy of the data. With one server already down, the system has no redundancy left for
+ * them.
+ */
 function withoutLostCopies(field: FaultField): FaultField {
   return withoutKinds(field, (kind) => kind === 'membership-change' || isDiskDamage(kind));
 }
 
-/** Limits faults to `servers`. A spared server may be a primary, so no fault is aimed at the primaries. */
+/** Limits faults to `servers`. This also disables targeting the primaries, since a primary may be outside `servers`. */
 function confine(field: FaultField, servers: readonly string[]): FaultField {
   return {
     ...field,

@@ -1,8 +1,9 @@
 /** How many long runs it takes to cover every kind. */
 export const LONG_ROUND_SEEDS = 4;
 
-// Faults can repair each other: a crash frees the work that a lost reply has stranded. So most runs of services have one
-// kind at a time. Deployments and failed calls are the most frequent faults in production.
+// The schedule rotation for service tests. Most runs inject one kind of fault at a time, because one fault can hide
+// another's damage: a crash may free work that a lost reply left stuck. Deployments and failed calls come up most
+// often, as they do in production.
 const SERVICES = [
   'episodes',
   'lost-call-sweep',

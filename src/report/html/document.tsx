@@ -91,7 +91,9 @@ export function CapMark({ system }: { readonly system: SystemFacts | undefined }
   );
 }
 
-/** A check's main counter, such as `412 reads`. The others need knowledge of the checker, so they are folded. */
+/**
+ * Shows a check's main counter, such as `412 reads`. The other counters are mainly for experts, so they are collapsed.
+ */
 export function ExercisedList({ exercised }: { readonly exercised: Exercised }): VNode {
   const [main, ...others] = Object.entries(exercised)
     .filter(([, count]) => count > 0)

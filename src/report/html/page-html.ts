@@ -30,7 +30,7 @@ export function historyPage(checked: CheckedHistory): string {
 }
 
 function htmlOf({ title, body, data }: PageContent): string {
-  // On the columns of a long history, level 9 takes over 30 times as long and saves 7%.
+  // Use a moderate compression level. On a long history, level 9 takes over 30 times as long and saves only 7%.
   const packed = data && deflateRawSync(stringifyJson(data), { level: 4 }).toString('base64');
   return renderDocument(pageAssets(), title, body, packed);
 }

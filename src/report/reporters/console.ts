@@ -60,7 +60,9 @@ export function listCauses(failures: readonly KeptGroup[]): readonly string[] {
   return lines.length === 0 ? [] : [...lines, ''];
 }
 
-/** A verdict that is vacuous as a whole has its own note. */
+/**
+ * Explains the word "vacuous" when it appears in a passing result. An overall vacuous verdict is explained elsewhere.
+ */
 function explainVacuous(systems: readonly SystemScore[]): readonly string[] {
   return systems.some(({ score }) => score.verdict === 'holds' && score.guarantees.some(({ runs }) => runs.vacuous > 0))
     ? ['"vacuous" means that a run never tested the guarantee, for example because no partition occurred.']
@@ -123,7 +125,10 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
   return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : [])];
 }
 
-/** For each system: its variant's anomaly, or else its most frequent failure with a report, or all its causes. */
+/**
+ * Describes one example failure per system: the anomaly that its variant is meant to cause, or else its most frequent
+ * failure that has a report. For an atomicity test, describes every cause.
+ */
 function describeExamples(
   { systems, failures, report }: CampaignSummary,
   known: readonly System[],

@@ -79,7 +79,10 @@ function composeSuites(summary: CampaignSummary): readonly Suite[] {
   return [...checked, ...unchecked, ...(canary === null ? [] : [composeCanary(canary)]), ...composeProblems(summary)];
 }
 
-/** The reasons for a nonzero exit code that no other test case shows. CI servers pass a file without failures and errors. */
+/**
+ * Adds test cases for problems that fail the command but appear nowhere else in the XML. Without them, a CI server
+ * would show the run as passed.
+ */
 function composeProblems({ verdict, settings, broken, incomplete, unexpected }: CampaignSummary): readonly Suite[] {
   const isShown = settings.some(({ score }) => score.guarantees.some((one) => one.verdict === 'unknown'));
   const cases = unexpected.map((title): Case => ({ name: 'expected verdict', outcome: 'error', title }));

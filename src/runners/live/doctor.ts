@@ -92,7 +92,10 @@ function missingHere(test: Test): readonly string[] {
 
 type Settings = Pick<Test, 'nodes' | 'live'> & Partial<Pick<Test, 'workload'>>;
 
-/** Whether hosts are connected by loopback proxies instead of network namespaces. Only proxies see calls. */
+/**
+ * Whether hosts are connected by loopback proxies instead of network namespaces. Atomicity tests need proxies to
+ * intercept calls.
+ */
 export function usesProxies(test: Settings): boolean {
   if (test.live.machines !== undefined) return false;
   const leavesNamespaces = Object.values(test.nodes).some(({ live }) => live?.server !== undefined);

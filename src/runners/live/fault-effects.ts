@@ -80,7 +80,10 @@ export function measureFaultEffects(history: History): readonly FaultEffect[] {
   });
 }
 
-/** Whether several clients lost connections, and only during these faults. A fast failover is too short for statistics. */
+/**
+ * Whether several clients lost their connections, and only during these faults. This catches failovers that are too
+ * brief for the statistical test.
+ */
 function explainsDisconnects(slices: Slices, faults: readonly Span[], disconnects: readonly Invocation[]): boolean {
   const symptom = slices.touchedBy(disconnects.map(spanOf).map(({ toNanos }) => ({ fromNanos: toNanos, toNanos })));
   const during = slices.during(faults, symptom);
@@ -98,7 +101,7 @@ function slowSlices(slices: Slices, operations: readonly Span[], faults: readonl
   const longest = slices.longestOf(operations);
   const faulty = slices.touchedBy(faults);
   const quiet = longest.filter((_, i) => slices.isActive[i] && !faulty[i]).sort((a, b) => a - b);
-  // The lower quartile, since recovery can take most of the time between two faults.
+  // Use the lower quartile as the normal latency, since recovery can take up most of the time between faults.
   const usual = quiet[quiet.length >> 2] ?? Infinity;
   return longest.map((nanos) => nanos > Math.max(MIN_SLOW_NANOS, SLOW_FACTOR * usual));
 }

@@ -33,7 +33,7 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
   } = test.live;
   const hostsOfAll = (roles: readonly string[]): readonly string[] => roles.flatMap((role) => hostsOf(test, role));
   const roles = Object.keys(test.nodes);
-  // Replies come from the second role of a link.
+  // Network faults target the callee of each link, since that is where replies come from.
   const callees = links?.map(([, to]) => to);
   const targets = test.targets.length > 0 ? test.targets : roles.filter((role) => !whyUntouchable(test, role));
   const recoveryMicros = test.recoveryMillis * MICROS_PER_MILLI;
@@ -44,7 +44,7 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
     ...basics,
     defaults: { ...basics.defaults, operations: 0 },
     workload: withAllGuarantees(test),
-    // The test's `faultLimits` choose the hosts whose disks may be damaged.
+    // Allow any disk to be lost here. The test's `faultLimits` restrict which disks are actually damaged.
     claim: {
       recoveryMicros,
       faultModel: { clockOffsetMicros: 60 * MICROS_PER_SECOND, disksLost: allHosts(test).length },

@@ -118,7 +118,7 @@ function startDriver(isIsolated: boolean, env: NodeJS.ProcessEnv): ChildProcess 
   });
   const { pid } = driver;
   if (isIsolated || pid === undefined) return driver;
-  // Without a process namespace, the driver must live long enough to kill the descendants of its hosts.
+  // Without a PID namespace, the driver has to kill its hosts' processes itself, so send it SIGTERM before killing it.
   const cancel = killAfterThisProcess([-pid], 'SIGTERM');
   return driver.on('exit', () => {
     // The test's hooks may have started processes of their own.

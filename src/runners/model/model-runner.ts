@@ -30,7 +30,7 @@ function defaultMaxSteps({ operations, durationMicros = 0 }: Plan): number {
   return Math.max(MIN_STEPS, STEPS_PER_OPERATION * operations.length, STEPS_PER_SECOND * seconds);
 }
 
-/** @throws UnknownNameError for an operation that no client would perform */
+/** @throws UnknownNameError if the plan assigns an operation to a client that doesn't exist */
 function checkClients({ topology, operations }: Plan, { nodes }: Simulation): void {
   const clients = topology.clients.map(({ name }) => name);
   // A model may add its own clients, and a service adds the topology's clients only after setup.
@@ -72,9 +72,9 @@ function runModel(plan: Plan, context: RunContext, timeout: StepTimeout): RunOut
 }
 
 /**
- * Restarts the timeout as long as events complete. A timeout for each event would cost more than the event.
- *
- * @throws StuckError also for a livelock whose events become so slow that it does not reach `maxSteps`
+ * Runs the simulation in short time slices, each with a fresh timeout. Setting a timeout per event would be too slow.
+ * @throws StuckError if an event hangs, or if the whole run takes too long (a livelock may be too slow to reach
+ *   `maxSteps`)
  */
 function runInSlices(batches: Batches, timeout: StepTimeout, maxSteps: number): void {
   const sliceMillis = timeout.millis / SLICES_PER_TIMEOUT;

@@ -62,7 +62,7 @@ export class CallWatch {
     if (!offer('request', requestKey, { lose: () => held.lose(), stall: () => forward })) forward();
   }
 
-  /** Many transactions write the same tables, so a commit is also named by its first write. */
+  /** Many transactions write to the same tables, so a commit's name also includes its transaction's first write. */
   #nameOf({ name, kind, transaction }: Call): string {
     const short = this.#shorten(name);
     if (transaction === undefined) return short;

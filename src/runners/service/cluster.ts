@@ -16,7 +16,10 @@ import type { Simulation } from '../../simulation/simulation.ts';
 import { describeWaits } from './describe-waits.ts';
 
 export interface ClusterOptions {
-  /** Whether faults may keep a program from ever starting, so that this is not a test error. */
+  /**
+   * Set if faults may prevent a program from ever starting. A failure to start is then not treated as an error in the
+   * test.
+   */
   readonly mayNeverStart?: boolean;
   /** See `SimulateOptions.interrupt`. */
   readonly isInterrupted?: boolean;
@@ -28,7 +31,10 @@ export interface ClusterOptions {
   readonly aliases?: ReadonlyMap<string, string>;
   /** Receives server-to-server traffic. It runs in kernel events that belong to no host and drain no promise jobs. */
   readonly calls?: CallLayer | undefined;
-  /** Whether the sources of calls become a part of the history, which a trace must not change. */
+  /**
+   * Whether calls and their source lines are recorded in the history. If so, tracing must not affect which sources we
+   * look up.
+   */
   readonly recordsCalls?: boolean;
 }
 
@@ -75,7 +81,7 @@ export class Cluster {
       };
       return { start: () => machine.runEvent(boot), receive: () => undefined, isPrimary: () => this.leader === name };
     });
-    // The host refuses connections even if a fault keeps it from booting.
+    // Create the TCP stack now, so that the host refuses connections even if a fault prevents it from booting.
     this.#chassisOf(node, prepared.graceMicros);
     return node;
   }
@@ -92,7 +98,9 @@ export class Cluster {
     return Object.fromEntries(servers.map(({ node, workMicros }) => [node.name, workMicros]));
   }
 
-  /** Gives a machine to a node with a program of its own, such as a client. Call it once, in the program's factory. */
+  /**
+   * Boots a machine for a node that runs its own program, such as a client. Call this once, from the program's factory.
+   */
   machineOf(host: Host): Machine {
     return this.#boot(host);
   }
@@ -176,8 +184,8 @@ export class Cluster {
   }
 
   /**
-   * Sentences about what each process waits for: its unanswered requests, and the locks that block them. Call it within
-   * `run`, after the last event: it may ask a real server, which would change later events.
+   * Describes what each process is waiting for: its unanswered requests and the locks that block them. Call this inside
+   * `run`, but only after the last event, because querying a real server would affect later events.
    */
   describeWaits(): readonly string[] {
     const hosts = [...this.#chassis].map(([node, { tcp }]) => ({
@@ -216,9 +224,12 @@ export class Cluster {
     }
   }
 
-  /** A host that ran until a fault counts as started. If it keeps exiting afterwards, it has failed to recover. */
+  /**
+   * Whether a host ran without exiting until the first fault. If so, later exits are a recovery failure rather than a
+   * startup failure.
+   */
   #ranUntilFault({ name }: Node): boolean {
-    // During the setup, whose time is 0, a service may exit until its database is ready.
+    // Ignore exits during setup (recorded at time 0), since a service may keep exiting until its database is ready.
     const first = this.#simulation.recorder.operations.find((entry) =>
       entry.process === name ? entry.f === 'exit' && entry.time > 0 : faultEventOf(entry) !== undefined,
     );

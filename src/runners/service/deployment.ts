@@ -41,7 +41,7 @@ export interface InitialState {
 
 export const EMPTY_STATE: InitialState = { kept: new Map(), isMigrated: false };
 
-/** Lets the caller of a thread see that it is making progress. */
+/** Callbacks that let the parent thread see that a simulation is making progress. */
 export interface Watcher {
   readonly onEvent: () => void;
   /** Called with a phrase such as `starting db` when a potentially slow step begins. */
@@ -104,7 +104,10 @@ export class Deployment {
     this.#possibleWorkers = possibleWorkersOf(parts.test);
   }
 
-  /** Adds the servers to a simulation. With supervised nodes, migrations or defined faults, they wait for their operator. */
+  /**
+   * Adds the servers to a simulation. If the test has supervised nodes, migrations or custom faults, the servers stay
+   * down until the returned operator starts them.
+   */
   assemble(
     simulation: Simulation,
     state: InitialState,
@@ -124,7 +127,7 @@ export class Deployment {
     };
     const cluster = new Cluster(simulation, {
       logs: new Map(allHosts(test).map((host) => [host, watchLogs(host)])),
-      // With an operator, hosts are already known to have become ready, however soon a fault follows.
+      // An operator has already checked that the hosts start, so a later failure to start is the result of a fault.
       mayNeverStart: plan !== undefined && (plan.isColdStart === true || hasOperator),
       isInterrupted: interrupt,
       aliases: aliasesOf(test),

@@ -23,7 +23,10 @@ function withClients(plan: Plan, count: number): Plan {
   return { ...plan, operations };
 }
 
-/** Usually saves a fault-free run: a test that works under its first seed's faults also works without them. */
+/**
+ * Checks that a test works before the search starts. It tries the first seed's plan first: if the test works with
+ * faults, a separate fault-free run isn't needed.
+ */
 export class Preflight {
   readonly #test: ServiceTest;
   readonly #run: (plan: Plan, options: SimulateOptions) => RunOutput;
@@ -40,13 +43,17 @@ export class Preflight {
     checkPreflight(this.#test, (options) => this.#run(withClients(faultless, this.#test.clients), options));
   }
 
-  /** Runs the first plan, and keeps its output or its error for `run`. A second attempt might hide that error. */
+  /**
+   * Runs the first plan, and saves its output or error for `run` to reuse. Running it again might not reproduce the
+   * error.
+   */
   #works(plan: Plan, faultless: Plan, trace: boolean): boolean {
     try {
       const output = this.#run(plan, { trace });
       this.#first = { plan, output };
       if (!performsAll(output.history, faultless) || problemsOf(output.history).length > 0) return false;
-      // The workload defines the shape of results. The test's own guarantees check this history with its seed.
+      // Check only the workload's guarantees, which validate the result format. The test's own guarantees run later,
+      // when this seed is checked.
       checkResults({ ...this.#test, guarantees: [] }, output.history);
       return true;
     } catch (error) {
@@ -91,7 +98,7 @@ export function checkPreflight(test: ServiceTest, run: (options: SimulateOptions
   const problems = problemsOf(history);
   if (problems.length === 0) return checkResults(test, history);
   const exits = noUnexpectedExit(test);
-  // A server that dies is a finding, which the seeds report with a case.
+  // A server crash is a real finding, not a broken test. Let the normal runs report it with a case file.
   if (exits.check(history).verdict === 'violated') return;
   const lines = [
     ...problems.map((problem) => `  ${problem}`),
@@ -113,7 +120,10 @@ function describeMajority({ invocations }: History): readonly string[] {
   return [`${failed.length} of ${invocations.length} operations failed. If that is expected, throw Refused.`, ...kinds];
 }
 
-/** Verdicts and other errors of checkers are left to the seeds, which print a command that reproduces them. */
+/**
+ * Checks that the guarantees can read the clients' results. Violations and other checker errors are ignored here, since
+ * the normal runs report them with a command to reproduce them.
+ */
 function checkResults({ file, workload, guarantees }: ServiceTest, history: History): void {
   try {
     for (const guarantee of [...workload.guarantees, ...guarantees]) guarantee.check(history);

@@ -180,7 +180,10 @@ export class PreparedTest {
     };
   }
 
-  /** A service may still answer without reaching its store, for example if it reads a different variable. */
+  /**
+   * Warns about stores that nothing connected to. A misconfigured service, such as one that reads the wrong variable,
+   * may still answer requests.
+   */
   #noteWiring({ recorder }: Simulation, cluster: Cluster): void {
     const unused = Object.entries(this.#test.nodes)
       .flatMap(([role, { isStore }]) => (isStore === true ? hostsOf(this.#test, role) : []))
@@ -204,7 +207,7 @@ export class PreparedTest {
     const test = this.#test;
     const roles = new Map(Object.keys(test.nodes).flatMap((role) => hostsOf(test, role).map((host) => [host, role])));
     const protocolOf = (host: string): Protocol => test.nodes[roles.get(host) ?? '']?.protocol ?? httpProtocol;
-    // Behind a front, each request would appear a second time.
+    // Hide the traffic between a store's front and its server, which would show each request twice.
     const hasFront = (host: string): boolean => test.nodes[roles.get(host) ?? '']?.supervised?.front !== undefined;
     const shown = messages.filter(({ from, to }) => ![from, to].includes(HOOK_HOST) && !(from === to && hasFront(to)));
     const commands = supervisedRolesOf(test).filter((role) => test.nodes[role]!.isStore !== true);

@@ -49,9 +49,9 @@ interface OperatorOptions {
   readonly mayOverlap: boolean;
   /** By role. */
   readonly supervised: ReadonlyMap<string, SupervisedHosts>;
-  /** The hosts that run the migrations, by role. Empty if the run begins with their result. */
+  /** The hosts that run the migrations, by role. Empty if the run starts with data that is already migrated. */
   readonly migrators: ReadonlyMap<string, SupervisedHosts>;
-  /** The stores whose data already has the effects of `afterReady`. */
+  /** Stores that skip `afterReady`, because their restored data already includes its effects. */
   readonly restored: readonly string[];
   /** See `possibleWorkersOf`. */
   readonly possibleWorkers: readonly string[];
@@ -74,7 +74,9 @@ export class RoleOperator implements Operator {
   readonly #test: ServiceTest;
   readonly #output: LastOutput;
   readonly #options: OperatorOptions;
-  /** The hosts that need not listen. A host is removed once it has listened. */
+  /**
+   * Hosts that may be queue workers, and so can be ready without listening. A host is removed as soon as it listens.
+   */
   readonly #possibleWorkers: Set<string>;
   /** When each possible worker connected, and its exit count at that time. */
   readonly #connected = new Map<string, { readonly micros: number; readonly exits: number }>();
@@ -83,7 +85,7 @@ export class RoleOperator implements Operator {
   #faults!: SimulatedFaults;
   #pendingFailovers = 0;
 
-  /** Keeps all servers of the simulation from starting, until `start` reaches their role. */
+  /** Takes all servers down, so that `start` can bring them up one role at a time. */
   constructor(simulation: Simulation, cluster: Cluster, options: OperatorOptions) {
     const { test, sharedModules, output } = options;
     this.#options = options;
@@ -128,7 +130,7 @@ export class RoleOperator implements Operator {
     return { listeners: this.#cluster.listeners(), micros };
   }
 
-  /** Waits for a supervised role that was started again. Resolves with the problem, if it does not become ready. */
+  /** Waits for a restarted role to become ready. Resolves to the failure if it doesn't. */
   awaitRestart(role: string): Future<Failure | undefined> {
     return this.#host.spawn('restart', this.#awaitRole(role));
   }
@@ -139,7 +141,10 @@ export class RoleOperator implements Operator {
       for (const launch of hosts.migrations) this.#run(this.#migrate(hostsOf(this.#test, role)[0]!, hosts, launch));
   }
 
-  /** Sends SIGTERM to a host, and simulates the time until it has exited. @throws ServiceError if it does not */
+  /**
+   * Sends SIGTERM to a host, and runs the simulation until the host exits.
+   * @throws ServiceError if it doesn't exit in time
+   */
   shutDown(name: string): void {
     const ended = this.#host.future<true>();
     this.#simulation.nodeNamed(name).os!.terminate(() => ended.resolve(true));
@@ -151,9 +156,8 @@ export class RoleOperator implements Operator {
   }
 
   /**
-   * Simulates the time until all supervised hosts are ready, and then the test's time for recovery.
-   *
-   * @param isHealed false if some faults never end, so that hosts need not become ready
+   * Runs the simulation until all supervised hosts are ready, and then for the test's `recoveryMillis`.
+   * @param isHealed false if some faults never end, in which case we don't wait for the hosts
    */
   recover(isHealed: boolean): Ending | undefined {
     this.#faults.isHealed = true;
@@ -204,7 +208,7 @@ export class RoleOperator implements Operator {
     this.#cluster.bootWith(name, (machine) => hosts.migrate(machine, launch, (code) => exit.resolve(code)));
     const code = yield* this.#host.wait(exit, MIGRATION_MILLIS * MICROS_PER_MILLI, 'a migration to end');
     if (code !== 0) throw new ServiceError(describeFailedMigration(name, argv, code) + this.#output.of(name));
-    // Its last requests may still be on their way.
+    // Let the migration's last requests arrive before taking its host down.
     yield* this.#host.sleep(POLL_MICROS);
     this.#simulation.crash(this.#simulation.nodeNamed(name));
   }
@@ -233,11 +237,12 @@ export class RoleOperator implements Operator {
     const roles = startOrderOf(this.#test).filter((role) => isHealed && isSupervised(this.#test.nodes[role]!));
     for (const role of roles) {
       const failure = yield* this.#awaitSurvivors(role);
-      // A host may keep exiting during the recovery time, for example until a lease expires.
+      // Only a timeout is fatal at this point. A host may keep exiting during the recovery time, for example until a
+      // lease expires.
       if (failure?.isTimeout === true) return failure;
     }
     yield* this.#host.sleep(this.#test.recoveryMillis * MICROS_PER_MILLI);
-    // A server may listen for a while before it gives up.
+    // Check again, since a server may listen for a while and then exit.
     for (const role of roles) {
       const failure = yield* this.#awaitSurvivors(role);
       if (failure !== undefined) return failure;
@@ -273,7 +278,8 @@ export class RoleOperator implements Operator {
         continue;
       }
       onStep?.(`waiting for ${waiting[0]}: ${reason}${this.#output.latestOf(waiting[0]!)}`);
-      // The first host may only be waiting for a later one that exits.
+      // Check every pending host for a crash loop, since the first host may just be waiting for a peer that keeps
+      // exiting.
       for (const name of waiting) {
         const exits = operations.slice(since).filter(({ process, f }) => process === name && f === 'exit');
         if (exits.length < MAX_EXITS || (yield* this.#whyNotReady(role, name)) === undefined) continue;
@@ -303,7 +309,10 @@ export class RoleOperator implements Operator {
       : `it listens on ${hidden}, which other hosts cannot reach; make it listen on 0.0.0.0`;
   }
 
-  /** Virtual time passes while a program waits, so the time since its first connection counts as idle. */
+  /**
+   * Whether a possible worker has been idle long enough to count as ready. Virtual time passes only while a program
+   * waits, so all time since its first connection is idle time.
+   */
   #isIdleWorker(name: string): boolean {
     if (!this.#possibleWorkers.has(name) || !this.#cluster.tcpOf(name).hasConnected) return false;
     const micros = this.#host.now();
@@ -317,7 +326,7 @@ export class RoleOperator implements Operator {
   *#askForLeader(): Task<void> {
     const role = leadingRoleOf(this.#test);
     const outcome = yield* this.#hooks.call(role, 'leader');
-    // Other errors are to be expected while there is no leader.
+    // A ReferenceError is a bug in the hook. Other errors are normal while there is no leader.
     if (outcome.status === 'rejected' && outcome.reason instanceof ReferenceError)
       throw hookFailure(role, 'leader', outcome.reason, '');
     const name = outcome.status === 'fulfilled' ? (outcome.value as string | null | undefined)?.toString() : undefined;

@@ -31,13 +31,13 @@ const POLL_MILLIS = 50;
 /** The time that an interrupted thread has to finish its trial. */
 const GRACE_MILLIS = 10_000;
 
-/** Work that yields before each blocking wait, with the number of messages received so far. */
+/** A generator that yields before each blocking wait. The yielded value is the number of messages received so far. */
 type Waits<Result> = Generator<number, Result, void>;
 
 /**
- * A thread that runs the plans of one test file, while the caller blocks. Services need a thread of their own: their
- * promises cannot be drained from inside one of the caller's, and the platform replaces globals. The thread does not
- * keep the process alive.
+ * A worker thread that runs one test file's plans while the caller blocks. Simulated services need their own thread,
+ * because the simulation replaces globals, and can't drain their promise jobs from inside one of the caller's jobs. The
+ * thread doesn't keep the process alive.
  */
 export class RunThread {
   readonly #worker: Worker;
@@ -54,7 +54,8 @@ export class RunThread {
     this.#port = port1;
     const options = { workerData, transferList: [port2], execArgv: [], resourceLimits: RESOURCE_LIMITS };
     this.#worker = new Worker(entryFile(PROGRAMS.serviceWorker), options);
-    // `simulate` reports the end of the thread, since this event cannot arrive while it blocks.
+    // Don't report the error here. This event can't fire while `simulate` is blocking, so `simulate` detects a dead
+    // thread itself.
     this.#worker.on('error', () => (this.#isAlive = false));
     this.#worker.unref();
   }
@@ -75,7 +76,7 @@ export class RunThread {
     let abortedMillis = 0;
     for (let wait = waits.next(); ; wait = waits.next()) {
       if (wait.done) return wait.value;
-      // A thread without any progress is left to the watchdog.
+      // Poll while the thread makes progress. If it stalls, fall through to the blocking wait, which has a watchdog.
       for (let idleMillis = 0; read(REPLIES) === wait.value && idleMillis < GRACE_MILLIS;) {
         const progress = read(PROGRESS);
         await sleep(POLL_MILLIS);
@@ -129,20 +130,21 @@ export class RunThread {
     this.#step = 'preparing the nodes';
     for (let received = before; ; received++) {
       yield received;
-      // A debugger may stop the thread for any time.
+      // With a breakpoint, wait without a timeout, since the debugger may pause the thread indefinitely.
       if (request.options.breakpoint !== undefined) while (Atomics.wait(this.#counters, REPLIES, received) === 'ok');
       else if (!waitForReply(this.#counters, received, () => this.#reportStep())) this.#abandon(NO_PROGRESS);
       const message = receiveMessageOnPort(this.#port)!.message as ThreadMessage;
       if ('log' in message) return message;
       if ('exit' in message) this.#abandon(`the thread that runs the test ${message.exit}`);
       this.#step = 'step' in message ? message.step : undefined;
-      // A wait repeats its step so often that `waitForReply` never times out.
+      // "Waiting for" steps arrive so often that `waitForReply` never gets to call its progress callback, so report
+      // them here.
       if (this.#step?.startsWith('waiting for') === true) this.#reportStep();
       if ('progress' in message) onProgress?.(message.progress);
     }
   }
 
-  /** Only the first run reports its steps, since the command counts later runs. */
+  /** Report steps only during the first run. After that, the command's run counter shows progress. */
   #reportStep(): void {
     if (this.#step !== undefined && !this.#hasRun) this.#report(this.#step);
   }

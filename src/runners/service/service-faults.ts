@@ -66,7 +66,10 @@ export function supportsFault(test: ServiceTest, kind: FaultKind): true | string
   return worksLive ? `${reasons[0]}; "${liveCommandOf(test)}" supports it` : reasons[0]!;
 }
 
-/** The hosts of one role rarely call each other, and a run that waits for their calls would have no fault. */
+/**
+ * Whether the test is likely to have calls between nodes, so that call faults are worth enabling. That takes at least
+ * two roles, since hosts in the same role rarely call each other.
+ */
 function expectsCalls(test: ServiceTest): boolean {
   const known = Object.values(test.nodes).filter(({ isStore, protocol }) => !isStore || protocol !== undefined);
   return known.length > 1 && rolesAimedAt('lost-call', test).length > 0;
@@ -74,14 +77,14 @@ function expectsCalls(test: ServiceTest): boolean {
 
 function styleInTurns(test: ServiceTest, hasLeader: boolean): FaultStyle {
   const partitions = choosePartitions(test);
-  // Leader isolation takes the place of this shape, so make sure that it is included.
+  // Always include `random-node`, because those partitions are the ones that get turned into leader isolation.
   const shapes = hasLeader ? [...new Set(['random-node', ...partitions.shapes] as const)] : partitions.shapes;
   return { scopes: ['node'], gapMicros: 0, ...partitions, shapes };
 }
 
 function rolesAimedAt(kind: FaultKind, test: ServiceTest): readonly string[] {
   if (kind === 'fail-over') return [leadingRoleOf(test)];
-  // As in a live run, a test that has only stores is a test of these stores.
+  // If the test has only stores, aim the faults at the stores, as a live run does.
   return rolesHitBy(kind, { ...test, targets: test.targets.length > 0 ? test.targets : supervisedRolesOf(test) });
 }
 

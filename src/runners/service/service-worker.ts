@@ -26,14 +26,14 @@ const { origin, port, counters } = workerData as ThreadData;
 showWaitsIn(counters.subarray(SUPERVISED));
 const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
 onLongComputation(onEvent);
-// The caller blocks, so it cannot see the events of this thread.
+// The parent thread is blocked and can't receive our `error` or `exit` events, so report them as messages.
 let uncaught = '';
 process.on('uncaughtExceptionMonitor', (error) => (uncaught = `: ${String(error)}`));
 process.on('exit', (code) => post({ exit: `exited with code ${code}${uncaught}` }));
-// Loading a store may leave nothing on the event loop. Node would then begin to end the thread, and can deadlock there.
+// Keep the event loop alive while stores load. Otherwise Node may start shutting the thread down, which can deadlock.
 port.ref();
 const [prepared] = await Promise.allSettled([prepare()]);
-// For the life of the thread: patching the globals for each run would discard V8's optimized code each time.
+// Patch the globals once for the whole thread. Doing so for each run would make V8 discard its optimised code.
 installPlatform();
 
 const isOfTest = (error: unknown): boolean => error instanceof ServiceError || error instanceof InvalidTestError;
@@ -73,6 +73,6 @@ function run({ plan, options, isLogged }: RunRequest): RunReply {
 }
 
 port.on('message', (request: RunRequest) => {
-  // Promises can be drained only in a callback of the event loop itself.
+  // Run from `setImmediate`, because promise jobs can only be drained from a top-level event loop callback.
   setImmediate(() => post(run(request)));
 });

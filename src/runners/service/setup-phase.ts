@@ -55,8 +55,8 @@ export class SetupPhase {
   }
 
   /**
-   * Schedules the phase for a time after the faults of a cold start. A `setup` that always fails in the same way shows
-   * that the services have not recovered, so the operations fail with its error.
+   * Schedules the setup phase for after a cold start's faults. If `setup` keeps failing with the same error, the
+   * services haven't recovered, and the operations fail with that error.
    */
   schedule(atMicros: number): void {
     addSetupHost(this.#simulation, (host) => this.#performLater(host, atMicros));

@@ -33,7 +33,10 @@ import type { RoleOperator } from './role-operator.ts';
 import { runTask } from './setup-phase.ts';
 import { spawnTestProcess } from './test-process.ts';
 
-/** Computing takes no virtual time, so only thousands of round trips or disk writes reach the upper bound. */
+/**
+ * The longest wait for the system to go idle. Computing takes no virtual time, so reaching this limit takes thousands
+ * of round trips or disk writes.
+ */
 const MAX_SETTLE_MILLIS = 2_000;
 const MIN_SETTLE_MILLIS = 20;
 
@@ -63,7 +66,10 @@ export function simulateExperiments(simulation: Simulation, cluster: Cluster, op
   });
 }
 
-/** Simulates until `use` has ended. It runs in a simulated process, and gets that process's copy of the test. */
+/**
+ * Runs the simulation until `use` finishes. `use` runs in a simulated process, and receives that process's copy of the
+ * test.
+ */
 export function withEnvironment(
   simulation: Simulation,
   cluster: Cluster,
@@ -74,14 +80,14 @@ export function withEnvironment(
   let seen = 0;
   const patience = new Patience(MIN_SETTLE_MILLIS, MAX_SETTLE_MILLIS);
 
-  /** Returns the problem, if a host does not become ready. */
+  /** Restarts the services. Returns an error message if a host doesn't become ready. */
   const restart = function* (host: Host, listeners: readonly string[]): Task<string | undefined> {
-    // Other hosts must not boot within an event of the test's process.
+    // Yield first, so that the hosts don't boot in the middle of one of the test process's events.
     yield* host.sleep(0);
     const roles = startOrderOf(test).filter((role) => !isDependency(test.nodes[role]!));
     const services = roles.flatMap((role) => hostsOf(test, role));
     for (const name of services) simulation.crash(simulation.nodeNamed(name));
-    // As at first startup, roles wait for each other only if there is an operator.
+    // Follow the initial startup order: one role at a time if there is a `RoleOperator`, and otherwise all at once.
     for (const group of operator === undefined ? [roles] : roles.map((role) => [role])) {
       const hosts = group.flatMap((role) => hostsOf(test, role));
       for (const name of hosts) simulation.restart(simulation.nodeNamed(name));
@@ -138,7 +144,7 @@ export function withEnvironment(
   if (outcome.status === 'rejected' && !(outcome.reason instanceof Stopped)) throw outcome.reason;
 }
 
-/** Waits until all scheduled work has ended without causing more. Returns false if the time is up first. */
+/** Waits until no scheduled work is left. Returns false on timeout. */
 function* settle(kernel: Kernel, host: Host, maxMillis: number): Task<boolean> {
   const { activity } = kernel;
   const deadline = kernel.nowMicros + maxMillis * MICROS_PER_MILLI;

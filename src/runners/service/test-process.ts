@@ -15,7 +15,10 @@ import { CODE_ROOT, entryFile, publicEntries } from '../../support/package-files
 
 /** The package entry points that test files import. */
 const SHARED_ENTRIES = ['capcheck', 'capcheck/unstable/checkers', 'capcheck/unstable/simulation'];
-/** Client libraries read these automatically, and would connect to the developer's own database or proxy. */
+/**
+ * Variables that client libraries read automatically. We hide them so that clients don't connect to the developer's own
+ * database or proxy.
+ */
 const REDIRECTING_VARIABLE = /^PG[A-Z]+$|_proxy$/i;
 
 /** The names of the environment variables that the test processes of this thread have used. */
@@ -53,7 +56,8 @@ export function spawnTestProcess(
   sharedModules: Readonly<Record<string, unknown>>,
   noun = 'a client process',
 ): TestProcess {
-  // The file must define the same test as when the command loaded it. A bundled one is not loaded again.
+  // Pass on our environment, so that the file defines the same test when the process reloads it. Bundled tests aren't
+  // reloaded, so they don't need it.
   const variables = { ...env };
   const used = new Set<string>();
   const onUse = (name: string): void => {

@@ -34,9 +34,8 @@ export interface PlanOptions {
 }
 
 /**
- * The settings to run: for each system, its presets or one fault outside its fault model. Tries out each system once;
- * after the deadline, only the first.
- *
+ * Returns the settings to run: each system's presets, or one fault outside its fault model. Also does a preflight run
+ * of each system. Once the deadline has passed, only the first system gets a preflight run.
  * @throws UnknownNameError, UsageError or ScenarioError for invalid options
  */
 export function chooseSettings(
@@ -67,7 +66,7 @@ export function chooseSettings(
   return settings;
 }
 
-/** Replaces `--variant` by the names of systems, if it names an export of the test file. */
+/** If `--variant` refers to an export of the test file, selects that export's systems and drops the flag. */
 function selectExport(
   catalog: Catalog,
   names: readonly string[],
@@ -125,7 +124,7 @@ function settingsOfPresets(catalog: Catalog, names: readonly string[], options: 
   const [systems, past] = separateOutsideFault(catalog, names, options.outsideFaultModel);
   const candidates = systemsWith(catalog, systems, options.variant);
   const faults = presetOrScenario(candidates, options, past !== undefined);
-  // Without names, the faults select among the reference systems.
+  // If the user didn't name any systems, run only the reference systems that support the requested faults.
   const having =
     faults === undefined || systems.length > 0
       ? []
@@ -146,12 +145,16 @@ function defaultOperationsOf(system: System): number {
   return system.fitOperations?.() ?? system.defaults?.operations ?? DEFAULT_OPERATIONS;
 }
 
-/** Why a system cannot run under `--faults`. A preset needs one possible kind; in a list, each kind must be possible. */
+/**
+ * Returns an error if a system can't run with this `--faults` value. The system must support at least one fault in a
+ * preset, or every fault in an explicit list.
+ */
 function whyRefused(system: System, faults: string): Error | undefined {
   try {
     const preset = presetNamed(system, faults);
     if (preset.steps !== undefined) return undefined;
-    // A name longer than its preset's name includes a schedule, which may not support the system.
+    // The value also specifies a schedule. Generate a plan now, which throws if the schedule doesn't support this
+    // system.
     if (preset.name !== faults) drawPlan(system, { seed: 1, preset: faults });
     if (presetsOf(system).some(({ name }) => name === preset.name))
       return isSupported(system, preset)
@@ -236,7 +239,10 @@ function presetOrScenario(
   ).name;
 }
 
-/** A value of `--outside-fault-model` that names a system is a positional argument, not a fault. */
+/**
+ * The value of `--outside-fault-model` is optional, so the flag may have swallowed a system name. If so, move that name
+ * back to the positional arguments.
+ */
 function separateOutsideFault(
   { systems }: Catalog,
   names: readonly string[],

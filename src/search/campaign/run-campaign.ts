@@ -26,7 +26,7 @@ export async function runCampaign(requests: Iterable<PartialRequest>, options: C
     if (!stuck.signal.aborted) options.onOutcome(outcome);
     if ('broken' in outcome && outcome.broken.isStuck === true) stuck.abort();
   };
-  // Each lane may add a listener.
+  // Every concurrent batch may listen for the abort, so lift Node's listener limit.
   setMaxListeners(0, stop);
   const drain = async (): Promise<void> => {
     for (const batch of batches) {

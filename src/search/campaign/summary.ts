@@ -19,8 +19,8 @@ import type { MarkCount } from './mark-counts.ts';
 export type StopReason = 'complete' | 'interrupted' | 'time-limit' | 'bail' | 'incomplete';
 
 /**
- * Why the finished runs don't show that a guarantee holds, or undefined if they do. A time limit asks for as many runs
- * as fit, so it counts as a reason only if some system got no runs at all.
+ * Explains why a campaign's results are too incomplete to pass, or returns undefined. Hitting the time limit is normal,
+ * and counts only if some system got no runs at all.
  */
 export function whyIncomplete(runs: {
   readonly ended: StopReason;

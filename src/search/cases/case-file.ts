@@ -51,15 +51,18 @@ interface Recording {
 }
 
 /**
- * A saved run as JSON (histories/schema/case.schema.json). The commands write a recording into it. A case that is kept
- * as a regression test has none, only the expected anomaly, so its file does not change with the code.
+ * A saved run as JSON (histories/schema/case.schema.json). The CLI also records the run's results here. Cases kept as
+ * regression tests store only the plan and the expected anomaly, so that they don't change whenever the code does.
  */
 export interface CaseFile extends Partial<Recording> {
   readonly format: 'capcheck-case/1';
   readonly plan: Plan;
   /** The anomaly that the plan should cause. */
   readonly expected?: Signature;
-  /** Set if runs of the plan have differed, although its runner is exact. Commands then treat it like a run in real time. */
+  /**
+   * Set if the plan produced different runs even though its runner should be deterministic. Commands then treat it like
+   * a live run.
+   */
   readonly isUnreplayable?: true;
   /** Record of how the case was shrunk. */
   readonly shrunk?: ShrunkFrom;
@@ -113,9 +116,8 @@ export function writeCase(path: string, content: CaseFile): void {
 }
 
 /**
- * Reads a case file without its system. The file only names its system; it never loads code.
- *
- * @throws CaseError for a file that cannot be read, is cut off, or is not a valid case
+ * Reads a case file and validates it against the schema only. It doesn't load the case's system or any other code.
+ * @throws CaseError if the file is unreadable, truncated or invalid
  */
 export function readCaseFile(path: string): CaseFile {
   return validateSchema(path, readJson(path));
@@ -260,9 +262,8 @@ function describe(content: unknown, error: ErrorObject | undefined): string {
 }
 
 /**
- * Validates another file of a report.
- *
- * @param expected what the file should be
+ * Validates a JSON file from a report folder, other than a case.
+ * @param expected describes the kind of file, for the error message
  * @throws CaseError for the first invalid field
  */
 export function validateFile<T>(path: string, content: unknown, isValid: ValidateFunction<T>, expected: string): T {

@@ -1,4 +1,5 @@
-// Supervised processes are real programs, so only a second run shows whether their failure can be replayed.
+// Supervised processes are real programs and may be nondeterministic, so we rerun each failure to confirm that it can
+// be replayed.
 import type { Run, RunOutput, SimulateOptions } from '../../definition/run.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -16,12 +17,13 @@ const MAX_ENTRY_LENGTH = 200;
 /** Whether a run is a failure that its plan should reproduce, but might not. */
 export function needsConfirmation(system: System, { run, result }: CheckedRun): boolean {
   const { mayDiverge, runsExperiments } = capabilitiesOf(system);
-  // A run of all experiments produces cases whose plans differ from its own.
+  // Don't rerun a full atomicity test. Its findings are saved as separate single-experiment cases, so a rerun wouldn't
+  // confirm them.
   if (runsExperiments && run.plan.experiments === undefined) return false;
   return mayDiverge && isExact(system) && result.claimResult.verdict === 'violated';
 }
 
-/** Whether to keep a whole failing run, because its plan might not reproduce it, or might take minutes to. */
+/** Whether to save a failing run in full, because replaying its plan might give a different result or take minutes. */
 export function keepsOriginal(system: System): boolean {
   const { mayDiverge, runsExperiments } = capabilitiesOf(system);
   return mayDiverge || runsExperiments;

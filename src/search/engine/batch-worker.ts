@@ -12,7 +12,7 @@ const { systems } = await loadCatalog(modules);
 
 /** Entry point of a worker thread. */
 export default async function work(requests: readonly PlanRequest[]): Promise<readonly RunOutcome[]> {
-  // Lets the previous batch send its result first, since this one may be stuck.
+  // Yield so that the previous batch's result is sent first, in case this batch gets stuck.
   await setImmediate();
   return runBatch(systems, hasPassed(deadline) ? [] : requests);
 }

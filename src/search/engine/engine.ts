@@ -75,7 +75,7 @@ export function inPlaceEngine(systems: readonly System[], saving?: SaveOptions):
 /** One running and one waiting batch, so that no thread is idle between batches. */
 export const BATCHES_A_THREAD = 2;
 
-/** Hardly any object outlives its run. With memory for several runs, a garbage collection finds few live objects. */
+/** Big enough for several runs. Few objects outlive their run, so each garbage collection then has little to copy. */
 const YOUNG_GENERATION_MB = 64;
 
 const WORKER: URL = entryFile(PROGRAMS.batchWorker);
@@ -88,12 +88,12 @@ export interface BatchWorkerData {
 type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
 
 /**
- * An engine that runs batches on threads of this process. Each run is its own batch: a run takes tens of milliseconds,
- * so the transfer is cheap, and results arrive early.
+ * An engine that runs plans on worker threads. Each batch is a single run, so results arrive promptly. The messaging
+ * overhead is small next to a run's tens of milliseconds.
  *
  * @param modules the files that export the systems, as for `loadCatalog`
- * @param deadline batches that are still waiting then return no outcome
- * @param worker the entry point of the threads
+ * @param deadline batches that haven't started by this time are skipped
+ * @param worker the threads' entry point
  */
 export function threadEngine(
   modules: readonly Module[],
@@ -113,7 +113,7 @@ export function threadEngine(
         return await pool.run(batch);
       } catch {
         if (isClosed) return [];
-        // A concurrent batch may have killed the thread, so this one runs again alone.
+        // Another batch on the same thread may have caused the crash, so retry this batch in isolation.
         solitary ??= startPool(worker, data, 1, 1);
         return performAlone(solitary, batch);
       }

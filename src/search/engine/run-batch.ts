@@ -18,7 +18,7 @@ import { withSkippedFaults } from '../plans/skipped-faults.ts';
 /** The result of a run generated from a request, including all of the request's fields. */
 export interface SeedResult extends RunResult {
   readonly operations: number;
-  /** The run itself, for a failure of a system that `keepsOriginal`. */
+  /** The full run. Included for failures if `keepsOriginal` is true for the system. */
   readonly original?: PackedRun;
 }
 
@@ -43,7 +43,10 @@ export function requestOfOutcome(outcome: RunOutcome): PlanRequest {
 /** Maximum number of anomaly kinds for each guarantee, with one witness each. A replay finds the others again. */
 const KINDS_SHOWN = 3;
 
-/** Longer runs stop at the first violation. Shorter ones finish, since their final reads show how much was lost. */
+/**
+ * Runs longer than this stop at the first violation. Shorter runs continue, so that their final reads can show how much
+ * was lost.
+ */
 const LONG_RUN_MICROS = 60 * MICROS_PER_SECOND;
 
 /**

@@ -40,7 +40,7 @@ export function checkRun(system: System, original: Run): CheckedRun {
   const check = (history: History): ClaimResult => {
     const decide = (): ClaimResult => checkClaim(history, claimFor(system, original));
     if (system.runner !== undefined) return decide();
-    // A model's own checks can loop too. Their limit is long, because a hard history can take minutes.
+    // A model's custom checks can also loop forever. Give them a long timeout, because a hard history can take minutes.
     return withStepTimeout(history.invocations.length, (timeout) => timeout.run(decide), TIMEOUTS_PER_RUN);
   };
   const { run, claimResult: verdicts } =
@@ -90,7 +90,10 @@ export function checkRun(system: System, original: Run): CheckedRun {
   };
 }
 
-/** A script may exceed a model's fault model to reproduce an incident. A violation is then no evidence of a bug. */
+/**
+ * Returns a caveat if the plan exceeds the system's fault model, as a scenario may do to reproduce an incident. In that
+ * case, a violation doesn't prove that there is a bug.
+ */
 function describeExcess({ runner, claim: { faultModel } }: System, plan: Run['plan']): readonly string[] {
   if (runner !== undefined || plan.variant !== null || plan.outsideFaultModel !== null) return [];
   const tolerated = plan.faults.filter(({ kind }) => faultModel.faults.includes(kind));
@@ -135,7 +138,9 @@ export function claimFor(system: System, { ending }: Pick<Run, 'ending'>): Claim
   return { ...claim, guarantees };
 }
 
-/** The assumptions of the checks, such as that dequeues without a reply took the missing items. */
+/**
+ * Lists what the passing checks had to assume, for example that missing items were taken by dequeues that got no reply.
+ */
 function describeAssumptions({ guarantees }: ClaimResult): readonly string[] {
   return guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'holds' ? (verdict.assumed ?? []).map((text) => `${name} assumes ${text}`) : [],
@@ -158,7 +163,10 @@ function orUnknown(check: () => Verdict): Verdict {
   }
 }
 
-/** `RECOVERY` for a run without final operations, which ended because a host did not become ready. */
+/**
+ * Replaces `RECOVERY` when a run ended before its final operations because a host never became ready. Always reports a
+ * violation.
+ */
 function failedRecovery(host: string): Guarantee {
   return {
     ...RECOVERY,
@@ -179,7 +187,10 @@ function failedRecovery(host: string): Guarantee {
   };
 }
 
-/** Counts the errors that no fault explains. Checks treat them as unknown outcomes, which violate nothing. */
+/**
+ * Counts client errors that occurred before any fault. Checkers treat them as unknown outcomes, so they would otherwise
+ * go unnoticed.
+ */
 function countErrorsWithoutFaults(history: History): readonly OperationErrors[] {
   const declarations = declarationsOf(history);
   return mergeErrors(

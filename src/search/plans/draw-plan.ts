@@ -53,7 +53,8 @@ export type DrawOptions = Omit<PartialRequest, 'system'>;
  */
 export function drawPlan(system: System, given: DrawOptions): Plan {
   const request = completeRequest({ ...given, system: system.name });
-  // Other runners may start real servers to measure them, which can take minutes.
+  // Apply the timeout only to models. Other runners may spend minutes starting real servers to measure their startup
+  // time.
   if (system.runner !== undefined) return draw(system, request);
   return withStepTimeout(request.operations, (timeout) => timeout.run(() => draw(system, request)));
 }
@@ -119,7 +120,8 @@ function fitOperations(
 ): readonly PlannedOperation[] {
   if (isColdStart) return scheduleBursts(random, operations, [], [healMicros, healMicros + AFTER_COLD_START_MICROS]);
   if (turns !== undefined) {
-    // A cluster keeps working during a fault, so operations must not avoid that time.
+    // A cluster should keep working during a fault, so treat faults as instants rather than as outages for operations
+    // to avoid.
     const edges = faults.flatMap(({ atMicros, durationMicros }) => [atMicros, atMicros + durationMicros]);
     const instants = edges.map((micros) => ({ atMicros: Math.min(micros, healMicros), durationMicros: 0 }));
     return scheduleBursts(random, operations, instants, [0, healMicros]);
@@ -133,13 +135,13 @@ function fitOperations(
     durationMicros:
       Math.min(durationMicros, healMicros - atMicros) + (definitionOf(kind).serverState === 'down' ? startMicros : 0),
   }));
-  // The few restarts of a long run should interrupt some work.
+  // A long run has few restarts, so schedule a burst at each restart to make sure that it interrupts some work.
   const restarts =
     isLong === true ? faults.filter(isRestart).map(({ atMicros }) => ({ atMicros, durationMicros: 0 })) : [];
   return scheduleBursts(random, operations, [...outages, ...restarts], [0, healMicros]);
 }
 
-/** Postpones the operations that are due after the start of an idle period by its length. */
+/** Inserts an idle period by postponing all later operations by its duration. */
 function pauseClients(
   operations: readonly PlannedOperation[],
   { atMicros, durationMicros }: NonNullable<DrawnFaults['idle']>,
@@ -151,7 +153,8 @@ function pauseClients(
     const dueMicros = Math.max(earliestMicros, previousMicros + thinkMicros);
     elapsed.set(client, dueMicros);
     if (phase === 'final' || dueMicros < atMicros) return operation;
-    // Only a client's first operation after the period needs an exact time. The others follow it by their delays.
+    // Only a client's first operation after the idle period needs an exact start time. The rest follow after their
+    // think times.
     const resumeMicros = previousMicros < atMicros ? dueMicros : Math.max(earliestMicros, atMicros);
     return { ...operation, earliestMicros: resumeMicros + durationMicros };
   });
@@ -166,9 +169,9 @@ function drawFaultsFor(system: System, field: FaultField, random: Random, reques
 }
 
 /**
- * Generates link priorities if the preset has random faults and the fault model allows delays. Scripts get none, since
- * they define their faults exactly. A test's fault model allows everything, so it gets them only with the `delay`
- * fault.
+ * Generates link priorities if the preset has random faults and the fault model allows delays. Scenarios get no
+ * priorities, since they specify their faults exactly. Service tests get them only if the `delay` fault is enabled,
+ * since their fault model allows everything.
  */
 function drawPriorities(
   system: System,
@@ -208,7 +211,10 @@ function chooseSettings(system: System, drawn: Settings, { scenario, preset }: P
   return given.length === 0 ? drawn : { ...drawn, ...Object.fromEntries(given) };
 }
 
-/** The servers that heal, if not all do. The local server of a client with final operations is among them. */
+/**
+ * Chooses the servers that recover in a partial heal. They include the home server of at least one client with final
+ * operations.
+ */
 function drawCore(
   system: System,
   topology: Topology,

@@ -67,7 +67,7 @@ export function completeRun({ name, claim }: System, plan: Plan, output: RunOutp
 
 function hashHistory({ operations }: History): string {
   const lines = operations.map((operation) => formatOperation(operation));
-  // Two checksums of 32 bits, so that the digest has the length of the kernel's.
+  // Concatenate two 32-bit checksums, to match the length of the kernel's digest.
   return [lines, lines.toReversed()]
     .map((ordered) => (ordered.reduce((sum, line) => CRC32.str(line, sum), 0) >>> 0).toString(16).padStart(8, '0'))
     .join('');

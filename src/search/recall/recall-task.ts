@@ -107,7 +107,10 @@ async function detect(system: System, task: DetectTask): Promise<Detection> {
   };
 }
 
-/** The first failing seed is mostly luck, so this continues after it. */
+/**
+ * Measures the detection rate over the whole sample. How soon the first failure appears is mostly luck, so it is a poor
+ * estimate.
+ */
 function measureRate(system: System, task: DetectTask, { seed, seedsRun }: Detection): number {
   const { firstSeed, sample, guarantee, variant, preset, operations } = task;
   const { check } = findNamed(`${system.name} guarantee`, [...system.claim.guarantees, INVARIANTS], guarantee);
@@ -138,7 +141,8 @@ async function shrinkFound(
   { shrinkBudget: budget, isExample: onlyRemoves = false }: DetectTask,
 ): Promise<DetectionShrunk | null> {
   const begun = threadCpuMicros();
-  // The correct system nearly always passes, so run it only on the final plan, unless it fails there.
+  // The correct system nearly always passes, so check that only for the final shrunk plan. If it fails there, shrink
+  // again and check at each step.
   let shrunk = await shrinkPlan(system, plan, { signature, budget, onlyRemoves, isControlled: false });
   if (shrunk !== undefined && !(await passesWithoutBug(system, shrunk.plan, signature)))
     shrunk = await shrinkPlan(system, plan, { signature, budget, onlyRemoves });

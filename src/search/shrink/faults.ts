@@ -84,7 +84,7 @@ export const shortenFaults: Pass = {
 function shorter(fault: Fault): readonly Fault[] {
   const { atMicros, durationMicros } = fault;
   const halfMicros = Math.ceil(durationMicros / 2);
-  // A call fault spends its interval just waiting.
+  // Don't shorten call faults. Their duration is only how long they wait for a call.
   if (halfMicros < SHORTEST_MICROS || isCallFault(fault.kind)) return [];
   return [
     { ...fault, durationMicros: halfMicros },
@@ -117,7 +117,7 @@ export function simplerValues(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value.length < 2 ? [] : value.map((_, i) => value.toSpliced(i, 1) as unknown);
   if (typeof value !== 'object' || value === null) return [];
   const entries: readonly (readonly [string, unknown])[] = Object.entries(value);
-  // A custom fault needs each of its amounts.
+  // Don't remove entries from a custom fault's amounts, since all of them are required.
   const areAmounts = entries.every(([, inner]) => typeof inner === 'number');
   const fewer =
     entries.length < 2 || areAmounts ? [] : entries.map((_, i) => Object.fromEntries(entries.toSpliced(i, 1)));
@@ -211,7 +211,7 @@ function concreteFaults(
 function mergedPlans({ plan }: Best): readonly Plan[] {
   return plan.faults.flatMap((one, i) =>
     plan.faults.slice(i + 1).flatMap((other) => {
-      // A custom fault, such as the removal of a member, may be tolerable on only one server at a time.
+      // Don't merge custom faults. Some, such as removing a member, are safe on only one server at a time.
       if (one.kind !== other.kind || isCustomKind(one.kind)) return [];
       const rest = plan.faults.filter((fault) => fault !== one && fault !== other);
       return mergedFaults(one, other).map((merged) => {

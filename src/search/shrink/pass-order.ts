@@ -28,7 +28,8 @@ export function isLarge({ faults, operations }: Plan): boolean {
 }
 
 /**
- * Operations are dropped before faults here: it can take many operations to replace one fault that was dropped early.
+ * These passes drop operations before faults. If a fault is dropped too early, the failure may need many more
+ * operations to reproduce.
  */
 export const detourPasses = ({ topology }: Plan, system: System): readonly Pass[] => [
   dropPriorities,
@@ -40,10 +41,16 @@ export const detourPasses = ({ topology }: Plan, system: System): readonly Pass[
   mergeIfAllowed(system),
 ];
 
-/** For runs that cannot be repeated. Each takes real time, and changes of timing would prove nothing. */
+/**
+ * The passes for runs that don't replay exactly. They only remove things, since each attempt takes real time and timing
+ * tweaks wouldn't be reproducible.
+ */
 export const REMOVING_PASSES: readonly Pass[] = [dropFaults, dropUnneeded, dropClients, dropOperations];
 
-/** Services and real servers are costly even while they are idle, so a shorter run speeds up all later passes. */
+/**
+ * Services and real servers are expensive to simulate even when idle, so shorten the run first to speed up the later
+ * passes.
+ */
 const SERVICE_PASSES: readonly Pass[] = [
   dropShiftingFaults,
   dropLatest,
@@ -85,7 +92,9 @@ function dropExaggerations({ original }: System): Pass {
   return { name: 'exaggerated settings', begin: tryEach(moreRealistic) };
 }
 
-/** A merged fault hits the targets of both at once. */
+/**
+ * Merges faults only if the system allows overlapping faults, since a merged fault hits both sets of targets at once.
+ */
 function mergeIfAllowed({ faultLimits }: System): Pass {
   return onlyIf(() => faultLimits?.overlap !== false, mergeFaults);
 }

@@ -11,7 +11,7 @@ type Changes = readonly UnsyncedWrite[];
  */
 export interface DiskProgress {
   readonly sizeVersion: number;
-  /** If the change after `sizeVersion` was cut short: the sector boundary up to which it has extended the file. */
+  /** The on-disk file size if the change after `sizeVersion` was only partly written. Always a sector boundary. */
   readonly tornSize?: number;
   sectorVersion(sectorOffset: number): number;
 }
@@ -48,10 +48,13 @@ export function drawProgress(
   return patterns[randomInt(patterns.length)]!();
 }
 
-/** Later changes overtook one write, or one of its sectors. This is ALICE's ordering test (Pillai et al., OSDI 2014). */
+/**
+ * Everything reached the disk except one write, or one sector of that write. This is ALICE's ordering test (Pillai et
+ * al., OSDI 2014).
+ */
 function oneWriteMissing(changes: Changes, randomInt: RandomInt): DiskProgress {
   const latest = changes.length;
-  // Nothing can overtake the last change, so it is chosen only if there is no other.
+  // Avoid picking the last change, since losing only that change would not be a reordering.
   const index = randomInt(Math.max(1, latest - 1));
   const write = changes[index]!;
   if (write.kind === 'resize') return firstChanges(index + 1);

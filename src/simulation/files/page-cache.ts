@@ -13,7 +13,10 @@ import { UnsyncedWrites } from './unsynced-writes.ts';
 
 /** The default of vm.dirty_expire_centisecs. */
 const WRITE_BACK_MICROS = 30_000_000;
-/** One in this many power losses discards every change that is not being written. */
+/**
+ * One in this many power losses is a worst case, which discards all unsynced changes except those being synced at the
+ * time.
+ */
 const WORST_ONE_IN = 4;
 const MAX_LISTED_CHANGES = 3;
 const WHOLE_FILE: Range = { from: 0, to: Infinity };
@@ -40,7 +43,9 @@ export abstract class PageCache implements DiskFiles {
   readonly #writes = new Map<DiskFile, UnsyncedWrites>();
   readonly #syncs = new Set<Sync>();
   readonly #ignoredSyncs = new Set<Sync>();
-  /** The descriptors whose writes have failed, and that have yet to get the error. */
+  /**
+   * For each file, the descriptors whose writes were lost to a failed sync, and whose next sync must report the error.
+   */
   readonly #unreported = new Map<DiskFile, Set<number | undefined>>();
   /** For each file, the last change that gave it a name. */
   readonly #namings = new Map<DiskFile, UnsyncedName>();
@@ -89,7 +94,7 @@ export abstract class PageCache implements DiskFiles {
     const randomInt = this.disk.drawsFor(label);
     const isWorst = randomInt(WORST_ONE_IN) === 0;
     this.disk.losses++;
-    // Names come first, since they may bring deleted files back.
+    // Undo directory changes first, since that may restore deleted files.
     this.#loseNames((saved) => (isWorst ? this.#names.loseAll(saved) : this.#names.loseSome(saved, randomInt)));
     for (const file of this.#writes.keys()) this.#loseWrites(file, label, isWorst);
     this.#syncs.clear();
@@ -178,7 +183,7 @@ export abstract class PageCache implements DiskFiles {
   protected recordContents(file: DiskFile, change: ContentChange): void {
     if (!this.#writes.has(file)) this.#writes.set(file, new UnsyncedWrites(file));
     this.#writes.get(file)!.add({ ...change, ...this.#stamp() });
-    // A mapped write is reported some time after it was made.
+    // Don't announce mapped writes, because we only learn of them after the fact.
     if (change.kind !== 'mapped write')
       this.#announce(change.kind, file.path, () => `${this.#shown(file.path)}: ${describeContents(change)}`);
   }
@@ -245,7 +250,8 @@ export abstract class PageCache implements DiskFiles {
   #loseWrites(file: DiskFile, label: number, isWorst: boolean): void {
     const writes = this.#writes.get(file)!;
     if (file.isDeleted || writes.isEmpty) return;
-    // Keyed by the path, so that shrinking keeps the fate of one file when it removes the writes to another.
+    // Seed the randomness with the path, so that this file's outcome doesn't change when shrinking removes writes to
+    // other files.
     const randomInt = this.disk.drawsFor(mix(label, hashText(this.#shown(file.path))));
     const isSyncing = [...this.#syncs].some(({ files }) => files.includes(file));
     const saved = this.#savedOf(file);
@@ -260,7 +266,7 @@ export abstract class PageCache implements DiskFiles {
     this.#reportWrites(file, fates);
   }
 
-  /** Identifies what the current loss does to a file or folder. */
+  /** The key in `savedChanges` for this file or folder in the current power loss or eviction. */
   #idOf({ path }: DiskFile): string {
     return `${this.#host.name} ${this.disk.losses} ${this.#shown(path)}`;
   }
@@ -295,7 +301,7 @@ export abstract class PageCache implements DiskFiles {
 
   #loseNames(lose: (saved: ReadonlySet<UnsyncedName>) => readonly UnsyncedName[]): void {
     const folders = [...groupBy(this.#names.changes, ({ from, to }) => (to ?? from)!.folder)];
-    // Undoing a rename may change the path of a folder.
+    // Compute the ids first, because undoing a rename may change a folder's path.
     const ids = folders.map(([folder]) => this.#idOf(folder));
     const lost = new Set(
       lose(new Set(folders.flatMap(([folder, changes]) => changes.slice(0, this.#savedOf(folder))))),

@@ -10,21 +10,24 @@ export interface Fate {
 }
 
 /**
- * Turns a file as programs saw it into what is actually on disk, by undoing whatever `DiskProgress` excludes. Changes
- * are undone from newest to oldest, because each one records only the bytes that it replaced.
+ * Rolls a file back to its on-disk state after a power loss, by undoing the changes that `DiskProgress` says were not
+ * written. Changes are undone from newest to oldest, because each change records only the bytes that it replaced.
  */
 export class Rollback {
   readonly #file: DiskFile;
   readonly #changes: readonly UnsyncedWrite[];
   readonly #progress: DiskProgress;
   readonly #fileSystem: FileSystemName;
-  /** The file's size after the rollback; Infinity if the size does not go back. */
+  /** The file's size after the rollback, or Infinity if the current size survives. */
   readonly #finalSize: number;
-  /** For each change: the smallest size to which a lost truncation had cut the file by then, or Infinity. */
+  /** Entry i is the smallest size set by any lost truncation up to change i, or Infinity if there was none. */
   readonly #lostTruncations: number[] = [];
   /** The sectors in which a newer write has survived. A sector is written whole, so its older writes survive too. */
   readonly #keptSectors = new Set<number>();
-  /** The smallest size set by a newer resize that has survived. Older writes have nothing left to undo beyond it. */
+  /**
+   * The smallest size set by a surviving resize so far. Older writes were cut off at this offset, so there is nothing
+   * to undo beyond it.
+   */
   #keptTruncation = Infinity;
 
   constructor(file: DiskFile, changes: readonly UnsyncedWrite[], progress: DiskProgress, fileSystem: FileSystemName) {
@@ -65,7 +68,7 @@ export class Rollback {
     const { from, oldSize } = write;
     const to = Math.min(write.to, this.#keptTruncation);
 
-    // First take back the growth that the size on disk doesn't include.
+    // First, shrink the file if this write extended it but the new size didn't reach the disk.
     const end = Math.min(to, this.#sizeLimit(write, index));
     if (end < to) this.#file.resize(end);
     let lostBytes = to - end;
@@ -85,7 +88,7 @@ export class Rollback {
     return from >= oldSize && from < this.#finalSize ? 'zeroed' : 'lost';
   }
 
-  /** The size up to which this write has grown the file on disk; Infinity if all its growth has survived. */
+  /** Returns the file's on-disk size after this write, or Infinity if the write's size change survived in full. */
   #sizeLimit({ oldSize, isSizeSaved }: UnsyncedWrite, index: number): number {
     const { sizeVersion, tornSize = 0 } = this.#progress;
     if (index < sizeVersion || isSizeSaved) return Infinity;

@@ -87,7 +87,10 @@ export class UnsyncedWrites {
     this.#changes = this.#changes.map((change) => (orders.has(change.order) ? { ...change, hasFailed: true } : change));
   }
 
-  /** Undoes all but the first `spared` changes. Shrinking spares changes to find the one whose loss matters. */
+  /**
+   * Undoes all but the first `spared` changes. The shrinker varies `spared` to find which lost change causes the
+   * failure.
+   */
   loseAll(spared: number): readonly Fate[] {
     return this.#rollBack(firstChanges(spared), 'posix');
   }
@@ -116,7 +119,9 @@ export class UnsyncedWrites {
     return failed.flatMap((page) => clip(write, { from: page * PAGE_BYTES, to: (page + 1) * PAGE_BYTES }));
   }
 
-  /** Returns the log up to `order` as if its resizes were durable: they disappear, and cut off the writes before them. */
+  /**
+   * Returns the writes up to `order`, treating resizes as durable: earlier writes are clipped to the truncated size.
+   */
   #writesUpTo(order: number): readonly UnsyncedWrite[] {
     const writes: UnsyncedWrite[] = [];
     let truncatedTo = Infinity;

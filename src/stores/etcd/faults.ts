@@ -7,7 +7,7 @@ import { findLeader, type Member, peerUrlOf, post, type Reply } from './gateway.
 
 /** The mode of a host that joins a running cluster. */
 export const JOINING = 'joining';
-/** A host may be paused or cut off, and another one can answer instead. */
+/** Keep the timeout short: if a host is paused or cut off, we can ask another host instead. */
 const REQUEST_MILLIS = 2_000;
 
 const ask = (host: string, path: string, body: object = {}): Promise<Reply> =>
@@ -16,7 +16,10 @@ const ask = (host: string, path: string, body: object = {}): Promise<Reply> =>
 /** A linearizable read. Afterwards, the host has applied all earlier changes. */
 const catchUp = (host: string): Promise<Reply> => ask(host, 'kv/range', { key: btoa('x') });
 
-/** The entry of a host in the list of members. Before 3.5, that list is not linearizable by itself. */
+/**
+ * Looks up a host in the member list. The list isn't linearizable before etcd 3.5, so make the queried host catch up
+ * first.
+ */
 async function memberOf(host: LiveHost, asked: string): Promise<Member | undefined> {
   await catchUp(asked);
   const { members = [] } = await ask(asked, 'cluster/member/list');
@@ -55,7 +58,7 @@ const leaderTransfer = defineFault({
 
 const membershipChange = defineFault({
   name: 'membership-change',
-  // Longer than `waitUntil`, so that no removal is still being tried during `stop`.
+  // Longer than `waitUntil`'s timeout, so that `start` is no longer retrying the removal when `stop` runs.
   timeoutMillis: 60_000,
   // A member stops when it learns of its removal, and again at each restart with its old data.
   expectedExits: [{ code: 0 }, { code: 1, output: /permanently removed from the cluster/ }],
@@ -72,7 +75,7 @@ const membershipChange = defineFault({
   async stop(context, replacement) {
     const { host, wipe, restart } = context;
     const other = pickOther(context).name;
-    // A removal can take effect although `start` has failed.
+    // Check the member list, since the removal may have taken effect even if `start` failed.
     const isRemoved = (await memberOf(host, other)) === undefined;
     if (isRemoved) await ask(other, 'cluster/member/add', { peerURLs: [peerUrlOf(host)] });
     if (isRemoved || replacement?.hasStarted === false) {

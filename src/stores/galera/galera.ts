@@ -9,7 +9,7 @@ const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
 const STATE =
   "select variable_value from information_schema.global_status where variable_name = 'wsrep_local_state_comment'";
 
-/** A node that is silent for two seconds is removed, instead of five. */
+/** Evict a silent node after two seconds instead of the default five. */
 const PROVIDER_OPTIONS = [
   'gcache.size=32M',
   'evs.keepalive_period=PT0.5S',
@@ -47,7 +47,7 @@ export function galera(options: StoreOptions = {}): NodeDefinition {
       `--wsrep-node-address=${host.address}`,
       `--wsrep-provider-options=${PROVIDER_OPTIONS}`,
       `--wsrep-cluster-address=gcomm://${hosts.map(({ address }) => address).join()}`,
-      // After a restart, this flag would bootstrap a second cluster.
+      // Pass this flag only on the first start. After a restart, it would bootstrap a second cluster.
       ...(isFirstStart && host.name === hosts[0]!.name ? ['--wsrep-new-cluster'] : []),
       ...formatFlags(options.settings),
     ],

@@ -34,7 +34,10 @@ export function newDatabaseName(): string {
   return `capcheck_${randomBytes(6).toString('hex')}`;
 }
 
-/** Returns a function that rejects a second database name. Services would otherwise share data that they keep apart. */
+/**
+ * Returns a function that throws if clients use more than one database name. All names map to the same test database,
+ * so services would end up sharing data.
+ */
 export function oneDatabase(): (name: string) => void {
   let first: string | undefined;
   return (name) => {

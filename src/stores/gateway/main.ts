@@ -1,4 +1,4 @@
-// Entry point of the process between a live run and a server that already runs. See `Gateways`.
+// Entry point of the gateway process, which sits between a live run and an existing database server. See `Gateways`.
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { GatewayReport, RunningServer } from '../../definition/nodes/live-role.ts';

@@ -20,7 +20,7 @@ interface UrlForm {
   readonly example: string;
 }
 
-/** @throws TypeError, which does not quote the URL, since that may have a password */
+/** @throws TypeError for an invalid URL. The message omits the URL, which may contain a password. */
 function addressOf(url: string, { store, scheme, port, example }: UrlForm): ServerAddress {
   const parsed = URL.canParse(url) && scheme.test(url) ? new URL(url) : undefined;
   if (!parsed?.hostname || !/^(\?sslmode=(disable|allow|prefer))?$/.test(parsed.search))

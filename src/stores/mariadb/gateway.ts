@@ -49,7 +49,8 @@ export async function openMariadb(address: ServerAddress): Promise<Gateway> {
       });
     },
     async close() {
-      // A session that waits for a lock does not notice that its client has gone. Others may end before they are killed.
+      // Kill leftover sessions, since a session waiting for a lock doesn't notice that its client has gone. Ignore
+      // errors from sessions that have just ended.
       for (const id of await query(address, `select id from information_schema.processlist where db = '${database}'`))
         await query(address, `kill ${id}`).catch(() => undefined);
       for (const name of own) await query(address, `drop database ${name}`);

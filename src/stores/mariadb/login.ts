@@ -1,4 +1,5 @@
-// The client and the server must agree on their capabilities themselves, so only the credentials of a login are replaced.
+// Relays a MySQL login, replacing only the credentials, so that the client and server still negotiate capabilities with
+// each other.
 import { createHash, publicEncrypt } from 'node:crypto';
 import type { ServerAddress } from '../../definition/nodes/live-role.ts';
 import type { Link } from '../gateway/gateway.ts';

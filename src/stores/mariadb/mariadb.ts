@@ -42,7 +42,7 @@ export function serverArgv({ data, bind }: LiveHost): Argv {
     '--skip-grant-tables',
     '--skip-name-resolve',
     '--log-warnings=1',
-    // As in the packages and images of MariaDB. Without their files, versions before 11.6 use latin1.
+    // Match MariaDB's packages and Docker images. Without their config files, versions before 11.6 default to latin1.
     '--character-set-server=utf8mb4',
   ];
 }
@@ -51,7 +51,7 @@ export function serverArgv({ data, bind }: LiveHost): Argv {
 export async function createData({ hosts: [first, ...others] }: RoleContext): Promise<void> {
   const db = join(first!.data, 'db');
   await execute(['mariadb-install-db', '--no-defaults', `--datadir=${db}`, `--tmpdir=${first!.data}`, SMALL_LOG]);
-  // Without this file, the database has the character set of the server.
+  // Remove `db.opt`, so that the database inherits the server's character set.
   rmSync(join(db, 'test', 'db.opt'), { force: true });
   for (const { data } of others) cpSync(db, join(data, 'db'), { recursive: true });
 }

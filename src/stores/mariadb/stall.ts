@@ -34,7 +34,10 @@ export function stallInTriggers(session: Session): Promise<StatementStall> {
   });
 }
 
-/** Without triggers, a write waits before it begins. That is still after the reads of earlier statements. */
+/**
+ * The fallback when triggers are unavailable: table locks pause each write before it begins, which is still after any
+ * reads by earlier statements.
+ */
 export async function stallAtTables({ query }: Session, paths: readonly string[]): Promise<Stall> {
   const lock = `lock tables ${paths.map((path) => `${path} read`).join()}`;
   await unlessRefused(query(lock), ERROR.lockWaitTimeout);

@@ -17,7 +17,7 @@ import { addTriggers, bypassTriggers } from './triggers.ts';
 
 const SYSTEM = "('mysql', 'sys', 'information_schema', 'performance_schema', 'capcheck')";
 
-/** Only MariaDB executes the first comment, and only MySQL the second. */
+/** `/*M!` comments run only on MariaDB, and `/*!80000` comments only on MySQL. */
 const SETTINGS = `set autocommit = 1, lock_wait_timeout = 2, innodb_lock_wait_timeout = 10
   /*M! , system_versioning_alter_history = keep */ /*!80000 , information_schema_stats_expiry = 0 */;
   set session transaction isolation level read committed`;
@@ -95,7 +95,8 @@ async function hasLockWait(session: Session): Promise<boolean> {
     where coalesce(db, '') ${isTested} and info is not null and id <> connection_id() and ${waitsAtGate(session)} is not true`);
   if (running.some(({ state }) => /^User lock|^Waiting for .*lock/.test(String(state)))) return true;
   if (running.length === 0 || Number(waits![0]!['Value']) === 0) return false;
-  // The waiting session may belong to another database. Avoid `innodb_trx`, which can be 100 ms out of date.
+  // The lock wait counter is server-wide, so check that the waiter is one of our sessions. Don't use `innodb_trx`,
+  // which can be 100 ms out of date.
   const status = await unlessRefused(query('show engine innodb status'), ERROR.lacksPrivilege);
   if (status === undefined) return true;
   const [, ...transactions] = String(status[0]!['Status']).split('\n---TRANSACTION');

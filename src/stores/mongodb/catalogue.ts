@@ -9,9 +9,9 @@ const SYSTEM_DATABASES = new Set(['config', 'local']);
 export interface Listing {
   readonly collection: Mongo.Collection;
   readonly isView: boolean;
-  /** The options with which it was created. */
+  /** The collection's creation options. */
   readonly options: Mongo.Document;
-  /** Changes when it is dropped and created again. */
+  /** Changes if the collection is dropped and recreated. */
   readonly uuid: string | undefined;
   /** Changes whenever the documents do. Undefined for a time series. */
   readonly hash: string | undefined;
@@ -43,7 +43,7 @@ export function footprintOf(call: Call, listings: Iterable<Listing>): Footprint 
     for (const { options } of views.filter(({ collection }) => collection.collectionName === name))
       for (const source of [options['viewOn'] as string, ...collectionsIn(options['pipeline'], INPUT_STAGES)])
         reads.add(source);
-  // A later batch does not name the collections that its pipeline joins.
+  // `getMore` doesn't say which collections the cursor's pipeline joins, so assume that it reads all of them.
   if (call.name.startsWith('getMore ')) reads.add('*');
   const lower = (names: Iterable<string>): readonly string[] => [...names].map((name) => name.toLowerCase());
   return { reads: lower(reads), writes: lower(call.writes), runsCode: false };

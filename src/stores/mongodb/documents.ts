@@ -37,12 +37,15 @@ export function textOf(value: unknown): string {
   return `{${fields.join(', ')}}`;
 }
 
-/** A filter or update without its data, so it is the same in every run. Field names can be data too: `votes.17`. */
+/**
+ * Formats a filter or update with its values masked, so that the text is the same in every run. Ids in field names, as
+ * in `votes.17`, are masked too.
+ */
 export function shapeOf(value: unknown): string {
   if (Array.isArray(value)) return value.some(isPlainObject) ? `[${[...new Set(value.map(shapeOf))].join(', ')}]` : '?';
   if (!isPlainObject(value)) return '?';
   const mask = (path: string): string => path.replaceAll(/[^.$[\]]+/g, (part) => (isIdentifier(part) ? '*' : part));
   const fields = Object.entries(value).map(([path, item]) => `${mask(path)}: ${shapeOf(item)}`);
-  // Go's maps send their fields in random order.
+  // Sort the fields, because Go clients serialise maps in random order.
   return `{${[...new Set(fields)].sort().join(', ')}}`;
 }

@@ -6,7 +6,7 @@ import { PORT, run } from './connection.ts';
 import { mongodbProtocol } from './protocol.ts';
 import { saveCollections } from './snapshot.ts';
 
-/** For atomicity tests, which need readable calls and fail points. Clients that offer compression then do without it. */
+/** Flags for atomicity tests: disable compression so that we can parse calls, and enable fail points. */
 const SINGLE_HOST_FLAGS = ['--networkMessageCompressors=disabled', '--setParameter=enableTestCommands=1'];
 
 const refuseReplicas = (): Promise<never> =>

@@ -4,7 +4,7 @@ import { requestOf, sessionOf } from './request.ts';
 import { firstFrame, readMessage, withComment } from './wire.ts';
 
 export function mongodbProtocol(): Conversation {
-  /** By request id, which is the second field of a header. The third field of a reply repeats it. */
+  /** Pending requests, keyed by the header's `requestID`. A reply carries the same number in `responseTo`. */
   const unanswered = new Map<number, Request>();
   return {
     readClient(input) {
@@ -17,7 +17,8 @@ export function mongodbProtocol(): Conversation {
       if (message.expectsReply) unanswered.set(frame.readInt32LE(4), request);
       else request.reply = { text: 'not acknowledged' };
       if (request.kind !== 'write') return { length, request };
-      // Fail points can select a command only by its comment, and they also stop any command without a comment.
+      // Tag every write with a comment. Fail points select commands by comment, and would also pause any untagged
+      // command.
       return { length, request, replacement: withComment(frame, message, sessionOf(message.body)) };
     },
     readServer(input) {

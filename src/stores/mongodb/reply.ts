@@ -6,7 +6,7 @@ import { type Document, textOf } from './documents.ts';
 
 const MAX_SHOWN_DOCUMENTS = 3;
 
-/** The fields that the replies to various commands have. */
+/** The reply fields that we read. Which are present depends on the command. */
 interface Body {
   readonly errmsg?: string;
   readonly codeName?: string;
@@ -44,7 +44,10 @@ export function replyOf(body: Body, isWrite: boolean): CallReply {
   return cursor!.id === 0 ? listing(batch) : { text: listing(batch, `a batch of ${batch.length}`).text };
 }
 
-/** The checksum covers only the documents, since each reply also has the cluster time. */
+/**
+ * Summarises a reply that returns documents. Only the documents are checksummed, because the rest of the reply includes
+ * the ever-changing cluster time.
+ */
 function listing(documents: readonly unknown[], label = countOf(documents.length, 'document')): CallReply {
   if (documents.length === 0) return { text: label, rows: 0 };
   const shown = documents.slice(0, MAX_SHOWN_DOCUMENTS).map(textOf);

@@ -5,7 +5,9 @@ import { type Document, shapeOf, textOf } from './documents.ts';
 import { stepsOf } from './stall.ts';
 import { assignedBy, collectionsIn, INPUT_STAGES, type Statement, statementsOf } from './statements.ts';
 
-/** Drivers send these automatically. Holding a `hello` would make the server look dead. */
+/**
+ * Commands that drivers send automatically. We never delay them, since a late `hello` would make the server look dead.
+ */
 const HOUSEKEEPING = /^(hello|isMaster|buildInfo|sasl\w+|authenticate|(end|refresh)Sessions|killCursors)$/i;
 
 /** Any other command counts as a write to unknown collections. */
@@ -44,7 +46,8 @@ export function requestOf(command: Document): Request | undefined {
     writes: kind === 'write' ? unique(collectionsOf(used)) : outputs,
     ...(statements.some(({ document, upsert }) => document ?? upsert) && { inserts: true }),
     ...(assigns.length > 0 && { assigns }),
-    // In a transaction, a command's steps are invisible to others, and it sees only its snapshot.
+    // Commands in a transaction get no stall points: they read from a snapshot, and their partial effects are
+    // invisible.
     ...(autocommit === false ? { transactionKey: key } : stepsOf(verb, statements, sessionOf(command))),
     ...(autocommit !== false && txnNumber !== undefined && { retryId: key }),
   };

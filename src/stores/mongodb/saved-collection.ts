@@ -38,7 +38,8 @@ export async function undoChanges(collection: Mongo.Collection, old: Documents, 
     operations.length > 0 &&
     collection.bulkWrite(operations, { bypassDocumentValidation: true, forceServerObjectId: true });
 
-  // An insert always goes to the end, so all documents after a deleted one are inserted again.
+  // MongoDB appends inserted documents. To restore the original order, reinsert everything from the first deleted
+  // document onwards.
   const oldIds = [...old.keys()];
   const ids = [...now.keys()];
   let kept = 0;
@@ -52,7 +53,8 @@ export async function undoChanges(collection: Mongo.Collection, old: Documents, 
     ]);
   } catch (error) {
     if (!(error instanceof MongoServerError)) throw error;
-    // Documents that have swapped a unique value cannot be replaced one by one.
+    // Replacing documents one by one can violate a unique index (if two swapped values, say). Rewrite the whole
+    // collection instead.
     await write([{ deleteMany: { filter: {} } }, ...oldIds.map(insert)]);
   }
 }

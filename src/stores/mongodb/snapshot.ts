@@ -8,7 +8,10 @@ import { decode } from './documents.ts';
 import { changedIds, type Documents, readDocuments, undoChanges } from './saved-collection.ts';
 import { stallCommand } from './stall.ts';
 
-/** A new document with a TTL below this is treated like an expiring key. A longer TTL is a retention period. */
+/**
+ * A new document that expires within this time is treated like an expiring key, such as a lease. Longer TTLs are
+ * assumed to be retention periods.
+ */
 const MAX_LEASE_MILLIS = 3_600_000;
 
 type Indexes = Mongo.IndexDescriptionInfo[];
@@ -39,7 +42,8 @@ export async function saveCollections(host: string): Promise<Snapshot> {
     async restore() {
       await endTransactions(admin);
       listings = await listCollections(client);
-      // The first write creates a collection. Keep it, since the service may remember having created its indexes.
+      // MongoDB creates a collection on the first write. Empty new collections rather than dropping them, because the
+      // service may assume that the indexes it created still exist.
       for (const [namespace, listing] of listings)
         if (!listing.isView && !saved.has(namespace))
           saved.set(namespace, { ...listing, hash: undefined, documents: new Map(), indexes: [] });
@@ -51,7 +55,7 @@ export async function saveCollections(host: string): Promise<Snapshot> {
         const now = await readDocuments(old.collection);
         if (!wasDropped && changedIds(old.documents, now).length === 0) continue;
         changes.push(compare(old, now, [...saved.values()]));
-        // The documents of a time series cannot be addressed one by one.
+        // Time series documents can't be updated individually, so recreate the whole collection.
         const startsEmpty = wasDropped || 'timeseries' in old.options;
         if (startsEmpty) saved.set(namespace, await recreate(client, old));
         await undoChanges(old.collection, old.documents, startsEmpty ? new Map() : now);
@@ -99,14 +103,18 @@ async function endTransactions(admin: Mongo.Db): Promise<void> {
 async function recreate(client: Mongo.MongoClient, old: Saved): Promise<Saved> {
   const { collection, options, indexes } = old;
   const { dbName, collectionName, namespace } = collection;
-  // Before MongoDB 7, dropping a missing collection is an error. After any other failure, `create` or the inserts fail too.
+  // Ignore errors, because dropping a missing collection fails before MongoDB 7. A real problem will surface in
+  // `create` or the inserts.
   await collection.drop().catch(() => undefined);
   await client.db(dbName).command({ create: collectionName, ...options });
   if (indexes.length > 0) await client.db(dbName).command({ createIndexes: collectionName, indexes });
   return { ...old, uuid: (await listCollections(client)).get(namespace)!.uuid };
 }
 
-/** Calls omit the database name, so it becomes a column for all but the first collection with a given name. */
+/**
+ * Diffs a collection against its saved documents. Calls identify collections without the database name, so if several
+ * collections share a name, all but the first get an extra `(database)` column.
+ */
 function compare(old: Saved, now: Documents, all: readonly Saved[]): readonly RowChange[] {
   const { collectionName, dbName } = old.collection;
   const isFirst = all.find(({ collection }) => collection.collectionName === collectionName) === old;

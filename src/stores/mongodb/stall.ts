@@ -1,5 +1,5 @@
-// Outside a transaction, only the change to one document is atomic. Fail points, the hooks of MongoDB's own tests, hold a
-// command between its steps.
+// Pauses a MongoDB command partway through. Outside a transaction, only single-document changes are atomic, so other
+// commands can run in between. We use fail points, the hooks that MongoDB has for its own tests.
 import type * as Mongo from 'mongodb';
 import type { StatementStall } from '../../definition/nodes/capabilities.ts';
 import type { Call } from '../../history/call.ts';
@@ -15,11 +15,16 @@ const BEFORE_OUTPUT = {
   $out: 'hangWhileBuildingDocumentSourceOutBatch',
 };
 const BEFORE_UPSERT_INSERTS = 'hangBeforeUpsertPerformsInsert';
-/** This fail point ignores comments. It holds only scans that began while every step was forced to yield. */
+/**
+ * Unlike the other fail points, this one can't select a command by its `comment`. Instead, we force new scans to yield
+ * at every step, so only scans that start during that time are paused.
+ */
 const AT_YIELD = 'setYieldAllLocksHang';
 const NEVER = 2 ** 31 - 1;
 
-/** Consecutive stall points: the passes of a fail point after the first `skip`, up to `count` of them. */
+/**
+ * A series of places at which a command can be paused: `count` hits of a fail point, after skipping the first `skip`.
+ */
 interface Stretch {
   readonly failPoint: string;
   readonly data: { readonly comment: string } | { readonly namespace: string };
@@ -27,7 +32,7 @@ interface Stretch {
   readonly count: number;
 }
 
-/** The fields of a call that say where its command can be held. */
+/** Returns the `Call` fields that describe where the command can be paused. */
 export function stepsOf(command: string, statements: readonly Statement[], comment: string): Partial<Call> {
   const stretches: Stretch[] = [];
   const add = (failPoint: string | undefined, skip: number, count: number): void => {
@@ -64,7 +69,7 @@ async function stallAt(admin: Mongo.Db, { failPoint, data, skip }: Stretch): Pro
   await yieldEvery(1);
   const { count } = await admin.command({ configureFailPoint: failPoint, mode: { skip }, data });
   return {
-    // The command runs straight to its stall point.
+    // Nothing to do: the command reaches its stall point without being stepped.
     step: () => Promise.resolve(),
     async hasWaiter() {
       const reply = await admin.command({ getParameter: 1, [parameter]: 1 });

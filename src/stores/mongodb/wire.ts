@@ -28,8 +28,7 @@ export function firstFrame(input: Buffer): Buffer | undefined {
 }
 
 /**
- * Undefined for the legacy format, which drivers still use for their first handshake.
- *
+ * Parses a message. Returns undefined for the legacy format, which drivers still use for their first handshake.
  * @throws Error for any other legacy query
  */
 export function readMessage(frame: Buffer): Message | undefined {
@@ -54,7 +53,10 @@ export function readMessage(frame: Buffer): Message | undefined {
   return { body, bodyOffset, expectsReply: (frame[HEADER_BYTES]! & FLAG.moreToCome) === 0 };
 }
 
-/** Sets the `comment` of a command. All other fields keep their bytes, since encoding them again could change types and order. */
+/**
+ * Sets a command's `comment`. The other fields are copied byte for byte, because re-encoding could change their types
+ * and order.
+ */
 export function withComment(frame: Buffer, { bodyOffset }: Message, comment: string): Buffer {
   const old = sizedAt(frame, bodyOffset);
   const fields = [...bson().onDemand.parseToElements(old)].flatMap(([, nameAt, nameLength, valueAt, valueLength]) =>

@@ -12,7 +12,7 @@ const AUTHENTICATED = encode({ type: 'R', body: Buffer.alloc(4) });
 export async function openPostgres(address: ServerAddress): Promise<Gateway> {
   const database = newDatabaseName();
   const use = oneDatabase();
-  // Copying `template1` fails while another session is connected to it.
+  // Use `template0`, because copying `template1` fails while another session is connected to it.
   await execute(address, `create database ${database} template template0`);
   return {
     database,

@@ -22,7 +22,10 @@ const URL_FORM = {
   example: 'postgres://postgres:secret@localhost:5432',
 };
 
-/** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
+/**
+ * The TCP keep-alive interval for PGlite. Without keep-alives, a client that lost power mid-transaction would hold
+ * PGlite's only session forever.
+ */
 const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
 
 export interface PostgresOptions extends StoreOptions, UrlOption {

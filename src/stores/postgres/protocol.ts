@@ -62,7 +62,8 @@ class PostgresConversation implements Conversation {
     for (let length = 0, message; (message = messageAt(input, length)) !== undefined; preparations.push(message)) {
       length += sizeOf(message);
       if (PREPARATIONS.includes(message.type)) continue;
-      // The next message says whether an Execute is part of a batch. Without one, the server would not answer either.
+      // Wait for the next message, which shows whether this Execute is part of a batch. The server wouldn't reply
+      // before then anyway.
       const next = input.toString('latin1', length, length + 1);
       if (message.type === 'E' && next === '') return undefined;
       const sql = preparations.map((one) => this.#prepare(one)).find((one) => one !== undefined);
@@ -113,12 +114,12 @@ class PostgresConversation implements Conversation {
     return undefined;
   }
 
-  /** An unknown statement was created in SQL, by PREPARE. */
+  /** Looks up a prepared statement. If we haven't seen it, it must have been created with SQL's PREPARE. */
   #statementNamed(name: string): Statement {
     return this.#statements.get(name) ?? { sql: `EXECUTE "${name}"`, parameters: [], columns: [] };
   }
 
-  /** An unknown portal was created in SQL, by DECLARE. */
+  /** Looks up a portal. If we haven't seen it, it must have been created with SQL's DECLARE. */
   #portalNamed(name: string): Portal {
     return (
       this.#portals.get(name) ?? {
@@ -253,8 +254,8 @@ class PostgresConversation implements Conversation {
   }
 
   /**
-   * Ends the first pending message. If a Sync follows, the call lasts until its answer, since the implicit commit can
-   * fail.
+   * Completes the first pending message. If a Sync follows, the call stays open until the Sync is answered, since the
+   * implicit commit can still fail.
    */
   #shift(): void {
     const first = this.#pending.shift()!;

@@ -25,7 +25,7 @@ import { readLockWaits } from './lock-waits.ts';
 import { initdbFromCache, pathOf } from './programs.ts';
 import { encodeQuery, messageReader, rowsOf } from './wire.ts';
 
-/** Marks the files that have not been written since they were copied. */
+/** The mtime that we give to copied files. A file that still has it after a run is unchanged. */
 const UNCHANGED = 0;
 
 const PRIVATE_MEMORY = 'src/stores/postgres/private-memory.c';
@@ -33,13 +33,13 @@ const PRIVATE_MEMORY = 'src/stores/postgres/private-memory.c';
 const SETTINGS = {
   listen_addresses: '',
   timezone: 'UTC',
-  // A crash ends the processes but not the real machine, so written data survives it.
+  // fsync is unnecessary: a simulated crash kills only the processes, so written data survives in the real page cache.
   fsync: 'off',
   // The postmaster doesn't run in lockstep, so it must not start any processes except for connections.
   autovacuum: 'off',
   max_worker_processes: '0',
   max_logical_replication_workers: '0',
-  // Then all files are in the temporary folder.
+  // Use mmap, so that the shared memory files stay in the temporary folder too.
   dynamic_shared_memory_type: 'mmap',
   // These only make runs cheaper.
   shared_buffers: '8MB',
@@ -47,7 +47,7 @@ const SETTINGS = {
   jit: 'off',
 };
 
-/** The schema is applied at the time at which runs begin. */
+/** Clocks that are frozen at the start time of a run, used while applying the schema. */
 const STOPPED_CLOCKS = {
   wallClockMicros: () => EPOCH_MICROS,
   monotonicMicros: () => 0,
@@ -99,7 +99,7 @@ export function realPostgres(initialize: (query: Query) => void): PostgresEngine
     initialize(query);
     return query('select oid from pg_database where datistemplate');
   });
-  // Template databases make up two thirds of the files that each run would copy.
+  // Delete the template databases, which make up two thirds of the files to copy.
   for (const [oid] of templates) rmSync(join(data, 'base', String(oid)), { recursive: true });
   renameSync(data, initial);
   let current: Image | undefined;
@@ -151,7 +151,7 @@ function connect(server: LockstepServer): Query {
     if (messageReader()(reply).at(-1)?.type === 'Z') return rows;
     throw new ServiceError('a statement in the schema sleeps, for example with pg_sleep');
   };
-  // `pauses.c` spares the sessions with this name.
+  // `pauses.c` doesn't add pauses to sessions with this application name.
   ask(serialize.startup({ user: POSTGRES, application_name: 'capcheck-internal' }));
   return (sql, copyInput) => ask(encodeQuery(sql, copyInput));
 }

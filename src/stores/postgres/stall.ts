@@ -14,8 +14,8 @@ export const PASS_GATE: string = `if ${isLocked(ENABLED)} then
 end if;`;
 
 /**
- * Makes statements wait before each write and before their commit too. A procedure that releases a lock too early can be
- * overtaken only there. Each changed row adds a row to `capcheck.dirty`, so a deferred trigger on that runs at the commit.
+ * Adds stall points before each write and before the commit. The commit is the only place to expose a procedure that
+ * releases a lock too early. We hook it with a deferred trigger on `capcheck.dirty`, which gets a row for every change.
  */
 export const CREATE_GATES: string = `
 create function capcheck.before_write() returns trigger language plpgsql as $$ begin ${PASS_GATE} return null; end $$;
@@ -37,7 +37,10 @@ create constraint trigger capcheck_commit after insert on capcheck.dirty initial
 const IS_IN_DATABASE = 'database = (select oid from pg_database where datname = current_database())';
 const IS_STALL = `locktype = 'advisory' and classid = ${STALL_KEY}::oid`;
 
-/** A query for waits other than a stall. The wait for a row names no database, but the lock on its table does. */
+/**
+ * Checks whether any session in this database is waiting for a lock, other than our own stalls. Row lock waits have no
+ * database in `pg_locks`, so we get it from the session's table lock.
+ */
 export const HAS_LOCK_WAIT: string = `select exists (select from pg_locks where not (${IS_STALL}) group by pid
   having bool_or(not granted) and bool_or(${IS_IN_DATABASE}))`;
 

@@ -11,7 +11,10 @@ import { openSession } from './connection.ts';
 import { CREATE_GATES, HAS_LOCK_WAIT, PASS_GATE, stallInTriggers } from './stall.ts';
 import { CREATE_SUSPEND } from './suspend.ts';
 
-/** A smaller table is rewritten whole, which also restores the order of its rows for queries without ORDER BY. */
+/**
+ * Tables up to this size are rewritten in full. That also restores their row order, which matters to queries without
+ * ORDER BY.
+ */
 const MAX_REWRITTEN_ROWS = 100;
 
 const USER_TABLES = `
@@ -111,7 +114,7 @@ const NEW_TABLES = `select json_agg(relname) from (${USER_TABLES}) t where oid n
 export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);
   const hasOneSession = /emscripten/i.test(await query('select version()'));
-  // The query's estimated cost would trigger JIT compilation, which takes longer than running it.
+  // Disable JIT, which would take longer to compile this query than to run it.
   const catalogue = JSON.parse(await query(`set local jit = off; ${CATALOGUE}`)) as Catalogue;
   const sequences = new Sequences(JSON.parse(await query(saveScript(!hasOneSession))) as Sequence[], (id, next) =>
     query(`select setval(${id}, ${next}, false)`).then(() => true),
@@ -127,7 +130,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
     capabilities: {
       catalogue: { footprintOf: footprintsIn(catalogue) },
       sequences: { issuedRanges: () => sequences.issuedRanges },
-      // In PGlite, this query would itself have to wait for the only session.
+      // PGlite has a single session, so we can't query for waiters without blocking. Assume that there is one.
       locks: { hasWaiter: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't' },
       // PGlite refuses advisory locks, and its statements cannot overlap anyway.
       ...(!hasOneSession && { lockstep: inTriggers, preemption: inTriggers }),

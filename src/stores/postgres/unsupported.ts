@@ -3,7 +3,7 @@ import { NotSimulatedError } from '../../definition/tests/service-error.ts';
 
 type Patterns = Readonly<Record<string, RegExp>>;
 
-/** These also take effect from a schema, through a sequence, a default, a view or a function. */
+/** Features that are also rejected in a schema, where a sequence, default, view or function could use them. */
 const IN_SCHEMA: Patterns = {
   'pg_backend_pid()': /\bpg_backend_pid\s*\(/i,
   'access to other sessions, as through pg_stat_activity or pg_locks,':

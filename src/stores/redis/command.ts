@@ -43,7 +43,8 @@ export function redisRequest(words: readonly Buffer[]): Request {
   const exact = effect === 'other' ? [] : keysOf(command, args);
   const keys = [...new Set(exact.map(patternOf))];
   const detail = detailOf(command, args[0] ?? '');
-  // A client sends a script by EVAL once on each connection, and later by EVALSHA.
+  // Give EVAL and EVALSHA the same name, since clients send a script with EVAL the first time and with EVALSHA
+  // afterwards.
   const verb = command.replace('evalsha', 'eval').toUpperCase();
   const named =
     keys.length > MAX_NAMED_KEYS
@@ -84,11 +85,11 @@ function mayBlock(command: string, args: readonly string[]): boolean {
 }
 
 function keysOf(command: string, args: string[]): readonly string[] {
-  // The commands of modules begin with their key.
+  // For unknown (module) commands, assume that the first argument is the key.
   if (!exists(command) || command === 'keys') return args.slice(0, 1);
   if (command === 'scan') return args.filter((_, i) => /^match$/i.test(args[i - 1] ?? ''));
   if (WITH_SUBCOMMANDS.test(command)) return args.slice(1, 2);
-  // A wrong count of keys must not make the list of indexes huge.
+  // Ignore an impossibly large key count, which would make `getKeyIndexes` build a huge list.
   const bounded = args.map((arg, i) => (i < 2 && Number(arg) > args.length ? '0' : arg));
   return getKeyIndexes(command, bounded).flatMap((index) => args[index] ?? []);
 }
@@ -96,7 +97,7 @@ function keysOf(command: string, args: string[]): readonly string[] {
 function showCommand(command: string, words: readonly Buffer[]): string {
   const args = words.slice(1, MAX_WORDS).map((bytes) => quote(bytes, /^[^\s"]+$/.test(bytes.toString()) ? '' : '"'));
   const shown = [command, ...args, ...(words.length > MAX_WORDS ? ['…'] : [])];
-  // Reports get shared, and a test may use a real password.
+  // Hide credentials, since reports get shared and a test may use a real password.
   const auth = command === 'AUTH' || command === 'HELLO' ? shown.findIndex((word) => /^auth$/i.test(word)) : -1;
   return abbreviate((auth < 0 ? shown : [...shown.slice(0, auth + 1), '…']).join(' '), MAX_CALL_LENGTH);
 }

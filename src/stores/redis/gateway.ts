@@ -44,14 +44,17 @@ export async function openRedis(address: ServerAddress): Promise<Gateway> {
       );
     },
     async close() {
-      // The last commands of a session could otherwise arrive after the flush.
+      // Wait for all sessions to end, so that their last commands can't arrive after the flush.
       await Promise.all(sessions);
       await call(await connect(), 'FLUSHDB');
     },
   };
 }
 
-/** The connection stays open, and its name keeps other runs away. */
+/**
+ * Claims the database for this run. The connection stays open, and its client name tells other runs that the database
+ * is taken.
+ */
 async function claim(server: Link, database: string): Promise<void> {
   const name = newDatabaseName();
   await call(server, 'CLIENT', 'SETNAME', name);
@@ -83,7 +86,7 @@ function translatorFor(database: string, use: (name: string) => void): (words: W
     if (name === 'select') selected = first;
     isSnapshot ||= name === 'auth' && first === SNAPSHOT_PASSWORD;
     if (!isSnapshot && (has('write') || has('readonly') || name.startsWith('eval'))) use(selected);
-    // The gateway has logged in already. SELECT stands in for AUTH, since it is also answered with OK.
+    // The gateway has already logged in, so replace AUTH with a SELECT, which also replies OK.
     if (name === 'select' || name === 'auth') return ['SELECT', database];
     if (name === 'flushall') return ['FLUSHDB'];
     if (name === 'info' && isSnapshot) return ['ECHO', ''];

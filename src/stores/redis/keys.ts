@@ -7,11 +7,14 @@ import { patternOf } from './key-pattern.ts';
 import { openSession, type Send } from './session.ts';
 import { streamCommands, type StreamEntry } from './stream-commands.ts';
 
-/** A key that expires within this time counts as gone. Otherwise, the duration of an experiment would decide its result. */
+/**
+ * Keys that expire within this time are treated as already gone. Otherwise an experiment's result would depend on how
+ * long it took.
+ */
 const SHORT_TTL_MILLIS = 5_000;
-/** A restored key outlasts the next experiment. */
+/** Restored keys get at least this TTL, so that they don't expire during the next experiment. */
 const MIN_RESTORED_TTL_MILLIS = 30_000;
-/** A smaller change in a saved key's TTL is indistinguishable from time passing. */
+/** TTL changes smaller than this are ignored, since they could just be elapsed time. */
 const TTL_TOLERANCE_MILLIS = 45_000;
 
 type Words = readonly string[];
@@ -82,7 +85,10 @@ const TYPES: Readonly<Record<string, DataType>> = {
   },
 };
 
-/** Fields with fixed names are the columns of one row. Each field that is named by an id is a row. */
+/**
+ * Converts a hash to rows. Fields with fixed names become the columns of a single row. Fields whose names contain an id
+ * each become a separate row.
+ */
 function rowsOfHash(content: Words): readonly Row[] {
   const pairs = pairsOf(content);
   const columns = pairs.filter(([field]) => patternOf(field) === field);
@@ -115,7 +121,7 @@ export async function saveKeys(host: string, password: string | undefined): Prom
         const kept = lasting(now);
         for (const key of keys) changes.push(...compareEntries(database, key, old.get(key), kept.get(key)));
         const commands = keys.flatMap((key) => undo(key, old.get(key), now.get(key)));
-        // A client that is blocked on a stream must not see it deleted.
+        // Restore in a transaction, so that a client blocked on a stream never sees the stream deleted.
         if (commands.length > 0) await Promise.all([['MULTI'], ...commands, ['EXEC']].map((words) => send(...words)));
       }
       return changes;
@@ -127,7 +133,7 @@ function lasting(entries: ReadonlyMap<string, Entry>): ReadonlyMap<string, Entry
   return new Map([...entries].filter(([, { ttlMillis }]) => ttlMillis < 0 || ttlMillis > SHORT_TTL_MILLIS));
 }
 
-/** Leaves the database selected. */
+/** Reads all keys in a database. The database stays selected afterwards. */
 async function readAll(send: Send, database: number): Promise<ReadonlyMap<string, Entry>> {
   const [, keys] = await Promise.all([send('SELECT', database), send<Words>('KEYS', '*')]);
   const entries = keys.toSorted().map(async (key): Promise<(readonly [string, Entry])[]> => {

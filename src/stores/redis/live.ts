@@ -8,8 +8,8 @@ import { PORT, REDIS_SERVER } from './connection.ts';
 import { formatSentinelConfig, SENTINEL_HOOKS } from './sentinel.ts';
 
 /**
- * Takes the data of the replica `$0` as soon as that is reachable, and then runs the server at address `$1`. A replica
- * without a primary refuses to send its data, so it is promoted meanwhile.
+ * A shell script that copies the data from the replica at `$0`, retrying until it is reachable, and then starts the
+ * primary at `$1`. A replica without a primary refuses to send its data, so it is promoted temporarily.
  */
 const FAILOVER = `
 replica() { timeout 10 redis-cli -h "$0" "$@"; }
@@ -17,7 +17,7 @@ until replica replicaof no one && replica --rdb dump.rdb && replica replicaof "$
 shift
 exec "$@"`;
 
-/** In the data folder. Faults use it, since the network may be disturbed. */
+/** The admin socket, in the data folder. Faults connect through it because the network may be down. */
 const SOCKET = 'redis.sock';
 
 type LiveOptions = StoreOptions & { password?: string; persistence?: string; replica?: string };
@@ -52,14 +52,14 @@ export function liveRedis(options: LiveOptions): LiveRole {
       await waitUntil(`${host.name} has loaded its data`, async () =>
         /^loading:0/m.test(await administer(host, 'info', 'persistence')),
       );
-      // Without persistence, a crash must still lose the migrated data.
+      // Delete the snapshot once it is loaded, so that a server without persistence still loses its data in a crash.
       rmSync(join(host.data, 'dump.rdb'));
     },
   };
   return {
     ...(count > 1 ? SENTINEL_HOOKS : { requires: [REDIS_SERVER] }),
     async terminateSessions(host, probability) {
-      // Neither replication nor sentinels are clients of the test.
+      // Skip replication and Sentinel connections, which don't belong to the service under test.
       const clients = (await administer(host, 'client', 'list')).matchAll(
         /^id=(\d+) (?!.*(?:name=sentinel-|flags=\w*[SMU]))/gm,
       );
@@ -71,7 +71,7 @@ export function liveRedis(options: LiveOptions): LiveRole {
         storePort: port,
         ...(options.settings === undefined && { keptData }),
         noSyncFlags: ['--appendfsync', 'no'],
-        // A replica of a master that it never reaches keeps its data.
+        // Make the server a replica of an unreachable primary. It then rejects writes, but keeps its data.
         demote: (host, isDemoted) => administer(host, 'replicaof', ...(isDemoted ? [host.bind, '0'] : ['no', 'one'])),
       }),
     prepare({ hosts, hostsOf }) {
@@ -90,5 +90,5 @@ export function liveRedis(options: LiveOptions): LiveRole {
   };
 }
 
-/** Its configuration comes from the `redis()` that names it. */
+/** A Redis replica. Its configuration is written by the `redis()` node whose `replica` option refers to it. */
 export const LIVE_REPLICA: LiveRole = { requires: [REDIS_SERVER], processes: () => [launch(...SERVER_ARGV)] };

@@ -10,7 +10,7 @@ const MESSAGE = /^[ps]?message$/;
 export const redisProtocol: Protocol = () => new RedisConversation();
 
 class RedisConversation implements Conversation {
-  /** A command of pub/sub gets one reply for each of its arguments. */
+  /** Requests awaiting a reply. We track the argument count because pub/sub commands get one reply per argument. */
   readonly #unanswered: { readonly request: Request; argumentCount: number }[] = [];
   /** The channels, patterns and shard channels, by the prefix of their commands. */
   readonly #subscriptions = new Map(['', 'p', 's'].map((prefix) => [prefix, new Set<string>()]));

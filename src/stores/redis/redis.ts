@@ -90,7 +90,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     save,
     isStore: true,
     hasSessions: true,
-    // Redis accepts a log that is cut short, but refuses to start if its end has zeros.
+    // Redis tolerates a truncated append-only file, but refuses to start if the file ends in zeros.
     fileSystem: 'safe-append',
     protocol: redisProtocol,
     uncacheable: /\b(?:config|script|acl)\s+(?:\$\d+\s+)?(?:set|load|deluser)/i,

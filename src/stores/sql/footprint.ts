@@ -7,7 +7,7 @@ import { isBuiltIn } from './functions.ts';
 export interface Catalogue {
   readonly relations: readonly Relation[];
   readonly foreignKeys: readonly ForeignKey[];
-  /** The functions of the application. One may have the name of a built-in function of another database. */
+  /** The application's own functions. Their names may clash with another database's built-in functions. */
   readonly functions: readonly string[];
 }
 

@@ -8,7 +8,10 @@ const SYNTAX = keywords(`
   limit match materialized next not numeric of offset on operator or over overlaps partition regexp rollup row rows select sets
   some then to union using values varchar varying when where with xor zone conflict set returning value copy`);
 
-/** Common functions of PostgreSQL and MySQL that change no table. A missing one only makes a read count as a write. */
+/**
+ * Common PostgreSQL and MySQL functions that don't modify tables. The list needn't be complete: an unlisted function
+ * just makes a read count as a write.
+ */
 const BUILT_IN = keywords(`
   abs acos adddate addtime age any_value array_agg array_append array_cat array_length array_lower array_position array_prepend
   array_remove array_to_json array_to_string array_upper ascii asin atan atan2 avg bin_to_uuid bit_and bit_count bit_length bit_or
@@ -28,7 +31,10 @@ const BUILT_IN = keywords(`
   sysdate tan time time_to_sec timediff timestamp timestampadd timestampdiff timezone transaction_timestamp translate trim trunc
   truncate tsrange tstzrange txid_current ucase unaccent unhex unix_timestamp unnest upper user utc_date utc_timestamp uuid
   uuid_generate_v4 uuid_to_bin uuidv7 var_pop var_samp variance version week weekday width_bucket year yearweek`);
-/** Only `pg_` is reserved. Applications use the other prefixes too, as in `to_stock`. */
+/**
+ * Only the `pg_` prefix is reserved. Other families are spelled out, since applications may have functions such as
+ * `to_stock`.
+ */
 const BUILT_IN_FAMILIES = [
   /^_?pg_(?!temp\b)|^has_(?:table|column|schema|database|sequence|function)_privilege$/,
   /^to_(?:char|date|timestamp|number|hex|jsonb?|tsvector|reg(?:class|type|proc)|days|seconds|base64)$/,
@@ -39,17 +45,20 @@ const BUILT_IN_FAMILIES = [
   /^jsonb?_(?:contains(?:_path)?|extract|insert|merge_patch|remove|replace|search|set|strip_nulls|table|type(?:of)?|unquote|valid|value)$/,
   /^st_(?:as(?:text|binary|geojson|ewkb)|contains|distance|d?within|geomfrom(?:text|geojson|ewkb)|intersects|(?:make)?point|setsrid|[xy])$/,
 ];
-/** After these, a name with parentheses is a type, or a table or an alias with its columns. */
+/** After these tokens, `name(…)` isn't a function call, but a type, or a table or alias with a column list. */
 const BEFORE_OTHER_NAMES = keywords(':: as copy into insert');
 /** Stands for code that the text of a statement does not show. */
 export const HIDDEN_CODE = '?';
 
-/** Any other function may belong to the application, and do anything. */
+/** Whether a function is a known built-in. Any other function may be application code, which could do anything. */
 export function isBuiltIn(name: string): boolean {
   return BUILT_IN.has(name.toUpperCase()) || BUILT_IN_FAMILIES.some((family) => family.test(name));
 }
 
-/** The functions that a statement calls, in lower case, with their schema unless that is one of the system. */
+/**
+ * Returns the functions that a statement calls, in lower case. Names include their schema, unless it is a system
+ * schema.
+ */
 export function functionsOf(tokens: readonly Token[]): string[] {
   const plain = (token: Token | undefined): string => token?.text.replaceAll(/["`]/g, '').toLowerCase() ?? '';
   return tokens.flatMap((token, i) => {

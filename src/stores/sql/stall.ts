@@ -18,7 +18,7 @@ export async function stallWith(locks: Locks): Promise<StatementStall> {
   await locks.lock(closed);
   await locks.lock(ENABLED);
   return {
-    // With a single gate, a fast statement could pass twice before it is locked again.
+    // Alternate between two gates. With only one, a fast statement could pass twice before we locked the gate again.
     async step() {
       await locks.lock(open);
       await locks.unlock(closed);

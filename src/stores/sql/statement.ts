@@ -132,7 +132,10 @@ function describeStatement(whole: readonly Token[], dialect: Dialect): Statement
   };
 }
 
-/** MariaDB executes the statement after `SET STATEMENT … FOR`, with which drivers set a timeout, and after `ANALYZE`. */
+/**
+ * Strips a MariaDB prefix to get the statement that actually runs: `ANALYZE`, or `SET STATEMENT … FOR`, which drivers
+ * use to set timeouts.
+ */
 export function withoutPrefix(tokens: readonly Token[]): readonly Token[] {
   const [first, second] = tokens;
   let start = -1;
@@ -161,7 +164,7 @@ function controlKindOf(tokens: readonly Token[], dialect: Dialect): CallKind | u
     .slice(0, 3)
     .map(({ key }) => `${key} `)
     .join('');
-  // Some applications send this with each request, long after the table has been created.
+  // Treat CREATE TABLE IF NOT EXISTS as a no-op, since some applications send it with every request.
   if (start === 'CREATE TABLE IF ' && !tokens.some(({ key }) => key === 'SELECT')) return 'other';
   if (/^(?:BEGIN (?!NOT )|START TRANSACTION |XA (?:START|BEGIN) )/.test(start)) return 'begin';
   if (/^(?:(?:XA )?COMMIT|PREPARE TRANSACTION) /.test(start) || (dialect === 'postgres' && start.startsWith('END ')))
@@ -176,7 +179,7 @@ function locksAt(tokens: readonly Token[], i: number): boolean {
   return (key === 'SHARE' && next === 'MODE') || (next === '(' && LOCK_FUNCTION.test(text));
 }
 
-/** The file and line in a comment of sqlcommenter or of Rails. */
+/** Extracts the source file and line from a sqlcommenter or Rails query comment. */
 function sourceIn(comments: readonly string[]): string | undefined {
   const tag = SOURCE_TAG.exec(comments.join(' '))?.[1];
   // Drivers with %s placeholders double the percent signs.

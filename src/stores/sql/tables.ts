@@ -1,6 +1,6 @@
 import { closingOf, type Dialect, keywords, type Token } from './tokens.ts';
 
-/** How a clause uses its tables. A `change` also depends on their rows. */
+/** How a clause uses its tables. A `change` both reads and writes existing rows. */
 type Use = 'read' | 'insert' | 'change';
 
 /** The state within one pair of brackets, or within CASE … END. */
@@ -12,16 +12,16 @@ interface Scope {
   expectsTable?: boolean;
   /** The last keyword that began a statement. Without one, FROM belongs to a function such as EXTRACT. */
   verb?: string;
-  /** The names of common table expressions, each with the position from which it hides a table. */
+  /** The names of common table expressions, each with the token position from which it shadows a real table. */
   common?: Map<string, number>;
 }
 
 interface Tables {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** With their schemas, where the statement names them. */
+  /** The table names, including the schema if the statement specifies one. */
   readonly qualified: readonly string[];
-  /** The index of each token that names a table. A table that is joined with itself has two. */
+  /** The index of each token that is a table name. A self-join has two entries. */
   readonly mentions: readonly number[];
 }
 
@@ -93,14 +93,17 @@ export function commonTableAt(tokens: readonly Token[], i: number): number | und
   return tokens[next]?.key === '(' ? next : undefined;
 }
 
-/** Most verbs are also allowed as names of columns or functions. */
+/**
+ * Whether the token at `i` starts a statement. This depends on context, since most SQL verbs are also valid column or
+ * function names.
+ */
 export function isVerbAt(tokens: readonly Token[], i: number): boolean {
   const { key } = tokens[i]!;
   if (key === 'SELECT' || key === 'UPDATE') return true;
   return VERBS.has(key) && tokens[i + 1]?.key !== '(' && !BEFORE_COLUMNS.has(tokens[i - 1]?.key);
 }
 
-/** The use of the table that follows a token, if one does. */
+/** If a table name follows this token, returns how the table is used. */
 function useAfter(tokens: readonly Token[], i: number, { use, verb }: Scope, dialect: Dialect): Use | undefined {
   const previous = tokens[i - 1]?.key;
   const next = tokens[i + 1]?.key;

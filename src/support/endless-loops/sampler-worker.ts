@@ -15,7 +15,8 @@ let previousStep = Atomics.load(steps, 0);
 let sampledStep: number | undefined;
 for await (const _ of setInterval(afterMillis)) {
   const step = Atomics.load(steps, 0);
-  // Each step gets one early sample, because V8 loses a timeout that expires while the inspector evaluates.
+  // Sample each step only once, well before its timeout. V8 drops a timeout that fires while the inspector is
+  // evaluating.
   if (step === previousStep && step !== sampledStep) {
     interrupt();
     sampledStep = step;

@@ -15,7 +15,9 @@ export interface SamplerData {
   readonly afterMillis: number;
 }
 
-/** Records this thread's stack during a long step. A busy thread cannot do that alone, so a second one interrupts it. */
+/**
+ * Captures this thread's stack during a long step. A busy thread can't sample itself, so a worker thread interrupts it.
+ */
 export class StackSampler {
   /** An error whose stack is the sample of the current step. */
   sample: Error | undefined;

@@ -1,12 +1,15 @@
-// Ends loops that never return control to the kernel, and that its step count therefore cannot reveal.
-// The playground bundles this file, so it cannot import Node's modules.
+// Interrupts endless loops that never yield to the simulation kernel, and so never hit its step limit. The playground
+// bundles this file, so it must not import Node modules.
 import { maxStepMillis } from '../step-limit.ts';
 import { StackSampler } from './stack-sampler.ts';
 import { StuckError } from './stuck-error.ts';
 
 /** A model handles an event in microseconds, so this is generous even on a busy machine. */
 const DEFAULT_SECONDS = 5;
-/** Some steps, such as generating the workload, take longer in a larger run. */
+/**
+ * The timeout is extended once for every this many operations, because steps such as generating the workload take
+ * longer in large runs.
+ */
 const OPERATIONS_PER_TIMEOUT = 10_000;
 const MAX_TIMEOUT_MILLIS = 2 ** 32 - 1;
 
@@ -20,12 +23,12 @@ export interface StepTimeout {
 }
 
 /**
- * Runs a deterministic computation whose steps should each be short. If a step times out, the computation is repeated
- * with a stack sampler. The repetition locates the loop, and it succeeds if the process had only been suspended.
- * There is no timeout in a browser or under a debugger.
+ * Runs a deterministic computation with a timeout on each step. If a step times out, the computation runs again with a
+ * stack sampler to locate the loop. If the process had merely been suspended, the second attempt simply succeeds.
+ * Timeouts are disabled in a browser and under a debugger.
  *
- * @param operations the size of the run
- * @param multiple how many times the usual timeout a step may take
+ * @param operations the number of operations in the run
+ * @param multiple a factor to apply to the usual timeout
  * @throws StuckError from `timeout.run`, with the model's stack in the message
  */
 export function withStepTimeout<T>(operations: number, compute: (timeout: StepTimeout) => T, multiple = 1): T {
@@ -66,7 +69,7 @@ function repeatWithSampler<T>(millis: number, compute: (timeout: StepTimeout) =>
 /** The scripts share a context, since a new one is costly. */
 let context: object | undefined;
 
-/** In Node, only a script can have a timeout. */
+/** Runs `step` inside a `vm` script, which is Node's only way to put a timeout on synchronous code. */
 function runAsScript<T>(step: () => T, timeout: number): T {
   const vm = process.getBuiltinModule('node:vm');
   context ??= vm.createContext();

@@ -2,7 +2,9 @@ import { modelFrames } from '../stack-frames.ts';
 
 const SHOWN_FRAMES = 6;
 
-/** Thrown when a model would never finish. Further runs would probably be stuck too, so a search stops at the first. */
+/**
+ * Thrown when a model would never finish. This stops the whole search, since other runs would probably get stuck too.
+ */
 export class StuckError extends RangeError {
   /** @param sample an error whose stack shows what the model was doing */
   constructor(message: string, sample?: Error) {

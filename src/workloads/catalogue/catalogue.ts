@@ -66,7 +66,10 @@ const KEYED = { options: ['fs'], hasKeys: true } as const;
 const DELIVERY = { options: ['fs', 'atLeastOnce'], hasKeys: true } as const;
 const REPLICA_OPTIONS = ['fs', 'cache', 'initial'] as const;
 
-/** Jepsen's tests name transactions freely, and stores with external consistency have other operations too. */
+/**
+ * Recognise transactions by their value, since Jepsen tests give them arbitrary names. When checking external
+ * consistency, accept other operations too.
+ */
 const isTransaction: CatalogueEntry['accepts'] = ({ value }, { isolation }) =>
   isSteps(value) || isolation === EXTERNAL_CONSISTENCY.name;
 

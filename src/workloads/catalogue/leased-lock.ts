@@ -51,7 +51,8 @@ export function leasedLock(
     guarantees: [validated(forEachKey(exclusiveLeases({ ...options, reentry })), LEASE_SIGNATURES)],
     // A random mix also covers re-entry, lease expiry, and releases by owners that have lost the lock.
     generator(random) {
-      // A release that timed out may end any later lease of its owner, so no owner acquires again after a release.
+      // Use a new owner name after each release. A timed-out release could take effect at any later time, and so could
+      // end any later lease with the same owner.
       const releases: number[] = [];
       const request = (f: string, client: number): [string, string] => {
         const count = releases[client] ?? 0;

@@ -199,7 +199,10 @@ export function kafka(options: KafkaOptions = {}): Workload<KafkaCalls> {
   };
 }
 
-/** A malformed record violates the guarantee against invented records, and leaves the others undecided. */
+/**
+ * Adds input validation to a Kafka guarantee. A malformed record is reported once, by the guarantee that checks for
+ * phantom records. The other guarantees return `unknown`.
+ */
 function validatedSteps(guarantee: Guarantee): Guarantee {
   const strict = validated(guarantee, { insteadOfKey: 'each step specifies its own partition' });
   const reporting = reportingMalformedResults(strict, brokerResults);

@@ -7,7 +7,7 @@ type Rule = readonly [expected: string, fits: (value: unknown) => boolean];
 const isName = (value: unknown): boolean => typeof value === 'string' && value !== '';
 const isObject = (value: unknown): value is object => Object.prototype.toString.call(value) === '[object Object]';
 const isCondition = (value: unknown): boolean => isObject(value) && Object.values(value).every(isPattern);
-/** With the flag g or y, a pattern would match only every other time. */
+/** Reject the g and y flags, which make a pattern stateful, so that repeated matches can fail. */
 const isPattern = (value: unknown): value is RegExp => value instanceof RegExp && !value.global && !value.sticky;
 
 const NAMES: Rule = ['a list of names', (value) => Array.isArray(value) && value.every(isName)];
@@ -42,10 +42,10 @@ const TABLE: Readonly<Record<keyof JobTable, Rule>> = {
 const STATES = { finished: CONDITION, failed: CONDITION, retrying: CONDITION };
 
 /**
- * Checks a user's declaration, and adds the fields of the known queue that it names.
- *
- * @param place names the declaration in messages
- * @throws TypeError or UnknownNameError if it is invalid
+ * Validates a user's queue declaration. If its name matches a known queue, missing fields are filled in from that
+ * queue.
+ * @param place how error messages refer to the declaration
+ * @throws TypeError or UnknownNameError if the declaration is invalid
  */
 export function completeQueue(place: string, declared: JobQueue): JobQueue {
   checkFields(place, declared, QUEUE, 'name');

@@ -1,4 +1,5 @@
-// Everything that capcheck knows about specific job queues. An entry applies only once its signature is seen.
+// Descriptions of the job queue libraries that capcheck recognises. An entry takes effect once a call matches its
+// `signature`.
 import type { JobQueue } from './job-queue.ts';
 
 const PRESENT = /^/;
@@ -100,7 +101,7 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
     jobs: [
       {
         table: 'celery-task-meta-*',
-        // These words also appear with serializers other than JSON.
+        // Match the raw text, so that this also works with serializers other than JSON.
         where: { value: /status\W+(SUCCESS|FAILURE|RETRY)/ },
         columns: ['value.result.exc_type'],
         states: {
@@ -135,7 +136,7 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
           retrying: { ended_at: /\d/ },
         },
       },
-      // A job that is added twice with one id has one hash, but runs twice.
+      // Track the queue itself too: a job enqueued twice under the same id has only one hash, but runs twice.
       { table: 'queue:*', where: { '(key)': /^(?!.*:intermediate)/ }, columns: ['(key)'], states: {} },
     ],
     records: words(`

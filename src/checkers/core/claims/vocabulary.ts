@@ -13,8 +13,8 @@ export interface HistoryClaim extends Vocabulary {
   /** Where `cap` applies, in a sentence for reports: to which operations, and within or across regions. */
   readonly scope?: string;
   /**
-   * If only some requests honour `cap` in every partition, their name, such as `eventually consistent reads`. Reports
-   * show it next to the verdict.
+   * If `cap` applies only to some requests, describes which ones, such as `eventually consistent reads`. Reports show
+   * this next to the verdict.
    */
   readonly capOnlyFor?: string;
   readonly statement: string;

@@ -72,12 +72,12 @@ export class Cluster {
   }
 
   /**
-   * Whether an operation's client could use some server for at least half of its wait. Losing contact with all servers
-   * may undo its progress, so only the time since the last total outage counts. Delays lose no progress, so periods in
-   * which all reachable servers are too slow are just subtracted.
+   * Whether the client had a usable server for at least half of the operation's duration. Losing contact with all
+   * servers may force the operation to start over, so all time before the last total outage counts as lost. If the
+   * servers were merely too slow, only that period counts as lost.
    *
    * @param needsDisk whether a slow or stalled disk delays the operation
-   * @param isEligible filters the servers that count, by number
+   * @param isEligible selects the servers to consider, by number
    */
   canReachAnyone(invocation: Invocation, needsDisk = false, isEligible = (_server: number): boolean => true): boolean {
     const home = this.topology.homes[this.clientOf(invocation)];

@@ -21,9 +21,8 @@ export interface FaultSpan {
 const HARMLESS_KINDS = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second', 'duplication'];
 
 /**
- * All faults, in the order of their starts.
- *
- * @throws HistoryError if the targets or the grudge of a fault are not lists of servers
+ * Returns all faults, ordered by start time.
+ * @throws HistoryError if a fault's targets or grudge are not lists of servers
  */
 export function readFaultSpans(history: History): readonly FaultSpan[] {
   const spans: FaultSpan[] = [];
@@ -82,7 +81,10 @@ export function affects({ targets, grudge }: FaultSpan, servers: readonly string
   return targets?.some((name) => servers.includes(name)) ?? true;
 }
 
-/** Whether no disruptive fault was active during an operation or for some time before it, apart from tolerated kinds. */
+/**
+ * Returns a predicate for operations that ran with no disruptive fault active, either at the time or in the preceding
+ * `beforeNanos`. Faults of the `tolerated` kinds are ignored.
+ */
 export function isUndisturbed(
   history: History,
   beforeNanos: number,

@@ -54,7 +54,7 @@ export function readFaultStates(history: History, topology: RecordedTopology): r
   return states;
 }
 
-/** Whether the targets of a fault are down or paused. A fault of any kind can record that they are. */
+/** Whether a fault stops or pauses its targets. Faults of other kinds can declare this with `serverState`. */
 function isStopping({ kind, start }: FaultSpan): boolean {
   const { serverState }: { serverState?: unknown } = start.value ?? {};
   return DOWN_KINDS.includes(kind) || serverState === 'down' || serverState === 'paused';

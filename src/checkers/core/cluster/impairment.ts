@@ -13,7 +13,7 @@ export interface Impairment {
 /** Clients must cope with anything below these thresholds, by retrying and waiting for late answers. */
 export const CLIENT_TOLERANCE: Impairment = { loss: 0.5, delayMicros: 250_000, syncMicros: 500_000 };
 
-/** The history records no queue lengths, so a message is assumed to wait for this many others on a slow link or CPU. */
+/** The assumed number of messages queued at a slow link or CPU. The history doesn't record the real number. */
 const QUEUE_LENGTH = 40;
 
 /** The effect of a fault on each of its targets; undefined if it does not hinder running servers. */

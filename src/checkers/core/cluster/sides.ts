@@ -2,9 +2,8 @@ import type { FaultState } from './fault-states.ts';
 import type { RecordedServer, RecordedTopology } from './topology.ts';
 
 /**
- * The servers that could exchange messages with a client local to `home`, over any number of hops. A link or server
- * that worked in one of the states counts as working in all, so servers that are not returned were certainly
- * unreachable.
+ * Returns the servers that a client at `home` could exchange messages with, over any number of hops. A link or server
+ * counts as working if it worked in any of the states, so every other server was definitely unreachable.
  */
 export function serversInReach(
   { servers }: RecordedTopology,

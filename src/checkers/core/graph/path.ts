@@ -7,8 +7,8 @@ export interface StepBudget {
 }
 
 /**
- * Both arrays are indexed by node. `within`: components; the path stays in the target's. `order`: component numbers,
- * which never rise along an edge.
+ * Limits a path search. Both arrays are indexed by node. `within` holds component ids, and keeps the path in the
+ * target's component. `order` holds component numbers that never increase along an edge.
  */
 export interface PathBounds {
   readonly within?: Int32Array;

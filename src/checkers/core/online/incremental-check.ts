@@ -14,23 +14,21 @@ export interface OnlineCheck {
 /** The state of a check of one history. */
 export interface IncrementalCheck {
   /**
-   * Takes the next invocation. Until the call completes, it may have no `completion` and the outcome `info`.
-   *
-   * @returns the function to call at its completion, if that matters to the check
+   * Processes the next invocation. While the call is pending, `completion` may be undefined and `outcome` may be
+   * `info`.
+   * @returns a callback to run when the call completes, if the check needs one
    */
   invoke(call: Invocation): (() => void) | undefined;
-  /** Takes the next entry of a process that is not a client. */
+  /** Processes the next entry from a server or the nemesis. */
   observe?(entry: Operation): void;
   /**
-   * Returns a violation that no continuation of the history can undo.
-   *
-   * @param isThorough whether to check everything so far. Otherwise the check postpones work that it cannot amortize.
+   * Returns a violation only if it will stand no matter how the history continues.
+   * @param isThorough whether to check everything seen so far. If false, expensive work may be postponed.
    */
   violation(isThorough: boolean): Violated | undefined;
   /**
-   * The verdict on the complete history.
-   *
-   * @param hasFinalMarks whether a read of another key of the history was marked `final?`
+   * Returns the verdict once the history is complete.
+   * @param hasFinalMarks whether any read of another key was marked `final?`
    */
   end(hasFinalMarks?: boolean): Verdict;
   /** Releases entries before an index, if they were kept only for explanations. */
@@ -41,7 +39,7 @@ export interface IncrementalCheck {
 
 const BATCH_ENTRIES = 256;
 
-/** A call that gets its outcome later, and the function that `IncrementalCheck.invoke` returned for it. */
+/** A pending call, with the completion callback that `IncrementalCheck.invoke` returned. */
 export interface OpenCall {
   readonly call: { -readonly [Field in keyof Invocation]: Invocation[Field] };
   complete: (() => void) | undefined;

@@ -1,5 +1,6 @@
-// An unreadable result is either an anomaly in the store, or a sign of the wrong workload or format. The other results
-// decide which: if any result of the same kind is well formed, the client must know the format.
+// A malformed result can mean a bug in the store, or just that the user chose the wrong workload or format. If another
+// result of the same kind is well formed, the format must be right, so we report an anomaly. Otherwise we report
+// invalid input.
 import { History, type Invocation } from '../../../history/history.ts';
 import { HistoryError } from '../../../history/history-error.ts';
 import { cite, sentence, sentenceOf } from '../../../history/text/sentence.ts';
@@ -15,10 +16,10 @@ export const MALFORMED_RESULTS = { 'malformed-result': 'An operation succeeded w
 const HINT = 'to check the other operations, record each operation that has a malformed result as info';
 
 /**
- * Wraps a guarantee so that a malformed result is a violation, provided that another result of its kind (online, an
- * earlier one) is well formed. The history is searched only if the guarantee throws a `HistoryError` for the result.
+ * Wraps a guarantee so that it reports a malformed result as a violation instead of throwing a `HistoryError`. This
+ * requires a well-formed result of the same kind elsewhere in the history (earlier in it, for an online check).
  *
- * @param partsOf called for successful operations
+ * @param partsOf splits a successful operation's result into the parts to validate
  * @param validate throws for any other invalid input
  */
 export function reportingMalformedResults(
@@ -39,7 +40,8 @@ export function reportingMalformedResults(
       const rest = withFailed(history, malformed);
       if (malformed.flatMap(partsOf).every(({ isRead }) => isRead === true))
         return results.verdict(guarantee.check(rest));
-      // Only validate the rest. A full check would blame them for the effects of the removed operations.
+      // Validate the remaining operations, but ignore their verdict: without the malformed writes, correct reads could
+      // look wrong.
       validate(rest);
       return withHints(results.verdict(), [HINT]);
     }
@@ -95,13 +97,16 @@ class Results {
     this.#partsOf = (call) => (call.outcome === 'ok' ? partsOf(call) : []);
   }
 
-  /** Empty results don't reveal the format: a client may return 0 for a missing counter, but otherwise strings. */
+  /**
+   * Records which kinds of result have appeared well formed. Empty results don't count: a client might return 0 for a
+   * missing counter, but strings for all other counters.
+   */
   learn(call: Invocation): void {
     for (const { kind, value, shape } of this.#partsOf(call))
       if (!this.#wellFormed.has(kind) && !isEmpty(value) && shape.fits(value)) this.#wellFormed.add(kind);
   }
 
-  /** Returns whether the call has an anomaly. */
+  /** Records an anomaly if the call's result is malformed, and returns whether it was. */
   report(call: Invocation): boolean {
     const part = this.#partsOf(call).find(({ kind, value, shape }) => this.#wellFormed.has(kind) && !shape.fits(value));
     if (part === undefined) return false;

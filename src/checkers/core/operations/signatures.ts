@@ -1,18 +1,19 @@
-// The values that operations take and return. A value that a check would ignore is rejected or reported, never dropped.
+// Validates operation arguments and results. If a check can't use a value, we reject it or add a note, and never ignore
+// it silently.
 import { sameValue } from '../../../history/canonical.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import { isPair } from '../../../history/text/values.ts';
 
 /**
- * The values that the operations of a spec or a workload accept. Any other is an error in the history, except that a
- * guarantee reports a malformed result as a violation if the operation has well-formed results too.
+ * The valid arguments and results of a spec's or workload's operations. Any other value makes the history invalid, with
+ * one exception: if an operation also has well-formed results, a malformed result is reported as a violation.
  */
 export interface Signatures {
   /** By the name of the operation (`f`). */
   readonly shapes?: Readonly<Record<string, CallShape>>;
-  /** Operations without an argument: `read`. */
+  /** Operations that take no argument, such as `read`. */
   readonly takesNothing?: readonly string[];
-  /** Operations whose `ok` confirms only that they took effect: `write`. */
+  /** Operations that return no result, such as `write`. */
   readonly returnsNothing?: readonly string[];
 }
 
@@ -31,7 +32,7 @@ export interface Shape {
   /** Description for messages: `a pair [old, new]`. */
   readonly expected: string;
   fits(value: unknown): boolean;
-  /** For a result: `null` stands for an empty list, since Go and Clojure write one that way. */
+  /** Set if the result is a list. `null` then means an empty list, which is how Go and Clojure write it. */
   readonly isList?: boolean;
 }
 
@@ -40,7 +41,9 @@ export function listOf(expected: string): Shape {
   return { expected, fits: (value) => value === null || Array.isArray(value), isList: true };
 }
 
-/** A part of a result that the store supplies, unlike the keys and steps that a client copies from its request. */
+/**
+ * A part of a result that comes from the store, as opposed to keys and steps that the client echoes from its request.
+ */
 export interface ResultPart {
   /** The name of the operation or step. */
   readonly kind: string;
@@ -50,7 +53,10 @@ export interface ResultPart {
   readonly isRead?: boolean;
 }
 
-/** The result of a valid call, unless it may be a client's notation for "absent" or "refused". */
+/**
+ * Returns the call's result for validation. Returns nothing if the argument is invalid, or if the result may just mean
+ * "absent" (null from a read) or "refused" (false from a write).
+ */
 export function resultParts(
   signatures: Signatures & { readonly readOnly?: readonly string[] },
   f: string,
@@ -81,7 +87,7 @@ export function findInvalidValue(
   const shape = shapes?.[f];
   if (shape?.argument?.fits(argument) === false)
     return invalid('argument', argument, `${f} takes ${shape.argument.expected}`);
-  // Knossos, and files without invocations, copy a result into the argument.
+  // Allow an argument that equals the result. Knossos records operations that way, as do files without invocations.
   if (
     !isEmpty(argument) &&
     takesNothing?.includes(f) === true &&

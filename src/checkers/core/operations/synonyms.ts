@@ -1,4 +1,6 @@
-/** Other names for the same operation. Similar spelling proves nothing: `decrement` is close to `increment`. */
+/**
+ * Known aliases of operation names. We don't guess from similar spelling, which would match `decrement` to `increment`.
+ */
 const SYNONYMS: Readonly<Record<string, string>> = {
   get: 'read',
   put: 'write',
@@ -12,10 +14,13 @@ const SYNONYMS: Readonly<Record<string, string>> = {
   unlock: 'release',
 };
 
-/** Advice for an unknown operation. Suggests `--rename` only for synonyms, since other renames change the verdict. */
+/**
+ * Returns advice for an unknown operation name. `--rename` is suggested only for known synonyms, since a wrong guess
+ * would cause a wrong verdict.
+ */
 export function adviceOnName(f: string, known: readonly string[]): string | undefined {
   const synonym = known.find((name) => meaningOf(name) === meaningOf(f));
-  // Where values are also generated, a `get` may well fetch a fresh one.
+  // If the workload has `generate`, `get` is ambiguous: it could mean either `read` or `generate`.
   if (synonym === 'read' && known.includes('generate')) return undefined;
   return synonym === undefined ? undefined : `To read ${f} as ${synonym}, use --rename ${f}=${synonym} (\`names\`).`;
 }

@@ -61,7 +61,10 @@ function validating(check: IncrementalCheck, validator: Validator): IncrementalC
 class Validator {
   readonly #rules: CallRules;
   readonly #requireUniformKeys = requireUniformKeys();
-  /** By process. Entries are overwritten, since deletions make V8 reallocate the table every few calls. */
+  /**
+   * The pending call of each process. Completed calls are set to undefined, because deleting them makes V8 reallocate
+   * the Map every few calls.
+   */
   readonly #open = new Map<unknown, Invocation | undefined>();
   readonly #unchecked = new Set<string>();
 
@@ -69,7 +72,7 @@ class Validator {
     this.#rules = rules;
   }
 
-  /** Returns the function to call at the completion. */
+  /** Validates an invocation, and returns a callback that validates its completion. */
   invoke(call: Invocation): () => void {
     const { key, index } = call.invoke;
     const { insteadOfKey } = this.#rules;
@@ -90,7 +93,7 @@ class Validator {
   #complete(call: Invocation): void {
     this.#open.set(call.invoke.process, undefined);
     const { invoke, completion, outcome } = call;
-    // A store may refuse a malformed request.
+    // Don't validate failed calls, since the store may have rejected the request for being malformed.
     if (outcome === 'fail') return;
     const result = outcome === 'ok' ? completion!.value : undefined;
     if (hasUncheckedResult(this.#rules, invoke.f, invoke.value, result)) this.#unchecked.add(invoke.f);
@@ -101,7 +104,7 @@ class Validator {
   }
 }
 
-/** The error for the field `key` in a workload whose operations name their objects elsewhere. */
+/** Builds the error for a `key` field in a workload that identifies objects in some other way. */
 export function unexpectedKey(key: unknown, operation: number, insteadOfKey: string): HistoryError {
   const advice = 'Remove the field, or check the operations of each key as a separate history';
   return new HistoryError(`unexpected key ${show(key)}; ${insteadOfKey}. ${advice}`, { operation, field: 'key' });

@@ -232,8 +232,8 @@ function rowsOf(step: KeyValueStep): readonly Row[] | undefined {
 }
 
 /**
- * Converts steps into reads and writes of single keys. `needs` is a read that the effect of the transaction depends on:
- * with another result, it would not have committed, or would have written something else.
+ * Converts steps into single-key reads and writes. `needs` is an implicit read: had it seen a different value, the
+ * transaction would have aborted or written something else.
  */
 export function perKey(steps: readonly KeyValueStep[], space: KeySpace): readonly MicroOperation[] {
   const written = new Set<unknown>();

@@ -10,8 +10,9 @@ import type { EventGraph } from './event-graph.ts';
 export const STEPS_PER_RUN = 2;
 
 /**
- * The writes of each key, grouped into runs: one for each chain, in the order of the chain, and a last one (chain -1)
- * for writers on no chain. The clocks of a node cut each run into the writes before it, concurrent with it and after it.
+ * Indexes each key's writes by chain. A "run" is a key's writes on one chain, in chain order. Writes that aren't on any
+ * chain form a final run, with chain -1. A node's vector clocks split each run into writes that precede the node, are
+ * concurrent with it, or follow it.
  */
 export class KeyWriters {
   /** The runs of a key are `firstRun[key] .. firstRun[key + 1] - 1`. */
@@ -60,7 +61,10 @@ export class KeyWriters {
     return firstAtLeast(this.places, this.runStart[run]!, this.runStart[run + 1]!, place);
   }
 
-  /** The writes of a key whose commits may be on either side of a node, and all writes on no chain. */
+  /**
+   * Returns a key's writes that may commit either before or after the node. Writes that aren't on a chain are always
+   * included.
+   */
   concurrentWith(key: number, node: number, budget: StepBudget): number[] {
     const found: number[] = [];
     for (let run = this.firstRun[key]!; run < this.firstRun[key + 1]!; run++) {
@@ -73,8 +77,8 @@ export class KeyWriters {
   }
 
   /**
-   * The writes (or INITIAL) that an open read may have seen: they can have its value, do not follow the read, and are
-   * not overwritten before it. Stops at `limit` of them.
+   * Returns up to `limit` writes (or INITIAL) that an unresolved read may have seen. A candidate must be able to
+   * produce the value read, must not come after the read, and must not be overwritten before the read.
    */
   possibleSources(read: number, limit: number, budget: StepBudget): number[] {
     const graph = this.#graph;
@@ -129,12 +133,12 @@ export class KeyWriters {
   }
 }
 
-/** The members, chain by chain and in the order of each chain; then those on no chain. */
+/** Sorts the transactions by chain and position. Transactions that aren't on a chain come last. */
 function membersByChain(graph: EventGraph, { chains: { chain, place, lengths } }: Clocks): Int32Array {
   const offsets = [0];
   for (const length of lengths) offsets.push(offsets.at(-1)! + length);
   const sorted = new Int32Array(graph.accesses.members.length);
-  // Positions count events, so `memberOf` converts them into positions of members.
+  // Chain positions are measured in events, so convert them to transaction positions with `memberOf`.
   let loose = graph.memberOf(offsets.at(-1)!);
   for (let t = 0; t < sorted.length; t++) {
     const begin = graph.begin(t);

@@ -35,7 +35,7 @@ export function emitCausalOrders(
   const { start: firstRead, values: readers } = sortByKey(order, readStart, readKey, keyCount, (t) => rowOf[t]!);
   const { values: sources } = sortByKey(order, readStart, readKey, keyCount, rowOfSource);
   for (let key = 0; key < keyCount; key++) {
-    // Sorted by rank, each session's writers are adjacent.
+    // The writers are sorted by rank, which groups them by session. Find where each session's group starts.
     const bounds = [firstWrite[key]!];
     for (let w = firstWrite[key]! + 1; w <= firstWrite[key + 1]!; w++)
       if (w === firstWrite[key + 1] || sessionAt[writers[w]!] !== sessionAt[writers[w - 1]!]) bounds.push(w);
@@ -50,11 +50,12 @@ export function emitCausalOrders(
   function emitForSession(key: number, start: number, end: number, from: number, to: number): boolean {
     budget.stepsLeft -= to - from;
     const session = sessionAt[writers[start]!]!;
-    // The last visible writer and the next one. Successive readers mostly agree on them.
+    // The last writer that the reader can see, and the first that it can't. Consecutive readers usually have the same
+    // pair, which saves a binary search.
     let seen = -1;
     let unseen = writers[start]!;
     let emittedFor: number | undefined;
-    // Readers that precede the first writer in the order cannot see it.
+    // Skip readers that come before the session's first writer in `order`, since they can't see any of its writes.
     for (let r = firstAtLeast(readers, from, to, rowOf[byRank[unseen]!]!); r < to; r++) {
       const visible = clocks[readers[r]! * width + session]!;
       if (visible <= seen || visible > unseen) {
@@ -64,7 +65,7 @@ export function emitCausalOrders(
         emittedFor = undefined;
       }
       const source = sources[r]!;
-      // If the source has seen this writer, the two are already ordered.
+      // No new constraint is needed if the transaction that was read from had already seen this writer.
       if (seen < (source === INITIAL ? 0 : clocks[source * width + session]!)) continue;
       if (rowOf[byRank[seen]!] === source || source === emittedFor) continue;
       emittedFor = source;
@@ -107,12 +108,12 @@ export function numberSessions({ transactions, present }: Dependencies): Session
 const WAITING = 1;
 const ORDERED = 2;
 
-/** Orders the transactions by their sessions and reads, depth first; undefined if these are cyclic. */
+/** Sorts the transactions topologically by session order and read-from edges. Returns undefined if there is a cycle. */
 function visibilityOrder({ readStart, readWriter }: Observations, sessions: Sessions): Int32Array | undefined {
   const { byRank, rank, sessionAt } = sessions;
   const order = new Int32Array(byRank.length);
   const state = new Uint8Array(rank.length);
-  // A corrupt list read can have its own transaction as its source.
+  // Ignore self-dependencies: a corrupt list read can appear to read from its own transaction.
   const isSettled = (cause: number, t: number): boolean => cause === INITIAL || cause === t || state[cause] === ORDERED;
   const nextRead = readStart.slice();
   const path: number[] = [];
@@ -131,8 +132,8 @@ function visibilityOrder({ readStart, readWriter }: Observations, sessions: Sess
 }
 
 /**
- * Vector clocks, with a row for each position in `order` and a column for each session. A transaction sees the members of
- * a session whose ranks are below the entry.
+ * Computes vector clocks, with a row for each transaction in `order` and a column for each session. An entry of n means
+ * that the transaction sees all of that session's transactions with a rank below n.
  */
 function computeClocks({ readStart, readWriter }: Observations, sessions: Sessions, order: Int32Array) {
   const { count: width, byRank, rank, sessionAt } = sessions;

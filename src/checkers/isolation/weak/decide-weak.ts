@@ -21,32 +21,32 @@ import {
   observe,
 } from './views.ts';
 
-/** Label of an order that the level forces, in addition to the data. */
+/** The edge label for an ordering that the isolation level requires, as opposed to a data dependency. */
 const FORCED = 64;
 
 /** Cost of the passes over the history, which do not depend on the budget. */
 const STEPS_PER_OPERATION = 12;
 
-/** Memory of a forced order in the edge list, in the graph and with its cause. */
+/** The memory used per forced order, counting its edge list entry, its graph edge and its cause. */
 const BYTES_PER_ORDER = 48;
 
 type WeakLevel = 'monotonic-atomic-view' | 'read-atomic' | 'causal';
 
-/** A step of a contradiction: an edge of the data, or a forced order with its reader. */
+/** One edge in the proof of a violation: either a data dependency or a forced order. */
 interface WeakStep {
   readonly from: number;
   readonly to: number;
   readonly label: number;
   readonly forced?: ForcedOrder;
-  /** For a forced order, the path of reads and sessions by which its reader sees the first transaction. */
+  /** For a forced order, the chain of read and session edges that makes `from` visible to the reader. */
   readonly sight?: readonly WeakStep[];
 }
 
 type WeakDecision =
   | Exclude<LevelDecision, { verdict: 'violated' }>
   /**
-   * `steps` form a cycle. If `initial` is set, they are a path from a transaction that its reader should have seen to
-   * that reader, which read the initial value.
+   * `steps` normally form a cycle. If `initial` is set, they instead lead from a writer to a reader that should have
+   * seen its write, but read the initial value.
    */
   | { readonly verdict: 'violated'; readonly steps: readonly WeakStep[]; readonly initial?: ForcedOrder };
 
@@ -54,7 +54,7 @@ export function isWeak(base: BaseLevel): base is WeakLevel {
   return base === 'monotonic-atomic-view' || base === 'read-atomic' || base === 'causal';
 }
 
-/** Decides a level that checks each transaction by the writes that it sees. */
+/** Checks an isolation level that is defined by which writes each transaction must see. */
 export function decideByView(
   dependencies: Dependencies,
   level: WeakLevel,
@@ -69,9 +69,9 @@ export function decideByView(
 }
 
 /**
- * Decides levels that check each transaction by the writes that it sees (Biswas and Enea, OOPSLA 2019): some total
- * order of transactions must respect reads (and sessions) and every order that the level forces. Complete for unique
- * values.
+ * Checks a visibility-based isolation level (Biswas and Enea, OOPSLA 2019). The level holds if some total order of the
+ * transactions respects the read-from edges, the session order (if required), and every order that the level forces.
+ * The check is complete if written values are unique.
  */
 function decideWeak(
   dependencies: Dependencies,
@@ -161,7 +161,7 @@ function explainWeak(
     const miss = link({ from: initial.reader, to: initial.seen, label: RW }, initial.key);
     return describeCycle(transactions, KINDS[level], [...steps.map((step) => link(step)), miss]);
   }
-  // For each forced order, the cycle of its reader: it missed a write of a transaction that it saw.
+  // For each forced order, a cycle showing that the reader saw a transaction but missed one of its writes.
   const misses: (readonly Link[])[] = [];
   const links = steps.map((step): Link => {
     if (step.forced === undefined) return link(step);
@@ -180,7 +180,8 @@ function explainWeak(
   });
   const kind = misses.length > 0 ? KINDS[level] : kindOf(steps.map(({ label }) => label));
   const anomaly = describeCycle(transactions, kind, links);
-  // With several forced orders, it is unknown which of their readers missed a write.
+  // Blame a reader in the headline only if there is a single forced order. With several, we can't tell which reader was
+  // wrong.
   return misses.length === 1 ? { ...anomaly, headline: headlineOf(transactions, misses[0]!) } : anomaly;
 }
 

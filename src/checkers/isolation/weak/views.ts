@@ -4,15 +4,15 @@ import { type Dependencies, INITIAL, UNUSABLE } from '../dependencies.ts';
 import { READ, WRITE } from '../transactions.ts';
 
 /**
- * The key of the extra entry that a list read gets for each writer of an earlier element. The reader sees that writer,
- * but did not read its version.
+ * A placeholder key. A list read sees the writers of all its elements, but reads from only the last. Each earlier
+ * writer is recorded as an extra read with this key.
  */
 export const NO_KEY = -1;
 
-/** Scanning this many keys is cheaper than sorting them. */
+/** Up to this many keys, a linear scan is cheaper than sorting for a binary search. */
 const FEW_WRITES = 16;
 
-/** The reads and writes of each transaction, for levels that check a transaction by the writes that it sees. */
+/** Each transaction's reads and writes, for isolation levels that are defined by which writes a transaction can see. */
 export interface Observations {
   readonly dependencies: Dependencies;
   /** Usable reads of transaction t, in program order: `readStart[t] .. readStart[t + 1] - 1`. */
@@ -21,14 +21,14 @@ export interface Observations {
   readonly readKey: Int32Array;
   /** The transaction that wrote the value, or INITIAL. */
   readonly readWriter: Int32Array;
-  /** The distinct keys that transaction t wrote, if it took effect. They ascend if there are more than FEW_WRITES. */
+  /** The distinct keys that transaction t wrote, if it took effect. Sorted if there are more than FEW_WRITES. */
   readonly writeStart: Int32Array;
   readonly writeKey: Int32Array;
 }
 
 /**
- * An order that a level forces. A reader saw `seen`, but read another transaction's version of `key`, so `seen` must
- * precede that transaction, `before`. INITIAL means that the reader saw the initial value, which nothing can precede.
+ * An ordering constraint implied by an isolation level. `reader` could see `seen`'s write to `key`, yet read `before`'s
+ * version, so `seen` must precede `before`. If `before` is INITIAL, the constraint can't be met.
  */
 export interface ForcedOrder {
   readonly seen: number;
@@ -40,7 +40,7 @@ export interface ForcedOrder {
 /** Receives the orders that a level forces. Returns false to stop. */
 export type EmitOrder = (seen: number, before: number, reader: number, key: number) => boolean;
 
-/** Considers only the transactions that are present. */
+/** Collects the reads and writes of the transactions that are marked in `dependencies.present`. */
 export function observe(dependencies: Dependencies): Observations {
   const { transactions, readsFrom, previousAppend, present } = dependencies;
   const { opStart, opKind, opKey, opTransaction, count } = transactions;
@@ -68,7 +68,7 @@ export function observe(dependencies: Dependencies): Observations {
       if (previousAppend === undefined || source === INITIAL) continue;
       for (let append = previousAppend(source); append !== INITIAL; append = previousAppend(append)) {
         const writer = opTransaction[append]!;
-        // An excluded writer shares no cycle with the reader, and neither do the writers before it.
+        // Stop at an excluded writer: neither it nor any earlier writer can be in a cycle with this reader.
         if (present[writer] === 0) break;
         if (writer === t || seenBy[writer] === t) continue;
         seenBy[writer] = t;
@@ -108,10 +108,11 @@ export function writes({ writeStart, writeKey }: Observations, t: number, key: n
 }
 
 /**
- * Emits the orders that monotonic atomic view forces: once a transaction has read from another, its later reads must
- * see all writes of that one, or newer ones. The read committed algorithm of AWDIT (Møldrup and Pavlogiannis, PLDI
- * 2025): scans reads backwards with the next two writers of each key; orders with further ones follow from these.
- * O(n^1.5).
+ * Emits the ordering constraints of monotonic atomic view: once a transaction has read from a writer, its later reads
+ * must see all of that writer's writes, or newer versions.
+ *
+ * This is AWDIT's read committed algorithm (Møldrup and Pavlogiannis, PLDI 2025). It scans reads backwards and tracks
+ * only the next two writers of each key, since the remaining constraints follow by transitivity. O(n^1.5).
  */
 export function emitMonotonicViewOrders(observations: Observations, emit: EmitOrder): void {
   const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
@@ -175,9 +176,9 @@ class NextWriters {
 }
 
 /**
- * Emits the orders that read atomic forces: a transaction sees all or no writes of every other one that it read from,
- * and, with sessions, of the earlier ones in its session (AWDIT, PLDI 2025, whose read atomic includes sessions).
- * Iterates over the smaller of the two key sets: O(n^1.5).
+ * Emits the ordering constraints of read atomic: a transaction that reads from a writer must see all of that writer's
+ * writes. With `sessions`, it must also see the earlier transactions in its session, as in AWDIT (PLDI 2025). Iterating
+ * over the smaller of the two key sets makes this O(n^1.5).
  */
 export function emitReadAtomicOrders(observations: Observations, sessions: boolean, emit: EmitOrder): void {
   const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;

@@ -11,7 +11,7 @@ export interface SubhistoryCall {
   readonly klass: number;
   readonly call: number;
   readonly ret: number;
-  /** Whether it may never have taken effect although it returned. */
+  /** Whether the search may skip this call, even though it returned. */
   readonly skippable: boolean;
 }
 
@@ -71,7 +71,7 @@ export function problemOf({ model, roots, calls }: Subhistory): Problem {
     ret: new Int32Array(calls.length),
     skippable: new Uint8Array(calls.length),
   };
-  // `from` of typed arrays is several times slower.
+  // Fill the arrays in a loop, since `TypedArray.from` is several times slower.
   calls.forEach(({ klass, call, ret, skippable }, at) => {
     problem.classes[at] = klass;
     problem.call[at] = call;
@@ -150,8 +150,8 @@ export function cutAt(subhistory: Subhistory, time: number): Subhistory {
 }
 
 /**
- * The subhistory from a completed overwriting call on, which erases the effect of all earlier calls. Calls that overlap
- * it may have taken effect before it, so they need not take effect at all (see `problemOfSpan`).
+ * Starts the subhistory at a completed overwriting call, which makes all earlier calls irrelevant. Overlapping calls
+ * become optional, since they may have taken effect before the overwrite (see `problemOfSpan`).
  */
 export function startAt(subhistory: Subhistory, overwrite: SubhistoryCall): Subhistory {
   const { readOnly } = subhistory.model;

@@ -8,16 +8,16 @@ import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 const READ = 0;
 
 /**
- * Decides a counter with increments of one, in O(n log n). A sweep over time lets each `add` take effect as late as
- * possible: when it returns, or when a `read` of a higher value returns. Among pending ones, the `add` that returns
- * first takes effect first, unless an increment has returned the next sum as its result.
+ * Checks a counter whose increments are all 1, in O(n log n). We sweep through time and apply each `add` as late as
+ * possible: when it returns, or when a `read` that needs it returns. If some increment returned the next value, it goes
+ * next. Otherwise we pick the pending `add` that returns first.
  */
 export function checkCounter(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const { f, argument, result, ret, length } = calls;
   if (!isInteger(initial)) return inapplicable("a counter's initial value is not an integer");
-  // The sum of additions so far. Floating-point numbers are exact in the range that matters.
+  // The value that each call returned, minus the initial value. Doubles are exact in the range that matters.
   const numbers = new Float64Array(length);
-  /** The increments that returned a sum, by that sum. */
+  /** Maps each value that an increment returned to that increment's row. */
   const pinned = new Map<number, number>();
   for (let row = 0; row < length; row++) {
     const name = COUNTER_OPERATIONS[f[row]!]!;

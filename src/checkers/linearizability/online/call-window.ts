@@ -33,7 +33,7 @@ export class CallWindow {
     return this.#calls.length;
   }
 
-  /** The steps that the offline checker would get for a history of this size. */
+  /** The offline checker's normal step budget for a history of this size. */
   get stepBudget(): number {
     return budgetsOf({ length: 2 * this.size }, this.#rules.options).stepBudget;
   }
@@ -49,8 +49,9 @@ export class CallWindow {
   }
 
   /**
-   * Moves the calls that no longer matter to `RecentCalls`, after a new cut or when the window has doubled. Crashed
-   * calls outlive cuts, and scanning them at every cut would take quadratic time, so then only doubling counts.
+   * Moves calls that no longer matter to `RecentCalls`, after each new cut or when the window has doubled in size.
+   * While there are crashed calls, only doubling triggers this: they stay in the window, so rescanning them at every
+   * cut would take quadratic time.
    */
   releaseIfDue(hasCrashedCalls: boolean): void {
     const hasNewCut = this.#startCut !== this.latestCut;

@@ -74,7 +74,7 @@ function optionsFrom({ state }: Cut, { options, spec, initial, rejections, trust
   };
 }
 
-/** Replaces positions among the entries by indices. */
+/** Converts a counterexample's positions, which are relative to `entries`, to indices in the whole history. */
 function inWholeHistory(core: Core, entries: readonly Operation[], cut: Cut, { rejections }: ObjectRules): Core {
   return {
     ...core,
@@ -88,7 +88,10 @@ function inWholeHistory(core: Core, entries: readonly Operation[], cut: Cut, { r
   };
 }
 
-/** Corrects a thin-air anomaly: an operation before the cut may have written the value. */
+/**
+ * Rewords a thin-air anomaly. We can't claim that the value was never written, since the operations before the cut have
+ * been discarded.
+ */
 function afterCut(anomaly: Anomaly, key: unknown, cut: Cut, calls: readonly TrackedCall[], spec: Spec): Anomaly {
   const { kind, occurrences = [] } = anomaly;
   const failing = calls.find(({ invocation }) => invocation.completion?.index === occurrences[0]);

@@ -6,7 +6,7 @@ import { returnOf, type TrackedCall } from './tracked-call.ts';
 
 type Calls = readonly TrackedCall[];
 
-/** One way in which the calls so far may have been linearized. An update in neither list may take effect or not. */
+/** One possible linearization of the calls so far. A pending update that is neither `due` nor `spent` is optional. */
 interface Configuration {
   readonly state: KeyedState;
   /** The pending calls that must still take effect. */
@@ -23,16 +23,17 @@ const MAX_STATE_ITEMS = 500;
 const COMPARISON_STEPS = 1 / 16;
 
 /**
- * All configurations that the calls on one object can lead to: just-in-time linearization (Lowe, "Testing for
- * linearizability", 2017), breadth first. Unlike the search in `engine/`, it needs no later events and never goes back.
+ * Tracks every configuration that an object's calls can lead to, using breadth-first just-in-time linearization (Lowe,
+ * "Testing for linearizability", 2017). Unlike the search in `engine/`, it never looks ahead or backtracks.
  *
- * A configuration dominates another one with the same state if it has fewer due calls and fewer spent ones, since it
- * then allows every future that the other allows. Only the dominating ones are kept. Two rules make that effective:
- * - a read takes effect as soon as the state allows it;
- * - an overwriting call makes the other pending ones optional, since they may have taken effect just before it.
+ * Configuration A dominates B if they have the same state and A's due and spent calls are subsets of B's. A then allows
+ * every future that B allows, so B is dropped. Two rules make this pruning effective:
+ *
+ * - A read takes effect as soon as the state allows it.
+ * - An overwriting call makes other pending overwrites optional, since they may have taken effect just before it.
  */
 export class Frontier {
-  /** The calls that were invoked and have not returned, without the crashed ones that the caller keeps. */
+  /** Calls that were invoked but haven't returned. Crashed calls are tracked separately, by the caller. */
   pending: Calls = NO_CALLS;
   /** The remaining steps. If it is negative, the frontier is incomplete and must be discarded. */
   budget: number;
@@ -133,7 +134,10 @@ export class Frontier {
     }
   }
 
-  /** Whether a call could depend on the state that an overwriting call has left. If none does, that call can wait. */
+  /**
+   * Whether any pending call could depend on the state left by an overwriting call. If not, the overwrite can be
+   * postponed.
+   */
   #isObserved(state: KeyedState, due: Calls, updates: Calls): boolean {
     return (
       due.some((call) => call.isRead && this.#allows(state, call)) ||
@@ -144,12 +148,16 @@ export class Frontier {
   #allows(state: KeyedState, call: TrackedCall): boolean {
     this.budget--;
     const next = statesAfter(this.#spec, state, call);
-    // The rule for reads is void if a read changes the state, so the offline checker must take over.
+    // Applying reads eagerly is valid only if they don't change the state. If one does, exhaust the budget so that the
+    // offline checker takes over.
     if (call.isRead && next.some((one) => one !== state && !isSameState(one, state))) this.budget = -Infinity;
     return next.length > 0;
   }
 
-  /** A read that is no longer due could also take effect in a later state, so it must not change that state either. */
+  /**
+   * Checks that pending reads which were already applied wouldn't change this state either, since they could have taken
+   * effect here instead.
+   */
   #verifyReads(state: KeyedState, due: Calls): void {
     for (const call of this.pending)
       if (call.isRead && call.mayUpdate && !due.includes(call)) this.#allows(state, call);

@@ -10,7 +10,7 @@ import type { QuietObject } from './quiet-object.ts';
 import type { RecentCalls } from './recent-calls.ts';
 import { isInert, returnOf, type TrackedCall } from './tracked-call.ts';
 
-/** The frontier's budget: the steps that it starts with, earns with each call, and can save up. */
+/** The frontier's step budget: the initial amount, the amount added per call, and the maximum. */
 const INITIAL_STEPS = 20_000;
 const STEPS_PER_CALL = 400;
 const MAX_SAVED_STEPS = 200_000;
@@ -135,7 +135,7 @@ export class ObjectMonitor {
     const steps = Math.min(window.stepBudget, INITIAL_STEPS + INTERIM_STEPS_PER_CALL * window.size);
     const verdict = window.checkOffline(steps);
     if (verdict.verdict !== 'violated') return;
-    // A violation without a position counts only if the horizon is infinite.
+    // If the checker can't say where the violation is, accept it only when no open call is unpredictable.
     const position = verdict.anomalies[0].occurrences?.[0] ?? Number.MAX_VALUE;
     if (position < horizon) this.violation = window.explainViolation(verdict) ?? verdict;
   }

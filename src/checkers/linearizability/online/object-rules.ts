@@ -15,15 +15,18 @@ export interface ObjectRules {
   readonly spec: Spec;
   /** If false, no call counts as overwriting, and the frontier verifies that reads change nothing. */
   readonly trustsHints: boolean;
-  /** The spec with the rejections as reads, and without the hints that are not trusted. */
+  /** The spec that the monitor uses: rejected calls are added as reads, and untrusted hints are removed. */
   readonly observingSpec: Spec;
   readonly initial: unknown;
   readonly rejections: Rejections;
   /** Defined for registers (see `CrashedCalls`). */
   readonly registerValues: SeparateValues | undefined;
-  /** Whether the offline checker is as strong from this state as from the initial one. */
+  /** Whether the offline checker can start from this state and still work as well as it does from the initial state. */
   canStartIn(state: unknown): boolean;
-  /** Whether every effect that an open call can still have is also possible for a call of unknown outcome. */
+  /**
+   * Whether it is safe to treat a pending call as having an unknown outcome. It isn't if the call's result could reveal
+   * an effect that the spec would otherwise rule out.
+   */
   isPredictable(call: TrackedCall): boolean;
   /** Whether the call's argument is valid. If not, the call can only fail, so it is ignored while it is open. */
   isWellFormed(call: TrackedCall): boolean;
@@ -34,11 +37,12 @@ export function objectRules(options: OnlineOptions): ObjectRules {
   const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
   const initial = initialOf(spec, options.initial);
   const rejections = rejectionsOf(spec, initial, options);
-  // This spec assumes that nobody uses the token of an acquire that timed out. A custom spec may do likewise.
+  // `fenced-lease` assumes that nobody uses the token from an acquire with an unknown outcome, so pending acquires are
+  // unpredictable. Custom specs may make similar assumptions.
   const isLease = spec === specOf('fenced-lease');
-  // In an object store, a condition matches only a version that a result has shown.
+  // `object-store` is unpredictable too: a condition can only match a version that some result has already returned.
   const coversAllResults = !isLease && spec !== specOf('object-store') && isBuiltIn(spec);
-  // The polynomial checkers of collections begin with an empty one.
+  // The polynomial checkers for collections assume that the collection starts empty.
   const needsInitial = isLease || (spec.fast !== undefined && Array.isArray(spec.initial));
   const isTrusted = trustsHints(options);
   const usable = isTrusted ? spec : withoutHints(spec, initial);

@@ -40,7 +40,10 @@ class LinearizabilityCheck implements IncrementalCheck {
   readonly #isUsed: boolean[] = [];
   readonly #start: QuietObject;
   readonly #recent = new RecentCalls();
-  /** Per key: the completed calls, and how many are needed for one to be wrong. Kept until `#canBreak`. */
+  /**
+   * Per key, the number of completed calls and the number needed for a violation to be possible. Cleared once
+   * `#canBreak` is set.
+   */
   readonly #evidence = new Map<number, { completed: number; needed: number }>();
   /** The objects whose backlog has changed since the last thorough check. */
   readonly #unchecked = new Set<ObjectMonitor>();
@@ -225,7 +228,7 @@ class LinearizabilityCheck implements IncrementalCheck {
     call.status = 'known';
     call.known = true;
     call.result = shape?.isList === true ? (value ?? []) : value;
-    // The first write shows whether the history has versions that the spec does not expect.
+    // Fully validate the first write, to detect a history that records versions when the spec doesn't expect them.
     const isFirstWrite = call.isOverwriting && !this.#hasWrite;
     const isOtherKey = pair !== undefined && !sameValue(pair[0], this.#keys.values[call.object]);
     if (isFirstWrite || isOtherKey) this.#validate(call);
@@ -269,7 +272,9 @@ class LinearizabilityCheck implements IncrementalCheck {
     else this.#evidence.set(call.object, evidence);
   }
 
-  /** Lets the offline checker throw its error for a call that does not fit the spec. */
+  /**
+   * Runs the offline checker on a single call, so that an invalid call gets the same error message online and offline.
+   */
   #validate(call: TrackedCall): void {
     checkSuffix(this.#rules, undefined, this.#start, [call], 0);
   }

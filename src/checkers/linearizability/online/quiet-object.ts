@@ -1,4 +1,5 @@
-// In a history with many keys, most objects are idle and most calls overlap no other. Neither needs an `ObjectMonitor`.
+// A fast path that avoids creating an `ObjectMonitor`. In a history with many keys, most objects are idle and most
+// calls don't overlap.
 import { keyed, statesAfter } from '../states.ts';
 import { isTooLarge } from './frontier.ts';
 import type { ObjectRules } from './object-rules.ts';
@@ -6,7 +7,7 @@ import { type Cut, isInert, returnOf, type TrackedCall } from './tracked-call.ts
 
 /** The minimal record kept for an object whose state is certain and which has no calls that can still take effect. */
 export interface QuietObject extends Cut {
-  /** The number of its updates that crashed. `OverlapCounter` treats them as running for ever. */
+  /** The number of crashed updates on the object. `OverlapCounter` treats them as still running. */
   readonly unknownWrites: number;
 }
 

@@ -7,15 +7,21 @@ import { HintError } from '../states.ts';
 import { confirmingSearch } from './confirm-violation.ts';
 import { withoutHints } from './without-hints.ts';
 
-/** The confirmation has a budget of its own. It grows with the first search, since probes and exact keys cost extra steps. */
+/**
+ * Confirming a violation gets the normal step budget plus this multiple of the first search's steps, because probes and
+ * exact state keys make it more expensive.
+ */
 const PROPOSAL_FACTOR = 4;
-/** Every object first gets this fraction of the steps, so that a hard one cannot hide an easy violation in another. */
+/**
+ * This fraction of the budget is first split evenly between the objects, so that one hard object can't use it all up
+ * and hide an easy violation elsewhere.
+ */
 const FIRST_ROUND_SHARE = 1 / 2;
 
 /**
- * {@link checkObjects} for a spec whose hints may be false. The hints propose a verdict, which counts only once `step`
- * alone has confirmed it: a linearization by a replay, and a violation by a second search. If `step` contradicts the
- * proposal, the check starts again without hints.
+ * Like {@link checkObjects}, for a spec whose hints may be wrong. We check with the hints first, and then confirm the
+ * verdict using only `step`: a linearization is replayed, and a violation is searched for again. If `step` contradicts
+ * the verdict, the check restarts without hints.
  *
  * @param hints the names of the spec's hints, for messages
  */
@@ -29,7 +35,8 @@ export function checkUntrusted(
   try {
     return confirmViolations(checkObjects(columns, partitions, spec, options));
   } catch (error) {
-    // A malformed hint causes a TypeError. If `step` caused it instead, it recurs without the hints.
+    // Assume that a TypeError comes from a malformed hint. If it really came from `step`, the retry will throw it
+    // again.
     if (!(error instanceof HintError || (error instanceof TypeError && hints !== ''))) throw error;
     const identity = 'step compares objects by identity (use symbols or strings as markers)';
     const suspects = hints === '' ? identity : `a hint is wrong (check ${hints}), or ${identity}`;
@@ -55,7 +62,8 @@ export function checkUntrusted(
         throw HintError.contradiction(spec, 'step allows an order that the search has ruled out');
       return state === 'violation';
     };
-    // A search stops at an object's first violation, so it cannot confirm later violations in other components.
+    // Keep only each object's earliest violation. The confirming search stops there, so it couldn't confirm later
+    // violations.
     const latestFirst = proposed.violations.toSorted((a, b) => b.end - a.end);
     const firstByKey = new Map(latestFirst.map((violation) => [violation.key, violation]));
     const suspects = proposed.violations.filter((violation) => firstByKey.get(violation.key) === violation);

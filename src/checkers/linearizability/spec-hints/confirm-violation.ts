@@ -8,16 +8,20 @@ import { HintError, isReadOnly, isSameState, keyed } from '../states.ts';
 import { withoutHints } from './without-hints.ts';
 
 const PROBE = 'probe of ';
-/** In the units of `MemoizedModel.work`: about ten steps of a spec with a small state. */
+/**
+ * The budget per call for `holdInAllStates`, in units of `MemoizedModel.work`. About ten steps of a spec with a small
+ * state.
+ */
 const PROOF_WORK_PER_CALL = 2_000;
 
 /**
- * A search whose `violation` depends on no hint. It covers all calls on an object up to the history position `end`.
+ * Builds a search whose violations are real even if the spec's hints are wrong. It covers an object's calls up to the
+ * history position `end`.
  *
- * Without knowing which calls read and which overwrite, a search is exponential in the number of clients. So this one
- * still uses those hints, but verifies them. Each such call gets a probe: an optional update with the same interval,
- * which the search therefore tries in every state where the call could have taken effect. A probe never succeeds, and
- * so adds no configurations. It runs the call, and throws a HintError if the outcome contradicts the hint.
+ * Without the `readOnly` and `overwriting` hints, the search would be exponential in the number of clients, so we still
+ * use them but verify them as we go. Each hinted call gets a probe: an optional update with the same interval, which
+ * the search tries in every state where the call could take effect. The probe runs the call and throws a HintError if
+ * the outcome contradicts the hint. It never succeeds, so it adds no configurations to the search.
  */
 export function confirmingSearch(
   spec: Spec,
@@ -34,7 +38,8 @@ export function confirmingSearch(
     return [{ ...one, klass: model.classOf({ ...call, f: PROBE + call.f }), skippable: true }, one];
   });
   if (holdInAllStates(model, PROOF_WORK_PER_CALL * calls.length)) return new Decision(problemOf(cutAt(whole, end)));
-  // `cutAt` would turn the pending calls into crashed ones, which the search considers in every state from the start.
+  // Don't use `cutAt` here. It would treat pending calls as crashed, and the search would then try them even in states
+  // from before they began.
   const prefix = probed
     .filter(({ call, ret, klass }) => call < end && (ret <= end || !model.readOnly[klass]))
     .map((one) => (one.ret > end ? { ...one, skippable: true } : one));
@@ -42,8 +47,8 @@ export function confirmingSearch(
 }
 
 /**
- * Tries every call and probe in every state that the calls can reach. For an object with few states, that proves the hints
- * outright, so the approximations of a `Decision` may use them too.
+ * Tries every call and probe in every reachable state. If this finishes within `maxWork`, the hints are proven, and a
+ * `Decision` can safely rely on them for its approximations.
  */
 function holdInAllStates(model: MemoizedModel, maxWork: number): boolean {
   try {
@@ -53,7 +58,8 @@ function holdInAllStates(model: MemoizedModel, maxWork: number): boolean {
     }
     return true;
   } catch {
-    // The history may never make this call in this state. If it does, the search meets the same error.
+    // Ignore the error, since the history may never reach this combination of call and state. If it does, the search
+    // will throw the error again.
     return false;
   }
 }

@@ -1,12 +1,11 @@
 import { visibleContentOf } from '../state-equality.ts';
 
 /**
- * State keys that also account for object identity.
+ * Computes state keys that take object identity into account.
  *
- * Equal content is not enough to merge two states, because `step` may test `state === LOCKED`. Such a test needs a
- * constant: an object that `step` can reach without going through its state. So a key names each constant in the state,
- * and describes the other objects by their content alone. An object counts as a constant if it is part of the initial
- * state, or if two runs of the same step both put it into their result.
+ * Two states with equal content may still behave differently, because `step` may compare against a constant, as in
+ * `state === LOCKED`. So a key represents constants by identity, and all other objects by content. An object counts as
+ * a constant if it is part of the initial state, or if running the same step twice adds that very object both times.
  */
 export class ExactKeys {
   readonly #names = new WeakMap<object, symbol>();
@@ -27,7 +26,7 @@ export class ExactKeys {
     return next;
   }
 
-  /** A primitive, or a flat list of primitives. */
+  /** Returns the state's key: a primitive, or a flat list of primitives. */
   of(state: unknown): unknown {
     if (!isObject(state)) return state === undefined ? [] : state;
     const key: unknown[] = [];

@@ -21,7 +21,7 @@ const HINTS = [
   'replay',
 ] as const satisfies readonly (keyof Spec)[];
 
-/** Whether a verdict may rest on the hints of the spec. */
+/** Whether the spec's hints can be relied on without verification. */
 export function trustsHints({
   spec,
   trustHints,
@@ -41,9 +41,9 @@ export function listHints(spec: Spec): string {
 }
 
 /**
- * The same spec, defined by `step` alone. Its states are equal only if no `step` could tell them apart.
- *
- * @param initial the state in which searches with the new spec begin
+ * Returns a copy of the spec without its hints. The copy treats two states as equal only if no `step` function could
+ * tell them apart.
+ * @param initial the state in which searches with the new spec start
  */
 export function withoutHints(spec: Spec, initial: unknown): Spec {
   const keys = new ExactKeys(initial);
@@ -51,7 +51,8 @@ export function withoutHints(spec: Spec, initial: unknown): Spec {
     try {
       return spec.step(state, call);
     } catch (error) {
-      // A spec that declares its reads need not handle a read without a result.
+      // A spec that declares its reads never expects a read with an unknown result, so it may throw. Just skip that
+      // read.
       if (!call.known && isReadOnly(spec, call)) return [];
       throw error;
     }
@@ -64,7 +65,7 @@ export function withoutHints(spec: Spec, initial: unknown): Spec {
   if (spec.key === undefined) return { ...plain, key: (state) => keys.of(state) };
   return {
     ...plain,
-    // The spec's own key may see content that is stored outside the state, so it can still separate two states.
+    // Keep the spec's own key too. It may distinguish states by data that is stored outside the state object.
     key: (state) => [keys.of(state), spec.key!(state)],
     describeState: (state) => describeState(spec, state),
   };

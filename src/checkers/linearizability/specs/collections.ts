@@ -149,7 +149,7 @@ function take(state: Items, { result, known }: Call, position: number): readonly
   return [state.filter((_, other) => other !== position)];
 }
 
-/** Key that is equal for equal contents, regardless of the order of insertion. */
+/** Inserts an item in sorted order, so that equal contents give equal states regardless of insertion order. */
 function insertSorted(state: Items, item: unknown): Items {
   const text = canonicalText(item);
   const before = state.filter((other) => precedes(other, item, text));

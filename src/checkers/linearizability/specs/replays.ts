@@ -9,7 +9,10 @@ import type { Call } from '../spec.ts';
 
 type Replay = (call: Call) => boolean;
 
-/** @param item the item that is due, or undefined if the collection is empty */
+/**
+ * Whether a dequeue or pop could have removed `item`.
+ * @param item the next item to be removed, or undefined if the collection is empty
+ */
 function mayTake({ result, known }: Call, item: unknown): boolean {
   return known ? sameValue(result, item ?? null) : item !== undefined;
 }
@@ -33,7 +36,7 @@ export function replayStack(): Replay {
   };
 }
 
-/** For unique items. A `take` of unknown outcome removes one of the items that no other `take` in `order` returns. */
+/** Requires unique items. A `take` with an unknown outcome removes an item that no other `take` in `order` returns. */
 export function replayBag(order: Iterable<Call>): Replay {
   const returned = new Set<unknown>();
   for (const { f, result, known } of order) if (f === 'take' && known) returned.add(identityOf(result));
@@ -50,7 +53,7 @@ export function replayBag(order: Iterable<Call>): Replay {
   };
 }
 
-/** For unique items, and an order in which every `delete-min` has a known outcome. */
+/** Requires unique items, and a known outcome for every `delete-min` in `order`. */
 export function replayPriorityQueue(order: Iterable<Call>): Replay {
   const priorities: Integer[] = [];
   for (const { f, argument } of order) if (f === 'insert') priorities.push(priorityOf(argument));
@@ -70,7 +73,7 @@ export function replayPriorityQueue(order: Iterable<Call>): Replay {
 }
 
 export function replaySet(): Replay {
-  /** For each item, the number of the last read that listed it, which exposes an item that a read lists twice. */
+  /** Each item remembers the last read that returned it, so that duplicates within one read can be detected. */
   const items = new Map<unknown, { lastRead: number }>();
   let reads = 0;
   const isListedOnce = (item: unknown): boolean => {

@@ -9,7 +9,9 @@ type Items = readonly unknown[];
 
 const readOnly: readonly string[] = ['contains', 'read'];
 
-/** Redis returns the number of changed items instead, which would be indistinguishable from an echoed argument. */
+/**
+ * `add` and `remove` must return a boolean. A count, as Redis returns, couldn't be told apart from an echoed argument.
+ */
 const CHANGE: CallShape = {
   result: { expected: 'true or false for whether the set changed, not a count', fits: () => true },
   repeats: (argument, result) =>

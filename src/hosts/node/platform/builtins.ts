@@ -53,7 +53,9 @@ function createOs(process: ProcessContext, real: object): object {
   });
 }
 
-/** Hooks belong to the thread, so they must be disabled with their process, or they would run in later runs too. */
+/**
+ * Async hooks are thread-wide, so disable them when their process ends. Otherwise they would keep firing in later runs.
+ */
 function createAsyncHooks(process: ProcessContext, real: typeof AsyncHooks): object {
   return copyModule(real, {
     createHook(callbacks: AsyncHooks.HookCallbacks) {

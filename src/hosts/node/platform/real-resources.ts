@@ -27,10 +27,11 @@ export const realResourceHook: AsyncHook = createHook({
     if (machine.findsSources()) sources.record(resource);
     if (SYNCHRONOUS.has(type) || resource instanceof AsyncResource) return;
     if (type === 'Immediate') return queueMicrotask(() => runNow(resource as RealImmediate));
-    // The timer is not in Node's list yet. Left running, it would keep the whole run in memory.
+    // Cancel the real timer, which would keep the whole run in memory. Node hasn't registered it yet, so defer the
+    // cancellation.
     if (type === 'Timeout') queueMicrotask(() => clearInterval(resource as NodeJS.Timeout));
     if (isConnectionCheck(resource)) return;
-    // An error thrown by a hook would end the real process.
+    // Fail the run rather than throwing, since an error in an async hook would kill the real process.
     machine.fail(
       new NotSimulatedError(
         `${machine.host.name}: real asynchronous work (${type}) cannot complete in a simulation. ` +
@@ -45,8 +46,8 @@ interface RealImmediate extends NodeJS.Immediate {
 }
 
 /**
- * Some versions of Node use their own `setImmediate`, for example to read a `Blob`. Its callback runs within the current
- * event, so that all versions have the same events.
+ * Runs a real immediate within the current event. Some Node versions use `setImmediate` internally (to read a `Blob`,
+ * say), and runs must have the same events on every version.
  */
 function runNow(immediate: RealImmediate): void {
   const callback = immediate._onImmediate as ((...args: unknown[]) => void) | null;

@@ -113,7 +113,10 @@ export function createModuleClass(
     parent?.children?.push(this);
   } as unknown as ModuleClass;
 
-  /** Files that only this process can find: by an extension or a folder that it has added, or on its own disk. */
+  /**
+   * Resolves modules that the real resolver can't find: those using extensions or search paths that this process added,
+   * or stored on its simulated disk.
+   */
   const findOwn = (specifier: string, from: string, parent: Parent): string | undefined => {
     const standard = standardPaths(dirname(from));
     const added = [...(parent?.paths ?? []), ...(env['NODE_PATH']?.split(delimiter) ?? [])];

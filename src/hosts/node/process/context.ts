@@ -22,7 +22,7 @@ export interface Hardware extends Machine {
   readonly disk: Disk;
   /** Whether socket writes should record the line of code that caused them. This is slow. */
   readonly findsSources: () => boolean;
-  /** @param leadMicros an additional delay, on which the random decisions of the event do not depend */
+  /** @param leadMicros an extra delay that doesn't affect the event's random choices */
   after(micros: number, action: () => void, leadMicros?: number): Cancellable;
   /** 32 random bits, keyed by the current event. */
   randomBits(): number;
@@ -72,11 +72,15 @@ export interface ProcessContext {
   exit(code: number): never;
   /** Like `exit`, for a process whose host is about to crash: no listener runs, and it is not restarted. */
   halt(): never;
-  /** Refuses what cannot be simulated: fails the run, ends the process and throws. The error has the caller's stack. */
+  /**
+   * Call this when code uses a feature that can't be simulated. It fails the run with the caller's stack, ends the
+   * process, and throws.
+   */
   abort(problem: string): never;
 }
 
-// Each event belongs to one process and is drained to its end, so one variable identifies the running code.
+// The running process. One variable is enough, because each event belongs to a single process and runs all its promise
+// jobs before the next event.
 let current: ProcessContext | undefined;
 
 /** The process that is running; undefined in the kernel, in stores and between runs. */

@@ -24,7 +24,7 @@ import { drain } from './drain.ts';
 import { NodeProcess } from './node-process.ts';
 import type { ProcessManager } from './process-manager.ts';
 
-/** The parts of a host that outlast a boot. */
+/** The parts of a host that survive a reboot. */
 export interface Chassis {
   readonly kernel: Kernel;
   readonly node: Node;
@@ -62,7 +62,8 @@ export class BootedMachine implements Hardware {
   readonly #readEffects = effectReader((f, value) => this.host.observe(f, value));
   #failure: Error | undefined = undefined;
   #isInEvent = false;
-  // Timers and random numbers have separate counts, so that a library's extra timer changes no other decision.
+  // The current event's label. Timers and random numbers derive from it with separate counters, so that an extra timer
+  // in a library doesn't change any other random choice.
   #eventLabel = 0;
   readonly #timersByDelay = new Map<number, number>();
   #randomKey = 0;
@@ -119,7 +120,7 @@ export class BootedMachine implements Hardware {
   randomBits(): number {
     const { kernel, usedKeys } = this.#chassis;
     if (this.#draws === 0) {
-      // Labels have 32 bits. If two events of a run shared one, they would generate the same UUID.
+      // Labels have only 32 bits, so they can collide. Make the key unique, or two events would generate the same UUID.
       this.#randomKey = this.#eventLabel;
       while (usedKeys.has(this.#randomKey)) this.#randomKey = (this.#randomKey + 1) | 0;
       usedKeys.add(this.#randomKey);
@@ -180,7 +181,7 @@ export class BootedMachine implements Hardware {
 
   /** Ends this boot. Further calls have no effect. */
   stop(reason: StopReason): void {
-    // A listener may add another.
+    // Drain the list, since a listener may register more listeners.
     for (let listener; (listener = this.#stopListeners.shift()) !== undefined;) listener(reason);
   }
 

@@ -19,12 +19,15 @@ import { drain } from './drain.ts';
 import { ModuleRegistry } from './module-registry.ts';
 import { exhaustSteps, resetSteps, stepForWrite } from './steps.ts';
 
-/** Thrown to unwind the stack of a process that has ended. Its `catch` and `finally` blocks have no effect outside. */
+/**
+ * Thrown to unwind the stack of a process that has ended. The process's `catch` and `finally` blocks still run, but
+ * can't affect anything outside it.
+ */
 const ENDED = new Error('the simulated process has ended');
 
 /** The exit code of a process that SIGTERM kills. */
 const TERMINATED = 143;
-/** Node's exit code when nothing is left that could end a top-level `await`. */
+/** Node's exit code when the event loop empties while a top-level `await` is still pending. */
 const UNSETTLED_AWAIT = 13;
 
 const exitCodeOf = ({ exitCode }: NodeJS.Process, fallback = 0): number => Number(exitCode ?? fallback);
@@ -50,7 +53,10 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   #isLoaded = false;
   #isExiting = false;
   #hasGotSignal = false;
-  /** The uptime of the latest event. Each is at least a microsecond after the one before, even if both are due at once. */
+  /**
+   * The process's uptime at its latest event. It advances by at least a microsecond per event, even for simultaneous
+   * events.
+   */
   #eventMicros = -1;
 
   /** @param onExit called in an event of its own, outside the process */

@@ -69,7 +69,8 @@ export class ProcessManager {
       else if (!this.#hasEverStarted) {
         this.#failedStarts++;
         this.#lastFailure = this.#failureOf(machine, options, exit);
-        // No message or timer has reached the process, and its disk is empty, so a fault cannot be the cause.
+        // Fail at once if the very first start exits immediately. The process has seen no messages, timers or old data,
+        // so a fault can't be the cause.
         if (isFirst && process.uptimeMicros() === 0) throw this.#lastFailure;
       }
       machine.after(RESTART_MICROS, () => this.keepRunning(machine, options, start));
@@ -80,8 +81,8 @@ export class ProcessManager {
   }
 
   /**
-   * Sends SIGTERM to each process that hasn't received it yet. `onEnded` must end the boot before its next event, which
-   * would otherwise report the exit and restart the process.
+   * Sends SIGTERM to each process that hasn't received it yet. `onEnded` must take the host down before its next event,
+   * or that event would record the exit and restart the process.
    */
   terminate(onEnded: () => void): void {
     const running = this.#processes.filter(({ isAlive }) => isAlive);

@@ -43,7 +43,7 @@ export function caseContent(
   const who = [result.system, ...(result.variant === null ? [] : [result.variant])].join(' ');
   const title = `${what} in ${who}, seed ${result.seed} · capcheck`;
   const analysis = analysisOf(system?.claim.guarantees ?? [], view.history);
-  // Without a cause, the violation is the death of a server.
+  // If an atomicity run failed without any findings, a server must have died, so use the ordinary failure report.
   if (analysis !== undefined && (analysis.causes.length > 0 || view.witness === undefined))
     return { title, body: <ExperimentsPage view={view} failure={failure} analysis={analysis} isAlone={isAlone} /> };
   return pageOf(

@@ -61,7 +61,7 @@ export function citedBy(anomaly: Anomaly | undefined, keys: readonly string[]): 
     if (part.kind === 'value' || part.kind === 'literal') return [part.value, ...[part.value].flat()];
     return part.kind === 'name' || part.kind === 'node' || part.kind === 'client' ? [part.name] : [];
   });
-  // The names of an object's fields are strings, whatever the type of the key.
+  // Compare as text, since keys of any type become strings when used as object field names.
   const textOf = (value: unknown): string => (typeof value === 'string' ? value : valueText(value));
   const texts = new Set([...cited.map(textOf), ...keys]);
   return (value) => texts.has(textOf(value));

@@ -27,7 +27,7 @@ function incidentText(
   return incident === undefined ? undefined : `incident: ${incident.description.replace(/\.$/, '')}`;
 }
 
-/** The consequence of a violation for a user of the store. */
+/** Describes a violation in one sentence, from the point of view of the store's users. */
 export function violationSentence(
   { guarantee, anomaly: { kind, headline } }: Witness,
   claim: Pick<Claim, 'guarantees'> | undefined,
@@ -54,7 +54,7 @@ function causeText(failure: ReportedFailure, system: SystemFacts | undefined): s
   const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary).map(({ name }) => name);
   const causes = [...faults, ...conditions];
   if (causes.length > 0) return `triggered by ${listText(causes)}`;
-  // Without this, a reader would conclude that the failure is just as easy to get with realistic settings.
+  // Mention any exaggerated settings, so that readers don't assume the failure is equally likely in a realistic setup.
   const exaggerated = exaggerationsOf(system, plan);
   if (exaggerated.length === 0) return 'no fault was required';
   const drawn = exaggerated.filter((one) => one.appliesTo !== undefined).map(({ setting }) => `the ${setting}`);

@@ -8,7 +8,10 @@ import { type CaseView, isNeeded } from './case-view.ts';
 const FEW_OPERATIONS = 6;
 const MAX_RELATED = 8;
 
-/** A timeline opens on the cited entries, the operations that explain them, and the start of each required fault. */
+/**
+ * Returns the intervals that the timeline shows initially: the cited entries, the operations that explain them, and the
+ * start of each required fault.
+ */
 export function relevantIntervals(view: CaseView, cited: readonly Window[]): readonly Window[] {
   if (cited.length === 0) return [];
   return [
@@ -21,7 +24,10 @@ export function relevantIntervals(view: CaseView, cited: readonly Window[]): rea
   ];
 }
 
-/** The related operations, if the anomaly cites only reads and observations, which show an effect but not its cause. */
+/**
+ * Returns the related operations if the anomaly cites only reads and observations. Those show the symptom, so the
+ * reader also needs to see what caused it.
+ */
 export function uncitedCauses(view: CaseView): readonly Invocation[] {
   const showsOnlyEffect = view.citations.cited.every(
     ({ first, invocation }) => invocation === undefined || view.claim?.operations?.[first.f]?.access === 'read',
@@ -43,8 +49,8 @@ export function relatedOperations(view: CaseView): readonly Invocation[] {
   const { history, citations, failure } = view;
   const tried = failure?.explanation?.operations;
   const isMinimal = failure?.shrunk?.end === 'minimal';
-  // A later operation cannot cause the violation, but it may be needed to show it: a read that reveals the order of
-  // writes.
+  // Normally, ignore operations after the violation. Keep them if the run was minimised or explained, since they may be
+  // needed as evidence (a later read can reveal the order of writes).
   const end = isMinimal || Array.isArray(tried) ? Infinity : violationEnd(view);
   const others = history.invocations.filter(({ invoke }) => citations.of(invoke) === undefined && invoke.time < end);
   const needed = new Set(tried?.flatMap(({ line, isNecessary }) => (isNecessary ? [line] : [])));
@@ -73,13 +79,16 @@ function namedIn({ witness, citations }: CaseView): ReadonlySet<number | undefin
   );
 }
 
-/** The faults that are known to be needed, and began before the end of the violation. */
+/** Returns the faults that are needed to reproduce the violation and that began before it ended. */
 export function requiredFaults(view: CaseView): readonly FaultInterval[] {
   const end = violationEnd(view);
   return oneOfEach(view).filter((fault) => fault.fromNanos < end && isNeeded(view, fault));
 }
 
-/** One interval per fault, preferably of the planned kind. A restart loop also has an interval for each crash. */
+/**
+ * Returns one interval per fault. A fault may record several (a restart loop also records each crash), so prefer the
+ * interval whose kind matches the plan.
+ */
 export function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval[] {
   const planned = new Map(failure?.run.plan.faults.map(({ id, kind }) => [id, kind]));
   const chosen = new Map<number | undefined, FaultInterval>();

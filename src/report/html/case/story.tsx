@@ -92,7 +92,10 @@ function otherSteps(view: CaseView): readonly StoryEntry[] {
     });
 }
 
-/** Untested faults that were active during the cited operations or, if there are none, the last two before them. */
+/**
+ * Shows faults that may or may not have caused the violation: those active during the cited operations or, failing
+ * that, the last two before them.
+ */
 function UntestedFaults({ view }: { readonly view: CaseView }): VNode | null {
   if (view.needed !== undefined) return null;
   const causes = causesOf(view);
@@ -173,7 +176,10 @@ function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
  */
 type Alike = readonly [Cited, ...Cited[]];
 
-/** A fault between two entries separates them; otherwise it would be listed after its own effects. */
+/**
+ * Groups consecutive entries with the same content. A fault starts a new group, so that it isn't listed after its own
+ * effects.
+ */
 function groupAlike(view: CaseView, cited: readonly Cited[], faults: readonly StoryEntry[]): readonly Alike[] {
   const groups: [Cited, ...Cited[]][] = [];
   for (const one of cited) {

@@ -14,8 +14,9 @@ interface TimelinesProps {
 }
 
 /**
- * A static timeline around the violation, and an interactive one that the script draws. Both are shown only if they
- * differ: the static one is hidden unless it skips pauses, and a small run has nothing more to explore.
+ * Renders a static timeline around the violation, and an interactive timeline drawn by the page's script. To avoid
+ * showing the same thing twice, the static timeline is hidden unless it skips pauses, and small runs get no interactive
+ * timeline.
  */
 export function Timelines({ view, windows }: TimelinesProps): VNode {
   const lanes = lanesOf(view);

@@ -108,7 +108,8 @@ const USUAL_TIMES = 4;
  */
 const MAX_STRETCHED = 32;
 /**
- * Service runs up to this many messages are shown whole, since a violation may cite a read but not the racing writes.
+ * For service runs with up to this many messages, show every operation. The violation may cite only a read, and not the
+ * writes that raced.
  */
 const MAX_WHOLE_RUN = 56;
 

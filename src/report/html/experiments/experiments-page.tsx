@@ -77,7 +77,8 @@ function Cause({
   const { diagnosis, repeats, attempts } = finding;
   const { kind } = diagnosis;
   const others = otherExperiments(findings);
-  // An import would break the playground, which bundles this file for a browser but runs no experiments.
+  // Don't import `node:util` statically. The playground bundles this file for the browser, though it never calls this
+  // function.
   const { inspect } = process.getBuiltinModule('node:util');
   const entries = entriesToAccept(findings).map(
     (entry) => `${inspect(entry, { breakLength: Infinity, compact: true })},`,

@@ -31,7 +31,7 @@ export function RowsTable({ finding }: { readonly finding: Finding }): VNode {
   const outcomes = [trial, ...serial].map((one) => specification.outcomeOf(one));
   const lineOf = (difference: Difference): string => rowOf(difference).identity ?? difference.table;
   const lines = new Map([...groupBy(finding.differences, lineOf)].map(([line, [first]]) => [line, rowOf(first!)]));
-  // Each serial order needs a line that rules it out.
+  // For every serial order, show at least one row that differs from the trial.
   for (const { differences } of serial.map((one) => specification.compareWith(trial, one)))
     if (differences[0] && !differences.some((one) => lines.has(lineOf(one))))
       lines.set(lineOf(differences[0]), rowOf(differences[0]));
@@ -73,7 +73,7 @@ function nameOrder(trial: Trial, run: Trial): string {
   const keys = trial.actors.map(keyOf);
   const letters = run.experiment.actors.map((actor) => {
     const position = keys.indexOf(keyOf(actor));
-    // Two rounds of one poller have the same key.
+    // Match each actor only once, since two rounds of the same poller have the same key.
     keys[position] = '';
     return letterOf(position);
   });

@@ -6,7 +6,10 @@ import { nameActor } from '../../../checkers/atomicity/experiment.ts';
 import type { Trial, TrialCall } from '../../../checkers/atomicity/trial.ts';
 import { groupBy } from '../../../support/group-by.ts';
 
-/** Either one call that matters for a finding, or a run of one actor's calls that don't. */
+/**
+ * One row of a report: a call that is relevant to the finding, or consecutive irrelevant calls by one actor, collapsed
+ * together.
+ */
 export interface Step {
   readonly actor: number;
   readonly calls: readonly TrialCall[];
@@ -81,7 +84,10 @@ export function stepsOf(finding: Finding): readonly Step[] {
   return steps;
 }
 
-/** The proof of the anomaly or, without one, the writes to differing tables and the reads that may have led to them. */
+/**
+ * Selects the calls that prove the anomaly. If there is no proof, selects the writes to the tables that differ, and the
+ * reads that may have led to those writes.
+ */
 function relevantCalls(finding: Finding): readonly TrialCall[] {
   const {
     trial: { calls = [] },

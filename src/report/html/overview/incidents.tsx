@@ -72,7 +72,10 @@ function Incident({ view, buggy, fixed }: IncidentProps): VNode {
   );
 }
 
-/** When the last fault and the usual load are over. The quiet phase would look like an outage, and the final reads like a recovery. */
+/**
+ * Returns when the faults and the regular load end. Plots stop there, since the quiet phase would look like an outage
+ * and the final reads like a recovery.
+ */
 function endOfLoad({ history, faults }: CaseView): number {
   const final = finalPhaseStart(history) ?? Infinity;
   const last = history.invocations.findLast(({ invoke }) => invoke.index < final);

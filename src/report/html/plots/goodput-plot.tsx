@@ -55,7 +55,10 @@ export function GoodputPlot({ view, x, beside = [] }: GoodputPlotProps): VNode |
   );
 }
 
-/** The checker's verdict comes first: a system that stays down may still have one good moment. */
+/**
+ * Describes how goodput recovered. A violation from the checker overrides our estimate, which a single good bin could
+ * fool.
+ */
 function recoveryText({ guarantees }: CaseView, { before, recoveryMicros }: Goodput): string {
   if (guarantees.some(({ name, verdict }) => name === 'goodput-recovery' && verdict.verdict === 'violated'))
     return '; it did not recover within the promised time';
@@ -102,8 +105,8 @@ export interface Goodput {
   readonly before: number;
   readonly during: number;
   /**
-   * Time from the end of the last incident until the goodput reaches 90 % of the earlier one; undefined if it never
-   * does.
+   * The time from the end of the last incident until goodput is back to 90 % of its earlier level. Undefined if it
+   * never recovers.
    */
   readonly recoveryMicros: number | undefined;
 }

@@ -1,15 +1,15 @@
 import type { CaseView } from '../case/case-view.ts';
 import { lengthOf, totalLength, type Window } from './layout.ts';
 
-/** Shorter pauses are never idle periods: they may be an outage, or the time that a system has to recover. */
+/** Gaps shorter than this are never compressed, since they may be an outage or the system's recovery time. */
 const MIN_IDLE_NANOS = 30_000_000_000;
-/** A run with more long pauses than this is sparse throughout, and a linear axis suits it. */
+/** A run with more long gaps than this is sparse throughout, so a linear time axis works well enough. */
 const MAX_IDLE_PERIODS = 100;
 const MARGIN_NANOS = 100_000_000;
 
 /**
- * The run up to `endNanos` without its idle periods, in time order. In an idle period no operation or fault begins or ends, and it lasts
- * longer than all active periods together.
+ * Returns the run's active periods up to `endNanos`, in time order. They are separated by idle periods: gaps in which
+ * no operation or fault starts or ends, and that are each longer than all active periods combined.
  */
 export function activePeriods({
   history,

@@ -22,8 +22,8 @@ export interface Lane {
 }
 
 /**
- * A lane for each client (not for each process, which ends with an unknown outcome), and one for each server with a
- * cited observation.
+ * Returns a lane for each client, and for each server with a cited observation. A client keeps its lane when its
+ * process number changes after an unknown outcome.
  */
 export function lanesOf(view: CaseView): readonly Lane[] {
   return [...clientLanes(view), ...serverLanes(view)];
@@ -78,7 +78,9 @@ export function clientName(view: CaseView, process: number): string {
   return `${view.wording.client(process)}${place === '' ? '' : ` (${place})`}`;
 }
 
-/** Such as `at n3`. Empty for clients of services, which have no voters: they send each request to any node. */
+/**
+ * Describes a client's home server, as in `at n3`. Empty in service tests, where clients may send requests to any node.
+ */
 function placeOf({ topology }: CaseView, client: number): string {
   const home = topology?.clients[client]?.home;
   return home !== undefined && topology?.servers.some(({ votes }) => votes) === true ? `at ${home}` : '';

@@ -26,7 +26,7 @@ import { WarmUp } from './warm-up.ts';
 const DEFAULT_PACE_MILLIS = 20;
 /** How long a client pauses after an error, so that a dead node doesn't flood the history with failures. */
 const AFTER_ERROR_MILLIS = 100;
-/** The total time for attempts at a final operation before the usual timeout applies. Final reads can be large. */
+/** Final reads can be large, so a final operation may take this long. Retries after that get the usual timeout. */
 const FINAL_MILLIS = 30_000;
 /** After this many attempts, a final operation that never worked and looks invalid is reported as a test bug. */
 const MAX_INVALID_ATTEMPTS = 3;
@@ -227,13 +227,14 @@ class Client {
   }
 
   /**
-   * Retries each operation until it is answered, as in the simulation. Stops if an operation never gets an answer.
-   *
-   * @throws ServiceError for an invalid function that the warm-up missed because only final operations use it
+   * Performs the final operations, retrying each until it is answered, as in the simulation. Stops if one is never
+   * answered.
+   * @throws ServiceError if a client function is invalid. The warm-up doesn't cover functions that only final
+   *   operations use.
    */
   async finish(operations: AsyncIterable<Call>): Promise<void> {
     const { test, warmUp } = this.#shared;
-    // The client's connection may have been lost while it was idle.
+    // Reconnect first, since the connection may have been lost while the client was idle.
     this.#disconnect();
     for await (const operation of operations) {
       const deadline = performance.now() + FINAL_MILLIS;

@@ -52,7 +52,10 @@ import { type Launch, THIS_MACHINE } from './machine.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import type { Disturbance, Network } from './network.ts';
 
-/** Going through a shell reports missing programs, and resolves them after the prefixes have changed folder. */
+/**
+ * Commands start through a shell, which reports a missing program clearly and looks the program up only after the
+ * command prefixes have changed the working directory.
+ */
 const EXEC = ['/bin/sh', '-c', 'exec "$@"', 'sh'];
 /** Kept short, because experiments have to wait for every restart. */
 const QUICK_RESTART_MILLIS = 10;
@@ -262,7 +265,8 @@ export class Cluster {
       if (!host.isRunning) return 'it is not running';
       // Skip the probe: experiments never harm a store, and each probe would open a session.
       if (isAtomic(this.test) && this.#readyStores.get(name) === host.groups.join()) return undefined;
-      // The machine may already run its own copy of this store. The hook would reach it, and clients would write to it.
+      // Wait for our own process to listen. If the machine already runs another instance of this store, the `ready`
+      // hook would succeed against that instance, and clients would write to it.
       if (this.#machines.has(name) && this.test.nodes[role]!.isStore && !(await this.network.isListening(name)))
         return 'it is not listening';
       if (live.ready !== undefined) {
@@ -330,7 +334,7 @@ export class Cluster {
         };
       const prefix = [...this.network.prefixOf(name), ...(cwd === 'data' ? [] : this.disks.enterView(name, folder))];
       return {
-        // The prefix needs root.
+        // The prefix commands need root, so if there are any, switch to `nobody` only after them.
         ...(refusesRoot && prefix.length === 0
           ? spawnAsNobody(argv)
           : { argv: [...prefix, ...(refusesRoot ? asNobody() : []), ...argv] }),

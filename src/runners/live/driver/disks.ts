@@ -11,12 +11,12 @@ import { damageFolder, type DamageRequest, type FileDamage } from './file-damage
 /** Exists on every Linux system, so we don't need to create and remove a mount point. */
 const MEMORY = '/dev/shm';
 const MEBIBYTE = 2 ** 20;
-/** More than a host writes while its disk is being shrunk. */
+/** Free space to leave when shrinking a disk. It must exceed what a host can write in the meantime. */
 const MARGIN_BYTES = 16 * MEBIBYTE;
 
 /**
- * `folder` has no limit. `tmpfs` and `ext4` are in memory, which is freed with the mount namespace. Only `ext4`, an image
- * on a loop device, can lose unsynced data.
+ * `folder` is a plain folder with no size limit. `tmpfs` and `ext4` live in memory, and are freed along with the mount
+ * namespace. Only `ext4` (an image on a loop device) can lose unsynced data.
  */
 export type DiskType = 'folder' | 'tmpfs' | 'ext4';
 
@@ -124,17 +124,20 @@ export class Disks {
       this.change(host, async () => {
         rmSync(ballast, { force: true });
         await resize(this.#mebibytes.get(host)! * MEBIBYTE);
-        // Otherwise a power loss would bring the ballast back.
+        // Sync the deletion, or a power loss would bring the ballast file back.
         await execute(['sync', disk]);
       });
   }
 
-  /** Copies the image while it is mounted: the copy has only data that was written back or synced. */
+  /**
+   * Simulates a power loss by replacing the disk image with a copy taken while it is still mounted. The copy contains
+   * only data that was synced or written back.
+   */
   loseUnsynced(host: string): Promise<void> {
     const disk = this.#diskOf(host);
     return this.change(host, async () => {
       await execute(['cp', '--sparse=always', `${disk}.ext4`, `${disk}.copy`]);
-      // Killed processes may still hold the old file system.
+      // Unmount lazily, since killed processes may still have files open.
       await execute(['umount', '--lazy', ...(this.#hasView.delete(host) ? [`${disk}.view`] : []), disk]);
       await execute(['mv', `${disk}.copy`, `${disk}.ext4`]);
       await this.#mountImage(host);
@@ -169,7 +172,7 @@ export class Disks {
     return this.change(host, () => damageFolder(this.#diskOf(host), this.#preparedAtMillis, request));
   }
 
-  /** Saves the disks in an archive, since servers allocate much more space than they use. */
+  /** Saves the disks as a compressed archive, because servers allocate far more space than they use. */
   async archive(path: string, root: string = this.root): Promise<void> {
     const folders = [...this.#mebibytes.keys()].flatMap((host) => [`${host}/data`, `${host}/changes`]);
     const flags = ['--create', '--use-compress-program=gzip -1'];
@@ -191,7 +194,9 @@ export class Disks {
     await execute(['mount', '-o', 'loop,noinit_itable', `${this.#diskOf(host)}.ext4`, this.#diskOf(host)]);
   }
 
-  /** Without support for overlays, the host works in the real folder. */
+  /**
+   * Mounts the host's private overlay of the test folder. If overlays aren't supported, the host uses the real folder.
+   */
   async #mountView(host: string): Promise<void> {
     if (this.#type === 'folder') return;
     const disk = this.#diskOf(host);

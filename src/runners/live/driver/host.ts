@@ -9,7 +9,10 @@ import type { Launch, Machine, ServerProcess } from './machine.ts';
 const RESTART_MILLIS = 500;
 const QUIT_MILLIS = 2_000;
 
-/** Supervises a host's processes, and restarts any that exit on their own. Counts overlapping faults. */
+/**
+ * Supervises a host's processes, and restarts any that exit on their own. If faults overlap, the host stays down or
+ * paused until the last fault ends.
+ */
 export class Host {
   readonly name: string;
   readonly role: string;
@@ -34,7 +37,7 @@ export class Host {
   readonly #quitSignals = new WeakMap<ServerProcess, NodeJS.Signals>();
   /** One function per active pause. It cancels the safeguard that kills the paused processes if the driver dies. */
   readonly #pauses: (() => void)[] = [];
-  /** The host is down until its first `start`. */
+  /** The number of active outages. It starts at 1, because the host is down until the first `start`. */
   #outages = 1;
   /** The number of processes that the host runs. Set once it starts. */
   #launchCount = 0;
@@ -78,7 +81,7 @@ export class Host {
     const exit = new Promise<number>((resolve) => this.#spawn(0, launch, resolve));
     const closed = new Promise((resolve) => this.#children.get(0)!.once('close', resolve));
     const code = await within(timeoutMillis, exit).catch(() => undefined);
-    // The last output may arrive after the exit. A daemon may hold the pipes open.
+    // Wait for output that arrives after the exit, but not forever, since a daemon may hold the pipes open.
     await within(QUIT_MILLIS, closed).catch(() => undefined);
     return code;
   }

@@ -52,7 +52,10 @@ export class Journal {
     for (const record of this.#early.splice(0)) record();
   }
 
-  /** Ends the history. Pending operations stay open, since shutting down is not among the recorded faults. */
+  /**
+   * Ends the history. Pending operations are left open, so that our own shutdown doesn't show up as unexplained
+   * failures.
+   */
   async close(): Promise<void> {
     this.#isClosing = true;
     const logs = [...this.#logs.values()];

@@ -7,9 +7,11 @@ const POLL_MILLIS = 10;
 const DRAIN_MILLIS = 10_000;
 
 /**
- * On each line of input, checks whether the log was rotated. `tail -F` would drop the old file immediately, but a
- * server keeps writing to it until it reopens its log. So each file gets its own `tail`, which lives on for 500 polls
- * after rotation. When the input ends, each `tail` reads the rest of its file and exits.
+ * A shell script that follows a log across rotations. Each line on stdin makes it check for a new file.
+ *
+ * `tail -F` would drop the old file immediately, but a server keeps writing there until it reopens its log. So each
+ * file gets its own `tail`, which keeps running for 500 polls after rotation. When stdin closes, each `tail` reads the
+ * rest of its file and exits.
  */
 const FOLLOW = `
 while read -r _; do

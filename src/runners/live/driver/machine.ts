@@ -30,7 +30,7 @@ export interface Helper {
   readonly ready: Promise<unknown>;
 }
 
-/** Where the processes of a host run. They never outlive the driver. */
+/** The machine on which a host's processes run. The processes are killed when the driver exits. */
 export interface Machine {
   /** Starts a process. When it exits, the rest of its process group is killed. */
   spawn(launch: Launch): ServerProcess;
@@ -56,7 +56,7 @@ export const THIS_MACHINE: Machine = {
 
   async signal(signals, groups) {
     for (const signal of signals) {
-      // A descendant may have left the process group, or lost its parent.
+      // Signal both the process tree and the process group, since a descendant may have left either of them.
       const pids = [...groups.flatMap(treeOf), ...groups.map((pid) => -pid)];
       for (const pid of pids) unlessExited(() => process.kill(pid, signal));
     }

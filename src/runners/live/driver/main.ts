@@ -67,7 +67,8 @@ process.stdout.write = new Proxy(process.stdout.write, {
 process.on('message', (request: Request) => void handle(request));
 for (const event of ['disconnect', 'SIGTERM']) process.on(event, () => process.exit());
 process.on('exit', () => void cluster?.stop());
-// Many client libraries report a lost connection as an `error` event. The operations on it fail or time out anyway.
+// Log uncaught errors and carry on. Many client libraries emit an `error` event when a connection is lost, and the
+// affected operations fail or time out anyway.
 process.on('uncaughtException', (error) => {
   if (!hasEnded) console.error(`uncaught ${error instanceof Error ? error.stack : inspect(error)}`);
 });

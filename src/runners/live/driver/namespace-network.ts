@@ -62,7 +62,8 @@ export class NamespaceNetwork implements Network {
       'link add br0 up type bridge',
       `addr add ${CLIENTS_ADDRESS}/24 dev br0`,
     ]);
-    // Stores look up names for their own purposes.
+    // The name server reports unknown host names. Skip it if there are only stores, whose internal lookups aren't worth
+    // reporting.
     const hasServices = Object.values(this.#test.nodes).some(({ isStore }) => isStore !== true);
     if (hasServices && existsSync(RESOLVER)) await this.#serveNames();
     await Promise.all(this.#hosts.map((host) => this.#join(host)));
@@ -157,7 +158,10 @@ export class NamespaceNetwork implements Network {
     else if (this.#losingReplies.delete(host)) await this.#abortHalfOpen(host);
   }
 
-  /** A caller that received part of a lost reply has nothing to retransmit, and would otherwise wait forever. */
+  /**
+   * Aborts connections that the server has dropped but the caller still has open. A caller that received part of a
+   * reply has nothing to retransmit, so it would never get a reset.
+   */
   async #abortHalfOpen(server: string): Promise<void> {
     const address = this.#addressOf(server);
     for (const caller of [...this.#hosts, CLIENTS].filter((name) => name !== server)) {
@@ -201,7 +205,10 @@ export class NamespaceNetwork implements Network {
     return host === CLIENTS ? CLIENTS_ADDRESS : `${SUBNET}.${this.#hosts.indexOf(host) + 1}`;
   }
 
-  /** The bridge's end of a host's link. Host names may be too long for an interface. */
+  /**
+   * The interface name for the bridge's end of a host's link. It uses a number, since host names can exceed the length
+   * limit.
+   */
   #portOf(host: string): string {
     return `port${this.#hosts.indexOf(host) + 1}`;
   }

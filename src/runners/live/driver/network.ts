@@ -24,7 +24,7 @@ export interface Network {
   addressesOf(host: string): Omit<LiveHost, 'name' | 'data'>;
   /** The command prefix that runs a process on a host. */
   prefixOf(host: string): readonly string[];
-  /** The processes of a host, with the changes and helpers that they need in this network. */
+  /** Adapts a host's commands to this network, and adds any helper processes that they need. */
   adapt(host: string, commands: readonly ProcessCommand[]): readonly ProcessCommand[];
   /** Whether others can reach a host on some TCP port. */
   isListening(host: string): Promise<boolean>;
@@ -32,7 +32,10 @@ export interface Network {
   hasSettled(host: Host): boolean;
   /** Whether a host has connected to another one since its processes started. */
   hasConnected(host: string): boolean;
-  /** Lets connections to a presumed worker wait until it listens, in case it is a slow server. */
+  /**
+   * Holds incoming connections until the host listens. Used for hosts that look like workers but may just be slow
+   * servers.
+   */
   holdConnections?(host: string): Promise<void>;
   /** The host that a program on `caller` reaches at a real address; undefined if that is outside the test. */
   hostAt(caller: string, endpoint: Endpoint): string | undefined;

@@ -61,7 +61,7 @@ export async function runPhases(
   }
   const clients = new Clients(test, plan, journal, setup);
   const load = clients.start();
-  // The load ends early only with an error, which must end the run at once.
+  // Waits for a phase, but fails immediately if the clients throw in the meantime.
   const underLoad = <T>(phase: Promise<T>): Promise<T> => Promise.race([phase, load.then(() => phase)]);
 
   const problems = await underLoad(clients.warmUp.problems());
@@ -118,7 +118,8 @@ function sqliteHostsOf({ test, hosts, disks }: Cluster): readonly string[] {
   const owners = services.filter(({ name, pids }) =>
     [disks.dataOf(name), ...pids.map((pid) => `/proc/${pid}/fd`)].some((folder) => hasSqliteFile(folder)),
   );
-  // A service may open its file anew for each request, in the folder that all hosts share.
+  // A service that opens its database for each request has no file open right now, so also look in the shared test
+  // folder.
   const isShared = owners.length === 0 && hasSqliteFile(dirname(test.file), performance.timeOrigin);
   return (isShared ? services : owners).map(({ name }) => name);
 }

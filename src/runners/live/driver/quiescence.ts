@@ -18,7 +18,7 @@ export class Quiescence {
   readonly #threads = new ThreadWatch();
   readonly #patience = new Patience(MIN_SETTLE_MILLIS, MAX_SETTLE_MILLIS);
   #groups = '';
-  /** Callers share one wait, since two would keep each other's event loop busy. */
+  /** Concurrent callers share one wait. Two separate waits would each see the other as activity in the event loop. */
   #settling: Promise<void> | undefined;
 
   constructor(cluster: Cluster) {
@@ -51,8 +51,8 @@ export class Quiescence {
 }
 
 /**
- * Gives each `fetch` of this process a new connection. On a reused one, the kernel delays acknowledgements, so a server
- * that uses Nagle's algorithm holds back the rest of its reply for 40 ms, and seems quiescent meanwhile.
+ * Makes every `fetch` in this process open a new connection. On a reused connection the kernel delays ACKs, so a server
+ * that uses Nagle's algorithm holds back part of its reply for 40 ms, and wrongly appears idle.
  */
 function avoidDelayedAcknowledgements(): void {
   subscribe('undici:request:create', (message) => {
@@ -61,7 +61,7 @@ function avoidDelayedAcknowledgements(): void {
   });
 }
 
-/** Whether the event loop runs nothing but timers for this time, and then for one whole turn. */
+/** Whether the event loop runs nothing but timers for `millis`, plus one more full turn. */
 function staysIdle(millis: number): Promise<boolean> {
   return new Promise((resolve) => {
     let timer: NodeJS.Timeout | undefined;
@@ -76,7 +76,7 @@ function staysIdle(millis: number): Promise<boolean> {
       },
     });
     const awaitTurn = (): void => void (turn = setImmediate(() => undefined));
-    // A turn that begins in an immediate includes a poll for I/O.
+    // Start from `setImmediate`, so that the event loop polls for I/O before the next immediate runs.
     setImmediate(() => {
       hook.enable();
       if (millis === 0) awaitTurn();

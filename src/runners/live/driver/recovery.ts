@@ -10,7 +10,10 @@ import type { Journal } from './journal.ts';
 export async function awaitRecovery(cluster: Cluster, journal: Journal): Promise<Ending | undefined> {
   const abandoned: string[] = [];
 
-  /** A server may rightly refuse to start with a damaged file. As in the simulation, a majority carries on without it. */
+  /**
+   * It is correct for a server to refuse to start with a damaged file. As in the simulation, continue without that
+   * server as long as a majority remains.
+   */
   async function awaitSurvivors(): Promise<Ending | undefined> {
     try {
       return void (await cluster.awaitReady());

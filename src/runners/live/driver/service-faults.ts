@@ -48,7 +48,8 @@ export async function deploy(injection: Injection, hosts: readonly Host[], downM
     if (upgrade !== undefined) journal.observe(host.name, 'upgrade', { to: upgrade });
     journal.observe('nemesis', 'stop-shutdown', value);
     await cluster.awaitHost(host).catch((error: unknown) => {
-      // Another fault may be the cause. If not, the recovery check will report the host.
+      // Carry on if the host isn't ready, since another fault may be keeping it down. If it stays down, the recovery
+      // check reports it.
       if (!(error instanceof NotReadyError)) throw error;
     });
     if (host !== hosts.at(-1)) await sleep(TURN_MILLIS);
@@ -66,7 +67,7 @@ export function terminateSessions(cluster: Cluster, { name, role }: Host, perMil
     }
   };
   const done = repeat();
-  // The error surfaces at the end of the fault.
+  // Avoid an unhandled rejection. The error is thrown when the fault ends.
   done.catch(() => undefined);
   return () => {
     state.isOver = true;

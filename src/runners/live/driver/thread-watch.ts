@@ -1,7 +1,7 @@
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { treeOf, unlessExited } from '../../../support/processes.ts';
 
-/** These programs only control a service that runs outside their process tree. */
+/** Programs that run the service outside their own process tree, where we can't watch its threads. */
 const WRAPPER = /\((docker|podman|nerdctl|kubectl|ssh)(-\w+)?\)/;
 const RUNNABLE_OR_IN_DISK_WAIT = /\) [RD] [^)]*$/;
 /** A thread counts as active for this many scans after it has run. */
@@ -45,12 +45,15 @@ export class ThreadWatch {
   readonly #hasProc = this.#own.read('children') !== undefined && /[1-9]/.test(this.#own.read('schedstat') ?? '');
   #scans = 0;
 
-  /** Whether `scan` can see all the work, as far as we know. */
+  /**
+   * False if `scan` is known to miss activity, because /proc lacks the data or a service runs behind a wrapper such as
+   * Docker.
+   */
   get seesAll(): boolean {
     return this.#hasProc && ![...this.#threads.values()].some(({ isWrapper }) => isWrapper);
   }
 
-  /** Watches a process, or its new threads. */
+  /** Starts watching any of a process's threads that aren't watched yet. */
   add(pid: number): void {
     for (const id of unlessExited(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [])
       if (id !== process.pid && !this.#threads.has(id)) this.#threads.set(id, new Thread(pid, id));
@@ -63,7 +66,7 @@ export class ThreadWatch {
   scan(): State {
     if (!this.#hasProc) return 'still';
     this.#scans++;
-    // Most threads rarely run, so check them only when the active threads are still.
+    // Most threads rarely run, so scan the recently active threads first, and the rest only if those are idle.
     const state = this.#scanThreads(true);
     if (state !== 'still') return state;
     this.#addOffspring(this.#own);

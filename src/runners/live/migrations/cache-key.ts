@@ -27,7 +27,10 @@ export function stableCommandsOf(test: Test, role: string, context: StartContext
   return live.migrations?.(named) ?? live.processes(named);
 }
 
-/** Everything about a migrating role or store that affects the migrated data, except the files that migrations read. */
+/**
+ * Builds the cache key for a migrating role or a store. It covers everything that affects the migrated data, except for
+ * the files that the migrations read, which are traced separately.
+ */
 export function keyOf(test: Test, role: string, context: StartContext): string {
   const commands = stableCommandsOf(test, role, context);
   const { keptData } = test.nodes[role]!.live!;

@@ -28,9 +28,12 @@ import type { Network } from '../driver/network.ts';
 import { describeFiles, keyOf, stableCommandsOf } from './cache-key.ts';
 import { Trace } from './trace.ts';
 
-/** Fixtures may expire, but tests must tolerate this age anyway: simulated runs start this long after migrating. */
+/**
+ * How long migrated data stays cached. The limit exists because fixtures may expire. Tests already have to tolerate
+ * data of this age, since simulated runs start an hour after their migrations.
+ */
 const MAX_AGE_MILLIS = 3_600_000;
-/** The ports and the loopback addresses that a run with proxies chooses. */
+/** Matches the ports and loopback addresses that are assigned afresh for each run with proxies. */
 const CHOSEN_ADDRESS = /\b(?:\d{5}|127\.(?!0\.)\d+\.\d+\.\d+)\b/g;
 
 /** The parts of a cluster that migrations use. */
@@ -48,7 +51,7 @@ interface Hosts {
 interface Migrated {
   /** When the migrations began. */
   readonly millis: number;
-  /** The entries of each changed data folder, by host. Absent if the result could not be cached. */
+  /** The contents of each changed data folder, by host. Undefined if the migrations turned out to be uncacheable. */
   readonly data?: ReadonlyMap<string, ReadonlyMap<string, Image>>;
 }
 
@@ -86,7 +89,7 @@ export class Migrations {
       const known = entry.read();
       const millis = Date.now();
       const isRecent = known !== undefined && Math.abs(millis - known.millis) < MAX_AGE_MILLIS;
-      // Unlock early. If the last result could not be cached, other runs would probably gain nothing by waiting.
+      // Don't make other runs wait: either the data is already cached, or the last attempt showed that it can't be.
       if (isRecent) entry.unlock();
       if (isRecent && known.data !== undefined) return await this.#restore(known.data);
       await this.#run(traces);
@@ -106,7 +109,8 @@ export class Migrations {
     const keys = [...this.#stores, ...this.#migrators].map(({ name, role }) =>
       keyOf(test, role, this.#cluster.startOf(name, true)).replaceAll(disks.root, ''),
     );
-    // Migrations may create a partition or fixtures for today.
+    // Include the date in the cache key, because migrations may create table partitions or fixtures for the current
+    // day.
     const days = [new Date().getDate(), new Date().getUTCDate()].join();
     try {
       const entry = new TracedEntry<Migrated>(
@@ -143,7 +147,8 @@ export class Migrations {
   async #save(entry: TracedEntry<Migrated>, traces: ReadonlyMap<Host, Trace>, millis: number): Promise<void> {
     const { test, disks, network } = this.#cluster;
     const trusted = Object.values(trustFor(test));
-    // Another host's data is not part of the key, so it counts as an input, and no later run can match it.
+    // Ignore the run's own files, except for other hosts' data folders. The cache key doesn't cover those folders, so
+    // reading one has to cause a cache miss in later runs.
     const inputs = [...traces].map(([host, trace]) =>
       trace.inputs(
         (path) =>
@@ -224,7 +229,10 @@ export class Migrations {
       });
   }
 
-  /** Passes a host's data folder and entries to `use`. Stores restart on save and restore, so runs start alike. */
+  /**
+   * Calls `use` with a host's data folder and the names of the files to cache. A store is stopped first and restarted
+   * afterwards. Saving and restoring both restart it, so a run starts the same way on a cache hit and on a miss.
+   */
   async #whileStopped(host: Host, use: (folder: string, names: readonly string[]) => unknown): Promise<void> {
     const { test } = this.#cluster;
     const { keptData } = test.nodes[host.role]!.live!;

@@ -7,7 +7,7 @@ import type { Endpoint } from '../driver/sockets.ts';
 
 /** Compile caches and npm logs, which don't affect the data. Runtimes validate cached code against its source. */
 const DISPOSABLE = /\/(?:__pycache__|cache\/bootsnap|node-compile-cache|\.npm\/_logs)(?:\/|$)/;
-/** Each run with namespaces has new copies of these files. */
+/** Ignored as inputs, because every run with namespaces creates fresh copies of these files. */
 const NAME_FILES = /^\/etc\/(?:hosts|resolv\.conf)$/;
 /** The C library looks up names and writes logs through these sockets. */
 const SYSTEM_SOCKET = /\/run\/(?:nscd|systemd)\/|^\/dev\/log$/;
@@ -99,7 +99,10 @@ export class Trace {
     return inputs.some(hasChanged) ? undefined : inputs;
   }
 
-  /** Moving a folder changes only its ctime, whereas changing its entries also updates its mtime. */
+  /**
+   * Whether a path was created or moved here during the trace. Moving a folder updates only its ctime. If its mtime
+   * matches its ctime, only its contents changed, so we go by its creation time.
+   */
   #isNewEntry(path: string): boolean {
     const status = statusOf(path);
     if (status === undefined) return false;
@@ -107,7 +110,7 @@ export class Trace {
     return (isInPlace ? status.birthtimeMs : status.ctimeMs) >= this.#startMillis;
   }
 
-  /** Does not normalize `..`, since it may come after a symbolic link. */
+  /** Returns the recorded paths of the given kinds. `..` is left unresolved, because it may follow a symbolic link. */
   #paths(kinds: string): readonly string[] {
     return this.#records(kinds)
       .map((path) => path.replaceAll(/\/\.?(?=\/|$)/g, ''))

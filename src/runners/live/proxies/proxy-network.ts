@@ -77,7 +77,10 @@ export class ProxyNetwork implements Network {
   readonly #held = new Set<string>();
   readonly #pipes = new Set<Pipe>();
   readonly #secureContext: ReturnType<typeof secureContextFor>;
-  /** A proxy must not inherit the context of the client that first used it, whose sockets are counted. */
+  /**
+   * Proxies are created in this async context. Otherwise they would inherit a client's context, and their sockets would
+   * be counted as that client's.
+   */
   readonly #context = new AsyncResource('ProxyNetwork');
   #disturbances: readonly Disturbance[] = [];
   #scanning: Promise<void> | undefined;
@@ -108,7 +111,7 @@ export class ProxyNetwork implements Network {
   }
 
   async open(): Promise<void> {
-    // The user `nobody` may not be able to read the package.
+    // Copy the preload script, since `nobody` may not be able to read it inside the package.
     copyFileSync(packageFile(`dist/${PRELOAD}.cjs`), this.#preload);
     for (const { files } of this.#members) {
       writeFileSync(files.noticesPath, '');
@@ -216,7 +219,8 @@ export class ProxyNetwork implements Network {
   #translate(member: Member, { argv, env }: ProcessCommand): Pick<ProcessCommand, 'argv' | 'env'> {
     const [program = '', ...args] = argv.map(String);
     const text = JSON.stringify([args, env]);
-    // A program that uses the hosts' own addresses may derive the ports of its peers from its own.
+    // Don't remap the ports of a program that binds to its host's own address. It may assume that its peers use the
+    // same ports.
     const keepsPorts = member.bind !== LOOPBACK && (text.includes(member.bind) || text.includes('CAPCHECK_BIND'));
     const book: AddressBook = {
       self: member.name,
@@ -229,7 +233,8 @@ export class ProxyNetwork implements Network {
       localPort: this.addressesOf(member.name).port,
       onForeign: (address) => this.#options.onForeign(member.name, address),
     };
-    // The preload does not reach native drivers, such as Prisma's.
+    // The preload script redirects Node's connections, but not native drivers such as Prisma's, so store URLs still
+    // need rewriting.
     if (keepsPorts || program === process.execPath || basename(program) === 'node')
       return { argv, env: translateStoreUrls(env, book) };
     return { argv: [program, ...translateArguments(args, book)], env: translateEnvironment(env, book) };
@@ -256,7 +261,7 @@ export class ProxyNetwork implements Network {
       const now = performance.now();
       if (now < nextScan) continue;
       await this.#scan();
-      // The servers of a cluster wait for each other's proxies.
+      // Don't throttle scans for a cluster, whose servers can't reach each other until we find their ports.
       if (!this.#members.some(({ node }) => needsOwnAddress(node)))
         nextScan = now + SCAN_SHARE * (performance.now() - now);
     }
@@ -275,7 +280,10 @@ export class ProxyNetwork implements Network {
       .finally(() => (this.#scanning = undefined)));
   }
 
-  /** The last line of defence, for a store address that is hard-coded in a non-Node program or its files. */
+  /**
+   * Stops the run if a service has connected to a store outside the test. This catches addresses that we can't redirect
+   * because they are hard-coded in a non-Node program or its files.
+   */
   #refuseForeignStore({ host, state, peer: { address, port } }: OwnedSocket): void {
     if (host === undefined || state !== 'established' || ![...STORE_PORTS.values()].includes(port)) return;
     const { node, ports } = this.#member(host);
@@ -329,7 +337,7 @@ export class ProxyNetwork implements Network {
         (one) => one.address === remoteAddress && one.port === remotePort && one.peer.address === to.address,
       )?.host ?? CLIENTS;
     const isOpen = listenNow(this.#createProxy(to, port, ownerOf), to.address, port);
-    // Another process has the port, and the standbys of the store would connect to that process.
+    // If another process holds the port, the store's standbys would connect to that process by mistake.
     if (!isOpen && to.front !== undefined && needsOwnAddress(to.node))
       throw new ServiceError(
         `${to.name} needs port ${port}, but another process is listening on that port on all interfaces.`,
@@ -369,7 +377,8 @@ export class ProxyNetwork implements Network {
     if (port === node.live?.front?.port) return front;
     if (node.live?.server && port === node.live.storePort)
       return { address: LOOPBACK, port: this.#options.gatewayPorts[name]! };
-    // A program that is idle while it migrates counts as started before it listens, so wait for its first port.
+    // A program that idles during its migrations can be considered ready before it listens. Hold connections until it
+    // opens a port.
     const isLate = (): boolean => node.live?.mayNotListen === true && published.size === 0 && ports.known.length === 0;
     const end = performance.now() + startTimeoutOf(this.#options.test);
     const isHeld = async (): Promise<boolean> => this.#held.has(name) && !(await this.isListening(name));

@@ -70,7 +70,7 @@ export function redirectConnections(routing: Routing): void {
     const port = Number(given);
     const address = addresses.get(name);
     if (address !== undefined) return via(routing.remotePort(address, port)) ?? refused(`${name}:${port}`);
-    // A helper process may listen on any port that the kernel has chosen.
+    // Allow ephemeral ports on localhost, since the service may have a helper process listening on one.
     if (LOCAL.test(name))
       return via(routing.localPort(port)) ?? (port >= FIRST_EPHEMERAL ? {} : foreign(`${name}:${port}`));
     if (isIP(name) !== 0) return foreign(`${name}:${port}`);
@@ -79,7 +79,7 @@ export function redirectConnections(routing: Routing): void {
   }
 
   interceptConnections((options, socket) => {
-    // Nagle's algorithm would hold a second write back for 40 ms, in which the sender seems quiescent.
+    // Disable Nagle's algorithm. It can delay a write by 40 ms, during which the sender would wrongly appear idle.
     socket.setNoDelay();
     return destinationOf(options);
   });

@@ -24,14 +24,18 @@ export class Connection {
   readonly child: ChildProcessWithoutNullStreams;
   /** The function's output, without anything that login scripts have printed. */
   readonly stdout: PassThrough = new PassThrough();
-  /** The PID that the function reports. Input must wait for it, because a shell reads ahead in its script. */
+  /**
+   * Resolves to the PID that the function reports. Don't write to stdin before then, or the shell may consume the input
+   * as part of its script.
+   */
   readonly ready: Promise<number>;
   /** The exit code of the local process, once all output has arrived. */
   readonly closed: Promise<number | null>;
   #errors = '';
 
   constructor([program = '', ...args]: readonly string[], call: readonly (string | number)[], script = '') {
-    // With a prefix such as `ip netns exec`, the agent is our child. It must survive our process group to clean up.
+    // Detach, so that the agent can still clean up if our process group is killed. With a prefix such as `ip netns
+    // exec`, the agent is our own child process.
     const child = spawn(program, [...args, 'sh'], { detached: true });
     this.child = child;
     child.on('error', ({ message }) => (this.#errors += message));

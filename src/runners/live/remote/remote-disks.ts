@@ -82,12 +82,15 @@ export class RemoteDisks extends Disks {
     await super.archive(path, dirname(copies[0]!));
   }
 
-  /** Copies the files that a shell command lists from a host's disk, and returns the local folder. */
+  /**
+   * Downloads files from a host's disk and returns the local folder that holds them. `list` is a shell command that
+   * prints the files' paths.
+   */
   async #download(host: string, list: string): Promise<string> {
     const copy = join(this.root, '.copies', host);
     await rm(copy, { recursive: true, force: true });
     for (const folder of ['data', 'changes']) await mkdir(join(copy, folder), { recursive: true });
-    // The marker keeps the archive from being empty, which some versions of tar reject.
+    // Always include the `prepared` marker file, because some versions of tar refuse to create an empty archive.
     const archive = await this.#machines.get(host)!.run(`{ echo prepared; ${list}; } | tar -cf - -T -`);
     await execute(['tar', '-xmf', '-', '-C', copy], archive);
     return copy;

@@ -28,10 +28,13 @@ export class RemoteMachine implements Machine {
   readonly #connections = new Set<Connection>();
   /** The callers that wait for a reply on the control connection, oldest first. */
   readonly #waiting: ((reply: { status: number; output: string }) => void)[] = [];
-  /** The first process of the session, once it runs. */
+  /** The pid of the session's first process on the machine, or 0 until the session is open. */
   #sessionPid = 0;
   #serverCount = 0;
-  /** Signals wait for this, so that they don't miss a server whose connection is still opening. */
+  /**
+   * Resolves once every spawned server has started. `signal` awaits it so as not to miss a server that is still
+   * starting.
+   */
   #serversStarted: Promise<unknown> = Promise.resolve();
   #loss: Error | undefined;
 
@@ -72,9 +75,8 @@ export class RemoteMachine implements Machine {
   }
 
   /**
-   * Runs a shell script that ends quickly, in the disk folder, and returns its output. It can call the functions of agent.sh.
-   *
-   * @throws Error with the output, if one of its commands fails
+   * Runs a short shell script in the disk folder and returns its output. The script can call functions from agent.sh.
+   * @throws Error containing the output, if a command fails
    */
   control(script: string): Promise<string> {
     return new Promise((resolve, reject) => {
@@ -150,12 +152,15 @@ export class RemoteMachine implements Machine {
       const code = await this.control(`cat ${quote(file)}.code`).catch(() => '');
       if (code !== '') return Number(code);
     }
-    // This closes the history, so the exit is not held against the server.
+    // Reporting the lost connection closes the history, so the exit code below isn't recorded as a server crash.
     this.#lose(connection.problem);
     return 1;
   }
 
-  /** Counts polls instead of time, so that a blocked driver does not blame the machine. */
+  /**
+   * Fails the run if the machine stops answering. Counts unanswered polls rather than elapsed time, so that a blocked
+   * driver isn't mistaken for a silent machine.
+   */
   async #watchForSilence(): Promise<void> {
     for (const unanswered = { polls: 0 }; unanswered.polls++ < SILENCE_SECONDS; await sleep(POLL_MILLIS))
       this.control(':').then(
@@ -165,7 +170,7 @@ export class RemoteMachine implements Machine {
     this.#lose(`it has not answered for ${SILENCE_SECONDS} s`);
   }
 
-  /** Ends the run, and releases everyone who waits for this machine. */
+  /** Handles a lost connection: fails the run and rejects all pending commands. */
   #lose(reason: string): Error {
     this.#loss ??= new Error(`lost the connection to ${this.#description}: ${reason}`);
     this.#onFailure(this.#loss);
@@ -174,7 +179,7 @@ export class RemoteMachine implements Machine {
     return this.#loss;
   }
 
-  /** Without a signal, `ssh` would wait for an unreachable machine for many minutes. */
+  /** Kills all connections. Left alone, `ssh` would wait many minutes for an unreachable machine. */
   #hangUp(): void {
     for (const { child } of [this.#control, ...this.#connections]) child.kill();
   }

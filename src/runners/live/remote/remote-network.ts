@@ -9,7 +9,7 @@ import { resolveNames } from '../proxies/redirect.ts';
 import { quote } from './connection.ts';
 import type { RemoteMachine } from './remote-machine.ts';
 
-/** The handle of our queueing discipline. `tc` refuses to add it if the interface already has a configured one. */
+/** The handle of our qdisc. `tc` won't add it to an interface that already has a custom qdisc. */
 const QDISC = 'cac';
 /** We cannot see whether a remote process is idle, so a Node program gets this many polls to start listening. */
 const SETTLE_POLLS = 50;
@@ -31,7 +31,9 @@ interface Site {
   readonly addresses: readonly string[];
   /** The sockets that existed before the run. */
   readonly foreign: readonly Socket[];
-  /** All ports on which the run has listened, since a server that is down may restart during a fault. */
+  /**
+   * Every port that our servers have listened on. Closed ports are kept, because a server may restart during a fault.
+   */
   readonly serverPorts: Set<number>;
   /** The delays for which a traffic class exists, in microseconds. */
   readonly delays: number[];
@@ -41,15 +43,18 @@ interface Site {
 /**
  * The real network between remote machines. Faults are rules in our own nftables table on each machine.
  *
- * We cannot know how a command prefix reaches its machine: it may use any port, a tunnel, or another host as a jump
- * host. So the rules spare every service and connection that existed before the run. Nor can we know the clients'
- * address, which may be translated. A client is therefore anyone but a host who talks to a port of our servers.
+ * A fault must not cut our own connection to a machine, and the user's `via` command may use any port, tunnel or jump
+ * host. The rules therefore exempt every service and connection that existed before the run.
+ *
+ * NAT may hide the clients' address, so any peer that uses one of our server ports and isn't a host counts as a client.
  */
 export class RemoteNetwork implements Network {
   readonly #test: Test;
   readonly #machines: ReadonlyMap<string, RemoteMachine>;
   readonly #sites = new Map<string, Site>();
-  /** Keyed by the host's process ids. */
+  /**
+   * How many times `hasSettled` has been called, keyed by the host's process ids so that a restart resets the count.
+   */
   readonly #polls = new Map<string, number>();
 
   constructor(test: Test, machines: ReadonlyMap<string, RemoteMachine>) {
@@ -129,14 +134,20 @@ export class RemoteNetwork implements Network {
     await site.machine.control(`echo ${quote(replaceTable({ input, output }))} | nft -f -`);
   }
 
-  /** Matches the packets between a machine and a peer. `here` and `there` say which is the source and the destination. */
+  /**
+   * Builds an nftables expression that matches packets between a machine (`here`) and a peer (`there`), in one
+   * direction.
+   */
   #match({ serverPorts }: Site, peer: string, here: End, there: End): string {
     if (peer !== CLIENTS) return `ip ${there}addr ${setOf(this.#sites.get(peer)!.addresses)}`;
     const hosts = [...this.#sites.values()].flatMap(({ addresses }) => addresses);
     return `ip ${there}addr != ${setOf(hosts)} meta l4proto { tcp, udp } th ${here}port ${setOf(serverPorts)}`;
   }
 
-  /** Rules that exempt the sockets from before the run. An "accept" ends only our chain: other tables still apply. */
+  /**
+   * Builds rules that exempt pre-existing sockets from faults. "accept" only ends our chain, so the machine's firewall
+   * still applies.
+   */
   #spare(site: Site, here: End, there: End): readonly string[] {
     return [...this.#sites.values()].flatMap((owner) =>
       owner.foreign.flatMap(({ protocol, isListening, local, peer }) => {
@@ -195,7 +206,10 @@ function parseEndpoint(text: string): Endpoint {
   return { address: /^\*|\d+(\.\d+){3}/.exec(text)?.[0] ?? text, port: Number(text.split(':').at(-1)) };
 }
 
-/** Returns the traffic class that delays its packets by this time. HTB sends the packets without a class directly. */
+/**
+ * Returns the traffic class that delays packets by `micros`, creating it if needed. Unclassified packets are not
+ * delayed.
+ */
 async function delayClass({ machine, device, delays }: Site, micros: number): Promise<string> {
   const root = `dev ${device} root handle ${QDISC}:`;
   if (delays.length === 0) await machine.control(`tc qdisc add ${root} htb; on_cleanup 'tc qdisc delete ${root}'`);

@@ -9,11 +9,17 @@ import type { HostDisk } from './host-disk.ts';
 import { withAdvice } from './open-host.ts';
 import { SocketBridge } from './socket-bridge.ts';
 
-/** Timers fire at the next tick, as on an older kernel. Runtimes sleep for microseconds in loops. */
+/**
+ * Timers are rounded up to the next tick, as on older kernels, because some runtimes poll with sleeps of a few
+ * microseconds.
+ */
 const TICK_MICROS = 1_000;
 /** Shells report death by signal as this value plus the signal number. */
 const SIGNALED = 128;
-/** The rough CPU time between two stops during a boot. Rails takes half this, and Spring four times as much. */
+/**
+ * The estimated CPU time that a booting program uses between two supervisor stops. Rails uses half this, and Spring
+ * four times as much.
+ */
 const STOP_WORK_MICROS = 200;
 
 interface Command extends ManagedProcess {
@@ -50,7 +56,7 @@ export class BootedHost implements StepListener {
     machine.onStop((reason) => this.#stop(reason));
   }
 
-  /** @param onExit called if it ends by itself */
+  /** @param onExit called if the process exits without being terminated or killed */
   start(id: number, launch: Launch, onExit: (exit: ProcessExit) => void): ManagedProcess {
     const machine = this.#machine;
     const startMicros = machine.monotonicMicros();
@@ -78,7 +84,7 @@ export class BootedHost implements StepListener {
     return command;
   }
 
-  /** Programs may write a line in several pieces. */
+  /** Buffers output until a line is complete, since programs may write a line in several pieces. */
   onOutput(stream: OutputStream, text: string): void {
     this.#machine.logEvent(() => `${stream} ${JSON.stringify(text)}`);
     const end = text.lastIndexOf('\n') + 1;
@@ -106,7 +112,7 @@ export class BootedHost implements StepListener {
     this.#stepAt(this.#machine.monotonicMicros());
   }
 
-  /** Waiting for the next tick lets one step serve several syncs and timers. */
+  /** Delivers a sync's completion at the next tick, so that one step can handle several syncs and timers. */
   #completeSync(message: Message): void {
     if (this.#isStopped) return;
     this.#session.send(message);
@@ -147,7 +153,7 @@ export class BootedHost implements StepListener {
     for (const command of this.#commands.values()) command.end();
     if (reason === 'end-of-run') return this.#session.close();
     this.#session.send({ type: 'kill' });
-    // The TCP stack closes the connections by itself, so their reports are not needed.
+    // Ignore socket reports, since the TCP stack closes the connections itself.
     withAdvice(this.#machine.host.name, () =>
       this.#session.flush((report) => ['limit', 'hold', 'write'].includes(report.type) && this.onReport(report)),
     );

@@ -16,7 +16,7 @@ import { interpreterOf } from './interpreter.ts';
 import { inheritedEnvironment } from './launches.ts';
 import { openHost } from './open-host.ts';
 
-/** These answer `--version`. Any other program might ignore the flag and start. */
+/** Programs known to support `--version`. Other programs might ignore the flag and start running. */
 const HAS_VERSION =
   /^(etcd|postgres|mariadbd|mysqld|mongod|consul|(redis|valkey|nats)-server|java|node|(python|ruby|php)[\d.]*)$/;
 

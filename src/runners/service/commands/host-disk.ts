@@ -11,7 +11,10 @@ import { readDataFiles } from './data-files.ts';
 import { isBytecode } from './host-changes.ts';
 import { withAdvice } from './open-host.ts';
 
-/** Linux also writes back early when many pages are dirty. These limit our memory and the supervisor's descriptors. */
+/**
+ * Exceeding either limit triggers an early write-back, as in Linux. This bounds our memory use and the supervisor's
+ * open files.
+ */
 const MAX_REPLACED_BYTES = 2 ** 29;
 const MAX_FILES = 3_000;
 /** The path of a file from O_TMPFILE, until it is linked. */
@@ -206,7 +209,7 @@ export class HostDisk extends PageCache {
   }
 }
 
-/** Bytecode is durable at once, since a deployment compiles it long before any fault. */
+/** Treat bytecode files as durable immediately, since a real deployment would compile them long before any fault. */
 function isInstalled({ path }: DiskFile): boolean {
   return isBytecode([path]);
 }

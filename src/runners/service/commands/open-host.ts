@@ -52,7 +52,7 @@ export function withAdvice<T>(who: string, action: () => T): T {
     return action();
   } catch (error) {
     if (!(error instanceof SupervisorError)) throw error;
-    // A missing program would be missing in a live run too.
+    // Don't suggest a live run if the program is missing, since that would fail too.
     const Failure = error.message.startsWith('cannot start') ? ServiceError : NotSimulatedError;
     throw new Failure(`${who}: ${error.message}.`);
   }

@@ -71,7 +71,10 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
   });
 }
 
-/** The hooks' clock starts one timeout before the runs, so that their timestamps are in the past. */
+/**
+ * Runs the hooks' process until it exits. Its clock starts `timeoutMicros` before a run's start time, so any timestamps
+ * it writes are in the past.
+ */
 function runToExit(session: Session, who: string, timeoutMicros: number): void {
   const state = { output: '', hasExited: false };
   const failure = (problem: string): Error =>

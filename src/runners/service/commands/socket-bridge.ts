@@ -21,7 +21,7 @@ export class SocketBridge {
   readonly #machine: Hardware;
   readonly #inbox: Inbox;
   readonly #connections = new Map<number, Endpoint>();
-  /** The connections that are not writable, so that an acknowledgement may wake the program. */
+  /** Connections whose send buffer is full. An ACK on one of these may need to wake the program. */
   readonly #full = new Set<number>();
   /** The function that stops each listener. */
   readonly #listeners = new Map<number, () => void>();
@@ -61,7 +61,8 @@ export class SocketBridge {
   #connect(id: number, { from, to }: Route): void {
     const connection = this.#machine.tcp.connect(to.address, to.port, this.#handlerOf(id), from);
     this.#connections.set(id, connection);
-    // The stack redirects https to a fake's plain server, which works only for the clients of a simulated Node.
+    // The TCP stack redirects HTTPS to a fake's plain HTTP port. That works for simulated Node clients, but a real
+    // program would expect TLS.
     if (connection.remotePort !== to.port)
       throw new NotSimulatedError(
         `${this.#machine.host.name}: a command cannot reach the fake ${connection.peer} over https; give it an http URL.`,

@@ -58,7 +58,10 @@ export function prepareSupervised(test: Test): ReadonlyMap<string, SupervisedHos
 /** Each host's files at the start of a run. Without `data`, the data folder is as `prepare` left it. */
 export type HostFiles = ReadonlyMap<string, { readonly data?: Image; readonly changes: readonly Change[] }>;
 
-/** Each host has one session for the whole run, which holds its disk. */
+/**
+ * The hosts of a role that runs under the supervisor. Each host keeps one supervisor session, which holds its disk, for
+ * the whole run.
+ */
 export class SupervisedHosts implements PreparedNode {
   readonly graceMicros?: number;
   readonly engine: string;
@@ -116,7 +119,10 @@ export class SupervisedHosts implements PreparedNode {
     this.#files = new Map([...(this.#files ?? []), [name, { changes }]]);
   }
 
-  /** A host that was down at the end of the last run still has its session. */
+  /**
+   * Prepares for a new run. Closes leftover sessions, which remain open for hosts that were down when the last run
+   * ended.
+   */
   reset(_seed: number, files?: HostFiles): void {
     for (const { session } of this.#sessions.values()) session.close();
     this.#sessions.clear();
@@ -144,7 +150,10 @@ export class SupervisedHosts implements PreparedNode {
     return [...this.#sessions].flatMap(([name, { root }]) => (usesSqlite(name, root) ? name : []));
   }
 
-  /** Only for hosts that were down at the end of the run. */
+  /**
+   * Captures the hosts' files. This works only for hosts that were down when the run ended, since other sessions are
+   * already closed.
+   */
   keep(): HostFiles {
     return new Map(
       [...this.#sessions].map(([name, { root }]) => {
@@ -174,7 +183,10 @@ export class SupervisedHosts implements PreparedNode {
     });
   }
 
-  /** A simulated Node process has a file system of its own. */
+  /**
+   * Throws if a migration changed files in the test folder. A simulated `node()` has its own file system, so it
+   * wouldn't see the changes.
+   */
   #refuseFiles(name: string): void {
     const folder = realpathSync(dirname(this.#test.file));
     const [path] =

@@ -13,21 +13,20 @@ import { cachedByFiles } from '../../traced-cache.ts';
 import type { Deployment } from '../deployment.ts';
 import { EMPTY_STATE, type InitialState } from '../deployment.ts';
 
-/** No run uses this seed, so no run generates the same ids as the migrations. */
+/** A seed reserved for migrations, so that the random ids they generate can't collide with a run's ids. */
 const SEED = -1;
 
 export interface Migrated extends InitialState {
-  /** Differs each time that the migrations run. */
+  /** A unique id for this execution of the migrations. */
   readonly id?: string;
   /** A note for results, if each run must repeat the migrations. */
   readonly caveat?: string;
 }
 
 /**
- * Returns the state after the migrations of a test, from the cache if possible. They are simulated too, so that their
+ * Returns the state after a test's migrations, from the cache if possible. Migrations run in the simulation, so their
  * timestamps and random values are the same on every machine.
- *
- * @throws ServiceError if a migration fails, or a store does not start
+ * @throws ServiceError if a migration fails or a store doesn't start
  */
 export function migrate(deployment: Deployment): Migrated {
   const { test } = deployment;
@@ -62,7 +61,7 @@ function simulate(deployment: Deployment, dependencies: readonly string[], onPat
     const roles = dependencies.filter((role) => hostsOf(test, role).some((name) => received.has(name)));
     for (const role of roles.filter((one) => supervised.has(one) && canKeep(one))) {
       operator!.shutDown(role);
-      // A host that is down keeps its disk after the simulation.
+      // Take the host down, so that its disk is preserved when the simulation ends.
       simulation.crash(simulation.nodeNamed(role));
     }
     return roles;

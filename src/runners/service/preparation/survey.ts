@@ -1,4 +1,5 @@
-// Starts the services without clients, to fit plans to their speed and to keep what makes later starts faster.
+// Starts the services without clients, to measure their startup time for planning and to cache anything that speeds up
+// later starts.
 import type { PathListener, PreparedNode } from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { allHosts, isSupervised } from '../../../definition/tests/test.ts';
@@ -13,11 +14,14 @@ import type { Migrated } from './migrate.ts';
 
 /** A first start shorter than this isn't worth caching, so each run repeats it. */
 const MIN_MIGRATION_MICROS = 100_000;
-/** Many servers listen first, and then load the application. */
+/** Extra startup time, since many servers start listening before they load the application. */
 const LOAD_MICROS = 1_000_000;
 
 interface MeasuredStart extends Start {
-  /** The estimated CPU time of each host, in microseconds. It is counted, and so does not depend on the machine. */
+  /**
+   * Each host's estimated CPU time, in microseconds. It is derived from counts rather than measured, so it is the same
+   * on every machine.
+   */
   readonly work: Readonly<Record<string, number>>;
 }
 
@@ -39,7 +43,10 @@ export function surveyStart(deployment: Deployment, migrated: Migrated): Surveye
   return deployment.supervised.size > 0 ? surveyCommands(deployment, migrated) : surveyNodes(deployment);
 }
 
-/** Runs begin with the bytecode that this start compiles. It is repeated only when a file that it uses has changed. */
+/**
+ * Starts the commands once, and keeps the bytecode they compile for later runs. The result is cached until a file that
+ * they use changes.
+ */
 function surveyCommands(deployment: Deployment, migrated: Migrated): Surveyed {
   const { test, nodes } = deployment;
   const measure = (onPath?: PathListener) => startCommands(deployment, migrated, onPath);
@@ -98,7 +105,7 @@ function surveyNodes(deployment: Deployment): Surveyed {
     const isMigrated = restart.listeners.join() === first.listeners.join() && 2 * restart.micros < first.micros;
     return isMigrated ? { survey: { first, restart }, state } : unprepared;
   } catch (error) {
-    // The fault `crash` reports a service that cannot start twice on one database.
+    // Don't fail here if a service can't start twice on the same database. The `crash` fault will expose that.
     if (error instanceof ServiceError) return unprepared;
     throw error;
   }

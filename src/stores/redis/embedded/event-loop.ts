@@ -34,7 +34,7 @@ export function nowMillis(machine: Machine): number {
   return Math.floor(machine.wallClockMicros() / MICROS_PER_MILLI);
 }
 
-/** Throws in an event of its own, where no script, transaction or promise catches the error. */
+/** Fails the run by throwing from a separate event, where no script, transaction or promise can catch the error. */
 function failRun(machine: Machine, error: Error): void {
   machine.after(0, () => {
     throw error;
@@ -48,8 +48,8 @@ export function refuseFeature(machine: Machine, feature: string): void {
 }
 
 /**
- * Runs the commands of all connections in the order in which Redis does: one at a time, each followed by the blocked
- * commands that it lets complete. The connections of js-redis-server are concurrent tasks, which race for new elements.
+ * Runs commands in the same order as Redis: one at a time, each followed by any blocked commands that it unblocks.
+ * js-redis-server itself runs connections concurrently, so they would race for new elements.
  */
 export class EventLoop {
   readonly #library: typeof Library;
@@ -59,7 +59,10 @@ export class EventLoop {
   readonly #changes: ChangedKeys | undefined;
   readonly #blocked = new BlockedClients<Client>();
   readonly #demoted = new WeakSet<object>();
-  /** Output waits for the end of the turn, so that it follows the record of whole scripts and transactions. */
+  /**
+   * Replies are buffered until the end of the turn, so that a script or transaction is fully logged before its reply is
+   * sent.
+   */
   readonly #outbox: (() => void)[] = [];
   /** Turns consist of promise jobs, so each ends within the machine's event. */
   #lastTurn: Promise<void> = Promise.resolve();
@@ -201,7 +204,10 @@ export class EventLoop {
     this.#outbox.push(() => client.peer.close());
   }
 
-  /** Keys expire when they are read. A sweep runs only while a subscriber or a blocked client could notice it. */
+  /**
+   * Keys normally expire lazily, when read. Sweep for expired keys only while a subscriber or blocked client could
+   * notice.
+   */
   #scheduleSweep(): void {
     if (this.#isSweepScheduled || (this.#state.notifyKeyspaceEvents === '' && !this.#blocked.awaitsExpiry)) return;
     this.#isSweepScheduled = true;

@@ -35,7 +35,7 @@ export class Mount {
     const { logs } = machine;
     if (logs === undefined || logs.files.length === 0) return;
     this.files.logPaths = logs.files.map((name) => `${HOME}/${name}`);
-    // A log is identified by the file that its name resolves to, so it stays a log after a rename.
+    // Track log files by inode, so that we keep following a log after it is renamed.
     const names = new Map<Inode, string>();
     this.files.onChange = (written) => {
       if (written !== undefined && names.has(written.file)) logs.write(names.get(written.file)!, written.bytes);
@@ -89,7 +89,10 @@ export class Mount {
     return (currentProcess() ?? this.#machine).wallClockMicros();
   }
 
-  /** Like Linux 6.13 and later, timestamps are coarse, but a change after a `stat` always gets a new one. */
+  /**
+   * Returns a file timestamp. As in Linux 6.13 and later, timestamps are coarse, but a change after a `stat` always
+   * gets a newer timestamp.
+   */
   #stamp(): number {
     const tick = 1000 * Math.floor(this.#nowMicros() / 1000);
     if (this.#lastStamp < tick || this.#lastStamp >= tick + 1000) this.#lastStamp = tick;

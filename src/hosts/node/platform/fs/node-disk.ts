@@ -46,7 +46,7 @@ const copyOf = (logs: Logs): Map<string, unknown[]> =>
   new Map([...logs].map(([name, records]) => [name, [...records]]));
 
 /**
- * The files of a Node host during a run. If a change triggers a planned crash, the method that makes it halts the
+ * A simulated Node host's files. If a change triggers a planned crash, the method that made the change halts the
  * running process.
  */
 export class NodeDisk extends PageCache {

@@ -1,4 +1,4 @@
-// The files of a host before its first write: the real ones, without anything that differs between two checkouts.
+// A host's initial files: the real files, minus any details that differ between checkouts.
 import realFs from 'node:fs';
 import { basename, dirname, resolve, sep } from 'node:path';
 import { HOME } from '../../../../definition/nodes/node-implementation.ts';

@@ -7,10 +7,16 @@ import { mountOf } from './mount.ts';
 import { AfterSync, type Step, type Steps } from './steps.ts';
 
 const DEFAULT_THREADS = 4;
-/** The time for which a thread waits for a CPU, before and after its call. It outlasts a turn of the event loop. */
+/**
+ * The minimum time that a pool thread waits for a CPU, before and after its call. This is longer than one turn of the
+ * event loop.
+ */
 const MIN_DELAY_MICROS = 20;
 const USUAL_SPREAD_MICROS = 128;
-/** A busy machine sometimes keeps a thread waiting for a time slice. Without that, two requests would hardly ever race. */
+/**
+ * Occasionally delay a thread for a whole time slice, as a busy machine does. Otherwise two requests would hardly ever
+ * race.
+ */
 const LONG_SPREAD_MICROS = 4096;
 const LONG_ONE_IN = 8;
 
