@@ -1,26 +1,17 @@
 // Runs every system under the preset `everything` and lists the hit count of each coverage mark (`sometimes`,
-// `reachable`). Fails if a mark in histories/marks.json is no longer reached.
+// `reachable`). With --write, records the reached marks in histories/marks.json, which the long tests check.
 // Run: npx tsx scripts/cases/marks.ts [--write]
-import { readFileSync, writeFileSync } from 'node:fs';
-import { countBests, countMarks, missedMarks } from '../../src/search/campaign/mark-counts.ts';
+import { writeFileSync } from 'node:fs';
+import { countBests, countMarks } from '../../src/search/campaign/mark-counts.ts';
 import { measureVariety, type Variety } from './variety.ts';
 import { drawPlan, simulate, SYSTEMS } from '../../test/helpers/bundled.ts';
 
-/** A system runs further seeds only while one of its marks is missing. */
-const MIN_SEEDS = 25;
-const RECORDED_SEEDS = 100;
-/** Any change to a model redraws its runs, and 100 other runs often lack one of the many rare marks. */
-const MAX_SEEDS = 400;
+const SEEDS = 100;
 const EXPECTED = new URL('../../histories/marks.json', import.meta.url);
 
-const isWriting = process.argv.includes('--write');
-const expected = isWriting ? {} : (JSON.parse(readFileSync(EXPECTED, 'utf8')) as Record<string, readonly string[]>);
 const met: Record<string, readonly string[]> = {};
 for (const { name: system } of SYSTEMS) {
-  const runs = Array.from({ length: MIN_SEEDS }, (_, i) => simulate(drawPlan({ system, seed: i + 1 })));
-  const isMarkMissing = (): boolean => missedMarks(expected[system] ?? [], countMarks(runs)).length > 0;
-  while (isWriting ? runs.length < RECORDED_SEEDS : runs.length < MAX_SEEDS && isMarkMissing())
-    runs.push(simulate(drawPlan({ system, seed: runs.length + 1 })));
+  const runs = Array.from({ length: SEEDS }, (_, i) => simulate(drawPlan({ system, seed: i + 1 })));
   console.log(`${system}  workload: ${describeVariety(runs.map(({ history }) => measureVariety(history)))}`);
   const counts = countMarks(runs);
   for (const { name, runs: inRuns, times } of counts)
@@ -28,11 +19,8 @@ for (const { name: system } of SYSTEMS) {
   for (const { name, runs: inRuns, median, furthest } of countBests(runs))
     console.log(`${system}  max ${name}: ${furthest}, median of ${inRuns} runs ${median}`);
   met[system] = counts.flatMap(({ name, times }) => (times > 0 ? [name] : []));
-  const missed = missedMarks(expected[system] ?? [], counts);
-  for (const name of missed) console.error(`${system}  ${name}: is no longer reached`);
-  if (missed.length > 0) process.exitCode = 1;
 }
-if (isWriting) writeFileSync(EXPECTED, `${JSON.stringify(met, undefined, 2)}\n`);
+if (process.argv.includes('--write')) writeFileSync(EXPECTED, `${JSON.stringify(met, undefined, 2)}\n`);
 
 /** Means over all runs, on one line. */
 function describeVariety(all: readonly Variety[]): string {

@@ -1,10 +1,10 @@
 import { test } from 'vitest';
 import { drawPlan, SYSTEMS } from '../helpers/bundled.ts';
 import { expectRun, keepsClaim } from '../helpers/expect-run.ts';
-import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
 
-const SEEDS = scaled(60);
+/** The full run checks ten times as many seeds, in variants/claims.long.test.ts. */
+const SEEDS = 6;
 const OPERATIONS = 200;
 
 test.each(SYSTEMS)('$name keeps every guarantee under all faults of its fault model', ({ name: system }) => {

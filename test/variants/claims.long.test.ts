@@ -1,14 +1,19 @@
-// A claim that holds proves little unless runs exercise its guarantees, and these read everything that clients get.
+// Checks each system's claim on one shared set of runs. A claim that holds proves little unless the runs exercise its
+// guarantees and reach the rare code paths, and the checkers read everything that clients receive.
 import { beforeAll, describe, expect, test } from 'vitest';
+import MARKS from '../../histories/marks.json' with { type: 'json' };
 import { readTopology } from '../../src/checkers/core/cluster/topology.ts';
 import { History } from '../../src/history/history.ts';
 import type { CheckedRun } from '../../src/search/plans/check-run.ts';
-import { drawPlan, simulatePlan, SYSTEMS } from '../helpers/bundled.ts';
+import { drawPlan, simulate, SYSTEMS } from '../helpers/bundled.ts';
+import { expectRun, keepsClaim } from '../helpers/expect-run.ts';
 import { findUnreadFields } from '../helpers/models/unread-fields.ts';
 
 const SEEDS = 60;
 /** The small sample can fall below a third by chance; then this one decides. */
 const MANY_SEEDS = 300;
+/** Any change to a model changes all of its runs, and a rare mark may then need many more seeds. */
+const MAX_MARK_SEEDS = 400;
 
 /** The fields of replies that no guarantee or trade-off reads, each with the reason. */
 const UNREAD: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -29,7 +34,7 @@ function fieldsOf(operations: readonly string[], field: string, reason: string):
 }
 
 describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
-  const run = (seed: number): CheckedRun => simulatePlan(drawPlan({ system, seed, preset: 'everything' }));
+  const run = (seed: number): CheckedRun => expectRun(drawPlan({ system, seed, preset: 'everything' }), keepsClaim);
   let runs: readonly CheckedRun[];
 
   beforeAll(() => {
@@ -48,6 +53,15 @@ describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
     };
     if (findRare().length > 0) while (results.length < MANY_SEEDS) results.push(run(results.length + 1).result);
     expect(findRare()).toEqual([]);
+  });
+
+  test('still reaches every coverage mark that scripts/cases/marks.ts recorded', () => {
+    let missing: readonly string[] = MARKS[system as keyof typeof MARKS];
+    for (let seed = 1; seed <= MAX_MARK_SEEDS && missing.length > 0; seed++) {
+      const { coverage } = runs[seed - 1]?.run ?? simulate(drawPlan({ system, seed, preset: 'everything' }));
+      missing = missing.filter((mark) => !coverage[mark]);
+    }
+    expect(missing).toEqual([]);
   });
 
   test('reads every field of a reply', () => {

@@ -34,11 +34,6 @@ export class MarkTally {
   }
 }
 
-/** Expected marks without hits. */
-export function missedMarks(expected: readonly string[], counts: readonly MarkCount[]): readonly string[] {
-  return expected.filter((name) => !counts.some((count) => count.name === name && count.times > 0));
-}
-
 /** The maxima of one recorded value in several runs. */
 export interface BestCount {
   readonly name: string;

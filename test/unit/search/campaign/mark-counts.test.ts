@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { countBests, countMarks, missedMarks } from '../../../../src/search/campaign/mark-counts.ts';
+import { countBests, countMarks } from '../../../../src/search/campaign/mark-counts.ts';
 
 const counts = countMarks([{ coverage: { b: 2, a: 0 } }, { coverage: { b: 3, c: 1 } }]);
 
@@ -9,10 +9,6 @@ test('counts runs and hits per mark, by name, including marks never reached', ()
     { name: 'b', runs: 2, times: 5 },
     { name: 'c', runs: 1, times: 1 },
   ]);
-});
-
-test('an expected mark is missed if no run reached or registered it', () => {
-  expect(missedMarks(['a', 'b', 'd'], counts)).toEqual(['a', 'd']);
 });
 
 test('reports the median and maximum of recorded values, over the runs that have them', () => {
