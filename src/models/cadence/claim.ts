@@ -61,8 +61,8 @@ export const CLAIM: Claim = {
     },
   ],
   /**
-   * Maximum time from the last client's last try until the store has a leader, all shards have owners, and workers poll
-   * them.
+   * The maximum time from the last client retry until the store has a leader, every shard has an owner, and workers are
+   * polling.
    */
   recoveryMicros: 8 * SECOND_MICROS,
 };

@@ -41,18 +41,21 @@ export const PHASES: Phases = phasesOf({
 
 /** The signals of each workflow type. Most are sent in this order. Riders with a pass ride repeatedly. */
 const SIGNALS = { trip: ['driver-arrived', 'trip-completed', 'rated'], pass: ['ride'] } as const;
-/** Numbers of recent workflows that get requests, and of recent writes that are repeated. */
+/** Requests go to the `RECENT` newest workflows. Repeated requests are picked from the last `REPEATABLE` writes. */
 const RECENT = 8;
 const REPEATABLE = 40;
 
 interface Begun {
   readonly workflow: string;
   readonly type: keyof typeof SIGNALS;
-  /** Number of signals sent to it. */
+  /** How many signals have been sent to this workflow. */
   signals: number;
 }
 
-/** Time limits of a workflow. Short ones expire during the fault phase, and medium ones before the final reads. */
+/**
+ * Picks a workflow's time limit. Short limits expire during the fault phase, and medium limits expire before the final
+ * reads.
+ */
 function drawLimit(random: Random, type: Begun['type']): object {
   const shortMicros = random.between(1, 5) * SECOND_MICROS;
   if (type === 'trip') return random.percent(25) ? { timeoutMicros: shortMicros } : {};
@@ -62,8 +65,8 @@ function drawLimit(random: Random, type: Begun['type']): object {
 export const WORKLOAD: SystemWorkload = { name: 'workflows', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
 /**
- * Draws the start of trips and passes, signals to them, and reads of their histories. Some requests repeat an earlier
- * one, use its request id for another workflow, or start a workflow that exists.
+ * Generates requests that start trips and passes, send them signals, and read their histories. Some requests are
+ * duplicates, reuse a request id for another workflow, or start a workflow that already exists.
  */
 function generator(random: Random, { topology, count, paceMicros }: RunOutline): SystemGenerator {
   const begun: Begun[] = [];

@@ -77,8 +77,8 @@ export const CLAIM: Claim = {
     },
   ],
   /**
-   * Maximum time from the heal until replicas agree: suspicions end, hints are delivered, and anti-entropy has run
-   * twice with each peer.
+   * The maximum time for replicas to agree after faults end. It allows for failure detectors to clear, hints to be
+   * delivered, and anti-entropy to run twice with each peer.
    */
   recoveryMicros: 10_000_000,
 };

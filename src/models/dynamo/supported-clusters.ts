@@ -2,7 +2,7 @@ import type { Cluster, SettingRanges } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { readConfig } from './servers/config.ts';
 
-/** Background work must be frequent enough for the recovery time of the claim. */
+/** The supported range of each setting. Background tasks must run often enough to meet the claimed recovery time. */
 export const SETTING_RANGES: SettingRanges = {
   replicas: [2, 9],
   readQuorum: [1, 9],

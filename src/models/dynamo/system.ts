@@ -19,7 +19,7 @@ export const DYNAMO: DefinedSystem = defineSystem({
   variants: VARIANTS,
   tourVariants: ['no-anti-entropy'],
   phases: PHASES,
-  /** All servers except W-1, so that a copy of every acknowledged write is among them. */
+  /** All but W-1 servers must recover, so that at least one copy of every acknowledged write survives. */
   drawCore: (random, { servers }) =>
     random
       .shuffle(servers)
@@ -44,7 +44,7 @@ export const DYNAMO: DefinedSystem = defineSystem({
     }));
     for (const { name, ...place } of servers)
       simulation.addNode(name, place, 'server', (host) => new DynamoServer(host, config, seeds));
-    // Each client has its local coordinator first, and the others in an individual order.
+    // Each client tries its local coordinator first. The order of the other coordinators differs between clients.
     addClients(simulation, plan, (host, client) => {
       const others = servers.filter(({ name }) => name !== client.home).map(({ name }) => name);
       const start = others.length === 0 ? 0 : clients.indexOf(client) % others.length;

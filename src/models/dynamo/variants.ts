@@ -10,7 +10,9 @@ import { Replica, ReplicaStore } from './servers/replica.ts';
 
 type Versions = Siblings<unknown>;
 
-/** Maximum number of copies of one version, so that runs of `equal-clocks-concurrent` end. */
+/**
+ * Limits the copies of one version in the `equal-clocks-concurrent` variant, whose runs would otherwise never finish.
+ */
 const MAX_COPIES = 24;
 
 export const VARIANTS: readonly VariantDefinition[] = [

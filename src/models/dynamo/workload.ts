@@ -18,7 +18,7 @@ import { VOCABULARY } from './operations.ts';
 import { DEFAULT_CONFIG } from './servers/config.ts';
 import { OPERATOR } from './clients/operator.ts';
 
-/** All six servers are equal. */
+/** Generates a ring of six servers that all have the same role. */
 export function drawTopology(random: Random): Topology {
   return drawRingTopology(random, 6);
 }
@@ -35,10 +35,10 @@ const REGISTERS = ['register-x', 'register-y'] as const;
 /** Registers that are read only at the end, so that only anti-entropy can repair their stale replicas. */
 const COLD_REGISTERS = Array.from({ length: 10 }, (_, i) => `cold-${i}`);
 
-/** Number of recent additions from which removals pick. */
+/** A removal picks its item from this many of the most recent additions. */
 const RECENT = 8;
 
-/** Redirects an operation to the hot cart or register. Removals keep their item. */
+/** Redirects an operation to the hot cart or register. Removals are left unchanged. */
 export function onHotKey(operation: PlannedOperation): PlannedOperation {
   const { f, value } = operation;
   if (f === 'add' || f === 'cart') return { ...operation, value: { ...(value as object), cart: CARTS[0] } };
@@ -47,7 +47,8 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
 }
 
 /**
- * Draws operations on few keys by several clients, so that writes are concurrent. Servers may join and leave meanwhile.
+ * Generates operations from several clients on a few keys, so that writes conflict. Servers may join and leave during
+ * the run.
  */
 export const WORKLOAD: SystemWorkload = {
   name: 'shopping-carts',
@@ -118,8 +119,8 @@ function finalOperations(client: number, clients: number): DrawnOperation[] {
 const CART = 'cart';
 
 /**
- * Settings for exhaustive search. The replica timeout is shorter than a message delay, and background tasks run so
- * rarely that every operation ends before them, with any two schedule changes.
+ * Settings for exhaustive search. The replica timeout is short enough for a delayed message to trigger it. Background
+ * tasks are rare enough that all operations finish first, even with two changes to the schedule.
  */
 const SETTINGS = {
   ...DEFAULT_CONFIG,
@@ -135,7 +136,7 @@ const SETTINGS = {
 /** All operations end within this window, including those with three tries. */
 const DEVIABLE: TimeWindow = { fromMicros: 0, untilMicros: 150_000 };
 
-/** All ways in which several clients each add an item to one cart, or read it, once. */
+/** Enumerates all workloads in which each client either adds one item to a shared cart or reads the cart. */
 export function smallWorkloads(servers: number, operations: number): readonly SmallWorkload[] {
   const worlds = everySmallWorld(servers, operations, {
     topologyOf: smallTopology,

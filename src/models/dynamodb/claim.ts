@@ -78,7 +78,7 @@ export const CLAIM: Claim = {
     },
   ],
   /**
-   * Maximum time from the last client's last try until every partition has a leader and the replication streams have
+   * The maximum time from the last client retry until every partition has a leader and the replication streams have
    * caught up.
    */
   recoveryMicros: 6_500_000,

@@ -31,7 +31,7 @@ export const DYNAMODB: DefinedSystem = defineSystem({
   variants: VARIANTS,
   incidents: [METADATA_OVERLOAD_2015, PARTITION_2016, DNS_RACE_2025],
   phases: PHASES,
-  /** A majority of every region. */
+  /** A majority of the servers in every region must recover. */
   drawCore: (random, { servers }) =>
     [...groupBy(servers, ({ region }) => region).values()].flatMap((members) =>
       random
@@ -64,8 +64,8 @@ export const DYNAMODB: DefinedSystem = defineSystem({
 });
 
 /**
- * Builds the system. Clocks within a region agree, also those of its clients; those of each further region are ahead by
- * `clockGapMicros`.
+ * Builds the system. All servers and clients in a region have the same clock offset. Each region's clocks are
+ * `clockGapMicros` ahead of the previous region's.
  */
 function buildDynamodb(simulation: Simulation, plan: SystemPlan): void {
   const { topology, settings } = plan;
@@ -78,7 +78,7 @@ function buildDynamodb(simulation: Simulation, plan: SystemPlan): void {
   for (const { name, ...place } of topology.servers) {
     simulation.addNode(name, place, 'server', (host) => new DynamodbServer({ host, regions, ...limits }));
   }
-  // As clients, the control planes are not hit by faults.
+  // Register the control planes as clients, so that faults do not target them.
   for (const [region, servers] of Object.entries(regions)) {
     const name = controlPlaneOf(region);
     simulation.addNode(name, { rack: name, zone: name, region }, 'client', (host) => new ControlPlane(host, servers));

@@ -15,14 +15,17 @@ import { Splitter } from './servers/splitter.ts';
 import { Table } from './servers/table.ts';
 import { TransactionCoordinator } from './servers/transactions.ts';
 
-/** In 2015, a server requested its map in several parts. These are the ones that timed out. */
+/**
+ * The parts of each router's partition map whose requests have timed out. In the 2015 incident, servers fetched the map
+ * in several parts.
+ */
 const missingParts = new WeakMap<RequestRouter, Set<number>>();
 const MAP_PARTS = 4;
 
-/** Times after which operators restore an endpoint without addresses, and throttle a collapsed lease manager. */
+/** How long human operators take to restore an empty DNS record, and to throttle an overloaded lease manager. */
 const REPAIR_MICROS = 3_500_000;
 const THROTTLE_MICROS = 2_500_000;
-/** Start of the period in which all leases have been granted too late. */
+/** The time since which each control plane has been granting every lease too late. */
 const lateSince = new WeakMap<ControlPlane, number>();
 const throttled = new WeakSet<ControlPlane>();
 
@@ -178,7 +181,9 @@ export const VARIANTS: readonly VariantDefinition[] = [
     preset: 'dns-race-2025',
     overrides: [
       class extends ControlPlane {
-        /** A change must name the records that it replaces, so none succeeds once the active plan is deleted. */
+        /**
+         * A DNS update must specify the records that it replaces, so all updates fail once the active plan is deleted.
+         */
         protected override activate(plan: number) {
           if (this.resolved.length > 0) this.switchTo(plan);
         }
@@ -197,7 +202,10 @@ export const VARIANTS: readonly VariantDefinition[] = [
           return throttled.has(this) && super.isTooLate(doneAt);
         }
 
-        /** The leases are in a table behind the endpoint. Operators end a collapse by a restart with an empty queue. */
+        /**
+         * Leases are stored in a table behind the endpoint, so none are granted while DNS is empty. If the overload
+         * persists, operators restart the lease manager with an empty queue.
+         */
         protected override *grantAfter(micros: number, request: Request<RenewLease>): Task<void> {
           const wasThrottled = throttled.has(this);
           yield* this.host.sleep(micros);

@@ -24,8 +24,8 @@ const REGIONS = ['east', 'west'] as const;
 const ZONES = 3;
 
 /**
- * Two regions with three zones of one server each, and two clients local to every server. The second one makes the
- * writes that are never retried, so that they do not wait behind requests that retry for seconds.
+ * Builds two regions, each with three single-server zones. Every server has two local clients. The second client makes
+ * the non-retryable writes, so that they do not queue behind requests that retry for seconds.
  */
 export function drawTopology(): Topology {
   const servers = REGIONS.flatMap((region) =>
@@ -51,7 +51,7 @@ const UNRETRIED: readonly string[] = ['write', 'delete', 'append', 'put-session'
 /** Keys that are written once, so that no later write repairs a lost one. */
 const COLD_KEYS = ['album', 'coupon', 'gift', 'list', 'note', 'photo', 'ticket', 'wish'] as const;
 
-/** Number of recent values from which conditional puts pick the expected one. */
+/** A conditional put picks its expected value from this many of the key's most recent values. */
 const RECENT = 3;
 
 /** The lists that the transactions and plain appends of one region share. They span both initial partitions. */
@@ -59,7 +59,7 @@ function listsOf(region: string): readonly string[] {
   return [`bill-${region}`, `fare-${region}`, `seats-${region}`];
 }
 
-/** Redirects an operation to the hot key, if it has a key that others use, too. */
+/** Redirects an operation on one of the shared keys to the hot key. */
 export function onHotKey(operation: PlannedOperation): PlannedOperation {
   if (!['read', 'get', 'write', 'delete', 'cas'].includes(operation.f)) return operation;
   const [key, argument] = operation.value as readonly unknown[];
@@ -73,10 +73,12 @@ function drawTransaction(random: Random, region: string, id: number): DrawnOpera
   return ['txn', keys.map((key) => (isReading ? ['r', key, null] : ['append', key, id]))];
 }
 
-/** Number of conditional puts in a chain. It is short, because one that fails makes all later ones fail. */
+/**
+ * The number of conditional puts in a chain. Chains are short, because one failed put makes the rest of the chain fail.
+ */
 const CHAIN = 4;
 
-/** The client's conditional put with this number. Each expects the value of the one before, so most succeed. */
+/** Returns a client's nth chained conditional put. Each put expects the previous put's value, so most succeed. */
 function chainedPut(client: string, number: number): DrawnOperation {
   const step = number % CHAIN;
   return ['cas', [`job-${client}-${number - step}`, [step === 0 ? null : `step ${step - 1}`, `step ${step}`]]];
@@ -90,13 +92,13 @@ function drawSession(random: Random, client: string, id: number): DrawnOperation
 }
 
 /**
- * Draws reads of all kinds, puts, deletes and conditional puts on few keys, and transactions and appends on lists. Values are
- * unique, except that clients repeat some of their old transactions.
+ * Generates reads, puts, deletes and conditional puts on a few keys, plus transactions and appends on lists. Values are
+ * unique, except that clients repeat some of their earlier transactions.
  */
 export const WORKLOAD: SystemWorkload = { name: 'dynamodb', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
 function generator(random: Random, { topology, count }: RunOutline): SystemGenerator {
-  // The clients of each server form pairs. Both of a pair must be in one region, since they share lists and a session.
+  // Pair up each server's clients. Partners share lists and a session, so they must be in the same region.
   const partners = new Map<string, string>();
   for (const local of groupBy(topology.clients, ({ home }) => home).values())
     for (let i = 0; i < local.length; i += 2) partners.set(local[i]!.name, (local[i + 1] ?? local[i]!).name);
@@ -177,19 +179,22 @@ function finalReads(withColdKeys: boolean): readonly DrawnOperation[] {
   ];
 }
 
-/** Writes without pauses, three at a time to each initial partition. They exceed the capacity of most runs. */
+/**
+ * Returns a burst of back-to-back writes that alternates between the initial partitions in groups of three. In most
+ * runs, the burst exceeds the capacity.
+ */
 function burst(id: number): readonly DrawnOperation[] {
   return Array.from({ length: BURST_WRITES }, (_, i) => ['write', [i % 6 < 3 ? 'batch' : 'upload', id + i]]);
 }
 
 const BURST_WRITES = 12;
 
-/** Pause before each final write, which keeps them below every capacity. */
+/** The pause before each final write. It keeps the write rate below every capacity limit. */
 const FINAL_WRITE_MICROS = 200_000;
 
 /**
- * Writes that nothing competes with. A rejection counts as an answer everywhere else, so only these show that conditions
- * and transactions can succeed after the recovery.
+ * Returns uncontended final writes. Elsewhere a rejection counts as a valid answer, so only these writes prove that
+ * conditional puts and transactions can succeed after recovery.
  */
 function finalWrites(region: string, id: number, readLists: DrawnOperation | undefined): readonly DrawnOperation[] {
   const key = `cart-${region}`;

@@ -18,10 +18,13 @@ export const EVCACHE: DefinedSystem = defineSystem({
   variants: VARIANTS,
   tourVariants: ['no-journal'],
   phases: PHASES,
-  /** The clocks that matter are those of the writers. */
+  /** Clock jumps also target clients, because entries are versioned by the writers' clocks. */
   faultTargets: (kind, topology) =>
     [...faultyServers(topology), ...(kind === 'clock-jump' ? topology.clients : [])].map(({ name }) => name),
-  /** All servers except as many as could hold the only journal entries of an acknowledged write. */
+  /**
+   * All but `JOURNAL_COPIES - 1` servers must recover, so that every acknowledged write survives in at least one
+   * journal.
+   */
   drawCore: (random, { servers }) =>
     random
       .shuffle(servers)

@@ -47,7 +47,10 @@ export const VARIANTS: readonly VariantDefinition[] = [
           if (entry.value !== null) this.insert(entry);
         }
 
-        /** Without versions, only a missing key is known not to have been written since the restart. */
+        /**
+         * Fills in only the missing keys. Without versions, a key that is present may have been written since the
+         * restart.
+         */
         override warm(copies: readonly Copy[], journaled: readonly Entry[]): void {
           for (const entry of [...copies.flatMap(({ entries }) => entries), ...journaled])
             if (!this.byKey.has(entry.key)) this.put(entry);

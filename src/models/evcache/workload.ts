@@ -17,7 +17,7 @@ import { JOURNAL_COPIES, readConfig } from './servers/config.ts';
 
 const CLIENTS = 6;
 
-/** Numbers of regions, zones in each, and servers in each zone. */
+/** The cluster shapes, as [regions, zones per region, servers per zone]. */
 const SHAPES = [
   [1, 3, 1],
   [1, 4, 1],
@@ -27,7 +27,7 @@ const SHAPES = [
   [2, 3, 1],
 ] as const;
 
-/** One or two regions with zones that have a copy of the cache each. */
+/** Generates one or two regions. Each zone has its own copy of the cache. */
 export function drawTopology(random: Random): Topology {
   const [regions, zones, size] = random.pick(SHAPES);
   const servers = ['east', 'west'].slice(0, regions).flatMap((region) =>
@@ -41,8 +41,8 @@ export function drawTopology(random: Random): Topology {
 }
 
 /**
- * The servers that faults may target. In the largest clusters they are those of one zone: the claim promises hits only
- * while the other zones survive, which few runs would otherwise allow.
+ * Returns the servers that faults may target. In the largest clusters, faults are limited to one zone. The claim
+ * promises hits only while the other zones survive, which would otherwise be rare.
  */
 export function faultyServers({ servers }: Topology): readonly PlannedServer[] {
   const firstZone = servers.filter(({ zone }) => zone === servers[0]?.zone);
@@ -66,12 +66,11 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
 const TIED_KEY = 'launch';
 
 /**
- * Draws mostly reads, as is typical for a cache. Keys stop receiving updates one by one, because each update would
- * repair earlier damage. Other keys are written only once, or twice in a row. At the end, every client reads some keys
- * and writes one. Values are unique.
- *
- * An undersized cache gets mostly updates, because only they evict. They stop for all keys at once, during the faults:
- * later evictions would also remove the incorrect entries.
+ * Generates mostly reads, as is typical for a cache, and writes with unique values. Updates stop for one key after
+ * another, because each update would repair earlier damage. Some extra keys are written only once, or twice in a row.
+ * At the end, every client reads some keys and writes one.
+ * An undersized cache gets mostly updates, because only updates cause evictions. They stop before the faults end, since
+ * later evictions would also remove any incorrect entries.
  */
 export const WORKLOAD: SystemWorkload = {
   name: 'cache',
@@ -81,7 +80,7 @@ export const WORKLOAD: SystemWorkload = {
     const isTooSmall = readConfig(settings).capacity < KEYS.length;
     const lastUpdate = random.between(count >> 2, (3 * count) >> 2);
     const rareKeys = [TIED_KEY];
-    /** By client: a key that it has just written, and will update once more. */
+    /** For each client, a key that the client has just written and will update once more. */
     const unfinished = new Map<number, string>();
     const next = (id: number, client: number): GeneratedOperation => {
       const isTied = !isTooSmall && id < clients.length && id % 2 === 0;
@@ -108,7 +107,7 @@ export const WORKLOAD: SystemWorkload = {
       const { name, region } = clients[i]!;
       const keys = [...KEYS, ...rareKeys.filter((_, j) => j % clients.length === i)];
       const reads = keys.map((key): DrawnOperation => ['get', [key, null]]);
-      // With fewer zones, a server that never recovers leaves too few for a write.
+      // Write only if the region has a spare zone. Otherwise, one server that never recovers would make the write fail.
       const zones = new Set(servers.filter((server) => server.region === region).map(({ zone }) => zone));
       return zones.size > JOURNAL_COPIES ? [...reads, ['put', [`last-${name}`, count + i]]] : reads;
     };

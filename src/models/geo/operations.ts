@@ -60,7 +60,7 @@ export const VOCABULARY: Vocabulary = {
   },
 };
 
-/** An H3 cell by its last significant digits, which are unique within a city. */
+/** Abbreviates an H3 cell id to its last significant digits, which are unique within a city. */
 function cellText(cell: unknown): string {
   return `cell ${String(cell).replace(/f+$/, '').slice(-4)}`;
 }

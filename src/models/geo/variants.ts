@@ -15,7 +15,7 @@ import { BLOCK, type Fix } from './workload.ts';
 const lostRegions = new WeakMap<Bookings, readonly string[]>();
 const crashing = new WeakSet<PhoneClient>();
 
-/** An app of a crashed block restarts and reads the map, until it can be drawn. */
+/** Models a crashed app, which keeps restarting and downloading the map until it gets a valid map. */
 function* restartApp(block: PhoneClient, readMap: () => Task<MapData | null | undefined>): Task<void> {
   while (crashing.has(block)) {
     const data = yield* readMap();

@@ -17,10 +17,7 @@ import { CLAIM } from './claim.ts';
 import { VOCABULARY } from './operations.ts';
 import type { Booking, MapData, Point } from './servers/messages.ts';
 
-/**
- * Value of `locate`. The cell is that of the point. Both are null when the driver
- * signs off.
- */
+/** The argument of `locate`. `cell` is the cell that contains `at`. Both are null when the driver signs off. */
 export interface Report {
   readonly driver: string;
   /** Increases with each report of the driver. */
@@ -29,7 +26,7 @@ export interface Report {
   readonly cell: string | null;
 }
 
-/** Value of `drive`: a position from the phone's receiver, which the app may not report. */
+/** The argument of `drive`: a position from the phone's GPS receiver. The app decides whether to report it. */
 export interface Fix extends Report {
   readonly isOnTrip: boolean;
 }
@@ -71,7 +68,10 @@ interface Place {
 /** Number of people in a crowd that sends the same request. */
 export const BLOCK = 70;
 
-/** In a rush: the pause between operations, the driver's distance in millionths of a degree (750 m), and the crowd. */
+/**
+ * Parameters for `drawRush`: the pause between operations, the driver's maximum distance in millionths of a degree (750
+ * m), and the crowd's size.
+ */
 const RUSH_MICROS = 50_000;
 const RUSH_DISTANCE = 6_750;
 const RUSH_CROWD = 10;
@@ -87,7 +87,7 @@ function drawFix(random: Random, version: number): Fix {
   return { driver: CAR.driver, version, at, cell: cellAt(at), isOnTrip: random.percent(40) };
 }
 
-/** Moves drivers and riders to the stadium. Each lookup becomes that of a crowd. */
+/** Moves drivers and riders to the stadium, and turns each search into a search by a whole crowd. */
 export function atStadium(operation: PlannedOperation): PlannedOperation {
   const { f, value } = operation;
   const stadium = placeAt(SPREAD >> 1, SPREAD >> 1);
@@ -98,7 +98,7 @@ export function atStadium(operation: PlannedOperation): PlannedOperation {
     : operation;
 }
 
-/** Draws reports of moving drivers, searches, map updates, and trips within and between regions. */
+/** Generates location reports from moving drivers, searches, map updates, and trips within and between regions. */
 export const WORKLOAD: SystemWorkload = {
   name: 'city',
   ...VOCABULARY,
@@ -153,10 +153,9 @@ export const WORKLOAD: SystemWorkload = {
 };
 
 /**
- * A search, a new driver at its edge, a wider search, and the first one again by a crowd, in quick succession. The crowd
- * overloads the server while it has cached answers that are outdated, or that differ only in their radius.
- *
- * @param queued receives all operations but the first
+ * Generates a quick sequence: a search, a new driver nearby, a wider search, and then a crowd repeating the first
+ * search. The crowd overloads the server while its cache holds answers that are outdated or have a different radius.
+ * @param queued receives every operation after the first
  */
 function drawRush(random: Random, stand: Place, id: number, queued: DrawnOperation[]): DrawnOperation {
   const narrow = { ...stand, radiusMeters: MIN_RADIUS_METERS };
@@ -169,32 +168,39 @@ function drawRush(random: Random, stand: Place, id: number, queued: DrawnOperati
   return ['nearby', narrow];
 }
 
-/** Usually the new value; sometimes an earlier one again. */
+/** Usually returns `value`, but sometimes repeats an earlier value. */
 function drawOrRepeat<T>(random: Random, earlier: T[], value: T): T {
   if (earlier.length > 0 && random.percent(20)) return random.pick(earlier);
   earlier.push(value);
   return value;
 }
 
-/** Mostly the last of the other regions, which is usually the smallest. */
+/** Picks a destination region. Favours the last region in the list, which is usually the smallest. */
 function drawDestination(random: Random, others: readonly string[]): string {
   return random.percent(40) ? others.at(-1)! : random.pick(others);
 }
 
-/** One of a client's drivers. Some stop reporting and are replaced, since each report repairs earlier damage. */
+/**
+ * Picks one of a client's drivers. Drivers are sometimes replaced, because a driver who keeps reporting would repair
+ * any lost update.
+ */
 function drawDriver(random: Random, drivers: string[], id: number): string {
   const slot = random.below(DRIVERS_PER_CLIENT);
   if (random.percent(10)) drivers[slot] = `d${id}`;
   return (drivers[slot] ??= `d${id}`);
 }
 
-/** Some drivers wait where riders look for them: only a driver who was seen can be missed. */
+/**
+ * Picks a driver's location. Some drivers wait where riders search, because the checkers can only notice that a driver
+ * vanished if a search saw that driver.
+ */
 function drawLocation(random: Random, stands: readonly Place[]): Pick<Report, 'at' | 'cell'> {
   const place = random.percent(35) ? random.pick(stands) : drawPlace(random);
   if (!random.percent(4)) return random.percent(25) ? { at: null, cell: null } : place;
   const [latitude, longitude] = place.at;
   const sign = random.pick([1, -1]);
-  // Swapped, each coordinate just out of range, and both at their limits. H3 returns a cell for all of them.
+  // Edge cases: swapped coordinates, either coordinate just out of range, and both at their limits. H3 accepts all of
+  // these.
   const at = random.pick<Point>([
     [longitude, latitude],
     [sign * 90.5, longitude],

@@ -64,8 +64,8 @@ export const CLAIM: Claim = {
     },
   ],
   /**
-   * Maximum time from the last client's last try until locks and leaders are stable and overdue reservations are
-   * returned.
+   * The maximum time from the last client retry until locks and leaders are stable and expired reservations have
+   * returned their units.
    */
   recoveryMicros: 6_000_000,
 };

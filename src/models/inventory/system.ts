@@ -25,7 +25,10 @@ import { StockServer } from './servers/stock-server.ts';
 import { drawTopology, itemsOf, PHASES, requirePromisedLimits, smallWorkloads, SPARE, WORKLOAD } from './workload.ts';
 import { VARIANTS } from './variants.ts';
 
-/** An order may have to visit each counter of its item in turn, which takes three commits for each. */
+/**
+ * The maximum number of counters per item in a multi-region cluster. An order may have to visit every counter, at three
+ * commits each.
+ */
 const MAX_SPREAD_SHARDS = 3;
 
 /** Reservations that never oversell: counters under fenced locks, in a replicated store. */

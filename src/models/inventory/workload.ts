@@ -22,7 +22,7 @@ import { SECOND_MICROS } from './servers/config.ts';
 
 const ZONES = 3;
 const CLIENTS = 6;
-/** Begins the names of spare shops. */
+/** The name prefix of spare shops. */
 export const SPARE = 'spare-';
 
 /** Three zones with a stock server and a shop server each, in one region or in three. Half of the runs have spare shops. */
@@ -32,8 +32,8 @@ export function drawTopology(random: Random): Topology {
 }
 
 /**
- * Creates zones with a stock server and a shop server each, and for each entry of `homes` a client that is local to the
- * shop with that number, from 0.
+ * Creates zones that each have a stock server and a shop. Each entry of `homes` adds a client next to the shop with
+ * that index.
  */
 function makeTopology(zones: number, isSpread: boolean, homes: readonly number[], spares = 0): Topology {
   const shops = serverRow('shop-', zones, { votes: false, isSpread });
@@ -42,14 +42,17 @@ function makeTopology(zones: number, isSpread: boolean, homes: readonly number[]
   return buildTopology(servers, { homes: homes.map((i) => shops[i]!) });
 }
 
-/** The promised stock of each kind of item, and lifetime of a reservation. The checks take them from the requests. */
+/**
+ * The promised stock for each kind of item, and the promised reservation lifetime. Requests carry these values for the
+ * checkers.
+ */
 const STOCK: Readonly<Record<string, number>> = { hot: 20, shelf: 12, flash: 9, last: 8 };
 const LIFE_MICROS = 15 * 60 * SECOND_MICROS;
 
 /**
- * Checks take their limits from the requests, so an edited or shrunk plan must not change them.
- *
- * @throws RangeError for a request with another stock or lifetime than is promised for its item
+ * Validates the limits in a plan's requests. The checkers rely on them, so editing or shrinking a plan must not change
+ * them.
+ * @throws RangeError if a request's stock or lifetime differs from the promised value for its item
  */
 export function requirePromisedLimits({ operations, settings }: SystemPlan): void {
   for (const { id, value } of operations) {
@@ -90,7 +93,7 @@ const RECENT = 6;
 const PENDING = 6;
 const MAX_UNITS = 3;
 
-/** Maximum distance between a last-moment confirmation and the expiry. */
+/** A last-moment confirmation is sent within this time of the reservation's expiry, before or after. */
 const LAST_MOMENT_MICROS = 70_000;
 
 type Drawn = readonly [f: string, value: unknown, thinkMicros?: number];
@@ -110,7 +113,7 @@ export function itemsOf(operations: readonly PlannedOperation[]): readonly strin
   return [...new Set(operations.map(({ value }) => (value as { readonly item: string }).item))];
 }
 
-/** Draws reservations, repeated requests, ends of reservations, and stock reads. */
+/** Generates reservations, confirmations, cancellations, repeated requests and stock reads. */
 export const WORKLOAD: SystemWorkload = { name: 'inventory', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
 function generator(source: Random, { topology, settings, count, paceMicros }: RunOutline): SystemGenerator {
@@ -155,8 +158,8 @@ function drawLastMoment({ random, latest, ended }: Drawing, id: number, client: 
 }
 
 /**
- * A new request, a repetition of an earlier one by any client, or an earlier one with a different number of units, which
- * must be refused.
+ * Generates a new reservation, repeats an earlier request, or reuses a request id with a different number of units,
+ * which must be rejected.
  */
 function drawReserve({ random, flashLifeMicros, reserved }: Drawing, id: number): ReserveValue {
   const recent = reserved.slice(-RECENT);
@@ -173,10 +176,13 @@ function drawReserve({ random, flashLifeMicros, reserved }: Drawing, id: number)
   return value;
 }
 
-/** The end of a reservation, mostly a recent one, or a repetition of such a request. */
+/**
+ * Generates a confirmation or cancellation, usually for a recent reservation. Sometimes repeats an earlier request
+ * instead.
+ */
 function drawEnd({ random, reserved, ended }: Drawing, id: number, f: 'confirm' | 'cancel'): Drawn {
   const isOld = random.percent(15);
-  // A confirmation and a cancellation may share a request id, and must not be taken for each other.
+  // Sometimes give a confirmation and a cancellation the same request id, to test that shops do not confuse them.
   const isShared = random.percent(15);
   const again = (isOld ? ended : ended.slice(-RECENT)).filter(([other]) => isShared || other === f);
   if (again.length > 0 && random.percent(30)) {
@@ -232,15 +238,17 @@ function finalScript(count: number, items: readonly string[]): Script {
 
 const ITEM = 'last-0';
 
-/** More than half of the stock, so that two customers can't both reserve this number. */
+/** The units per reservation. This is more than half the stock, so only one of two customers can succeed. */
 const UNITS = 5;
 const SETTINGS = { stripes: 1, shards: 1, flashLifeMicros: LIFE_MICROS };
 
-/** Time at which leaders of the stock and of the locks are elected. */
+/** Operations start at this time, after the stock log and the lock log have elected their leaders. */
 const START_MICROS = 1_200_000;
 const DEVIABLE: TimeWindow = { fromMicros: START_MICROS, untilMicros: START_MICROS + 100_000 };
 
-/** All ways in which several customers each reserve most units of one item, or read its stock, once. */
+/**
+ * Enumerates all workloads in which each customer either reserves most of one item's stock or reads the stock level.
+ */
 export function smallWorkloads(servers: number, operations: number): readonly SmallWorkload[] {
   const worlds = everySmallWorld(servers, operations, {
     topologyOf: (zones, homes) => makeTopology(zones, false, homes),

@@ -46,7 +46,10 @@ interface Logs {
   readonly starts?: Readonly<Record<string, number>>;
 }
 
-/** The records around the cited offset, or else the last ones, of each cited partition. */
+/**
+ * Describes each partition that the report cites, by showing the records around the cited offset. If no offset is
+ * cited, shows the last records.
+ */
 function describeLogs({ partitions, starts = {} }: Logs, isCited: IsCited): string | undefined {
   const logs = Object.entries(partitions).filter(([partition]) => isCited(partition));
   const excerpts = logs.map(([partition, records]) => {

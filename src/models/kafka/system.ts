@@ -41,7 +41,10 @@ export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem({
   },
 });
 
-/** Every partition has a replica on every broker, with different preferred leaders. No broker is registered yet. */
+/**
+ * Returns a new cluster's metadata. Every partition has a replica on every broker, and the preferred leaders are spread
+ * across brokers. No broker is registered yet.
+ */
 function newCluster(members: readonly string[]): MetadataImage {
   const partitions = PARTITIONS.map((name, i) => {
     const first = i % members.length;

@@ -28,7 +28,7 @@ export const PHASES: Phases = phasesOf({
   recoveryMicros: CLAIM.recoveryMicros,
 });
 
-/** Number of clients that only process orders, if at least as many others remain. */
+/** The number of clients that act as workers and only process orders. At most half of all clients are workers. */
 const WORKERS = 3;
 const POLLED: readonly string[] = [...ORDERS, BILLS];
 
@@ -43,7 +43,10 @@ const FINAL_READ: readonly GeneratedOperation[] = [
   ['poll', [['poll']]],
 ];
 
-/** Draws sends and polls of all clients. At the end, everything is read from the beginning. Values are unique. */
+/**
+ * Generates sends and polls for all clients, with unique values. At the end, all partitions are read from the
+ * beginning.
+ */
 export const WORKLOAD: SystemWorkload = {
   name: 'orders',
   ...VOCABULARY,
@@ -66,7 +69,7 @@ export const WORKLOAD: SystemWorkload = {
         if (isWorker(client))
           return Array.from({ length: FINAL_PROCESSING }, () => [...PROCESS, { thinkMicros: 10_000 }]);
         if (client < FINAL_READERS) return FINAL_READ;
-        // Reads alone would not show a producer that the faults have left unusable.
+        // End with sends too, because reads alone would not reveal a producer that the faults left unusable.
         return ORDERS.map((partition, i) => ['send', [['send', partition, (count + client) * MAX_BATCH + i]]]);
       },
     };

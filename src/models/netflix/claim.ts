@@ -19,8 +19,8 @@ import { validAnswers } from './checks/valid-answers.ts';
 import { VOCABULARY } from './operations.ts';
 
 /**
- * The service-level objective. Failures from before the heal can trip a breaker for the three seconds of its window, and
- * it then refuses calls for up to one.
+ * The service-level objective. Recovery takes four seconds, because old failures stay in a breaker's window for three
+ * seconds, and a tripped breaker then refuses calls for up to one more.
  */
 export const OBJECTIVE = { percent: 90, withinMicros: 1_000_000, recoveryMicros: 4_000_000 } as const;
 
@@ -38,12 +38,12 @@ export const CLAIM: Claim = {
     EXACTLY_ONCE_VIEWS,
     LOCAL_QUORUM,
     validAnswers({ pageLength: 3 }),
-    // Two rounds of four attempts, since the other region may shed the first.
+    // Allow two rounds of four attempts, since the other region may shed the first round.
     timelyEvacuation({ withinMicros: 4_000_000 }),
     goodputRecovery(OBJECTIVE),
     fallbacksEnd({ fillMicros: 1_000_000, maxAgeMicros: 7_000_000, maxFallbackPages: 3 }),
     REGISTRY_RECOVERY,
-    // Consumers drop duplicates, so only the backlog shows a bus that redelivers forever.
+    // Consumers drop duplicates, so a bus that redelivers events forever can be detected only by its backlog.
     drainedQueues({ observation: 'backlog', needsAllServers: true }),
     breakerContract({ windowMicros: 3_000_000, failurePercent: 50 }),
     boundedRetries({ retryPercent: 20, retryReserve: 3 }),

@@ -3,10 +3,10 @@ import { MAX_SLEEP_MICROS, readConfig } from './servers/config.ts';
 import { sheds } from './servers/load-shedder.ts';
 import { hasOnlyUsers } from './workload.ts';
 
-/** The limits of the times follow from the claim's objective for latency and recovery. */
+/** The supported range of each setting. The time limits are derived from the claim's latency and recovery objective. */
 export const SETTING_RANGES: SettingRanges = {
   workMicros: [1, 200_000],
-  // With one, any two concurrent calls to a healthy service would count as a failure, and could open its breaker.
+  // With a limit of 1, two concurrent calls to a healthy service would cause a failure, and could open its breaker.
   callsAtOnce: [2, 1_000],
   minCalls: [1, 1_000],
   sleepMicros: [1, MAX_SLEEP_MICROS],

@@ -24,15 +24,17 @@ export const NETFLIX: DefinedSystem = defineSystem({
   incidents: [CHRISTMAS_EVE_2012, NEW_YEARS_EVE_2016],
   phases: PHASES,
   /**
-   * Breakers open only if a gateway outlives its services, and evacuation needs a region whose gateways are intact. So
-   * delays hit only the services, like Latency Monkey's, and pauses only the gateways. Other faults hit both.
+   * Delays target only the services, as Latency Monkey does, and pauses target only the gateways. Other faults target
+   * both. This keeps enough gateways healthy to exercise their breakers and regional evacuation.
    */
   faultTargets(kind, { servers }) {
     const isHit = ({ votes }: PlannedServer): boolean =>
       votes ? kind !== 'slow-dependency' && kind !== 'delay' : kind !== 'pause';
     return servers.filter(isHit).map(({ name }) => name);
   },
-  /** Draws a gateway and a profile server of each region, and adds the replicas that complete its quorum. */
+  /**
+   * Picks the servers that must recover in each region: a gateway, a profile server, and enough replicas for a quorum.
+   */
   drawCore(random, { servers }) {
     const core = [...groupBy(random.shuffle(servers), ({ region }) => region).values()].flatMap((own) => {
       const replicas = own.filter(({ votes }) => !votes);
@@ -51,7 +53,8 @@ export const NETFLIX: DefinedSystem = defineSystem({
 });
 
 /**
- * Races in a breaker need a sleep shorter than a call, and only bursts trigger them. The other runs test load shedding.
+ * Generates random settings. Breaker races need both traffic bursts and a sleep that is shorter than a call, so only
+ * runs with bursts use the short sleep. The other runs test load shedding.
  */
 function drawSettings(random: Random): Settings {
   const load = { workMicros: random.pick([1_000, 130_000]), callsAtOnce: random.pick([2, 10, 10]) };

@@ -52,7 +52,7 @@ export const PHASES: Phases = phasesOf({
 const PROFILES = ['ada', 'ben', 'eve'] as const;
 const TITLES = Object.keys(ENCODINGS);
 
-/** Number of home pages that a device loads in a burst, and the longest delay between two. */
+/** How many home pages a device loads in a burst, and the longest delay between two pages. */
 const BURST_PAGES = 4;
 const BURST_MICROS = 20_000;
 
@@ -72,9 +72,8 @@ export function onHotProfile(operation: PlannedOperation): PlannedOperation {
 }
 
 /**
- * Draws home pages, and playback of titles, and reads and updates of users.
- * If gateways have the capacity, most of the load comes in bursts from all devices of a gateway, because
- * races in a breaker need overlapping calls.
+ * Generates home page loads, playback, and user reads and updates. If the gateways have enough capacity, most of the
+ * load arrives in bursts from all of a gateway's devices, because breaker races need overlapping calls.
  */
 export const WORKLOAD: SystemWorkload = {
   name: 'viewers',
@@ -107,9 +106,9 @@ export const WORKLOAD: SystemWorkload = {
 };
 
 /**
- * Each device reads the views of all profiles, a home page and a user. After a pause, in which the views stay as they
- * are, it plays a title twice, the first time to fill the caches, and loads the page again. The devices of a gateway take turns, because a half-open
- * breaker refuses concurrent calls.
+ * Each device reads every profile's views, a home page and a user. After a pause, it plays a title twice (the first
+ * play fills the caches) and reloads the page. A gateway's devices take turns, because a half-open breaker refuses
+ * concurrent calls.
  */
 function finalOperations(clients: Topology['clients'], i: number): readonly GeneratedOperation[] {
   const turn = clients.slice(0, i).filter(({ home }) => home === clients[i]!.home).length;
@@ -125,7 +124,10 @@ function finalOperations(clients: Topology['clients'], i: number): readonly Gene
   ];
 }
 
-/** The delay before a page in a burst. All devices of a gateway pause about equally long before its first page. */
+/**
+ * Returns the delay before a page load. A gateway's devices all pause for about the same time before a burst, so that
+ * their bursts overlap.
+ */
 function drawBurstDelay(random: Random, gateway: string, turn: number, paceMicros: number): number {
   if (turn % BURST_PAGES > 0) return random.below(BURST_MICROS);
   const pause = random.stream(`${gateway} ${turn}`).between(paceMicros, (2 * BURST_PAGES - 1) * paceMicros);

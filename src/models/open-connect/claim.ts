@@ -42,6 +42,6 @@ export const CLAIM: Claim = {
       amount: 6,
     },
   ],
-  /** Time to fill the last version, to release it, and to evict the one before it. */
+  /** Enough time to copy the latest version to the appliances, release it, and evict the previous version. */
   recoveryMicros: 5_000_000,
 };

@@ -20,7 +20,7 @@ export const OPEN_CONNECT: DefinedSystem = defineSystem({
   workload: WORKLOAD,
   variants: VARIANTS,
   tourVariants: ['fills-once'],
-  /** Each provider has three devices. The origin is in another region, and serves them no video. */
+  /** Each internet provider has three devices. The origin is in another region, and does not serve video to devices. */
   drawTopology() {
     const appliances = APPLIANCES.map((name, i) => ({ name, votes: true, ...zonePlace(i) }));
     const origin = { name: ORIGIN, votes: false, ...zonePlace(appliances.length, true) };
@@ -28,7 +28,7 @@ export const OPEN_CONNECT: DefinedSystem = defineSystem({
     return buildTopology([...appliances, origin], { homes, clients: 3 * homes.length });
   },
   settingRanges: {},
-  /** Only exchanges have every title in full quality, so there must be one. */
+  /** There must be at least one exchange, because only exchanges hold every title in full quality. */
   supports: ({ topology }) =>
     topology.clients.some(({ home }) => home === ORIGIN)
       ? 'the local server of each device must be an appliance'

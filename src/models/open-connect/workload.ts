@@ -3,12 +3,13 @@ import { CLAIM } from './claim.ts';
 import { VOCABULARY } from './operations.ts';
 import { TITLES } from './servers/config.ts';
 
-/** For each bitrate, a line that carries it and no higher one, the fastest first. */
+/** Connection speeds, fastest first. Each speed supports one of the bitrates, but not the next higher bitrate. */
 const LINES_KBPS = [20_000, 4_000, 1_000];
 
 /**
- * Streams, and now and then a new version of a title with a new forecast. Publications stop during the faults, since
- * each replaces files, and so repairs earlier damage. At the end, one device of each provider watches every title.
+ * Generates streams, and occasionally publishes a new version of a title with a new forecast. Publishing stops before
+ * the faults end, because each new version replaces files and would repair earlier damage. At the end, one device per
+ * provider watches every title.
  */
 export const WORKLOAD: SystemWorkload = {
   name: 'streams',

@@ -21,12 +21,12 @@ export class AuditLog<Entry extends object> {
     return this.#host.read<Entry>(this.#name);
   }
 
-  /** Reports the entries that were not reported because of a crash, after making all entries durable. */
+  /** Syncs the log to disk, then reports any entries that a crash left unreported. */
   start(): Future<void> {
     return this.#host.spawn(`state ${this.#name}`, this.#settle());
   }
 
-  /** Appends entries. Returns once they, and all before them, are durable and reported. */
+  /** Appends entries, and waits until the log up to that point is durable and reported in the history. */
   *append(entries: readonly Entry[]): Task<void> {
     for (const entry of entries) this.#host.append(this.#name, entry);
     this.#host.assertDurableReply(this.#name);

@@ -2,7 +2,7 @@ import type { Host, Task, Wait } from 'capcheck/unstable/simulation';
 import { RelayLog } from './relay-log.ts';
 
 const TRY_MICROS = 400_000;
-/** Maximum interval between messages to a server. Answers reveal a restart or a partition. */
+/** Maximum interval between messages to a server. Regular messages let the relay detect a restart or a partition. */
 const HEARTBEAT_MICROS = 1_000_000;
 
 interface BroadcastLogOptions<Entry> {
@@ -10,14 +10,14 @@ interface BroadcastLogOptions<Entry> {
   readonly name: string;
   /** Calls a server with entries. The reply is the server's restart count. */
   readonly feed: (server: string, entries: readonly Entry[], timeoutMicros: number) => Wait<number | undefined>;
-  /** Coverage mark for a server that was sent everything again. */
+  /** The coverage mark to record when a server restarts and the whole log has to be resent. */
   readonly mark: string;
 }
 
 /**
- * A log of accepted entries that all other servers must receive into memory. The log is also the outbox (Richardson,
- * "Microservices Patterns", 2018, chapter 3): a relay for each server sends all entries that the server has not
- * acknowledged since its last start.
+ * A durable log that is broadcast to all other servers, which keep the entries only in memory.
+ * The log doubles as an outbox (Richardson, "Microservices Patterns", 2018, chapter 3). Each server has a relay task,
+ * which sends every entry that the server has not acknowledged since it last started.
  */
 export class BroadcastLog<Entry> extends RelayLog<Entry> {
   readonly #options: BroadcastLogOptions<Entry>;

@@ -1,7 +1,7 @@
 /**
- * The base class of a part of a node. The fields of its one argument become its own, before its field initializers run:
- * `class Healer extends Component<{ host: Host; config: Config }>` needs no constructor to use `this.host`. A node's
- * components usually share one context.
+ * The base class for a node's components. It copies the fields of its `context` argument onto the instance before the
+ * subclass's field initializers run. For example, `class Healer extends Component<{ host: Host; config: Config }>` can
+ * use `this.host` without declaring a constructor. A node's components usually share one context.
  */
 // oxlint-disable-next-line typescript/no-extraneous-class -- a base class needs only its constructor
 export const Component = class {
@@ -10,7 +10,9 @@ export const Component = class {
   }
 } as abstract new <Context extends object>(context: Context) => Readonly<Context>;
 
-/** The context for a child component: the fields of its parent, without methods or accessors, and further ones. */
+/**
+ * Builds a child component's context from the parent's fields (not its methods or accessors) and the extra `fields`.
+ */
 export function childContext<Parent extends object, Fields extends object>(
   parent: Parent,
   fields: Fields,

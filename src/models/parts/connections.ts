@@ -1,8 +1,8 @@
 import type { Host, Responder } from 'capcheck/unstable/simulation';
 
-/** Identifies a request of a connection, so that none is served twice or after a later one, as with TCP. */
+/** Identifies a request within a connection. As with TCP, this lets the server drop duplicate and late requests. */
 export interface Connection {
-  /** Incarnation of the server that the client is connected to; -1 at first. */
+  /** The server's restart count when the client connected, or -1 before the first connection. */
   readonly incarnation: number;
   readonly number: number;
 }
@@ -13,7 +13,7 @@ export interface Reconnect {
   readonly incarnation: number;
 }
 
-/** The client side: numbers its requests. */
+/** The client side of a connection. Assigns a sequence number to each request. */
 export class Connector {
   readonly #incarnations = new Map<string, number>();
   #number = 0;
@@ -33,7 +33,9 @@ export class Connector {
   }
 }
 
-/** The server side: admits each request once, and none after a later one. */
+/**
+ * The server side of the clients' connections. Drops duplicate requests, and requests that arrive after a newer one.
+ */
 export class Connections {
   readonly #host: Host;
   readonly #mark: string;
@@ -45,7 +47,7 @@ export class Connections {
     this.#mark = `${system}: a duplicate or late request arrived`;
   }
 
-  /** Whether to serve the request. Clients of an earlier incarnation must reconnect. */
+  /** Returns whether to serve the request. A client that connected before the last restart is asked to reconnect. */
   admit(request: Responder<Reconnect>, { incarnation, number }: Connection): boolean {
     if (incarnation !== this.#host.restarts) {
       request.reply({ status: 'reconnect', incarnation: this.#host.restarts });

@@ -28,7 +28,10 @@ export class DurableLog<Entry> {
     this.host.append(this.name, entry);
   }
 
-  /** Removes all entries after the first `length`. A power loss may restore them until a later entry is durable. */
+  /**
+   * Keeps only the first `length` entries. Until a newer entry is durable, a power loss may bring the removed entries
+   * back.
+   */
   truncate(length: number): void {
     this.host.replace(this.name, this.entries.slice(0, length));
     this.host.sometimes('durable log: durable entries are truncated', length < this.#durable);

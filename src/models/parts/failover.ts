@@ -1,12 +1,14 @@
 import type { Host, Message, MessageOf, ReplyTo, Task } from 'capcheck/unstable/simulation';
 
-/** The number of first tries that alternate between the preferred server and others. */
+/**
+ * How many attempts alternate between the preferred server and the others, before the client cycles through all
+ * servers.
+ */
 const ALTERNATING = 4;
 
 /**
- * An endless sequence of servers for a client to try. The first attempts keep returning to the preferred server,
- * because only a message may have been lost. Later ones cycle through all servers, because it may be down for a long
- * time.
+ * Yields an endless sequence of servers for a client to try. Early attempts keep returning to the preferred server, in
+ * case a message was simply lost. Later attempts cycle through all servers, in case the preferred server stays down.
  */
 export function* serversToTry(preferred: string, servers: readonly string[]): Generator<string, never> {
   const inOrder = [preferred, ...servers.filter((server) => server !== preferred)];
@@ -16,13 +18,16 @@ export function* serversToTry(preferred: string, servers: readonly string[]): Ge
   }
 }
 
-/** If half of all round trips are lost, this many fail less than once in ten million times. */
+/**
+ * The number of rounds in `askAll`. Even if half of all round trips are lost, the chance that every round fails is less
+ * than one in ten million.
+ */
 const BROADCASTS = 24;
 
 /**
- * A client's last resort: sends a request to all servers repeatedly, and returns the first answer, however late. Tries in
- * turn can miss the only reachable server if it is slow, loses messages, or is another one each time.
- *
+ * A client's last resort: sends a request to all servers repeatedly, and returns the first answer from any round.
+ * Trying the servers one at a time can miss the only reachable server, because that server may be slow, may lose
+ * messages, or may change between attempts.
  * @returns undefined after the timeout
  */
 export function* askAll<P extends Message, K extends P['kind']>(
@@ -43,20 +48,23 @@ export function* askAll<P extends Message, K extends P['kind']>(
   return first.value;
 }
 
-/** Options for one request. */
+/** Retry options for one request. */
 interface Persistence<R> {
   readonly tryMicros: number;
-  /** Whether to make another try, counted from 0. */
+  /** Whether to make attempt number `i`. The first attempt is number 0. */
   mayTry(i: number): boolean;
-  /** Whether a reply ends the search. Default: every reply does. */
+  /** Whether to accept a reply and stop retrying. By default, every reply is accepted. */
   isAnswer?(reply: R): boolean;
-  /** Delay after any other reply. */
+  /** How long to wait before retrying when `isAnswer` rejects a reply. */
   readonly pauseMicros?: number;
-  /** If set, the tries are followed by `askAll` with this timeout. */
+  /** If set, the client falls back to `askAll` with this timeout after all attempts fail. */
   readonly broadcastMicros?: number;
 }
 
-/** Sends a client's requests to one of several equal servers: the one that answered last, or others if it is silent. */
+/**
+ * Sends a client's requests to a set of interchangeable servers. Prefers the server that answered last, and fails over
+ * to the others if that server does not respond.
+ */
 export class Failover<in P extends Message> {
   preferred: string;
   readonly #host: Host<P>;
@@ -74,7 +82,10 @@ export class Failover<in P extends Message> {
     return serversToTry(this.preferred, this.#servers);
   }
 
-  /** Returns the answer; without one, the last reply, or undefined if there was none. */
+  /**
+   * Returns the first reply that `isAnswer` accepts. Otherwise, returns the last reply, or undefined if no server
+   * replied.
+   */
   *ask<K extends P['kind']>(
     message: MessageOf<P, K>,
     { tryMicros, mayTry, isAnswer = () => true, pauseMicros = 0, broadcastMicros }: Persistence<ReplyTo<P, K>>,

@@ -10,10 +10,13 @@ import {
 } from './lease-voter.ts';
 import { Quiescence } from './quiescence.ts';
 
-/** Pre-vote: requests support without a new token, so that a rejoining server does not depose the holder. */
+/**
+ * A pre-vote: asks whether a voter would grant the lease. No new token is issued, so a server that rejoins the group
+ * does not depose the lease holder.
+ */
 type LeaseInquiry = Message<'lease-inquiry', InquiryReply>;
 
-/** Requests a lease under a new token, and the value stored under earlier tokens. */
+/** Requests the lease under a new fencing token. The reply includes the last value that an earlier holder stored. */
 interface LeaseGrant extends Message<'lease-grant', GrantReply> {
   readonly token: number;
 }
@@ -24,7 +27,10 @@ interface LeaseRenewal extends Message<'lease-renewal', VoterReply> {
   readonly round: number;
 }
 
-/** The holder is idle, and serves nothing before its next renewal. Nobody needs to replace it meanwhile. */
+/**
+ * Announces that the lease holder is idle and will serve no requests until it renews the lease. The other servers need
+ * not elect a replacement in the meantime.
+ */
 interface LeaseQuiesce extends Message<'lease-quiesce'> {
   readonly token: number;
   /** The round of the last renewal. */
@@ -40,7 +46,10 @@ interface StoreRequest extends Message<'lease-keep', VoterReply> {
 
 export type LeaseMessage = LeaseInquiry | LeaseGrant | LeaseRenewal | LeaseQuiesce | StoreRequest;
 
-/** Longest pause between the campaigns of a server that is cut off and gets no requests, in leases. */
+/**
+ * The longest pause between election attempts, in lease durations. Applies to a server that is cut off and receives no
+ * requests.
+ */
 const MAX_BACK_OFF = 4;
 
 /** Maximum group size. Tokens include the server's rank, so that no two servers use the same one. */
@@ -57,30 +66,37 @@ interface FencedLeaseOptions {
   readonly marginMicros: number;
 }
 
-/** The role that the lease protects. */
+/** The callbacks of the component that runs under the lease, such as a primary-backup log. */
 export interface LeaseOwner {
   /** Called when the lease was acquired. `kept` is the last value that an earlier holder stored. */
   elected(token: number, kept: StoredValue | undefined): void;
   deposed(): void;
-  /** The time from which the holder has work even without a request: a past one if it is busy, Infinity if never. */
+  /**
+   * Returns when the holder next has background work: a past time if it is busy now, or Infinity if nothing is
+   * scheduled.
+   */
   nextWorkAt(): number;
 }
 
 /**
- * A leader lease, granted by a majority under a rising fencing token. The token lets receivers reject messages of a
- * former holder that does not know yet that it was replaced (the sequencers of Burrows, "The Chubby lock service", OSDI
- * 2006, section 2.4). The voters also store one value by Paxos. An idle group is quiescent.
+ * A leader lease that a majority of voters grants, each time with a higher fencing token. The token lets receivers
+ * reject messages from a former holder that does not yet know it was replaced (see sequencers in Burrows, "The Chubby
+ * lock service", OSDI 2006, section 2.4).
+ * The voters also use Paxos to store one value for the holder. An idle group stops renewing the lease (see
+ * `Quiescence`).
  */
 export class FencedLease extends Component<FencedLeaseOptions> {
   readonly voter: LeaseVoter = new LeaseVoter(this.host, this.lengthMicros, this.marginMicros);
-  /** For assertions: the last value of this server that a majority has stored. */
+  /** The last value that this server stored on a majority of voters. Used only in assertions. */
   stored: unknown = undefined;
   #token: number | undefined = undefined;
   #until = 0;
   #version = 0;
-  /** No campaign can succeed before this time. */
+  /**
+   * This server waits until this time before it starts another election, since an earlier attempt could not succeed.
+   */
   #blockedUntil = 0;
-  /** Number of campaigns that no other voter has answered, since the last request. */
+  /** How many election attempts went unanswered since the last request. Determines the back-off. */
   #unanswered = 0;
   readonly #requested = new Condition(this.host, 'a request');
   readonly #quiescence = new Quiescence(this.host);
@@ -91,7 +107,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     this.host.spawn(`lease of ${this.group}`, this.#watch());
   }
 
-  /** Whether this server holds the lease under this token, and certainly no other server holds one. */
+  /** Whether this server holds the lease under `token`. If true, no other server can hold the lease. */
   isHeld(token: number): boolean {
     return this.#token === token && this.voter.promised === token && this.host.now() < this.#until;
   }
@@ -101,14 +117,17 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     return this.#until;
   }
 
-  /** Call this for every request, even one that this server can't serve: the holder may have failed while idle. */
+  /**
+   * Wakes this server from its idle state. Call it for every request, even if this server can't serve the request,
+   * because the lease holder may have failed while the group was idle.
+   */
   wake(): void {
     this.#quiescence.wake();
     this.#unanswered = 0;
     this.#requested.notify();
   }
 
-  /** The holder, as far as this server knows. */
+  /** The lease holder, as far as this server knows. */
   get holder(): string | null {
     return this.#token === undefined ? (this.voter.holder ?? null) : this.host.name;
   }
@@ -155,7 +174,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     return token < Math.max(this.voter.promised, latest.token) || (token === latest.token && round < latest.round);
   }
 
-  /** Campaigns whenever this server's own vote has expired, unless the group is quiescent. */
+  /** Starts an election whenever the lease that this server voted for expires, unless the group is idle. */
   *#watch(): Task<void> {
     const pollMicros = this.lengthMicros >> 3;
     for (;;) {
@@ -198,15 +217,15 @@ export class FencedLease extends Component<FencedLeaseOptions> {
   }
 
   /**
-   * Called without the support of a majority. Waits until the first vote for another lease is free. If no voter has
-   * refused, the others are unreachable, and the server backs off.
+   * Delays the next election after a failed pre-vote. If voters refused because they granted another lease, the delay
+   * lasts until the first of those grants expires. If none refused, they are unreachable, so this server backs off.
    */
   *#awaitVotes(boundMicros: readonly number[]): Task<void> {
     if (boundMicros.length > 0) this.#blockedUntil = this.host.now() + Math.min(...boundMicros);
     else yield* this.#requested.wait(Math.ceil(Math.min(MAX_BACK_OFF, this.#unanswered++ / 8) * this.lengthMicros));
   }
 
-  /** Called after a split vote. Waits a random time, because the candidates would collide again. */
+  /** Delays the next election by a random time after a split vote, so that the candidates do not collide again. */
   #backOff(): void {
     this.#blockedUntil = this.voter.bindsUntil + this.host.randomBelow(this.lengthMicros >> 2);
   }
@@ -231,7 +250,8 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     const until = this.owner.nextWorkAt();
     if (until < this.host.now() + this.lengthMicros || !this.isHeld(token)) return;
     this.host.reachable('lease: group quiesced');
-    // Serving again takes a renewal, which wakes a majority. So somebody notices if this server then fails.
+    // End the lease now, so that this server must renew it before serving again. The renewal wakes a majority of
+    // voters, who will notice if this server then fails.
     this.#until = this.host.now();
     const message: LeaseQuiesce = { kind: 'lease-quiesce', token, round, until: until === Infinity ? null : until };
     for (const member of this.members) if (member !== this.host.name) this.host.send(member, message);
@@ -239,7 +259,10 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     yield* this.#quiescence.ended();
   }
 
-  /** Extends the lease in steps of a quarter, because each extension is recorded in the history. */
+  /**
+   * Extends the lease. Every extension is recorded in the history, so extensions of less than a quarter of the lease
+   * duration are skipped.
+   */
   #extend(until: number, isFirst: boolean): void {
     if (!isFirst && until - this.#until < this.lengthMicros >> 2) return;
     this.host.always(isFirst || until > this.#until, 'a renewal never shortens a lease', () => ({ until }));

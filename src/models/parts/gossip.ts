@@ -1,9 +1,11 @@
 /**
- * A membership entry. Only the member itself creates new ones: `order` is the number of the last order that it received
- * from its operator, `changes` counts its changes of status, `generation` its starts, `heartbeat` its gossip rounds. Of
- * two entries, the one with the higher (order, changes, generation, heartbeat) is newer (van Renesse et al., "A
- * gossip-style failure detection service", 1998). So a member whose disk was rolled back to an older status learns the
- * newer one from others, instead of overruling them, unless it has received a newer order since. Plain data.
+ * A member's entry in the gossiped membership table, as plain data. Only the member itself updates its entry.
+ * - `order` is the number of the last command that the member received from its operator.
+ * - `changes` counts the member's status changes, `generation` its starts, and `heartbeat` its gossip rounds.
+ *
+ * The entry with the higher (order, changes, generation, heartbeat) is newer (van Renesse et al., "A gossip-style
+ * failure detection service", 1998). If a member's disk is rolled back, the member therefore learns its newer status
+ * from its peers instead of overwriting that status, unless it has since received a newer operator command.
  */
 export interface Member<S extends string> {
   readonly name: string;
@@ -50,7 +52,7 @@ export class MemberTable<S extends string> {
   }
 }
 
-/** Whether an entry has a later status than another one of the same member. */
+/** Whether entry `a` has a more recent status than entry `b`. Both must describe the same member. */
 export function hasLaterStatus(a: Member<string>, b: Member<string>): boolean {
   return a.order !== b.order ? a.order > b.order : a.changes > b.changes;
 }
@@ -61,9 +63,9 @@ function isNewer(a: Member<string>, b: Member<string>): boolean {
 }
 
 /**
- * Suspects a node that did not answer a request in time and has sent nothing since, or whose entry gossip has not
- * renewed for `timeoutRounds` rounds. Counts rounds instead of reading a clock, which may jump. Suspicion is local and
- * only avoids timeouts; correctness does not depend on it.
+ * Tracks which nodes appear to be down. A node is suspected if a request to it timed out and it has sent nothing since,
+ * or if gossip has brought no news of it for `timeoutRounds` rounds. Time is counted in rounds because clocks may jump.
+ * Suspicion is local and serves only to avoid timeouts. Correctness does not depend on it.
  */
 export class FailureDetector {
   readonly #timeoutRounds: number;
@@ -80,13 +82,13 @@ export class FailureDetector {
     this.#round++;
   }
 
-  /** Called for a message from the node itself. */
+  /** Called when a message arrives directly from the given node. */
   heardFrom(name: string): void {
     this.#silent.delete(name);
     this.#lastNews.set(name, this.#round);
   }
 
-  /** Called when gossip delivered a newer entry of the node. */
+  /** Called when gossip delivers a newer membership entry for the given node. */
   heardOf(name: string): void {
     this.#lastNews.set(name, this.#round);
   }

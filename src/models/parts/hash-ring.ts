@@ -1,7 +1,7 @@
 import { partitionPoint } from 'capcheck/unstable/checkers';
 import { mixHashes as mix } from 'capcheck/unstable/simulation';
 
-/** A member of the ring. `place` is a rack or zone; replicas of a key are spread over different ones. */
+/** A member of the ring. `place` is its rack or zone. A key's replicas are spread across different places. */
 export interface RingMember {
   readonly name: string;
   readonly place: string;
@@ -38,7 +38,7 @@ function sortedTokens(nameHashes: readonly number[], virtualNodes: number): Floa
 export class HashRing {
   readonly #members: readonly RingMember[];
   readonly #hash: RingHash;
-  /** Token × number of members + index of the member, ascending. */
+  /** The ring's tokens in ascending order, each encoded with its owner as `token × member count + member index`. */
   readonly #tokens: Float64Array;
 
   /** @throws RangeError if there are no members or no virtual nodes */
@@ -52,8 +52,8 @@ export class HashRing {
   }
 
   /**
-   * The preference list of a key: all members clockwise from it, reordered so that the first `replicas` are in
-   * different places if possible.
+   * Returns a key's preference list: all members in clockwise order from the key's position. The list is reordered so
+   * that the first `replicas` members are in different racks or zones where possible.
    */
   preferenceList(key: string, replicas: number): readonly string[] {
     const clockwise = this.#walk(key);

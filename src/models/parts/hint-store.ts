@@ -1,4 +1,4 @@
-/** A log of records on disk: hints must survive a restart. */
+/** The on-disk log that lets hints survive a restart. */
 export interface Journal {
   append(log: string, record: unknown): void;
   read<T>(log: string): readonly T[];
@@ -7,7 +7,7 @@ export interface Journal {
 interface HintRecord<T> {
   readonly target: string;
   readonly key: string;
-  /** Null once it is delivered. */
+  /** The hinted write, or null to record that the hint was delivered. */
   readonly content: T | null;
 }
 
@@ -27,7 +27,7 @@ export class HintStore<T> {
       this.#set(target, key, content);
   }
 
-  /** Adds a hint for a target. Durable after the next sync. */
+  /** Stores a hint for an unreachable replica. The hint becomes durable at the next sync. */
   hold(target: string, key: string, content: T): void {
     this.holdAll(key, [[target, content]]);
   }
@@ -45,14 +45,14 @@ export class HintStore<T> {
     if (changes.length > 0) this.#journal.append(HINTS, changes);
   }
 
-  /** Removes a delivered hint, unless it has changed since. */
+  /** Removes a delivered hint, unless a newer write was merged into the hint during delivery. */
   release(target: string, key: string, delivered: T): void {
     if (this.#hints.get(target)?.get(key) !== delivered) return;
     this.#set(target, key, null);
     this.#journal.append(HINTS, [{ target, key, content: null }]);
   }
 
-  /** Nodes with hints. */
+  /** Returns the nodes that have hints waiting for them. */
   targets(): readonly string[] {
     return [...this.#hints.keys()];
   }
@@ -62,7 +62,7 @@ export class HintStore<T> {
     return this.#hints.get(target) ?? new Map<string, T>();
   }
 
-  /** Hints for a key, for all targets. */
+  /** Returns all hints for a key, regardless of their target. */
   heldUnder(key: string): readonly T[] {
     const found: T[] = [];
     for (const held of this.#hints.values()) {

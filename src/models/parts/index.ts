@@ -1,4 +1,5 @@
-// The entry `capcheck/unstable/parts`: building blocks of the bundled systems, such as a replicated log, leases and a hash ring.
+// The `capcheck/unstable/parts` entry point. Exports the building blocks of the bundled systems, such as a replicated
+// log, leases and a hash ring.
 export { AuditLog } from './audit-log.ts';
 export { backOffMicros } from './back-off.ts';
 export { BroadcastLog } from './broadcast-log.ts';

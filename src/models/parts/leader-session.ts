@@ -3,26 +3,28 @@ import type { Host, Message, MessageOf, ReplyTo, Task } from 'capcheck/unstable/
 const PAUSE_MICROS = 15_000;
 const MAX_PAUSES = 8;
 
-/** Refusal by a server that does not lead, with a hint to the leader. The request had no effect. */
+/**
+ * The reply from a server that is not the leader. It includes the leader's name, if known. The request had no effect.
+ */
 export interface NotLeading {
   readonly status: 'not-leading';
   readonly leader: string | null;
 }
 
-/** The replies among `R` that come from a leader. */
+/** The reply type `R` without `NotLeading`, which leaves the replies that a leader sends. */
 export type Served<R> = Exclude<R, NotLeading>;
 
-/** Whether a reply is a refusal by a server that does not lead. */
+/** Whether the server refused the request because it is not the leader. */
 export function isNotLeading(reply: unknown): reply is NotLeading {
   return typeof reply === 'object' && reply !== null && 'status' in reply && reply.status === 'not-leading';
 }
 
-/** Whether a reply has arrived, and comes from a leader. */
+/** Whether a leader replied to the request. */
 export function isServed<R>(reply: R | undefined): reply is Served<R> {
   return reply !== undefined && !isNotLeading(reply);
 }
 
-/** The lease under which a leader answered: its group and ballot, and a time that had certainly passed. */
+/** Identifies the lease that a leader held when it answered. `at` is a lower bound on the true time of the answer. */
 export interface UnderLease {
   readonly group: string;
   readonly ballot: number;
@@ -30,8 +32,8 @@ export interface UnderLease {
 }
 
 /**
- * Sends requests to the leader of one group. All requests of a session share the known leader, so a hint in one reply
- * redirects the others, too.
+ * Sends requests to the leader of one group. The session remembers the leader, so when one request is redirected, all
+ * other requests follow.
  */
 export class LeaderSession<in P extends Message> {
   readonly #host: Host<P>;
@@ -45,8 +47,8 @@ export class LeaderSession<in P extends Message> {
   }
 
   /**
-   * Sends a request and returns the leader's reply; undefined if there is none before the deadline. The request may
-   * still have been served.
+   * Sends a request and returns the leader's reply. Returns undefined on timeout, in which case the request may still
+   * have taken effect.
    */
   *ask<K extends P['kind']>(
     message: MessageOf<P, K>,
@@ -61,15 +63,19 @@ export class LeaderSession<in P extends Message> {
 }
 
 /**
- * The pause after a failed try, counted from 0, as a multiple of the first one. The first hints are followed at once.
- * Further failures mean that an election is in progress or the hints form a cycle, so frequent retries don't help.
+ * Returns how long to pause after attempt `i` fails, as a multiple of the base pause. Redirects in the first two
+ * attempts are followed immediately. More failures mean that an election is in progress or that the redirects form a
+ * cycle, so the client backs off.
  */
 function pausesAfter(i: number, hasHint: boolean): number {
   if (i < 2) return hasHint ? 0 : 1;
   return Math.min(2 ** (i - 1), MAX_PAUSES);
 }
 
-/** Advances past the failed server, or single-attempt requests would always hit it. */
+/**
+ * Returns the next server to try. Without this rotation, requests that make only one attempt would always go to the
+ * failed server.
+ */
 function nextAfter(server: string, servers: readonly string[]): string {
   return servers[(servers.indexOf(server) + 1) % servers.length] ?? server;
 }
@@ -78,10 +84,10 @@ function nextAfter(server: string, servers: readonly string[]): string {
 export interface LeaderSearch {
   /** The first server to try. */
   readonly first: string;
-  /** The servers to try in turn while there is no hint. */
+  /** The servers to try in turn when no reply says who the leader is. */
   readonly servers: readonly string[];
   readonly tryMicros: number;
-  /** First delay between two servers without a hint. */
+  /** The initial delay before trying the next server, when no reply says who the leader is. */
   readonly pauseMicros: number;
   readonly deadline: number;
   /** Called for each server that did not answer. */
@@ -89,8 +95,8 @@ export interface LeaderSearch {
 }
 
 /**
- * Sends one request to the leader. Follows hints, and tries the servers in turn if there are none. Undefined after the
- * deadline.
+ * Sends one request to the leader. Follows redirects, and otherwise tries the servers in turn. Returns undefined if the
+ * deadline passes.
  */
 export function askLeader<P extends Message, K extends P['kind']>(
   host: Host<P>,

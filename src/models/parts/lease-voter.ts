@@ -1,9 +1,12 @@
 import type { Host, Task } from 'capcheck/unstable/simulation';
 
-/** A value that the voters store for the holder of a token. The newest one in a majority is valid. */
+/**
+ * A value that the voters store for the lease holder. The current value is the newest one found in a majority of
+ * voters.
+ */
 export interface StoredValue {
   readonly token: number;
-  /** Counts the values that one holder stored. */
+  /** Increases with each value that the holder stores under this token. */
   readonly version: number;
   readonly value: unknown;
 }
@@ -18,7 +21,10 @@ export interface InquiryReply {
 export type GrantReply =
   { readonly isOk: true; readonly kept: StoredValue | undefined } | { readonly isOk: false; readonly promised: number };
 
-/** `promised` is the token of a later holder, or the requested one. */
+/**
+ * A voter's reply. `promised` is the requested token on success, and otherwise the highest token that the voter has
+ * promised.
+ */
 export interface VoterReply {
   readonly isOk: boolean;
   readonly promised: number;
@@ -31,15 +37,15 @@ type VoterRecord =
   { readonly type: 'lease-promise'; readonly token: number } | ({ readonly type: 'lease-kept' } & StoredValue);
 
 /**
- * A voter of the group whose majority grants the lease. Like a Paxos acceptor, it promises tokens in ascending order
- * and stores the latest value. It grants no lease while an earlier one may still be valid (Gray and Cheriton, "Leases",
- * SOSP 1989).
+ * One of the voters that grant the lease by majority. Like a Paxos acceptor, a voter promises tokens in ascending order
+ * and stores the latest value. It never grants a lease while an earlier lease may still be valid (Gray and Cheriton,
+ * "Leases", SOSP 1989).
  */
 export class LeaseVoter {
   /** The highest promised token. Messages with a lower one are refused. */
   promised = 0;
   holder: string | undefined = undefined;
-  /** The highest token whose promise is known to survive a loss of power. */
+  /** The highest promised token that is known to be on disk, and so survives a power loss. */
   #synced = 0;
   #kept: StoredValue | undefined = undefined;
   #bindsUntil: number;
@@ -89,7 +95,10 @@ export class LeaseVoter {
     return { isOk: true, kept: this.#kept };
   }
 
-  /** Durably rejects all lower tokens. Also waits for the disk if another request has only just made the same promise. */
+  /**
+   * Promises to reject all lower tokens, and waits until the promise is on disk. The wait is needed even if a
+   * concurrent request has just made the same promise.
+   */
   *promise(token: number): Task<void> {
     if (token <= this.#synced) return;
     this.promised = Math.max(this.promised, token);
@@ -98,7 +107,7 @@ export class LeaseVoter {
     this.#synced = Math.max(this.#synced, token);
   }
 
-  /** Renews the lease. A voter that missed the grant joins the majority now. */
+  /** Renews the lease. A voter that missed the original grant treats the renewal as a grant, if it is free to vote. */
   *renew(token: number, candidate: string): Task<VoterReply> {
     const isLate = token > this.promised && this.isFreeFor(candidate);
     if (token !== this.promised && !isLate) return { isOk: false, promised: this.promised };
@@ -147,7 +156,7 @@ export class LeaseVoter {
   }
 }
 
-/** Whether a value was stored later: under a higher token, or later under the same one. */
+/** Whether the first value is newer than the second. Compares tokens first, then versions. */
 export function isNewer(
   { token, version }: Pick<StoredValue, 'token' | 'version'>,
   than: StoredValue | undefined,

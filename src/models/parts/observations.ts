@@ -10,7 +10,10 @@ import {
   type Units,
 } from 'capcheck/unstable/checkers';
 
-/** `{ group, ballot, from, until, now?, released? }`, as recorded by the replicated log and the fenced lease. */
+/**
+ * The observation that the replicated log and the fenced lease record when they claim or release a lease: `{ group,
+ * ballot, from, until, now?, released? }`.
+ */
 export const LEASE: ObservationDeclaration = {
   describe({ group, ballot, from, until, released }: Fields) {
     const interval = `from ${stampText(Number(from))} to ${stampText(Number(until))}`;
@@ -43,7 +46,10 @@ export const REPLICA_STATE: ObservationDeclaration = {
   },
 };
 
-/** The units of the times that leases and the other parts report. Add them to the `units` of a system that uses them. */
+/**
+ * Units for the time fields that leases and other shared parts report. If your system uses these parts, add this object
+ * to its `units`.
+ */
 export const LEASE_UNITS: Units = {
   now: 'timestamp',
   until: 'timestamp',

@@ -3,13 +3,16 @@ import { Component } from './component.ts';
 
 const BATCH = 64;
 
-/** The outbox table, as the relay uses it. */
+/** The relay's interface to the outbox table. */
 interface Outbox<Row> {
   readonly host: Host;
-  /** The relay ends once this is false. */
+  /** Whether the relay should keep running. */
   isCurrent(): boolean;
   rows(): readonly Row[];
-  /** Deletes rows. Returns true once that and all earlier changes are committed, and false if that is unknown. */
+  /**
+   * Deletes rows. Returns true once the deletion and all earlier changes are committed, or false if the outcome is
+   * unknown.
+   */
   remove(rows: readonly Row[]): Task<boolean>;
   /** Sends rows to the receiver. Returns true once they are acknowledged. */
   publish(rows: readonly Row[]): Task<boolean>;
@@ -22,7 +25,7 @@ interface Outbox<Row> {
 export class OutboxRelay<Row> extends Component<Outbox<Row>> {
   readonly #added = new Condition(this.host, 'a row in the outbox');
 
-  /** Must be called after a row was added. */
+  /** Wakes the relay. Call this after adding a row to the outbox. */
   wake(): void {
     this.#added.notify();
   }
@@ -32,7 +35,7 @@ export class OutboxRelay<Row> extends Component<Outbox<Row>> {
     while (this.isCurrent()) {
       const rows = this.rows().slice(0, BATCH);
       if (rows.length === 0) yield* this.#added.wait(Infinity);
-      // Uncommitted rows must not be sent, so an empty change waits for their commit.
+      // Only committed rows may be sent. Removing an empty list waits for all earlier changes to commit.
       else if (yield* this.remove([])) yield* this.forward(rows);
       else yield* this.host.sleep(retryMicros);
     }

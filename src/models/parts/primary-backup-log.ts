@@ -3,7 +3,9 @@ import { FencedLease, type LeaseMessage, type LeaseOwner } from './fenced-lease.
 import type { StoredValue } from './lease-voter.ts';
 import { type LogRecord, sharedLength, type TokenEnd, WriteAheadLog } from './write-ahead-log.ts';
 
-/** Primary → standby: records to write at `from`, if the record before it has `previousToken`. */
+/**
+ * Primary → standby: write `records` at position `from`, provided that the preceding record's token is `previousToken`.
+ */
 interface Replicate extends Message<'replicate', ReplicateReply> {
   readonly token: number;
   readonly from: number;
@@ -12,14 +14,16 @@ interface Replicate extends Message<'replicate', ReplicateReply> {
 }
 
 /**
- * A standby with a different log replies with the ends of its tokens. The primary computes the common prefix from them.
+ * If the standby's log does not match, the reply lists where each token's records end. The primary uses these positions
+ * to find the common prefix of the two logs.
  */
 type ReplicateReply =
   | { readonly isOk: true; readonly length: number; readonly lastToken: number }
   | { readonly isOk: false; readonly promised: number; readonly ends: readonly TokenEnd[] };
 
 /**
- * New primary → a server of the last pair: requests the log after the common prefix, and fences off earlier primaries.
+ * New primary → previous primary or standby: requests the records after the common prefix of the two logs. The request
+ * also fences off earlier primaries.
  */
 interface FetchTail extends Message<'fetch-tail', FetchTailReply> {
   readonly token: number;
@@ -41,19 +45,20 @@ export interface PrimaryBackupLogOptions {
   readonly isStandbySynchronous: boolean;
 }
 
-/** The state machine above the log. */
+/** The state machine that is built on the log. */
 export interface PrimaryBackupLogOwner {
-  /** Called when this server is primary; `records` are all committed ones. */
+  /** Called when this server becomes the primary. `records` contains every committed record. */
   elected(records: readonly LogRecord[]): void;
   deposed(): void;
-  /** As in `LeaseOwner`. Called only on a primary whose records are all committed. */
+  /** See `LeaseOwner.nextWorkAt`. Called only on a primary whose records are all committed. */
   nextWorkAt(): number;
 }
 
 /**
- * A write-ahead log with one primary and one synchronous standby. The voters of the lease store the identity of both,
- * so that a new primary knows which logs contain every acknowledged record, and a third server can replace a lost one
- * (Lamport, Malkhi, Zhou, "Vertical Paxos", 2009; Lin et al., "PacificA", 2008).
+ * A write-ahead log that is replicated on a pair of servers: a primary and a synchronous standby. The lease voters
+ * record which servers form the pair. A new primary therefore knows which logs contain every acknowledged record, and a
+ * third server can replace a failed member of the pair (Lamport, Malkhi, Zhou, "Vertical Paxos", 2009; Lin et al.,
+ * "PacificA", 2008).
  */
 export class PrimaryBackupLog implements LeaseOwner {
   readonly host: Host<PrimaryBackupMessage>;
@@ -81,7 +86,10 @@ export class PrimaryBackupLog implements LeaseOwner {
     this.lease.start();
   }
 
-  /** The primary role, while this server holds the lease and has had a standby. */
+  /**
+   * This server's `Primary` if it can serve requests, otherwise undefined. To serve, the server must hold the lease and
+   * must have paired with a standby at least once.
+   */
   get serving(): Primary | undefined {
     const term = this.#term;
     return term !== undefined && term.isOpen && this.lease.isHeld(term.token) ? term : undefined;
@@ -91,7 +99,7 @@ export class PrimaryBackupLog implements LeaseOwner {
     return this.#term === term;
   }
 
-  /** Whether this server is the primary as far as it knows, and has the complete log. Its lease may have expired. */
+  /** Whether this server believes it is the primary and has the complete log. The lease may have expired. */
   get isOpen(): boolean {
     return this.#term?.isOpen === true;
   }
@@ -128,7 +136,7 @@ export class PrimaryBackupLog implements LeaseOwner {
     return this.#term?.isSettled === true ? this.#owner.nextWorkAt() : 0;
   }
 
-  /** Passes the complete log to the owner. */
+  /** Tells the state machine that this server is now the primary, and passes it the complete log. */
   open(term: Primary): void {
     this.#verifyCommitted();
     if (this.isCurrent(term)) this.#owner.elected(this.wal.records);
@@ -192,22 +200,27 @@ interface Pair {
   readonly standby: string;
 }
 
-/** A server's role as primary, under one fencing token. */
+/** The state and tasks of one term as primary. Each term has its own fencing token. */
 class Primary {
   readonly token: number;
-  /** Whether this primary ever had a standby. Only then is it sure to have every acknowledged record. */
+  /**
+   * Whether this primary has paired with a standby at least once. Until then, its log may lack acknowledged records.
+   */
   isOpen = false;
   readonly #log: PrimaryBackupLog;
   readonly #kept: StoredValue | undefined;
   readonly #standbys: readonly string[];
   #standby: string | undefined = undefined;
-  /** Lengths of the durable logs here and at the standby. */
+  /** How many records are durable on this server (`#synced`) and on the standby (`#replicated`). */
   #synced = 0;
   #replicated = 0;
   /** The position to send from next. The standby may not have synced the earlier records yet. */
   #sendFrom = 0;
   #isSyncing = false;
-  /** Whether the voters have stored the current standby. Until then, its acknowledgements do not count. */
+  /**
+   * Whether the voters have recorded which server is the standby. Until they have, the standby's acknowledgements do
+   * not count towards a commit.
+   */
   #isPaired = false;
   #committed = 0;
 
@@ -221,12 +234,12 @@ class Primary {
     this.#standbys = others.toSorted((a, b) => Number(isIn(pair, b)) - Number(isIn(pair, a)));
   }
 
-  /** Whether it is open, and its whole log is committed. */
+  /** Whether this primary has started serving and every record in its log is committed. */
   get isSettled(): boolean {
     return this.isOpen && this.#committed >= this.#log.wal.length;
   }
 
-  /** Appends a record, and returns the position after it. It takes effect once committed. */
+  /** Appends a record and returns the new log length. The record takes effect only once it is committed. */
   append(type: string, change: unknown): number {
     this.#log.host.always(this.isOpen && this.#isCurrent, 'only the open primary appends', () => ({ type }));
     this.#log.wal.append({ type, token: this.token, change });
@@ -242,7 +255,7 @@ class Primary {
     return this.#committed >= position;
   }
 
-  /** Completes the log, then keeps a standby up to date while the lease is held. */
+  /** Recovers any missing records, then keeps a standby up to date for as long as this server holds the lease. */
   *run(): Task<void> {
     if (!(yield* this.#recover())) return;
     yield* this.#log.wal.sync();
@@ -256,7 +269,7 @@ class Primary {
     }
   }
 
-  /** Fetches the log from a server of the last pair, which has every acknowledged record. */
+  /** Fetches the log from the previous primary or its standby. Both have every acknowledged record. */
   *#recover(): Task<boolean> {
     const pair = this.#kept?.value as Pair | undefined;
     const { host, wal, options } = this.#log;
@@ -278,7 +291,7 @@ class Primary {
     return false;
   }
 
-  /** Brings a server up to date, then stores it as the standby at the voters. */
+  /** Brings a server's log up to date, then asks the voters to record that server as the standby. */
   *#pairWith(standby: string): Task<boolean> {
     this.#standby = standby;
     this.#replicated = 0;
@@ -344,7 +357,8 @@ class Primary {
     }
     const isMatching = !this.#isCurrent || reply.lastToken === wal.tokenBefore(reply.length);
     host.always(isMatching, "a standby acknowledges only its primary's records", () => reply);
-    // In a larger group the pair is a minority, which must not commit by itself for the rest of its lease.
+    // With more than three members, the primary and standby are a minority. Confirm the pair with the voters, so that
+    // an isolated pair cannot keep committing until its lease expires.
     if (this.#isPaired && options.members.length > 3 && !(yield* this.#storePair(standby))) return false;
     this.#replicated = Math.max(this.#replicated, reply.length);
     this.#sendFrom = this.#replicated;
@@ -386,7 +400,8 @@ class Primary {
   }
 
   /**
-   * False as soon as this server has promised a later token: as a standby, its log must not be changed by this term.
+   * Whether this term is still active. It ends as soon as this server promises a higher token, because the server may
+   * then be another primary's standby, and the old term must no longer change the log.
    */
   get #isCurrent(): boolean {
     if (!this.#log.isCurrent(this)) return false;

@@ -11,7 +11,9 @@ interface Unknown {
 
 type ProcedureReply<M extends Message> = ReplyTo<M> | Unknown | NotLeading;
 
-/** A request to run a procedure. Its protocol must allow the replies of the store itself. */
+/**
+ * A request to run a procedure. Its reply type must also include the store's own replies, `Unknown` and `NotLeading`.
+ */
 type ProcedureRequest<M extends Message> = Request<M> & Responder<ProcedureReply<M>> & { readonly message: M };
 
 interface ProcedureStoreOptions<M extends Message> {
@@ -23,13 +25,13 @@ interface ProcedureStoreOptions<M extends Message> {
   readonly kinds: readonly M['kind'][];
   /** Runs a procedure on the tables, without interruption. */
   readonly run: (rows: RowStore, message: M) => ReplyTo<M>;
-  /** Coverage mark for a change of leaders. */
+  /** The coverage mark to record when a new leader takes over. */
   readonly takeover: string;
 }
 
 /**
- * A replica of a store whose clients send it procedures. The leader runs each as one transaction and replies once it is
- * committed; other replicas reply with `NotLeading`.
+ * One replica of a store that clients access through stored procedures. The leader runs each procedure as a transaction
+ * and replies after the commit. Other replicas reply with `NotLeading`.
  */
 export class ProcedureStore<M extends Message> extends ReplicatedRowStore implements Program {
   readonly #host: Host<PrimaryBackupMessage>;

@@ -2,7 +2,7 @@ import type { Future, Host, Task } from 'capcheck/unstable/simulation';
 
 const MAX_QUEUED = 128;
 
-/** A processor that serves requests one after another, even if their clients no longer wait. */
+/** Models a CPU that serves requests one at a time, even if their clients have already given up. */
 export class Processor {
   readonly #host: Host;
   /** Resolved once the last request of the queue is done. */
@@ -13,12 +13,15 @@ export class Processor {
     this.#host = host;
   }
 
-  /** Whether its server should drop new requests. After a long pause, it would otherwise work through every retry. */
+  /**
+   * Whether the queue is full, so that the server should drop new requests. Without a limit, a server that resumes
+   * after a long pause would work through every retry that piled up.
+   */
   get isFull(): boolean {
     return this.#queued >= MAX_QUEUED;
   }
 
-  /** Returns once all earlier work and this request are done. */
+  /** Waits for all earlier requests to finish, then occupies the processor for `micros`. */
   *work(micros: number): Task<void> {
     const before = this.#last;
     const done = this.#host.future<true>();

@@ -1,12 +1,13 @@
 import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 
-/** Number of heartbeats or renewals without any work after which a leader quiesces its group. */
+/** A leader quiesces its group after this many consecutive heartbeats or lease renewals without any work. */
 const IDLE_ROUNDS = 8;
 
 /**
- * Whether a replica is quiescent, like an idle range of CockroachDB: as a leader it lets its lease expire, and as a
- * follower it does not campaign. Only a leader without work quiesces a group, so one that fails earlier is replaced as
- * usual. A request, a due timer or a restart ends the state, and a failover then takes no longer than at other times.
+ * Tracks whether a replica is quiescent (asleep), like an idle range in CockroachDB. A quiescent leader lets its lease
+ * expire, and a quiescent follower starts no elections.
+ * Only an idle leader quiesces its group, so a leader that fails while busy is replaced as usual. A request, a timer or
+ * a restart wakes the replica, and failover then takes no longer than usual.
  */
 export class Quiescence {
   readonly #host: Host;
@@ -23,7 +24,7 @@ export class Quiescence {
     return this.#host.now() < this.#until;
   }
 
-  /** Counts a round of a leader, and returns whether it has been idle for long enough. */
+  /** Counts one heartbeat or lease renewal, and returns whether the leader has been idle long enough to quiesce. */
   countRound(): boolean {
     return ++this.#idleRounds > IDLE_ROUNDS;
   }

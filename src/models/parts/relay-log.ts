@@ -3,9 +3,12 @@ import { DurableLog } from './durable-log.ts';
 
 const BATCH = 64;
 
-/** A log that is its own outbox. A relay keeps a position in it, and sends the durable entries from there on. */
+/**
+ * A log that doubles as an outbox. Each relay tracks its position in the log, and sends the durable entries that
+ * follow.
+ */
 export abstract class RelayLog<Entry> extends DurableLog<Entry> {
-  /** Appends entries. Returns once they and all earlier ones are durable, and wakes the relays. */
+  /** Appends entries, waits until the log is durable up to that point, and then wakes the relays. */
   *add(...entries: readonly Entry[]): Task<void> {
     for (const entry of entries) this.append(entry);
     const { length } = this.entries;

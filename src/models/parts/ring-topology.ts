@@ -2,7 +2,10 @@ import { buildTopology, type PlannedServer, type Random, type Topology } from 'c
 
 const ZONES = ['east-1', 'east-2', 'west-1'];
 
-/** Six servers, two in each zone in separate racks, of which the first `voters` vote. Five have a local client. */
+/**
+ * Generates six servers: two per zone, in separate racks. The first `voters` servers vote, and five randomly chosen
+ * servers have a local client.
+ */
 export function drawRingTopology(random: Random, voters: number): Topology {
   const racks = ['a', 'b'].flatMap((rack) =>
     ZONES.map((zone) => ({ rack: `${zone}-${rack}`, zone, region: zone.split('-')[0]! })),

@@ -2,23 +2,26 @@ import type { PlannedServer, Random, Topology } from 'capcheck/unstable/simulati
 
 /** A kind of server that a system needs. */
 export interface Role {
-  /** Its name in messages, such as `database servers`. */
+  /** The role's name in error messages, such as `database servers`. */
   readonly name: string;
   readonly has: (server: PlannedServer) => boolean;
   readonly min: number;
 }
 
-/** The role of one server with a fixed name. */
+/** Defines a role that is filled by the single server with the given name. */
 export function singleRole(name: string): Role {
   return { name: `servers named ${name}`, has: (server) => server.name === name, min: 1 };
 }
 
-/** The role of the servers whose names have a prefix. By default, one is enough. */
+/** Defines a role for all servers whose names start with `prefix`. The system needs at least `min` of them. */
 export function prefixRole(prefix: string, min = 1): Role {
   return { name: `servers named ${prefix}*`, has: ({ name }) => name.startsWith(prefix), min };
 }
 
-/** For `supports`: true if each role has enough servers and each server has a role, or else the reason. */
+/**
+ * A helper for implementing `supports`. Returns true if every role has enough servers and every server has a role.
+ * Otherwise, returns a message that explains the problem.
+ */
 export function hasRoles({ servers }: Topology, roles: readonly Role[]): true | string {
   for (const { name, has, min } of roles) {
     const count = servers.filter(has).length;
@@ -29,8 +32,9 @@ export function hasRoles({ servers }: Topology, roles: readonly Role[]): true | 
 }
 
 /**
- * For `drawCore`: all servers except one of each role that can spare it. A primary-backup log can spare no more, however
- * many voters it has, since only two of them have every record.
+ * A helper for implementing `drawCore`. Returns all servers, minus one random server from each role that has more than
+ * its minimum. A primary-backup log cannot lose more than one server, however many voters it has, because only two
+ * servers have every record.
  */
 export function drawAllButSpares(random: Random, { servers }: Topology, roles: readonly Role[]): readonly string[] {
   const lost = roles.flatMap(({ has, min }) => {

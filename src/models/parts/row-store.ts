@@ -8,7 +8,7 @@ import {
 } from './primary-backup-log.ts';
 import type { LogRecord } from './write-ahead-log.ts';
 
-/** A row in a write-ahead log; null for a deleted row. */
+/** A row change, as stored in the write-ahead log. `row` is null for a deletion. */
 export type RowWrite = readonly [table: string, id: string, row: unknown];
 
 /**
@@ -19,7 +19,7 @@ export class RowStore {
   readonly #tables = new Map<string, Map<string, unknown>>();
   #writes: RowWrite[] = [];
 
-  /** @returns the row as it was put; the table determines its type */
+  /** @returns the stored row, cast to `R`. The caller must know the table's row type. */
   get<R>(table: string, id: string): R | undefined {
     return this.#tables.get(table)?.get(id) as R | undefined;
   }
@@ -71,9 +71,10 @@ const COMMIT_MICROS = 400_000;
 const REMINDER_MICROS = 500_000;
 
 /**
- * A server whose tables survive its loss: every transaction goes through a primary-backup log. It is the primary, the
- * standby, or the third server, which votes and can replace either. Subclasses handle requests, and pass the log's to it.
- * They call `log.lease.wake()` for each request of their own.
+ * A server whose tables are replicated through a primary-backup log, so that they survive the loss of one server. Each
+ * server is the primary, the standby, or a spare that votes and can replace either.
+ * Subclasses must forward replication messages to `log`, and call `log.lease.wake()` for every request that they handle
+ * themselves.
  */
 export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
   protected readonly log: PrimaryBackupLog;
@@ -88,7 +89,7 @@ export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
     this.log = new PrimaryBackupLog(host, { ...TIMING, ...options }, this);
   }
 
-  /** Called when this server leads and the tables contain all committed changes. */
+  /** Called when this server has become the primary and its tables contain all committed changes. */
   protected abstract opened(isAfterAnother: boolean): void;
   protected closed?(): void;
   /** Called for rows that are written but not committed yet. */
@@ -106,7 +107,7 @@ export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
     return { status: 'not-leading', leader: this.log.lease.holder };
   }
 
-  /** The tables. Valid only while this server serves. */
+  /** The tables. Their contents are valid only while `isServing` is true. */
   get rows(): RowStore {
     return this.#rows;
   }
@@ -130,8 +131,8 @@ export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
   }
 
   /**
-   * For work that other servers do: calls `remind` twice a second while `nextWorkAt` has passed, so that they need not
-   * poll. Runs from `opened` to the end of the term.
+   * Calls `remind` twice a second while work is overdue (see `nextWorkAt`), so that the servers that do the work need
+   * not poll. Start this task in `opened`. It ends when this server stops being the primary.
    */
   protected *remindWhileDue(remind: () => void): Task<void> {
     const { host } = this.log;
@@ -145,8 +146,8 @@ export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
   }
 
   /**
-   * Runs a transaction. Returns true once it, and everything that it may have read, is committed; false if the outcome
-   * is unknown.
+   * Runs a transaction. Returns true once its writes and all the data it may have read are committed, or false if the
+   * outcome is unknown.
    */
   *change(type: string, procedure: (rows: RowStore) => void): Task<boolean> {
     const { host, lease, serving: term } = this.log;

@@ -5,30 +5,29 @@ const LATER_MICROS = 30_000;
 /** An operation: its name and argument. */
 export type Action = readonly [f: string, value: unknown];
 
-/** Parameters of the enumerated small worlds. */
+/** Tells `everySmallWorld` how to build the topology and operations for a system. */
 export interface SmallRules {
   /**
-   * Creates this number of servers, and for each entry of `homes` a client that is local to the server with that
-   * number, from 0.
+   * Creates a topology with `servers` servers. Each entry of `homes` adds a client next to the server with that index.
    */
   topologyOf(servers: number, homes: readonly number[]): Topology;
   /** Start time of the first operation. */
   readonly startMicros: number;
-  /** A write by the client with this number, from 0. Its value is unique. */
+  /** Returns a write for the client with the given index. Each client must write a different value. */
   write(client: number): Action;
-  /** A read of the written object. */
+  /** Returns a read of the object that `write` changes. */
   read(): Action;
 }
 
-/** One of the enumerated worlds. */
+/** One small test input for exhaustive testing: a topology and the operations to run on it. */
 export interface SmallWorld {
   readonly topology: Topology;
   readonly operations: readonly PlannedOperation[];
 }
 
 /**
- * Creates servers in separate zones of one region, and for each entry of `homes` a client that is local to the server
- * with that number.
+ * Creates servers in separate zones of one region. Each entry of `homes` adds a client next to the server with that
+ * index.
  */
 export function smallTopology(servers: number, homes: readonly number[]): Topology {
   const row = Array.from({ length: servers }, (_, i): PlannedServer => {
@@ -38,9 +37,12 @@ export function smallTopology(servers: number, homes: readonly number[]): Topolo
 }
 
 /**
- * Enumerates all ways in which several clients perform one operation each: a write or a read, local to one of the first
- * servers, and concurrent with the previous operation or well after it. At least one operation is a write. At the end,
- * each client reads.
+ * Enumerates all ways in which several clients can perform one operation each. Each operation:
+ * - is a write or a read, with at least one write overall
+ * - comes from a client next to one of the first servers
+ * - runs either concurrently with the previous operation or well after it
+ *
+ * Every client also performs a final read.
  */
 export function everySmallWorld(servers: number, operations: number, rules: SmallRules): readonly SmallWorld[] {
   const homes = Math.min(servers, operations);

@@ -14,7 +14,7 @@ export class TokenBucket {
     this.#filledAt = now;
   }
 
-  /** Takes a token and returns 0; if there is none, returns the time until there is. */
+  /** Takes a token and returns 0. If the bucket is empty, returns how long to wait for the next token. */
   take(now: number): number {
     const elapsed = Math.max(0, now - this.#filledAt);
     this.#filledAt = now;

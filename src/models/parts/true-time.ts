@@ -17,7 +17,7 @@ export function boundedClock(host: Host, errorMicros: number): IntervalClock {
   return { now: () => ({ earliest: host.now() - errorMicros, latest: host.now() + errorMicros }) };
 }
 
-/** Waits until a time has certainly passed. */
+/** Waits until `time` has definitely passed, allowing for clock uncertainty. */
 export function* waitUntilAfter(host: Host, clock: IntervalClock, time: number): Task<void> {
   while (clock.now().earliest <= time) yield* host.sleep(time + 1 - clock.now().earliest);
 }
@@ -33,7 +33,10 @@ interface TrueTimeOptions {
   readonly driftPpm: number;
   /** Uncertainty that is added to every interval. Default: 0. */
   readonly marginMicros?: number | undefined;
-  /** Returns the true time instead. Masters are still polled, so that the run stays comparable. */
+  /**
+   * If set, the clock reports this exact time instead of an estimate. The time masters are still polled, so that the
+   * run stays comparable to a normal run.
+   */
   readonly exactTime?: (() => number) | undefined;
 }
 
@@ -55,7 +58,7 @@ export class TrueTime extends Component<TrueTimeOptions> implements IntervalCloc
     return exact === undefined ? this.#estimate() : { earliest: exact, latest: exact };
   }
 
-  /** The time of the masters. While they smear a leap second, it differs from the exact time. */
+  /** Estimates the time on the masters' clocks, which differs from the exact time while they smear a leap second. */
   #estimate(): TimeInterval {
     if (this.#synced === undefined) throw new Error('TrueTime was read before its first poll');
     const { earliest, latest, at } = this.#synced;
@@ -99,7 +102,10 @@ export class TrueTime extends Component<TrueTimeOptions> implements IntervalCloc
     );
   }
 
-  /** Offset of the true time from the local clock, according to one master; undefined without an answer. */
+  /**
+   * Asks one time master how far the true time is from the local clock. Returns undefined if the master does not
+   * answer.
+   */
   *#poll(master: string): Task<TimeInterval | undefined> {
     const sentAt = this.host.now();
     const reply = yield* this.host.call(master, { kind: 'time' }, POLL_TIMEOUT_MICROS);
@@ -122,8 +128,8 @@ export class TrueTime extends Component<TrueTimeOptions> implements IntervalCloc
 }
 
 /**
- * The smallest interval that most sources agree on; undefined if there are several sources and no two agree. Outvotes
- * wrong sources (Marzullo, "Maintaining the time in a distributed system", 1984).
+ * Returns the smallest interval that most sources agree on, so that faulty sources are outvoted (Marzullo, "Maintaining
+ * the time in a distributed system", 1984). Returns undefined if there are several sources and no two agree.
  */
 export function agreeOnInterval(sources: readonly TimeInterval[]): TimeInterval | undefined {
   let best: TimeInterval | undefined;

@@ -7,7 +7,7 @@ export interface LogRecord {
   readonly change: unknown;
 }
 
-/** The position after the last record of a token. */
+/** The log position just after the last record that was written under a fencing token. */
 export interface TokenEnd {
   readonly token: number;
   readonly end: number;
@@ -16,9 +16,9 @@ export interface TokenEnd {
 const FILE = 'wal';
 
 /**
- * A write-ahead log on disk. All records with one fencing token come from one primary, so two logs that share a token
- * agree up to the shorter one's end. The point of divergence therefore follows from the ends of the tokens alone
- * (leader epochs, Kafka's KIP-101).
+ * A write-ahead log on disk. All records with the same fencing token come from the same primary, so two logs agree as
+ * far as both have records with that token. To find where two logs diverge, it is therefore enough to compare where
+ * each token's records end (like the leader epochs of Kafka's KIP-101).
  */
 export class WriteAheadLog {
   readonly #host: Host;
@@ -35,7 +35,7 @@ export class WriteAheadLog {
     return this.records.length;
   }
 
-  /** The token of the record before a position; 0 at the beginning. */
+  /** Returns the fencing token of the record just before `position`, or 0 at the start of the log. */
   tokenBefore(position: number): number {
     return this.records[position - 1]?.token ?? 0;
   }
@@ -58,7 +58,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Writes records from a position on. Existing equal records stay; the first one with another token truncates the log.
+   * Writes records starting at position `from`. Records that are already present are kept. If an existing record has a
+   * different token, the log is truncated there first.
    */
   write(from: number, records: readonly LogRecord[]): void {
     this.#host.always(from <= this.length, 'a log has no gaps', () => ({ from, length: this.length }));
@@ -79,7 +80,7 @@ export class WriteAheadLog {
     if (length < this.length) this.#host.replace(FILE, this.records.slice(0, length));
   }
 
-  /** The tokens in order, with the position after the last record of each. */
+  /** Lists the log's fencing tokens in order, each with the position where its records end. */
   ends(): readonly TokenEnd[] {
     const ends: { token: number; end: number }[] = [];
     this.records.forEach(({ token }, at) => {

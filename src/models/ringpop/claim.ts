@@ -69,7 +69,8 @@ export const CLAIM: Claim = {
     },
   ],
   /**
-   * Maximum time from the heal until there is a single ring: suspicions expire, and the healer has made contact twice.
+   * The maximum time for the nodes to form a single ring after faults end. It allows for suspicions to expire, and for
+   * the partition healer to make contact twice.
    */
   recoveryMicros: 20_000_000,
 };

@@ -10,7 +10,7 @@ import { CELLS, drawTopology, PHASES, WORKLOAD } from './workload.ts';
 import { DOUBLE_DISPATCH_2010 } from './incidents/double-dispatch-2010.ts';
 import { VARIANTS } from './variants.ts';
 
-/** Clock faults do not affect the trip store, whose leases depend on bounded clock errors. */
+/** These faults never target the trip store, because its leases depend on a bounded clock error. */
 const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'];
 
 /**

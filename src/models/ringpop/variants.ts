@@ -8,7 +8,10 @@ import { RingpopServer } from './servers/server.ts';
 import { Swim } from './servers/swim.ts';
 import { TripStore } from './servers/trip-store.ts';
 
-/** Asks a driver's owner to assign or release the driver. A node that cannot be sure to be the owner answers null. */
+/**
+ * Asks the node that owns a driver to assign or release the driver. The reply is null if the node is not sure that it
+ * is the owner.
+ */
 interface Hold extends Message<'hold', boolean | null> {
   readonly driver: string;
   readonly trip: string;
@@ -18,7 +21,10 @@ interface Hold extends Message<'hold', boolean | null> {
 const UNKNOWN: TripReply = { status: 'unknown', why: 'the owner of a driver did not answer' };
 const tripsByDriver = new WeakMap<RingpopServer, Map<string, string>>();
 
-/** Works only while the ring is stable. A new owner, or a second one across a partition, considers every driver free. */
+/**
+ * Lets the ring's owner assign drivers, which works only while the ring is stable. A new owner, or a second owner on
+ * the other side of a partition, considers every driver free.
+ */
 class RingDecides extends RingpopServer {
   override receive(request: Request<RingpopMessage | Hold>): void {
     if (request.kind !== 'hold') return super.receive(request);

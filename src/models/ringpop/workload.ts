@@ -33,10 +33,12 @@ export function inOnePlace(operation: PlannedOperation): PlannedOperation {
   return isAnywhere ? { ...operation, value: { ...value, cell: CELLS[0] } } : operation;
 }
 
-/** Number of drivers. There are few, so that riders compete for them. Each client is the phone of some drivers. */
+/**
+ * The number of drivers, kept low so that riders compete for them. Each client plays the phones of some of the drivers.
+ */
 const DRIVERS = 8;
 
-/** Draws location reports, and trips that begin and mostly end. At the end, every client looks up every trip. */
+/** Generates location reports and trips, most of which are later ended. In the final phase, every trip is looked up. */
 export const WORKLOAD: SystemWorkload = {
   name: 'dispatch',
   ...VOCABULARY,
@@ -71,7 +73,7 @@ export const WORKLOAD: SystemWorkload = {
   },
 };
 
-/** Repeats a request for any earlier trip, perhaps with another cell, or names a trip that was never requested. */
+/** Generates a request for an earlier trip, possibly with a different cell, or for a trip that was never requested. */
 function drawRepeat(random: Random, trips: readonly string[], id: number): DrawnOperation {
   const trip = trips.length === 0 || random.percent(15) ? `t${id}` : random.pick(trips);
   const isDispatch = trips.includes(trip) && random.percent(50);

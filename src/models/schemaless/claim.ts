@@ -31,7 +31,7 @@ export const CLAIM: Claim = {
     TRIGGER_DELIVERY,
     INDEX_AGREEMENT,
     replicaConvergence('replica-state', false),
-    // Buffers are emptied only into complete clusters.
+    // A buffer drains only when every server in the target cluster has the cells, so all servers must have recovered.
     drainedQueues({ observation: 'backlog', needsAllServers: true }),
     leaderRecovery({ maxFallbacks: 2 }),
     MINORITY_BUFFERS,
@@ -56,7 +56,7 @@ export const CLAIM: Claim = {
     },
   ],
   /**
-   * Maximum time from the last client's last try until buffers are empty, the index is complete, and followers have
+   * The maximum time from the last client retry until buffers are empty, the index is complete, and followers have
    * caught up.
    */
   recoveryMicros: 6 * SECOND_MICROS,

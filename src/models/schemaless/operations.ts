@@ -54,7 +54,7 @@ function cellsText({ cells }: { cells: readonly Fields[] }): string {
   );
 }
 
-/** The shard of a row, as `move-shard` numbers it. */
+/** Returns the number of the shard that holds a row. `move-shard` uses the same numbers. */
 export function shardOfRow(row: string, shards: number): number {
   return (hashText(row) >>> 0) % shards;
 }

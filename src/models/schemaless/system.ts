@@ -27,11 +27,11 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
   phases: PHASES,
   upgrade: { by: 'restart', canRollBack: true },
   faultTargets(kind, topology) {
-    // A cluster of one server has no other copy of its disk.
+    // Never damage the disk of a single-server cluster, because it holds the only copy of the data.
     if (isDiskDamage(kind)) return clustersOf(topology).flatMap((members) => (members.length > 1 ? members : []));
     return topology.servers.filter(({ votes }) => votes || kind !== 'rolling-upgrade').map(({ name }) => name);
   },
-  // A cluster of two has no majority without both.
+  // Keep at least two servers per cluster, since a two-server cluster needs both for a majority.
   drawCore: (random, topology) => drawAllButSpares(random, topology, rolesOf(topology, 2)),
   drawTopology,
   drawSettings: (random) => ({ shards: random.pick([4, 8]) }),

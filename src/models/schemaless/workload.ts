@@ -63,7 +63,10 @@ const SEASON = 40;
 const TRIPS_AT_ONCE = 3;
 const ONE_WRITING_ZONE_PERCENT = 35;
 
-/** Ref keys start at 0 and reach two digits. Writers skip some, and return to them or to taken ones later. */
+/**
+ * Picks the ref key (version number) for a write. Keys range from 0 into two digits. Writers sometimes skip a key, go
+ * back to a lower key, or reuse a key that is taken.
+ */
 function drawRef(random: Random, highest: number | undefined): number {
   if (highest === undefined) return random.pick([0, 1, 9]);
   return mix<number>(random, [
@@ -76,8 +79,8 @@ function drawRef(random: Random, highest: number | undefined): number {
 export const WORKLOAD: SystemWorkload = { name: 'cells', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
 /**
- * Draws operations on few trips by several clients, so that some write the same cell. Some return to old trips. Shards
- * move meanwhile, in some runs often enough to come back.
+ * Generates operations from several clients on a few trips, so that some write the same cell. Some operations revisit
+ * old trips. Shards move during the run, sometimes often enough to return to a previous cluster.
  */
 function generator(random: Random, { topology, settings, paceMicros }: RunOutline): SystemGenerator {
   const { shards } = numericSettings(['shards'], settings);
@@ -87,7 +90,8 @@ function generator(random: Random, { topology, settings, paceMicros }: RunOutlin
   /** The highest ref key of each column. */
   const refs = new Map<string, number>();
   const moves = random.pick([2, 2, 8]);
-  // A leader that is cut off stalls at its first write, so only a side without writers can show its stale reads.
+  // In some runs, only one zone writes. An isolated leader blocks at its first write, so it can serve stale reads only
+  // if its side has no writers.
   const writingZone = random.percent(ONE_WRITING_ZONE_PERCENT) ? random.pick(clients).zone : undefined;
   const next = (id: number, client: number): GeneratedOperation => {
     const writing = writingZone === undefined ? 1 : clients[client]!.zone === writingZone ? ZONES : 0;

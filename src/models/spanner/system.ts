@@ -32,17 +32,20 @@ const PHASES: Phases = phasesOf({
   recoveryMicros: CLAIM.recoveryMicros,
   finalOperationsMicros: 40_000_000,
 });
-/** Exceeded under load, but not by the twelve keys alone, nor by the final writes. */
+/**
+ * The tablet size that triggers a split. Tablets exceed it under load, but the workload's twelve keys and final writes
+ * alone do not.
+ */
 const MAX_VERSIONS = 15;
 const CLIENTS = 6;
 const MASTERS = 3;
 const SPARE_SERVER_PERCENT = 25;
 const WIDE_READS_PERCENT = 30;
-/** With a short timeout, requests end within a partition, and show whether its minority refuses them. */
+/** Short timeouts make requests finish before a partition heals, which shows whether the minority side refuses them. */
 const SHORT_TIMEOUTS_MICROS = [300_000, 300_000, 500_000, OPERATION_TIMEOUT_MICROS];
 /**
- * Additional clock uncertainty of two servers, in clusters whose replicas move. Their prepare timestamps are then further
- * ahead than the election after a move takes, so a new leader finds timestamps in its log that have not passed.
+ * Extra clock uncertainty for two of the servers, in clusters whose replicas move. It pushes their prepare timestamps
+ * far enough ahead that the leader elected after a move finds future timestamps in its log.
  */
 const CLOCK_MARGINS_MICROS = [0, 120_000, 120_000, 120_000, 120_000];
 const UNCERTAIN_SERVERS: readonly string[] = ['n2', 'n3'];
@@ -94,7 +97,7 @@ export const SPANNER: DefinedSystem<TimeConfig> = defineSystem<TimeConfig>({
     splitsBySize: 'boolean',
     exactTime: 'boolean',
     shortTimeoutMicros: [1_000, 5_000_000],
-    // The uncertainty shortens a leader's lease at both ends, and must leave time to renew it.
+    // Clock uncertainty shortens a leader's lease at both ends. The limit leaves enough time to renew the lease.
     clockMarginMicros: [0, 150_000],
   },
   supports: ({ topology }) => hasRoles(topology, ROLES),
@@ -115,8 +118,8 @@ function openTablet(range: KeyRange): Handover {
 }
 
 /**
- * Three to five zones with one server each, and time masters in the first zones. Mostly in a single region, where a
- * commit takes less time than the clock uncertainty; otherwise spread over three.
+ * Generates three to five zones with one server each, and puts time masters in the first three. Most topologies have a
+ * single region, where a commit takes less time than the clock uncertainty. The rest span three regions.
  */
 function drawTopology(random: Random): Topology {
   const replicas = random.pick([3, 3, 5]);

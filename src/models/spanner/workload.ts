@@ -16,22 +16,25 @@ import { VOCABULARY } from './operations.ts';
 /** A micro-operation of a transaction, as in the history: read, append or write. */
 export type MicroOperation = readonly ['r' | 'append' | 'w', string, unknown];
 
-/** Keys of two tablets, which are separated at `m`. */
+/** The keys are spread over the two initial tablets, whose boundary is `m`. */
 const REGISTERS = ['a-register', 'c-register', 'w-register', 'y-register'];
 const LISTS = ['b-list', 'd-list', 'v-list', 'z-list'];
 export const ACCOUNTS: readonly string[] = ['a-account', 'd-account', 'x-account', 'y-account'];
-/** Split points between keys of each kind. Most are keys themselves, so that the bounds of ranges matter. */
+/** The points at which tablets are split. Most are actual keys, which tests the handling of range boundaries. */
 const SPLIT_KEYS = ['b-list', 'd-account', 'w-register', 'y'] as const;
-/** A split point above all keys, so that the final reshardings delay no other operation. */
+/** A split point beyond all keys, so that the final split, move and merge do not delay other operations. */
 const SPARE_KEY = 'zz';
-/** Time until every server knows of a split. */
+/** How long it takes for every server to learn about a split. */
 const ANNOUNCED_MICROS = 400_000;
-/** Accounts open with 100, so transfers often take exactly the balance, or more. */
+/** Accounts open with a balance of 100, so these amounts often empty an account exactly or exceed its balance. */
 const AMOUNTS = [10, 20, 50, 50, 100] as const;
 const MAX_SPLITS = 6;
 const INVALID_PERCENT = 20;
 const MERGE_PACE = { burstPercent: 50, burstMicros: 100_000, spreadMicros: 1_500_000 };
-/** Replicas of a group in a cluster with one server more. A majority of the servers then has one of every group. */
+/**
+ * The number of replicas per group when replicas can move. The cluster has one extra server, so any majority of the
+ * servers includes a majority of every group.
+ */
 export const MOVING_REPLICAS = 3;
 const MOVE_PACE = { burstPercent: 30, burstMicros: 100_000, spreadMicros: 1_500_000 };
 const MAX_MICRO_OPERATIONS = 4;
@@ -42,15 +45,16 @@ const SECOND_LOOKS_PERCENT = 40;
 type PickKey = (keys: readonly string[]) => string;
 
 /**
- * Draws the operations of a run: registers, list-append transactions, a bank, snapshots, splits, merges and moves. With
- * `skewedKeys`, keys are Zipf-distributed. With `wideReads`, many transactions read more keys than they write.
+ * Generates a run's operations: registers, list-append transactions, bank transfers, snapshots, splits, merges and
+ * moves.
+ * With `skewedKeys`, keys are Zipf-distributed. With `wideReads`, many transactions read more keys than they write.
  */
 export const WORKLOAD: SystemWorkload = { name: 'spanner', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
 function generator(random: Random, { topology, settings, count, faultsMicros }: RunOutline): SystemGenerator {
   const users = topology.clients.filter((client) => client.name !== 'admin');
   const perUser = Math.ceil(count / users.length);
-  // Violations that last milliseconds show only between operations in quick succession.
+  // Issue operations in bursts, because some violations are visible for only a few milliseconds.
   const pace = { burstPercent: 50, burstMicros: 500, spreadMicros: 4 * Math.floor(faultsMicros / perUser) };
   const drawn: GeneratedOperation[] = [];
   for (const { name: client } of users) {
@@ -93,7 +97,10 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
   };
 }
 
-/** A read that verifies an operation immediately: its keys at its own timestamp, or the same register again. */
+/**
+ * Returns a follow-up read that checks an operation: a snapshot of a transaction's keys, or another read of the same
+ * register.
+ */
 function secondLook([f, value]: DrawnOperation): DrawnOperation | undefined {
   if (f === 'read' || f === 'write') return ['read', [(value as readonly unknown[])[0], null]];
   if (f !== 'txn') return undefined;
@@ -113,7 +120,7 @@ function drawOperation(random: Random, pickKey: PickKey, unique: string, number:
   ]);
 }
 
-/** Reads and appends; each appended element is unique in the run. */
+/** Generates the reads and appends of a transaction. Each appended element is unique within the run. */
 function drawSteps(random: Random, pickKey: PickKey, number: number): readonly MicroOperation[] {
   const steps = Array.from({ length: random.between(1, MAX_MICRO_OPERATIONS) }, (_, i): MicroOperation => {
     const key = pickKey(LISTS);
@@ -124,8 +131,8 @@ function drawSteps(random: Random, pickKey: PickKey, number: number): readonly M
 }
 
 /**
- * Appends to one list, in half of the cases after reading all lists of the other tablet. There, only read locks exclude
- * writers.
+ * Generates a transaction that appends to one list. Half the time, it first reads all lists in the other tablet, where
+ * only its read locks keep out concurrent writers.
  */
 function drawWide(random: Random, number: number): DrawnOperation {
   const [here = [], there = []] = random.shuffle([LISTS.slice(0, 2), LISTS.slice(2)]);
@@ -146,8 +153,8 @@ function drawTransfer(random: Random): unknown {
 }
 
 /**
- * Most runs split tablets and merge them again. Half of the merges follow quickly, so that late copies of requests
- * arrive after them.
+ * Generates the administrator's operations. Most runs split tablets and merge them again. Half of the merges follow
+ * their split quickly, so that delayed duplicate requests arrive after the merge.
  */
 function* drawReshardings(random: Random, servers: readonly string[], maxSplits: number): Iterable<GeneratedOperation> {
   const splits = random.stream('admin');
@@ -165,7 +172,7 @@ function* drawReshardings(random: Random, servers: readonly string[], maxSplits:
     if (splits.percent(80)) yield* [byAdmin(stagger(splits, MERGE_PACE), 'merge', { at }), ...drawMoves(1)];
   }
   yield* drawMoves(6);
-  // No tablet is below the lowest key, so these must be refused.
+  // Sometimes request a split or merge at the lowest key. No tablet precedes that key, so the server must refuse.
   if (invalid.percent(INVALID_PERCENT)) yield byAdmin(0, invalid.pick(['split', 'merge']), { at: '' });
 }
 
@@ -187,7 +194,10 @@ const FINAL_READS: readonly DrawnOperation[] = [
   ['balances', Object.fromEntries(ACCOUNTS.map((account) => [account, null]))],
 ];
 
-/** Final updates of every key, also after locked reads: a store that only answers snapshots has not recovered. */
+/**
+ * Returns final writes to every register and list, including a read-write transaction. A store that can only answer
+ * snapshot reads has not recovered.
+ */
 function finalWrites(number: number): readonly DrawnOperation[] {
   const steps = LISTS.flatMap((key, i): readonly MicroOperation[] => [
     ['r', key, null],

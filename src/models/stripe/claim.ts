@@ -81,8 +81,8 @@ export const CLAIM: Claim = {
     },
   ],
   /**
-   * Maximum time from the last client's last try until all queues are empty: key leases expire, the completer runs, and
-   * back-offs end.
+   * The maximum time from the last client retry until all queues are empty. It allows for key leases to expire, stalled
+   * payments to be completed, and back-offs to end.
    */
   recoveryMicros: 12_000_000,
 };

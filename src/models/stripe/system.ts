@@ -58,7 +58,7 @@ export const STRIPE: DefinedSystem<Config> = defineSystem({
     reversals: random.percent(50),
   }),
   settingRanges: {
-    // Lower limits would refuse some of the simultaneous final requests for longer than the SDK retries.
+    // With lower limits, some of the concurrent final requests would still be rate-limited when the SDK stops retrying.
     requestsPerSecond: [5, 1_000_000],
     burst: [1, 1_000_000],
     concurrentRequests: [3, 1_000_000],

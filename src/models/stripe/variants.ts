@@ -28,7 +28,10 @@ import type { Transact } from './servers/procedures.ts';
 import type { Transaction, TransactionManager, TransactionResult } from './servers/transactions.ts';
 import { EventForwarder, MerchantEndpoint } from './servers/webhooks.ts';
 
-/** A stored procedure that only a variant has. Its argument and result are like those of the named one. */
+/**
+ * A stored procedure that exists only in a variant. The cast borrows the argument and result types of
+ * `record-reversal`.
+ */
 const FORGET_KEY = 'forget-key' as 'record-reversal';
 
 type Outcome = TransactionResult<unknown>;

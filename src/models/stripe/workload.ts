@@ -54,8 +54,8 @@ export function makeTopology(isNetworkFar: boolean): Topology {
 }
 
 /**
- * Phases of a run. The final operations last for a day: merchants retry under old keys, and at the end all ledgers are
- * read. Afterwards servers forget keys whose retention is over.
+ * The phases of a run. The final phase lasts a day, during which merchants retry with old keys. At the end, all ledgers
+ * are read, and servers then delete the keys whose retention period is over.
  */
 export const PHASES: Phases = {
   ...phasesOf({
@@ -68,17 +68,22 @@ export const PHASES: Phases = {
 
 const SETTINGS = ['payout-schedule', 'descriptor', 'currency'] as const;
 
-/** The journal is read as a whole, so it is read rarely while it grows. */
+/** A journal read returns the entire ledger, so these reads are kept rare. */
 const JOURNAL_EVERY = 40;
 const MAX_JOURNALS = 25;
 const LATE_RETRIES = 9;
 
-/** Share of runs whose payments end long before the faults do. Otherwise the next payment wakes whatever is stuck. */
+/**
+ * The percentage of runs in which payments stop long before the faults do. With steady traffic, the next payment would
+ * wake any stuck work and hide the problem.
+ */
 const LULL_PERCENT = 20;
 
 export const WORKLOAD: SystemWorkload = { name: 'payments', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
-/** Draws payments and their repetitions, settings, transactions on lists of bookings, and reads of balances. */
+/**
+ * Generates payments and their retries, reads and writes of settings, transactions on booking lists, and balance reads.
+ */
 function generator(random: Random, { topology, count, paceMicros }: RunOutline): SystemGenerator {
   const payments = new PaymentDrawing();
   const bookings = listAppend().generator(random.stream('bookings'));
@@ -105,9 +110,13 @@ function generator(random: Random, { topology, count, paceMicros }: RunOutline):
 }
 
 /**
- * At the end, three clerks of a merchant submit the same order at the same time, and then refund it in two halves, while
- * a setting is changed and read. Then everything is read. For a day, old orders are charged again under their keys, an
- * authorization is captured, one is voided, and others expire; after that, the ledgers are read.
+ * Generates the final operations:
+ * 1. Three of a merchant's clerks submit the same order at once, then refund it in two halves. Meanwhile, a setting is
+ *   changed and read.
+ * 2. Clients read all data.
+ * 3. Over the next day, old charges are retried with their original keys. One authorization is captured, another is
+ *   voided, and the rest expire.
+ * 4. A client reads the ledger and the balances.
  */
 function drawFinal(
   random: Random,
@@ -159,31 +168,37 @@ const MERCHANTS = ['m1', 'm2', 'm3', 'm4'] as const;
 const HOLD_CARDS = ['good', 'good', 'good', 'good', 'prepaid', 'prepaid', 'prepaid', 'unreliable'] as const;
 const UNKNOWN_ORDER = 'order-unknown';
 
-/** Number of recent requests from which repetitions are chosen. */
+/** Repeated requests are usually picked from this many of the most recent requests. */
 const RECENT = 4;
 
 /** Captures, voids and refunds skip this many of the latest orders, most of which are still being charged. */
 const PENDING = 3;
 
-/** Parts of an order that are captured or refunded, in percent. Most pairs are more than the whole. */
+/** The percentage of an order to capture or refund. Most pairs of these values add up to more than 100. */
 const PARTS_PERCENT = [40, 50, 60, 100, 100] as const;
 
 /** Share of captures, voids and refunds with one invalid field. */
 const INVALID_PERCENT = 15;
 
-/** Draws merchants' requests: charges, their follow-ups, repeated requests, and misused keys. */
+/**
+ * Generates merchants' requests: charges, authorizations, captures, voids and refunds, as well as retries and misused
+ * keys.
+ */
 class PaymentDrawing {
   readonly #drawn: DrawnPayment[] = [];
   readonly #charged: Charge[] = [];
   readonly #authorized: Charge[] = [];
   readonly #doubtful = new Set<string>();
 
-  /** Charges with good cards under keys that no other request used by accident. */
+  /** The charges that should succeed: the card is good, and no different request has reused the key. */
   get certain(): readonly Charge[] {
     return this.#charged.filter(({ key, card }) => !this.#doubtful.has(key) && card === 'good');
   }
 
-  /** A new request, a repetition of an earlier one by any client, or one with different content, which must be refused. */
+  /**
+   * Generates a new request, a repeat of an earlier request, or a request that reuses a key with different parameters
+   * and must be rejected.
+   */
   draw(random: Random, id: number): DrawnPayment {
     const kind = random.below(100);
     const recent = this.#drawn.slice(-RECENT);
@@ -206,7 +221,10 @@ class PaymentDrawing {
     return sent;
   }
 
-  /** Another merchant, an order that is unknown or was never authorized, or one cent more than the whole. */
+  /**
+   * Returns a change that makes a request invalid: the wrong merchant, an unknown or unauthorized order, or an amount
+   * that is one cent too high.
+   */
   #drawInvalid(random: Random, value: FollowUp): Partial<AmountOrder> {
     const whole = [...this.#charged, ...this.#authorized].find(({ key }) => key === value.order)?.amount ?? 0;
     const charge = this.#charged.find(({ merchant }) => merchant === value.merchant);
@@ -217,21 +235,27 @@ class PaymentDrawing {
     return 'amount' in value && random.percent(50) ? { amount: whole + 1 } : random.pick(changes);
   }
 
-  /** The end of an authorization, often of the one that another client ends at the same moment. */
+  /**
+   * Generates a capture or void. It often targets an authorization that another client is capturing or voiding at the
+   * same time.
+   */
   #drawEnd(random: Random, id: number): DrawnPayment {
     const order = this.#pickOrder(random, this.#authorized, ['capture', 'void']);
     if (random.percent(25)) return ['void', { key: `void-${id}`, order: order.key, merchant: order.merchant }];
     return ['capture', { key: `capture-${id}`, ...drawPart(random, order) }];
   }
 
-  /** A refund, often of the order that another client refunds at the same moment. */
+  /** Generates a refund. It often targets an order that another client is refunding at the same time. */
   #drawRefund(random: Random, id: number): DrawnPayment {
     const isOfAuthorized = this.#authorized.length > PENDING && random.percent(25);
     const order = this.#pickOrder(random, isOfAuthorized ? this.#authorized : this.#charged, ['refund']);
     return ['refund', { key: `refund-${id}`, ...drawPart(random, order) }];
   }
 
-  /** Half of the time the order of the last request of the same kind, else a recent one. */
+  /**
+   * Picks a recent order. Half the time, reuses the order from the previous request of the same kind, to provoke a
+   * race.
+   */
   #pickOrder(random: Random, orders: readonly Charge[], kind: readonly string[]): Charge {
     const last = this.#drawn.findLast(([f]) => kind.includes(f))?.[1] as FollowUp | undefined;
     const again = random.percent(50) ? orders.find(({ key }) => key === last?.order) : undefined;
@@ -250,7 +274,10 @@ function drawPart(random: Random, { key, merchant, amount }: Charge): Omit<Amoun
   return { order: key, merchant, amount: Math.ceil((amount * random.pick(PARTS_PERCENT)) / 100) };
 }
 
-/** Changes one field of a request that reuses the key of another. Only one, so that each comparison is tested. */
+/**
+ * Returns a request with the same key but different parameters. Only one field changes, so that each field's comparison
+ * is tested separately.
+ */
 function drawMismatch(random: Random, [f, value]: DrawnPayment): DrawnPayment {
   const changed: DrawnPayment[] = [[f, { ...value, merchant: otherMerchant(value) }]];
   if ('amount' in value) changed.push([f, { ...value, amount: value.amount + 1 }]);

@@ -2,7 +2,7 @@ import { linearizableRegisters, LIVENESS } from 'capcheck/unstable/checkers';
 import type { ClaimDefinition } from 'capcheck/unstable/simulation';
 import { VOCABULARY } from './operations.ts';
 
-/** It holds under the default fault model. */
+/** Synod's claim, which holds under the default fault model. */
 export const CLAIM: ClaimDefinition = {
   cap: 'CP',
   statement:

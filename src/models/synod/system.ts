@@ -6,7 +6,7 @@ import { SynodServer } from './servers/paxos.ts';
 import { VARIANTS } from './variants.ts';
 import { smallWorkloads, WORKLOAD } from './workload.ts';
 
-/** Single-decree Paxos with the acceptors of Spanner's log. Small enough to run every schedule. */
+/** Single-decree Paxos, built on the same acceptor as Spanner's log. It is small enough to test every schedule. */
 export const SYNOD: DefinedSystem = defineSystem({
   name: 'synod',
   title: 'single-decree Paxos: write-once registers',

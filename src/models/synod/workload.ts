@@ -3,7 +3,7 @@ import type { GeneratedOperation, SmallWorkload, SystemWorkload } from 'capcheck
 import { CLAIM } from './claim.ts';
 import { VOCABULARY } from './operations.ts';
 
-/** Operations for each decree. Few suffice, because the first success decides it. */
+/** The number of operations per decree. A few are enough, because the first successful write decides the value. */
 const OPERATIONS_PER_DECREE = 6;
 
 /** Clients compete for one decree after another. In the end, each decree is read once. */
@@ -26,7 +26,7 @@ export const WORKLOAD: SystemWorkload = {
   }),
 };
 
-/** All ways in which several clients write or read one decree once each. */
+/** Enumerates all workloads in which each client either writes or reads a single decree. */
 export function smallWorkloads(servers: number, operations: number): readonly SmallWorkload[] {
   const worlds = everySmallWorld(servers, operations, {
     topologyOf: smallTopology,

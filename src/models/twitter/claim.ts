@@ -10,7 +10,7 @@ import { freshTimelines, RESURRECTED_TWEETS, STALE_TIMELINES } from './checks/st
 import { timeOrderedIds } from './checks/time-ordered-ids.ts';
 import { VOCABULARY } from './operations.ts';
 
-/** Maximum deviation of ids from the order of time: one second as promised by Snowflake, and one for leap seconds. */
+/** How far out of time order ids may be: one second as Snowflake promises, plus one second for leap seconds. */
 const ID_BOUND = { idBoundMicros: 2_000_000 };
 
 export const CLAIM: Claim = {

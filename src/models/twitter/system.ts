@@ -31,7 +31,7 @@ export const TWITTER: DefinedSystem = defineSystem({
     timelineLength: [1, 100_000],
     celebrityFollowers: [1, 1_000],
     copyMicros: [1, 1_000_000],
-    // A lease must outlast a leap second, and clocks must not drift apart by more than its margin.
+    // A lease must outlast a leap second, but be short enough that clock drift stays within the safety margin.
     leaseMicros: [2_000_000, 1_800_000_000],
   },
   workload: WORKLOAD,

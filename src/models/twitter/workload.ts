@@ -39,19 +39,21 @@ const OPENING_PERCENT = 12;
 /** Percentage of reads on a new device, which shows a server's answer without the help of its cache. */
 const NEW_DEVICE_PERCENT = 25;
 
-/** Weights of the operations: users mostly change whom they follow, or mostly delete tweets. */
+/** Two operation mixes: one with many follows and unfollows, and one with many deletions. */
 const HABITS = [
   { tweet: 38, read: 32, follow: 12, unfollow: 8, delete: 8, block: 2 },
   { tweet: 28, read: 48, follow: 4, unfollow: 0, delete: 20, block: 0 },
 ] as const;
 
-/** Texts that many tweets have, and the percentage of such tweets. All others have their tag as their text. */
+/**
+ * Texts that many tweets share, and the percentage of tweets that use them. Other tweets use their tag as their text.
+ */
 const COMMON_TEXTS = ['hello', 'goal'];
 const COMMON_PERCENT = 40;
 
 type Drawn = readonly [f: string, value: object];
 
-/** Redirects a follow to the star. */
+/** Redirects a follow to the `STAR` account. */
 export function onStar(operation: PlannedOperation): PlannedOperation {
   const value = operation.value as { readonly user: string };
   return operation.f === 'follow' && value.user !== STAR
@@ -60,8 +62,8 @@ export function onStar(operation: PlannedOperation): PlannedOperation {
 }
 
 /**
- * Draws users who tweet, read, unfollow and delete. In the end each tweets once more, and reads on a new device. The
- * last user reads only then, so that a timeline that was lost is rebuilt by a read that must be complete.
+ * Generates users who tweet, read, follow, unfollow and delete. At the end, each user tweets once more and reads on a
+ * new device. The last user makes no earlier reads, which tests that a single read fully rebuilds a lost timeline.
  */
 export const WORKLOAD: SystemWorkload = {
   name: 'timelines',
@@ -83,7 +85,8 @@ export const WORKLOAD: SystemWorkload = {
         return ['tweet', { tag: `t${id}`, ...(texts.percent(COMMON_PERCENT) && { text: texts.pick(COMMON_TEXTS) }) }];
       };
       const earlier = followed.get(user) ?? [];
-      // Most decisions revise an earlier follow, so that servers get contradicting ones in different orders.
+      // Usually pick an author that the user has followed before, so that servers receive conflicting changes in
+      // different orders.
       const known = earlier.length > 0 && random.percent(70) ? random.pick(earlier) : author;
       const follow = (whom: string): Drawn => {
         followed.set(user, [...earlier, whom]);

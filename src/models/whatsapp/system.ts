@@ -15,7 +15,10 @@ import { makeTopology, PHASES, WORKLOAD } from './workload.ts';
 /** Default for plans without the setting: no short client timeouts. */
 const DEFAULT_SETTINGS: Settings = { impatientTimeoutMicros: SEND_TIMEOUT_MICROS };
 
-/** Messages between phones: sessions, shards of users with a synchronous backup, store and forward between regions. */
+/**
+ * WhatsApp's messaging system: device sessions, user shards with a synchronous backup, and store-and-forward between
+ * regions.
+ */
 export const WHATSAPP: DefinedSystem<Config> = defineSystem({
   name: 'whatsapp',
   title: 'messages that arrive once and in order, with truthful ticks',

@@ -18,7 +18,9 @@ import type {
 import { Session } from './servers/session.ts';
 import { ShardServer } from './servers/shard-server.ts';
 
-/** Short enough that a batch for several users is queued before its sender times out. */
+/**
+ * The notification timeout. It is short enough that a batch for several users is queued before the sender times out.
+ */
 const NOTIFY_TRY_MICROS = 100_000;
 
 /** For each shard server, the users that it found connected before it queued an item for them. */

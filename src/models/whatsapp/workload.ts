@@ -29,9 +29,9 @@ const DEVICES = 8;
 const VIRTUAL_NODES = 150;
 
 /**
- * Two regions with three zones each. Each shard has a server in each zone of its region; each region has two chat
- * servers and half of the devices. The region of a user follows from the number, the shard within it from a hash. The
- * push gateway is in a separate region.
+ * Builds two regions with three zones each. A shard has one server in each zone of its region. Each region has two chat
+ * servers and half of the devices. A user's number determines the region, and a hash determines the shard. The push
+ * gateway is in a separate region.
  */
 export function makeTopology(devices: number = DEVICES): Topology {
   const shardServers: PlannedServer[] = [];
@@ -88,28 +88,31 @@ const MAX_ALBUM = 12;
 const ALBUM_SENT_MICROS = 200_000;
 
 /**
- * Longest time that a user waits for a message, to open its conversation at once: while the next ones of an album are on
- * their way.
+ * How long a user waits for a message before opening a chat. Opening it as soon as a message arrives races with the
+ * rest of the album.
  */
 const NOTIFIED_MICROS = 300_000;
 
 /** Maximum time for which a user keeps a conversation open. */
 const READING_MICROS = 500_000;
 
-/** Number of albums to the offline devices, and of messages in each. */
+/** How many albums are sent to the offline devices, and how many messages each album contains. */
 const LATE_ALBUMS = 6;
 const LATE_ALBUM = 5;
 
-/** Texts that many messages have, and the percentage of sends with one of them. */
+/** Texts that many messages share, and the percentage of sends that use one of these texts. */
 const COMMON_TEXTS = ['ok', 'yes'];
 const COMMON_PERCENT = 40;
-/** Share of runs in which users stop long before the faults do. Otherwise their next action repairs a missed delivery. */
+/**
+ * The percentage of runs in which users go quiet long before the faults end. With steady traffic, their next action
+ * would repair a missed delivery and hide the problem.
+ */
 const LULL_PERCENT = 30;
 const DOZE_MICROS = 3 * SECOND_MICROS;
 
 export const WORKLOAD: SystemWorkload = { name: 'chats', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
-/** Draws messages and albums, opened chats, and devices that are temporarily offline. */
+/** Generates operations that send messages and albums, open chats, and take devices offline for a while. */
 function generator(random: Random, { topology, count, paceMicros }: RunOutline): SystemGenerator {
   const users = topology.clients.map(({ name }) => name);
   const chaos = random.stream('chaos');
@@ -141,8 +144,8 @@ function generator(random: Random, { topology, count, paceMicros }: RunOutline):
 type Step = readonly [thinkMicros: number, operation: DrawnOperation];
 
 /**
- * Draws an operation. Users write to their neighbours in the list, so that chats have messages from both sides. The direct
- * neighbours live in the other region, those two places away in the same one.
+ * Generates an operation. Users write to their neighbours in the list, so that chats have messages in both directions.
+ * Adjacent users live in different regions, and users two places apart share a region.
  */
 function drawOperation(random: Random, id: number, user: string, users: readonly string[]): DrawnOperation {
   const kind = random.below(100);

@@ -23,7 +23,9 @@ export const DETERMINISTIC_REPLAY: Guarantee = {
   check: checkDeterministicReplay,
 };
 
-/** The commands that the code issued when a worker replayed the decision at each position and time of a run. */
+/**
+ * A `replayed` observation lists each decision that a worker replayed, with the commands that the workflow code issued.
+ */
 const SHAPE = {
   workflow: 'string',
   run: 'number',
@@ -47,7 +49,7 @@ export function checkDeterministicReplay(history: History): Verdict {
       if (found === undefined || event === undefined || event.at !== at) continue;
       replayed++;
       const recorded = commandsOf(event);
-      // The first comparison is much cheaper, and nearly always decides.
+      // Try the JSON comparison first, because it is much cheaper and nearly always sufficient.
       if (JSON.stringify(commands) === JSON.stringify(recorded) || sameValue(commands, recorded)) continue;
       const differing = commands.findIndex((command, i) => !sameValue(command, recorded[i]));
       const i = differing < 0 ? commands.length : differing;
@@ -62,7 +64,10 @@ export function checkDeterministicReplay(history: History): Verdict {
   return verdictOf(findings.all(), { replayed }, replayed === 0 ? 'no decision was replayed' : undefined);
 }
 
-/** Names a command: `start-timer 1`, `schedule-activity charge`; `nothing` if it is missing on one side. */
+/**
+ * Describes a command, such as `start-timer 1` or `schedule-activity charge`. A missing command is described as
+ * `nothing`.
+ */
 function nameOf(command: unknown): Sentence {
   const { type, activity, number } = (command ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof type !== 'string') return sentence`nothing`;

@@ -29,8 +29,8 @@ const PAID = 'paid';
 const UNPAID = 'no funds';
 
 /**
- * Compares the payment provider's ledger with the workflow histories. No client requests a payment, so `exactlyOnce`
- * would miss a trip that is marked as paid without one. O(payments + events).
+ * Compares the payment provider's ledger with the workflow histories. Payments are requested by workflows rather than
+ * clients, so the generic `exactlyOnce` would miss a trip that is marked as paid but never was. O(payments + events).
  */
 export function checkPayments(history: History): Verdict {
   const findings = new Findings();

@@ -28,8 +28,8 @@ export function punctualTimers(grace: Grace): Guarantee {
 }
 
 /**
- * Compares the firing time of each timer with its due time, and the due time of unfired ones with the time of the last
- * read. For a timer that became due during the faults, lateness is measured from the recovery. O(events).
+ * Checks that timers fired on time, and that no pending timer is overdue at the last read. If a timer became due during
+ * the faults, its lateness is measured from the recovery. O(events).
  */
 function checkPunctualTimers(history: History, grace: Grace): Verdict {
   const findings = new Findings();
@@ -53,14 +53,14 @@ function checkPunctualTimers(history: History, grace: Grace): Verdict {
 }
 
 interface FiredTimer {
-  /** Each run numbers its timers anew, so the name has both numbers. */
+  /** The timer's name. It includes the run number, because timer numbers restart in each run. */
   readonly name: Sentence;
-  /** Undefined if the workflow did not wait for the timer. */
+  /** When the timer was due, or undefined if the workflow was not waiting for this timer. */
   readonly due: number | undefined;
   readonly at: number;
 }
 
-/** Fired timers, and the due times of those that the workflow still waits for. */
+/** Returns the timers that have fired, and the due times of the timers that are still pending. */
 function timersOf({ events }: WorkflowReading): {
   readonly fired: readonly FiredTimer[];
   readonly waiting: readonly number[];

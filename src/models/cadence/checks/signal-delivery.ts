@@ -19,7 +19,8 @@ const RECORDED_ONCE = exactlyOnce({
   words: { noun: sentence`signal` },
 });
 
-// A late copy of a request that found no workflow may still be accepted, so rejections are left to `truthful-replies`.
+// Leave rejections to `truthful-replies`. A signal rejected with "no such workflow" may still take effect through a
+// delayed duplicate.
 const { failed: _, ...ANOMALIES } = RECORDED_ONCE.anomalies;
 
 export const SIGNAL_DELIVERY: Guarantee = {
@@ -37,8 +38,8 @@ export const SIGNAL_DELIVERY: Guarantee = {
 };
 
 /**
- * Adds to `exactlyOnce` that recorded signals are also handled. A decision's `seen` can only prove that a signal was
- * not handled; `workflow-results` checks that it had its effect. O(signals + events).
+ * Extends `exactlyOnce` by checking that the workflow also saw every recorded signal. Seeing a signal does not prove
+ * that the workflow acted on it, so `workflow-results` checks that separately. O(signals + events).
  */
 export function checkSignalDelivery(history: History): Verdict {
   const recorded = RECORDED_ONCE.check(history);

@@ -28,16 +28,16 @@ export const SINGLE_HISTORY: Guarantee = {
 };
 
 /**
- * Compares each read of a workflow's history with earlier reads. It must extend the longest one or be a prefix of it,
- * and contain every read that completed before it began. O(events + reads × log reads).
+ * Checks that all reads of a workflow's history are prefixes of a single history. Each read must also include every
+ * event from the reads that completed before it began. O(events + reads × log reads).
  */
 export function checkSingleHistory(history: History): Verdict {
   const findings = new Findings();
   const readings = readWorkflows(history);
   const byEnd = readings.toSorted((a, b) => resultOf(a.read).index - resultOf(b.read).index);
   /**
-   * By workflow: the longest of the readings that began earlier, and of those that completed before the current one
-   * began.
+   * For each workflow, `longest` is the longest read so far, and `settled` is the longest read that completed before
+   * the current read began.
    */
   const longest = new Map<string, WorkflowReading>();
   const settled = new Map<string, WorkflowReading>();

@@ -29,7 +29,7 @@ export const TRUTHFUL_REPLIES: Guarantee = {
   check: checkTruthfulReplies,
 };
 
-/** For each operation, the event that records it and the fields that both have. */
+/** Maps each operation to the event type that records it, followed by the fields that must match. */
 const RECORDS: Readonly<Record<string, readonly [type: string, ...fields: string[]]>> = {
   'start-workflow': ['workflow-started', 'request', 'workflowType', 'input'],
   'signal-workflow': ['signaled', 'request', 'signal'],
@@ -66,7 +66,7 @@ export function checkTruthfulReplies(history: History): Verdict {
   }
   for (const { read, workflow, events } of readWorkflows(history)) {
     const sent = (byWorkflow.get(workflow) ?? []).filter(({ invoke }) => invoke.index < resultOf(read).index);
-    // Later runs are started by the workflow's code.
+    // Only the first start event comes from a client. Later runs are started by the workflow's own code.
     const external = events.filter(({ type }, i) => i === 0 || type === 'signaled' || type === 'cancel-requested');
     for (const event of external)
       if (!sent.some((request) => records(event, request)))
@@ -93,8 +93,9 @@ function records(event: WorkflowEvent, request: Invocation): boolean {
 }
 
 /**
- * Whether a later history justifies a rejection. A late copy of a request that found no workflow may still be accepted;
- * the other reasons are permanent, and never apply to the repetition of an accepted request.
+ * Whether the workflow's history, as read later, justifies a rejection. "No such workflow" always passes, because a
+ * delayed duplicate may have been accepted afterwards. All other reasons are permanent, and never apply to a retry of
+ * an accepted request.
  */
 function isFounded(request: Invocation, events: readonly WorkflowEvent[]): boolean {
   const error = errorOf(request);

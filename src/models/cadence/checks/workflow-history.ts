@@ -46,9 +46,9 @@ export function readFinalWorkflows(history: History): ReadonlyMap<string, Workfl
   return new Map(final.map((reading) => [reading.workflow, reading]));
 }
 
-/** The limit of the checks that a workflow makes progress. */
+/** The time limit that the progress checks use. */
 export type Grace = {
-  /** How long after both its due time and the recovery something may still happen. */
+  /** How late an event may be, measured from its due time or from the recovery, whichever is later. */
   readonly graceMicros: number;
 };
 
@@ -61,7 +61,10 @@ export interface TimedReading extends WorkflowReading {
   readonly isOverdue: (due: number, at: number) => boolean;
 }
 
-/** The final reads. The start of each workflow relates the clocks of its hosts to the time of the run. */
+/**
+ * Returns the final reads, with times converted to the hosts' clocks. The clock offset is estimated from each
+ * workflow's start event.
+ */
 export function readTimedWorkflows(history: History, { graceMicros }: Grace): readonly TimedReading[] {
   const recovered = (history.operations[finalPhaseStart(history) ?? Infinity]?.time ?? Infinity) / NANOS_PER_MICRO;
   const starts = groupBy(history.of('start-workflow'), ({ invoke }) => fieldsOf(invoke, '{ workflow, … }')['workflow']);
@@ -70,7 +73,7 @@ export function readTimedWorkflows(history: History, { graceMicros }: Grace): re
     const attempts = (starts.get(reading.workflow) ?? []).filter(
       ({ invoke }) => fieldsOf(invoke, '{ workflow, … }')['request'] === started?.['request'],
     );
-    // The workflow had begun by about the first success of its request, or else by the end of the last attempt.
+    // Estimate the start time from the first successful start request or, if none succeeded, from the last attempt.
     const start = attempts.find(({ outcome }) => outcome === 'ok') ?? attempts.at(-1);
     const shift = (start === undefined ? Infinity : resultOf(start).time / NANOS_PER_MICRO) - (started?.at ?? 0);
     return {

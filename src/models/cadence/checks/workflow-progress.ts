@@ -36,8 +36,8 @@ export function workflowProgress(grace: Grace): Guarantee {
 }
 
 /**
- * Looks for activities that took longer than the grace period, and for work older than that in open runs. If only a core
- * healed, it may lack a worker or the service that an activity calls, so nothing is required. O(events).
+ * Finds activities that took longer than the grace period, and open runs with overdue work. The check is skipped if
+ * some servers never recover, because a worker or a service that activities call may be missing. O(events).
  */
 function checkWorkflowProgress(history: History, grace: Grace): Verdict {
   const findings = new Findings();

@@ -42,9 +42,9 @@ export function workflowResults(rules: WorkflowRules): Guarantee {
 }
 
 /**
- * Derives the required commands from the order of the other events, and compares them with the recorded ones. What a
- * decision claims to have seen is no evidence: code can see a signal and drop it. If only a core healed, it may lack a
- * worker, so commands may be late or missing. O(events).
+ * Derives the commands that a workflow should have issued from its events, and compares them with the recorded
+ * commands. A decision's `seen` count is not enough, because workflow code can see a signal and then ignore it.
+ * If some servers never recover, there may be no worker left, so late or missing commands are allowed. O(events).
  */
 function checkWorkflowResults(history: History, rules: WorkflowRules): Verdict {
   const findings = new Findings();
@@ -100,7 +100,7 @@ class Expectation {
     this.#at = run[0]?.at ?? 0;
   }
 
-  /** Requires a timer or an activity. Returns a test for the event that ends it. */
+  /** Expects a command that starts a timer or an activity. Returns a predicate that matches its completion event. */
   start(command: object): Matches {
     const number = this.required.length;
     this.issue({ ...command, number });
@@ -111,7 +111,10 @@ class Expectation {
     this.required.push({ command, at: this.#at });
   }
 
-  /** The first event that passes one of the tests. Later commands depend on it. */
+  /**
+   * Returns the first event that matches any predicate. Commands expected after this call are not due before that
+   * event.
+   */
   first(...tests: readonly Matches[]): WorkflowEvent | undefined {
     const found = this.#run.find((event) => tests.some((matches) => matches(event)));
     this.#at = Math.max(this.#at, found?.at ?? 0);
@@ -129,7 +132,7 @@ function requiredBy(events: readonly WorkflowEvent[], rules: WorkflowRules): rea
   return expect.required;
 }
 
-/** Undefined while the trip has to wait. */
+/** Returns a trip's expected result, or undefined if the trip is still waiting for an event. */
 function resultOfTrip(expect: Expectation, input: Fields, rules: WorkflowRules): string | undefined {
   const timer = (micros: number): Matches =>
     expect.start({ type: 'start-timer', micros: input['timeoutMicros'] ?? micros });
@@ -143,7 +146,10 @@ function resultOfTrip(expect: Expectation, input: Fields, rules: WorkflowRules):
   return rated && (rated.type === 'signaled' ? 'rated' : 'not rated');
 }
 
-/** Every ride before the expiry or the cancellation is on the bill, whichever run received it. */
+/**
+ * Returns the commands that a pass must issue. Every ride before the pass expires or is cancelled must be billed,
+ * whichever run received it.
+ */
 function requiredOfPass(
   events: readonly WorkflowEvent[],
   input: Fields,
@@ -169,7 +175,10 @@ function requiredOfPass(
   });
 }
 
-/** The time that code reads when it starts: that of the last event in its first task. */
+/**
+ * Returns the time that the workflow code sees when it starts, which is the time of the last event in its first
+ * decision task.
+ */
 function timeOfFirstDecision(run: readonly WorkflowEvent[]): number {
   const seen = run.find(({ type }) => type === 'decision-completed')?.['seen'] ?? 1;
   return run[Number(seen) - 1]?.at ?? 0;

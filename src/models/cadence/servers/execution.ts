@@ -13,10 +13,13 @@ export class Execution extends Component<{ host: Host; workflow: string }> {
   /** Number of the current run, from 1; 0 before the first. */
   run = 0;
   isClosed = false;
-  /** Activities of this run without a result, and due times of timers that have not fired, by command number. */
+  /** This run's pending activities, and the due times of its pending timers. Both are keyed by command number. */
   readonly activities: Map<number, Activity> = new Map();
   readonly timers: Map<number, number> = new Map();
-  /** Signals of all runs, because a client may repeat one that an earlier run received. */
+  /**
+   * The request ids of the signals in all runs. They are kept because a client may retry a signal that an earlier run
+   * received.
+   */
   readonly signals: Set<string> = new Set();
   /** Ids of the requests that started and cancelled the workflow. */
   startRequest: string | undefined;
@@ -24,7 +27,7 @@ export class Execution extends Component<{ host: Host; workflow: string }> {
   /** Number of activities and timers of this run. */
   #commands = 0;
   #runFrom = 0;
-  /** Number of events of this run that the last decision had seen, including its own. */
+  /** How many of this run's events the last decision had seen. */
   #seen = 0;
 
   /** The events of this run, against which the code is replayed. */
@@ -83,7 +86,10 @@ export class Execution extends Component<{ host: Host; workflow: string }> {
     }
   }
 
-  /** Holds for new events, and for those that a new owner loads from the store. */
+  /**
+   * Asserts that an event may follow the history so far. Applies both to new events and to events loaded from the
+   * store.
+   */
   #assertFits(event: WorkflowEvent): void {
     const last = this.events.at(-1);
     const isContinued = last?.type === 'decision-completed' && last.commands.at(-1)?.type === 'continue-as-new';

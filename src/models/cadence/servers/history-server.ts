@@ -22,7 +22,7 @@ import type {
 import { activityName, type Change, decisionName, Shard } from './shard.ts';
 import { TaskQueue } from './task-queue.ts';
 
-/** This host, all hosts of workflows, their common store, and the workers. */
+/** This server's host, and the names of all workflow hosts, store servers and workers. */
 interface HostGroup {
   readonly host: Host<CadenceMessage>;
   readonly hosts: readonly string[];
@@ -32,20 +32,20 @@ interface HostGroup {
 }
 
 /**
- * A host of workflows. Each host determines the owner of a shard itself, from the hosts that answer its pings. If hosts
- * disagree, they take the shard from each other repeatedly, which costs time but is safe.
+ * A server that hosts workflows. Each host works out who owns a shard on its own, based on which hosts answer its
+ * pings. If two hosts disagree, they keep taking the shard from each other, which is slow but safe.
  */
 export class HistoryServer extends Component<HostGroup> implements Program {
   readonly #store = new LeaderSession<StoreMessage>(this.host, this.stores);
-  /** The hosts that did not answer their last ping, and have sent none since. */
+  /** The hosts that appear to be down: they missed the last ping, and have not pinged this host since. */
   readonly #suspected = new Set<string>();
   readonly #tasks = new TaskQueue(this.host, this.workers);
   readonly #shards = new Map<number, Shard>();
   /** Shards that are currently being acquired. */
   readonly #taking = new Set<number>();
   /**
-   * Results of tasks that are being written. Workers resend a result after a timeout, and queueing the duplicates would
-   * add to the delay.
+   * The task results that are currently being written. If a worker resends a result, the duplicate shares the pending
+   * write instead of queueing behind it.
    */
   readonly #inProgress = new Map<string, Future<HostReply>>();
   #pingedAt = -Infinity;
@@ -136,7 +136,10 @@ export class HistoryServer extends Component<HostGroup> implements Program {
     }
   }
 
-  /** Validates a decision. One that ends the run must have seen all events, so that no accepted signal is ignored. */
+  /**
+   * Validates a decision. A decision that ends the run must have seen every event, so that no accepted signal is
+   * ignored.
+   */
   protected decide(execution: Execution, decision: Decision, at: number): Change {
     const { run, eventsOfRun, isClosed } = execution;
     const news = eventsOfRun.slice(decision.seen);
@@ -148,7 +151,10 @@ export class HistoryServer extends Component<HostGroup> implements Program {
     return isEnd && news.length > 0 ? [] : this.eventsOf(execution, decision, at);
   }
 
-  /** One run ends and the next begins in the same write. */
+  /**
+   * Returns the events to record for a decision. With continue-as-new, the old run ends and the new run starts in the
+   * same write.
+   */
   protected eventsOf({ eventsOfRun }: Execution, { seen, commands }: Decision, at: number): readonly WorkflowEvent[] {
     const last = commands.at(-1);
     const decided: WorkflowEvent = { type: 'decision-completed', seen, commands, at };
@@ -189,7 +195,9 @@ export class HistoryServer extends Component<HostGroup> implements Program {
     for (const other of this.hosts) if (other !== this.host.name) this.host.spawn(`ping ${other}`, this.#ping(other));
   }
 
-  /** Finds out whether a host is alive, and releases the shards that then belong to others. */
+  /**
+   * Pings another host to find out whether it is alive, then releases any shards that this host should no longer own.
+   */
   *#ping(other: string): Task<void> {
     if (yield* this.host.call(other, { kind: 'ping' }, PING_TRY_MICROS)) this.#suspected.delete(other);
     else this.#suspected.add(other);
@@ -205,13 +213,16 @@ export class HistoryServer extends Component<HostGroup> implements Program {
   }
 }
 
-/** The reason why a workflow accepts no more events; undefined if it does. */
+/** Returns why a workflow cannot accept events, or undefined if it can. */
 function refusalOf({ run, isClosed }: Execution): Extract<Change, { refused: string }> | undefined {
   if (run === 0) return { refused: 'no such workflow' };
   return isClosed ? { refused: 'workflow already completed' } : undefined;
 }
 
-/** Equal for all retries of one result; undefined for other requests. */
+/**
+ * Returns a key that is the same for all retries of a task result. Returns undefined if the message is not a task
+ * result.
+ */
 function nameOfResult(message: ClientMessage | WorkerMessage): string | undefined {
   if (message.kind === 'complete-activity') return activityName(message, message.number);
   if (message.kind !== 'complete-decision') return undefined;

@@ -6,7 +6,7 @@ export type Command =
   | { readonly type: 'schedule-activity'; readonly number: number; readonly activity: string; readonly input: unknown }
   | { readonly type: 'start-timer'; readonly number: number; readonly micros: number }
   | { readonly type: 'complete-workflow'; readonly result: unknown }
-  /** Ends this run, and starts another one of the same workflow with an empty history. */
+  /** Ends this run, and starts a new run of the same workflow with an empty history. */
   | { readonly type: 'continue-as-new'; readonly input: unknown };
 
 /** An event of a workflow's history. `at` is the time by the clock of the host that wrote it. */
@@ -24,11 +24,14 @@ export type WorkflowEvent = { readonly at: number } &
     | { readonly type: 'activity-completed'; readonly number: number; readonly result: unknown }
     | { readonly type: 'timer-fired'; readonly number: number }
     | { readonly type: 'signaled'; readonly signal: string; readonly request: string }
-    /** The workflow code decides how to react. */
+    /** A client asked to cancel the workflow. The workflow code decides how to react. */
     | { readonly type: 'cancel-requested'; readonly request: string }
   );
 
-/** Client → host. All requests name a workflow; the owner of its shard must answer. `request` identifies retries. */
+/**
+ * Client → host. Each request targets one workflow, and must be answered by the owner of that workflow's shard. The
+ * `request` id stays the same across retries.
+ */
 export type ClientMessage =
   | (Message<'start-workflow', HostReply> & {
       readonly workflow: string;
@@ -50,7 +53,7 @@ export interface Run {
   readonly run: number;
 }
 
-/** Worker → host: the commands of workflow code that has seen this many events. */
+/** Worker → host: the commands that the workflow code issued after seeing the first `seen` events. */
 export interface Decision extends Message<'complete-decision', HostReply>, Run {
   readonly seen: number;
   readonly commands: readonly Command[];
@@ -71,15 +74,18 @@ interface FailDecision extends Message<'fail-decision'> {
   readonly workflow: string;
 }
 
-/** Host → workers: there are tasks for which nobody polls. */
+/** Host → workers: tasks are waiting, but no worker is polling. */
 type TasksWaiting = Message<'tasks-waiting'>;
 
-/** Store → hosts: these shards have work, but their owners have not written. It is repeated until they do. */
+/**
+ * Store → hosts: these shards have pending work, but their owners have not written recently. The message is repeated
+ * until an owner writes.
+ */
 export interface ShardsOverdue extends Message<'shards-overdue'> {
   readonly shards: readonly number[];
 }
 
-/** Worker → host: requests a task, and waits up to this time for one. */
+/** Worker → host: a long poll that waits up to `timeoutMicros` for a task. */
 interface PollTask extends Message<'poll-task', TaskOffer | null> {
   readonly timeoutMicros: number;
 }
@@ -99,7 +105,9 @@ export interface ActivityTask extends Run {
 /** Host → host: liveness check. */
 type Ping = Message<'ping', true>;
 
-/** `refused`: this copy of the request had no effect. `unavailable`: the outcome is unknown. */
+/**
+ * A host's reply. `refused` means that this attempt had no effect, and `unavailable` means that the outcome is unknown.
+ */
 export type HostReply =
   | { readonly status: 'done'; readonly value: unknown }
   | { readonly status: 'refused'; readonly why: string }
@@ -108,14 +116,17 @@ export type HostReply =
 
 export type HostMessage = ClientMessage | WorkerMessage | Heartbeat | FailDecision | PollTask | Ping | ShardsOverdue;
 
-/** Host → store: acquires a shard under a new range id, and reads its workflows. */
+/**
+ * Host → store: acquires a shard and reads its workflows. The store issues a new range id, which is Cadence's fencing
+ * token.
+ */
 export interface AcquireShard extends Message<'acquire-shard', StoreReply> {
   readonly shard: number;
 }
 
 /**
- * Host → store: appends events to a history, if the range id is still the newest of the shard. Without events, it only
- * checks the range id.
+ * Host → store: appends events to a history, provided that `range` is still the shard's newest range id. With no
+ * events, the request only checks ownership.
  */
 export interface AppendEvents extends Message<'append-events', StoreReply> {
   readonly shard: number;
@@ -124,7 +135,10 @@ export interface AppendEvents extends Message<'append-events', StoreReply> {
   /** Position of the first event. */
   readonly from: number;
   readonly events: readonly WorkflowEvent[];
-  /** Counts the requests under this range id, so that a late copy does not replace a later `nextWorkAt`. */
+  /**
+   * The request's sequence number under this range id. It stops a delayed duplicate from overwriting a newer
+   * `nextWorkAt`.
+   */
   readonly serial: number;
   /** The time of the shard's next task or timer; null if it has none, and undefined if it is unchanged. */
   readonly nextWorkAt: number | null | undefined;
@@ -147,7 +161,8 @@ export interface EventRow {
 export type StoreMessage = AcquireShard | AppendEvents;
 
 /**
- * Worker → payment provider: charges a rider. A known token never moves money again. Answered by one of several texts.
+ * Worker → payment provider: charges a rider. Repeating a token never moves money twice. The reply is a free-text
+ * status.
  */
 export interface Charge extends Message<'charge', string> {
   readonly token: string;

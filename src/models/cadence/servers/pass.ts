@@ -6,7 +6,7 @@ const RIDES_PER_RUN = 2;
 
 interface Input {
   readonly rider: string;
-  /** Replaces the month, so that passes also expire within a run. */
+  /** Overrides the default validity of one month, so that passes can expire within a test run. */
   readonly validMicros?: number;
   /** Start time, and number of rides in earlier runs; undefined in the first run. */
   readonly since?: number;
@@ -23,7 +23,7 @@ export const pass: WorkflowCode = function* pass(context, input) {
   for (let rides = before; ; rides++) {
     const ride = context.signal('ride');
     const awaited = [ride, end, context.cancellation];
-    // Signals that have already arrived would be lost with this run.
+    // Continue as a new run only when no signal is pending, because unhandled signals do not carry over.
     const isQuiet = awaited.every(({ endedBy }) => endedBy === undefined);
     if (isQuiet && rides - before >= RIDES_PER_RUN) return new ContinueAsNew({ rider, validMicros, since, rides });
     if ((yield awaited) === ride) continue;

@@ -2,7 +2,7 @@ import { AuditLog } from 'capcheck/unstable/parts';
 import { type Future, hashText, type Host, type Program, type Request } from 'capcheck/unstable/simulation';
 import type { Charge, LookUpCharge } from './messages.ts';
 
-/** One in this many confirmations has an unusual text, and one in this many look-ups gets no answer. */
+/** One in this many confirmations uses unexpected wording, and one in this many look-ups goes unanswered. */
 export const AWKWARD_ONE_IN = 4;
 
 interface Payment {
@@ -10,7 +10,7 @@ interface Payment {
   readonly workflow: string;
 }
 
-/** The payment provider: an external party that reports its charges, at most one for each token. */
+/** The external payment provider. It charges at most once per token, and records each charge in the history. */
 export class PaymentProvider implements Program {
   readonly #host: Host;
   readonly #ledger: AuditLog<Payment>;

@@ -4,7 +4,7 @@ import type { Command, WorkflowEvent } from './messages.ts';
 /** An activity, a timer or a signal that workflow code waits for. */
 export interface Awaited {
   value: unknown;
-  /** Position of the event that ended it; undefined while it is pending. */
+  /** The position of the event that completed this item, or undefined while the item is pending. */
   endedBy: number | undefined;
 }
 
@@ -34,7 +34,7 @@ export class WorkflowContext {
   readonly #numbered: Awaited[] = [];
   readonly #waiting = new Map<string, Awaited[]>();
   readonly #signals = new Map<string, { value: unknown; endedBy: number }[]>();
-  /** Ends when a client requests the cancellation of the workflow. */
+  /** Completes when a client asks to cancel the workflow. */
   readonly cancellation: Awaited = { value: undefined, endedBy: undefined };
 
   activity(activity: string, input: unknown): Awaited {
@@ -88,15 +88,16 @@ interface ReplayedDecision {
 }
 
 export interface Replay {
-  /** Up to the first decision that diverged. */
+  /** The replayed decisions. The list stops at the first decision that diverged from the history. */
   readonly decisions: readonly ReplayedDecision[];
   /** The new commands; undefined if a decision diverged. */
   readonly commands: readonly Command[] | undefined;
 }
 
 /**
- * Replays workflow code against its history. At each decision, the code sees the same events as before, and must issue
- * the same commands with the same contents. Later commands are new.
+ * Replays workflow code against its history. At each recorded decision, the code sees the same events as before and
+ * must issue exactly the same commands. Any commands that it issues after the last recorded decision are returned as
+ * new.
  */
 export function replay(code: WorkflowCode, events: readonly WorkflowEvent[]): Replay {
   const [started] = events;

@@ -15,8 +15,8 @@ interface ShardOwner {
 export type Change = readonly WorkflowEvent[] | { readonly refused: string };
 
 /**
- * A shard of workflows that this host owns under a range id. A new owner gets a higher range id, and the store rejects
- * all lower ones. Two hosts may both consider themselves owners, but only one can write.
+ * A shard of workflows that this host owns under a range id (a fencing token). Each new owner gets a higher range id,
+ * and the store rejects lower ids. Two hosts may both believe that they own the shard, but only one can write.
  */
 export class Shard {
   readonly number: number;
@@ -50,7 +50,10 @@ export class Shard {
     for (const execution of this.executions.values()) this.#resume(execution);
   }
 
-  /** Compares this shard, just acquired, with the state that this host had under an earlier range id. */
+  /**
+   * Asserts that this newly acquired shard has a higher range id than this host's previous copy, and has lost none of
+   * its events.
+   */
   assertSucceeds(previous: Shard): void {
     this.host.always(this.#range > previous.#range, 'the range id of a shard grows with each acquisition', () => ({
       ownRange: this.#range,
@@ -79,11 +82,11 @@ export class Shard {
     if (!this.isOpen) return { status: 'not-leading', leader: null };
     const { workflow } = execution;
 
-    // Decide on the history in memory.
+    // Make the decision based on the in-memory history.
     const change = decide(execution);
     const events = 'refused' in change ? [] : change;
 
-    // Persist. Even a refusal goes to the store, since another host may own the shard by now.
+    // Write to the store. Even a refusal must be confirmed there, since another host may own the shard by now.
     const from = execution.events.length;
     const status = yield* this.#append(workflow, from, events, events.length > 0 ? this.host.now() : undefined);
     this.#verifyUnchanged(execution, from);
@@ -102,7 +105,7 @@ export class Shard {
     yield* this.#append('', 0, [], this.#nextWorkAt());
   }
 
-  /** Appends events under the range id, and closes the shard unless that certainly succeeded. */
+  /** Appends events under this shard's range id. Closes the shard if the write fails or its outcome is unknown. */
   *#append(
     workflow: string,
     from: number,
@@ -120,8 +123,8 @@ export class Shard {
       nextWorkAt,
     };
     const reply = yield* this.owner.store.ask(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
-    // The next acquisition of the shard shows whether the events were written, because the new range id fences late
-    // copies of the request.
+    // Reacquiring the shard will reveal whether the events were written. The new range id also fences off delayed
+    // copies of this request.
     if (reply?.status !== 'appended') this.close();
     return reply?.status;
   }

@@ -15,8 +15,9 @@ function tableOf(shard: number): string {
 }
 
 /**
- * A server of the hosts' common store. It stores range ids and histories, and rejects requests with an outdated range
- * id. It also knows when each shard has work, so that an owner that fails is replaced even if no request arrives.
+ * A replica of the store that all hosts share. It stores range ids and histories, and rejects requests with an outdated
+ * range id. It also tracks when each shard next has work, so that a failed owner is replaced even if no request
+ * arrives.
  */
 export class StoreServer extends ProcedureStore<StoreMessage> {
   readonly #host: Host<ShardsOverdue>;

@@ -9,12 +9,15 @@ interface Entry {
    */
   readonly offer: (attempt: number, details: unknown) => TaskOffer | undefined;
   attempt: number;
-  /** Timeout of the current attempt, by the host's clock; undefined while no worker has the task. */
+  /** When the current attempt times out, by the host's clock. Undefined while no worker has the task. */
   deadline: number | undefined;
   details: unknown;
 }
 
-/** Tasks for workers. In memory: a new owner of a shard recreates them from the histories. */
+/**
+ * The queue of tasks for workers. It is kept only in memory, because a shard's new owner can recreate the tasks from
+ * the histories.
+ */
 export class TaskQueue {
   readonly #host: Host<CadenceMessage>;
   readonly #workers: readonly string[];
@@ -46,7 +49,7 @@ export class TaskQueue {
       for (const worker of this.#workers) this.#host.send(worker, { kind: 'tasks-waiting' });
   }
 
-  /** The time from which a task needs a worker, unless it is completed first; Infinity if there is no such task. */
+  /** Returns when a task will next be offered to a worker, or Infinity if the task does not exist. */
   nextOfferAt(name: string): number {
     const entry = this.#entries.get(name);
     return entry === undefined ? Infinity : (entry.deadline ?? 0);
@@ -55,11 +58,12 @@ export class TaskQueue {
   /** Sets the time until an assigned task is offered again. */
   postpone(name: string, micros: number): void {
     const entry = this.#entries.get(name);
-    // Only assigned tasks are watched, so a queued task that got a deadline would never be offered again.
+    // Leave queued tasks alone. Only assigned tasks have a timeout watcher, so a queued task with a deadline would
+    // never be offered again.
     if (entry?.deadline !== undefined) entry.deadline = this.#host.now() + micros;
   }
 
-  /** Extends the timeout of a task whose worker is still active. The next attempt gets the details. */
+  /** Extends a task's timeout, and saves the worker's progress (`details`) in case the task has to be retried. */
   heartbeat(name: string, details: unknown): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) return;
@@ -67,7 +71,7 @@ export class TaskQueue {
     entry.details = details;
   }
 
-  /** Assigns a task to a worker. Undefined if there was none in time. */
+  /** Waits for a task and assigns it to the polling worker. Returns undefined on timeout. */
   *poll(timeoutMicros: number): Task<TaskOffer | undefined> {
     const until = this.#host.now() + timeoutMicros;
     for (;;) {

@@ -7,7 +7,7 @@ const TRIP_MICROS: number = 8 * HOUR_MICROS;
 const RATING_MICROS: number = 15 * MINUTE_MICROS;
 
 interface Input {
-  /** Replaces all three maximum times, so that timers also become due during the fault phase. */
+  /** Overrides all three time limits, so that timers can become due during the fault phase. */
   readonly timeoutMicros?: number;
 }
 

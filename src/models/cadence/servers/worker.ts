@@ -20,14 +20,14 @@ const SEARCH_STEP_MICROS = 20_000;
 
 /** A machine that runs workflow code and activities. It has no state: each decision replays the whole history. */
 export class Worker extends Component<{ host: Host<CadenceMessage>; hosts: readonly string[] }> implements Program {
-  /** The hosts that it is polling. */
+  /** The hosts that this worker is currently polling. */
   readonly #polled = new Set<string>();
 
   start(): void {
     for (const name of this.hosts) this.#startPolling(name);
   }
 
-  /** A host has tasks. */
+  /** Handles a `tasks-waiting` message by starting to poll the sender. */
   receive({ from }: Request): void {
     if (!this.#polled.has(from)) this.#startPolling(from);
   }
@@ -55,7 +55,7 @@ export class Worker extends Component<{ host: Host<CadenceMessage>; hosts: reado
     // Replay the code from its start. Only the commands beyond the history are new.
     const { decisions, commands } = replay(this.codeOf(events), events);
     if (decisions.length > 0) this.host.observe('replayed', { workflow, run, decisions });
-    // Without commands, the workflow is stuck and retried until its code is fixed.
+    // The replay diverged, so the decision fails. It is retried until the workflow's code is fixed.
     if (commands === undefined) this.host.send(assigner, { kind: 'fail-decision', workflow });
     else yield* this.#sendResult({ kind: 'complete-decision', workflow, run, seen: events.length, commands });
   }
@@ -85,7 +85,10 @@ export class Worker extends Component<{ host: Host<CadenceMessage>; hosts: reado
     return DRIVERS[this.host.randomBelow(DRIVERS.length)];
   }
 
-  /** All attempts use the same token, because an earlier one may have moved the money. */
+  /**
+   * Returns the charge's idempotency token. All attempts must use the same token, because an earlier attempt may have
+   * moved the money.
+   */
   protected tokenOf({ workflow, run, number }: ActivityTask): string {
     return `${workflow}/${run}/${number}`;
   }
@@ -94,7 +97,7 @@ export class Worker extends Component<{ host: Host<CadenceMessage>; hosts: reado
     return yield* this.host.call(PROVIDER, { kind: 'charge', token, workflow }, PROVIDER_TRY_MICROS);
   }
 
-  /** Charges the rider. Undefined if the outcome is unknown, which leaves it to the next attempt. */
+  /** Charges the rider. Returns undefined if the outcome is unknown, in which case the activity is retried later. */
   *#charge(task: ActivityTask): Task<string | undefined> {
     const token = this.tokenOf(task);
     const answer = yield* this.requestCharge(token, task.workflow);

@@ -4,7 +4,9 @@ import { cartItemsOf } from './updates.ts';
 
 const IGNORED = ['join', 'leave'];
 
-/** A read returns the whole set of siblings or items. */
+/**
+ * Replicas must converge. The value of a read is a register's whole set of siblings, or a cart's whole set of items.
+ */
 export const CONVERGENCE: Guarantee = replicaConvergence('replica-state', {
   reads: { get: entry.plain, cart: entry.fields('cart', 'items') },
   writes: { put: entry.plain, delete: entry.deletion, add: entry.fields('cart', 'item'), remove: entry.fields('cart') },
@@ -13,7 +15,10 @@ export const CONVERGENCE: Guarantee = replicaConvergence('replica-state', {
 
 export const REPLICA_AGREEMENT: Guarantee = replicaAgreement('replica-state');
 
-/** Hints, foreign keys and ring changes wait for servers that are down, so nothing is required if only a core healed. */
+/**
+ * Background queues must be empty at the end. The check is skipped if some servers never recover, because hints, key
+ * handoffs and ring changes wait for those servers.
+ */
 export const DRAINED_QUEUES: Guarantee = drainedQueues({ observation: 'backlog', needsAllServers: true });
 
 export const NO_PHANTOM_VALUES: Guarantee = noPhantomValues({

@@ -33,11 +33,14 @@ export const BOUNDED_SIBLINGS: Guarantee = {
 };
 
 /**
- * Checks that siblings are the values that no writer has merged yet. A read must not return a value twice, nor more
- * siblings than writes had begun: version clocks that report a value as concurrent with itself make siblings grow
- * without bound. A write replaces the values that its client had last read or written, with everything that those had
- * replaced. Replaced values must not be siblings of it, nor be in the final reads; all others must be there. O(values), and
- * O(writes since the oldest sibling) for each read of several.
+ * Checks that a register's siblings (concurrent values) are exactly the values that no write has replaced. A write
+ * replaces the values that its client last read or wrote, and everything that those values replaced.
+ * - A read must not return a value twice, or return more siblings than the number of writes so far. This catches
+ *   version clocks that treat a value as concurrent with itself.
+ * - A replaced value must not appear next to its replacement, or in a final read.
+ * - Every other acknowledged value must appear in the final reads.
+ *
+ * O(values), plus O(writes since the oldest sibling) for each read that returns several siblings.
  */
 export function checkBoundedSiblings(history: History): Verdict {
   const puts = new Map([...readPuts(history)].map(([key, all]) => [key, new Map(all.map((put) => [put.value, put]))]));
@@ -72,7 +75,7 @@ export function checkBoundedSiblings(history: History): Verdict {
 }
 
 /**
- * A sibling that the writer of another sibling had seen, directly or through other writers; undefined if there is none.
+ * Finds a sibling that should have been replaced, because another sibling's writer had seen it, directly or indirectly.
  */
 function findReplaced(siblings: readonly string[], written: ReadonlyMap<string, Put>): Put | undefined {
   if (siblings.length < 2) return undefined;
@@ -90,7 +93,9 @@ function findReplaced(siblings: readonly string[], written: ReadonlyMap<string, 
   return undefined;
 }
 
-/** Looks in the final reads for every acknowledged value that no writer had seen, and for those that one had. */
+/**
+ * Checks that the final reads contain every acknowledged value that was never replaced, and no value that was replaced.
+ */
 function checkFinalReads(
   history: History,
   puts: ReadonlyMap<string, ReadonlyMap<string, Put>>,

@@ -42,9 +42,11 @@ export const CONFIGURED_REPLICATION: Guarantee = {
 };
 
 /**
- * Compares the plan's replication settings with their effect: how many servers served each request before the first
- * fault and after the recovery, how many owners in how many zones each key has after the recovery, and whether the last join or leave order
- * for each server was obeyed; and that no handoff loses a copy. O(n).
+ * Checks in O(n) that the cluster follows the plan's replication settings:
+ * - Enough servers handle each request before the first fault and after recovery.
+ * - After recovery, each key has enough owners in enough zones.
+ * - Each server obeys its last join or leave command.
+ * - No handoff loses a copy.
  */
 export function checkConfiguredReplication(history: History): Verdict {
   const rings = finalObservations(history, 'replication').map((source): Ring => {
@@ -84,7 +86,10 @@ interface ReplicationAnomalies {
   readonly anomalies: readonly Anomaly[];
 }
 
-/** For each quorum setting, its operations, the field in which their replies list servers, and the anomaly. */
+/**
+ * Maps each quorum setting to the operations that it governs, the reply field that lists the servers involved, and the
+ * anomaly to report.
+ */
 const QUORUMS = {
   writeQuorum: { fs: ['add', 'remove', 'put', 'delete'], field: 'durableOn', kind: 'too-few-copies' },
   readQuorum: { fs: ['get', 'cart'], field: 'readFrom', kind: 'too-few-answers' },
@@ -94,7 +99,8 @@ function findThinQuorums(history: History, setting: keyof typeof QUORUMS): Repli
   const { fs, field, kind } = QUORUMS[setting];
   const quorum = plannedSetting(history, setting, 2);
   const periodOf = faultFreePeriods(history);
-  // Even a healthy network has slow messages. A write then turns to stand-ins, but a read returns what it has.
+  // Skip reads that hit the replica timeout, which can happen even on a healthy network. After that timeout a write
+  // tries fallback servers, but a read returns with fewer than R answers.
   const timeoutNanos =
     setting === 'readQuorum' ? 1_000 * plannedSetting(history, 'replicaTimeoutMicros', Infinity) : Infinity;
   const anomalies: Anomaly[] = [];
@@ -117,8 +123,9 @@ function findThinQuorums(history: History, setting: keyof typeof QUORUMS): Repli
 const TAKEN_SHAPE = '{ keys: { key: "version version …" } }';
 
 /**
- * Compares what servers delete after a handoff (`copy-dropped`) with what its receivers have made durable
- * (`copies-taken`). The final state can't show a copy that was lost on the way, since anti-entropy replaces it.
+ * Checks that a server deletes a copy (`copy-dropped`) only after the receivers have stored it durably
+ * (`copies-taken`). Checking the final state would not be enough, because anti-entropy restores a copy that was lost in
+ * a handoff.
  */
 function findDroppedCopies(history: History): ReplicationAnomalies {
   const firstTaken = new Map<string, number>();
@@ -180,10 +187,11 @@ function findMisplaced(
 }
 
 /**
- * Compares the rings with the last order to each server. Servers that a membership fault also targeted are ignored, and
- * so are orders to leave a ring that had no spare server then, according to the server, or has none at the end. If only
- * a core of the cluster healed, only orders to leave count, and only those to its servers: a joining server copies data
- * from all others, so it may wait for one that never recovers.
+ * Checks that the final rings reflect the last join or leave command sent to each server. These commands are skipped:
+ * - commands to a server that a membership fault also targeted
+ * - leave commands if the ring had no spare server, either at the time (as the server saw it) or at the end
+ * - commands to servers that never recovered
+ * - all join commands if any server never recovered, because a joining server waits for data from every member
  */
 function findIgnoredOrders(history: History, rings: readonly Ring[]): ReplicationAnomalies {
   const orders = new Map<string, Operation>();

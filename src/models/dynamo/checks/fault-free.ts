@@ -8,11 +8,13 @@ import {
 } from 'capcheck/unstable/checkers';
 
 /**
- * The period in which an operation ran if its quorums must have consisted of owners: before the first fault or ring
- * change, or after all servers had recovered. Undefined for any other operation.
+ * Returns a function that tells which fault-free period an operation ran in: `initial` (before the first fault or ring
+ * change), `recovered` (after all servers recovered), or undefined for neither. In these periods, every quorum must
+ * consist of the key's owners.
  */
 export function faultFreePeriods(history: History): (operation: Invocation) => 'initial' | 'recovered' | undefined {
-  // Exhaustive search delays and drops single messages instead of starting faults.
+  // Exhaustive search injects no faults. It delays or drops individual messages, and records each change as a
+  // deviation.
   const deviation = history.nemesis().find(({ f }) => f === 'deviation');
   const disruptedAt = Math.min(firstDisruption(history, 'join', 'leave'), deviation?.index ?? Infinity);
   const recoveredAt = (readCore(history) === undefined ? finalPhaseStart(history) : undefined) ?? Infinity;

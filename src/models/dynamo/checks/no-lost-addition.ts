@@ -52,11 +52,11 @@ interface Search {
 }
 
 /**
- * Checks that no acknowledged addition is lost. An item that was added to a cart and never removed, and a value that
- * was written to a register and never replaced, must be in every read after the recovery and in the state of every
- * owner. Updates that the store reported to be on a single disk are exempt if that disk was lost. A general check of
- * sets would miss an owner that lacks an item, since reads merge several owners. O(n) in operations
- * times final reads of the same object.
+ * Checks that no acknowledged addition is lost. This covers cart items that were never removed, and register values
+ * that were never replaced. They must appear in every final read, and cart items must also be stored on every owner. An
+ * update is exempt if the store reported it to be on a single disk and that disk was lost.
+ * A generic set checker would miss an owner that lacks an item, because reads merge the answers of several owners.
+ * O(operations × final reads of the same object).
  */
 export function checkNoLostAddition(history: History): Verdict {
   const isPromised = isDueAtEnd(history);
@@ -91,7 +91,7 @@ export const LOST_SINGLE_COPIES: Tradeoff = {
 /** Whether an acknowledged update must survive. */
 type IsPromised = (update: Invocation) => boolean;
 
-/** Looks in the final carts for every acknowledged item that no removal can have taken out. */
+/** Finds acknowledged items that are missing from the final carts, although no client could have removed them. */
 function findLostItems(history: History, isPromised: IsPromised): Search {
   const views = groupBy(readCartViews(finalInvocations(history, 'cart')), ({ cart }) => cart);
   const states = groupBy(
@@ -148,7 +148,7 @@ function describeLostItem(
   };
 }
 
-/** Looks in the final reads for every acknowledged put that no other put can have replaced. */
+/** Finds acknowledged puts that are missing from the final reads, although no other put could have replaced them. */
 function findLostPuts(history: History, isPromised: IsPromised): Search {
   const reads = groupBy(readSiblings(finalInvocations(history, 'get')), ({ key }) => key);
   const anomalies: Loss[] = [];

@@ -16,7 +16,7 @@ import { latestWrites } from 'capcheck/unstable/parts';
 import { faultFreePeriods } from './fault-free.ts';
 import { type CartItem, readCartItems, readCartViews, readPuts, readSiblings, sessionsIn } from './updates.ts';
 
-/** The guarantee that R + W > N provides while every quorum consists of owners of the key. */
+/** Clients read their own writes. R + W > N guarantees this as long as every quorum consists of the key's owners. */
 export const READ_YOUR_WRITES: Guarantee = {
   name: 'read-your-writes',
   promise: 'Until the first failure, and again after recovery, a client reads its own acknowledged updates.',
@@ -41,7 +41,10 @@ export const STALE_OWN_READS: Tradeoff = {
 
 type OwnUpdate = readonly [update: Invocation, isVisible: boolean];
 
-/** Whether each read shows those updates of its own client that are due. */
+/**
+ * Builds the staleness checker's options for testing whether clients see their own updates. `isDue` selects the updates
+ * that a read must see.
+ */
 function ownUpdates(history: History, isDue: (update: Invocation, read: Invocation) => boolean): VersionOptions {
   const own = history.view(findOwnUpdates);
   const read: EntryAccessor = (_, operation) =>
@@ -60,8 +63,9 @@ function ownUpdates(history: History, isDue: (update: Invocation, read: Invocati
 }
 
 /**
- * For each read, the updates of its client that nothing can have undone before it completed. Any concurrent update of a
- * cart can undo a removal, so removals count only in carts that no other client changes.
+ * Maps each read to the same client's earlier updates, leaving out any that could have been undone before the read
+ * completed. Any concurrent cart update can undo a removal, so removals count only in carts that no other client
+ * changes.
  */
 function findOwnUpdates(history: History): ReadonlyMap<Invocation, readonly OwnUpdate[]> {
   const sessionOf = sessionsIn(history);
@@ -79,7 +83,7 @@ function findOwnUpdates(history: History): ReadonlyMap<Invocation, readonly OwnU
     ({ cart }) => cart,
   );
   const pending = [...readCartItems(history).values()].sort((a, b) => b.add.invoke.index - a.add.invoke.index);
-  /** By session and cart, the items added so far whose removal has not begun. */
+  /** The items that have been added and that no client has started to remove, keyed by session and cart. */
   const added = new Map<string, Set<CartItem>>();
   for (const { cart, items, read } of readCartViews(history.of('cart'))) {
     while ((pending.at(-1)?.add.invoke.index ?? Infinity) < read.invoke.index) {

@@ -11,8 +11,8 @@ import {
 const DAMAGES = ['disk-loss', 'bit-rot', 'misdirected-write', 'read-error', 'snapshot-rollback', 'lying-fsync'];
 
 /**
- * The only server that had an update on disk when it was acknowledged, from the field `durableOn`. Undefined if there
- * were more, or if the field is missing.
+ * If an update was on just one server's disk when it was acknowledged, returns that server. Returns undefined if the
+ * reply's `durableOn` field lists several servers or is missing.
  */
 export function soleHolder({ outcome, completion }: Invocation): string | undefined {
   const holders = completion?.['durableOn'];
@@ -30,8 +30,8 @@ export function restedOnLostDisk(history: History): (update: Invocation) => bool
 }
 
 /**
- * Whether the final reads must show an acknowledged update. If only a core healed, quorums stay sloppy, so an update of
- * the final phase has had no time to reach them.
+ * Returns a predicate for whether the final reads must show an acknowledged update. If some servers never recover,
+ * quorums stay sloppy. Updates made in the final phase are then exempt, because they have had no time to propagate.
  */
 export function isDueAtEnd(history: History): (update: Invocation) => boolean {
   const isInCore = reachesCore(history);

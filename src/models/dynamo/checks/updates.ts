@@ -74,14 +74,16 @@ export function readCartViews(reads: readonly Invocation[]): readonly CartView[]
     .map((read) => ({ ...cartItemsOf(resultOf(read)), read }));
 }
 
-/** A write to a register that keeps siblings. Values are unique; that of a deletion is one that no read returns. */
+/**
+ * A write to a register that keeps siblings. Written values are unique. A deletion gets a placeholder value that no
+ * read returns.
+ */
 export interface Put {
   readonly key: string;
   readonly value: string;
   readonly isDeletion: boolean;
   /**
-   * The values that the client had last read or written there. The put replaces them, and everything that they had
-   * replaced.
+   * The values that the client last read or wrote for this key. The put replaces these values and all their ancestors.
    */
   readonly seen: readonly string[];
   readonly operation: Invocation;
@@ -94,7 +96,10 @@ export interface SiblingsRead {
   readonly operation: Invocation;
 }
 
-/** A client's session continues when its process changes; without a topology, each process is a session. */
+/**
+ * Returns a function that maps an operation to its session. A client keeps its session when it gets a new process id.
+ * If the history has no topology, each process is its own session.
+ */
 export function sessionsIn(history: History): (operation: Invocation) => number | string {
   const topology = readTopology(history);
   return ({ invoke }) => (topology === undefined ? invoke.process : clientOf(topology, invoke.process));
@@ -133,8 +138,8 @@ export function readSiblings(operations: readonly Invocation[]): readonly Siblin
 }
 
 /**
- * Whether another put can have replaced this one. Its writer must have seen this one, so it must not have completed
- * before this one began.
+ * Whether another put could have replaced `put`. The other writer must have seen the value, which rules out puts that
+ * completed before `put` began.
  */
 export function mayBeReplaced(put: Put, puts: readonly Put[]): boolean {
   return puts.some((other) => other !== put && mayPrecede(put.operation, other.operation));

@@ -29,7 +29,10 @@ interface CartChange {
 /** The values that a write modifies, with their causal context. */
 export type WriteBasis = Pick<GetReply, 'values'> & Pick<Put, 'context'>;
 
-/** A shop. Carts are sets of items whose siblings the client merges by union; registers return all siblings. */
+/**
+ * The client of an online shop. A cart is a set of items, and the client merges concurrent versions (siblings) by
+ * taking their union. Register reads return all siblings unmerged.
+ */
 export class ShopClient extends Component<{ host: Host<DynamoMessage>; session: Session }> implements Client {
   /** Causal context of this client's last read or write of each register. */
   readonly #seen = new Map<string, DotSet>();
@@ -87,7 +90,10 @@ export class ShopClient extends Component<{ host: Host<DynamoMessage>; session: 
     return { type: 'ok', value: [key, value], extra: { durableOn: reply.durableOn } };
   }
 
-  /** Read-modify-write of a cart, replacing exactly the versions that were read. The union hides repeated puts. */
+  /**
+   * Reads a cart, modifies it, and writes it back, replacing exactly the versions that were read. A duplicated put is
+   * harmless, because readers take the union of all siblings.
+   */
   *#change(value: CartChange, change: (carts: readonly unknown[]) => unknown): Task<Completion> {
     const { cart } = value;
     const basis = yield* this.session.getForUpdate(cart);
@@ -105,19 +111,19 @@ function union(carts: readonly unknown[]): readonly string[] {
 }
 
 /**
- * A client's connection to the cluster. Retries alternate between the local coordinator and the others, and in the second
- * half of the timeout go to all.
+ * A client's connection to the cluster. Retries alternate between the local coordinator and the others. Once half the
+ * timeout has passed, the request is broadcast to all coordinators.
  */
 export class Session extends Component<{ host: Host<DynamoMessage>; config: Config; coordinators: readonly string[] }> {
   #preferred = 0;
   #puts = 0;
 
-  /** Reads a key. A refusal contains the reason. */
+  /** Reads a key. On failure, returns a `Refusal` with the reason. */
   get(key: string): Task<GetReply | Refusal> {
     return this.request({ kind: 'get', key }, 0, this.config.requestTimeoutMicros);
   }
 
-  /** The read before a write. Without its answer, there is no context for the write. */
+  /** Reads a key before updating it. The read must succeed, because it supplies the write's causal context. */
   getForUpdate(key: string): Task<WriteBasis | Refusal> {
     return this.get(key);
   }
@@ -125,12 +131,12 @@ export class Session extends Component<{ host: Host<DynamoMessage>; config: Conf
   /** Writes a key through the coordinator that answered last. After a refusal, the outcome is unknown. */
   put(key: string, dot: Dot | null, context: DotSet | null, value: unknown): Task<PutReply | Refusal> {
     const put: Put = { kind: 'put', key, dot, context, value };
-    // Without a dot, each copy of a broadcast would become a sibling.
+    // Give the broadcast a version id (dot). Otherwise, each coordinator would create a separate sibling.
     const named: Put = { ...put, dot: dot ?? { actor: `${this.host.name}-${++this.#puts}`, count: 1 } };
     return this.request<'put'>(put, this.#preferred, this.config.requestTimeoutMicros, named);
   }
 
-  /** Has a coordinator name the next version of a key. */
+  /** Asks a coordinator to allocate an id (dot) for the key's next version. */
   reserve(key: string): Task<Dot | Refusal> {
     return this.request({ kind: 'reserve', key }, this.#preferred, this.config.requestTimeoutMicros);
   }
@@ -163,8 +169,8 @@ export class Session extends Component<{ host: Host<DynamoMessage>; config: Conf
   }
 
   /**
-   * Index of the coordinator for a try. Every second try goes to the first one again, because only messages may have
-   * been lost.
+   * Returns the index of the coordinator for an attempt. Every other attempt returns to the first coordinator, in case
+   * a message was simply lost.
    */
   #coordinatorFor(first: number, turn: number): number {
     const count = this.coordinators.length;

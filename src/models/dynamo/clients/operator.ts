@@ -2,7 +2,7 @@ import { Component } from 'capcheck/unstable/parts';
 import { type Host, type PlannedOperation, type Program, type Task, untilOk } from 'capcheck/unstable/simulation';
 import type { DynamoMessage, RingChangeOrder } from '../servers/messages.ts';
 
-/** Client name of ring changes. */
+/** The name of the client that issues ring changes. */
 export const OPERATOR = 'operator';
 
 const RETRY_MICROS = 500_000;
@@ -10,13 +10,15 @@ const RETRY_MICROS = 500_000;
 interface OperatorContext {
   readonly host: Host<DynamoMessage>;
   readonly operations: readonly PlannedOperation[];
-  /** The time since the start from which no client begins an operation, so that the servers can recover. */
+  /**
+   * Clients start no operations after this time, so that the servers can recover. Measured from the start of the run.
+   */
   readonly quietMicros: number;
 }
 
 /**
- * Orders servers to join or leave, repeating each order until it is acknowledged, and records the orders in the
- * history.
+ * Sends join and leave commands to servers. Each command is recorded in the history and retried until it is
+ * acknowledged.
  */
 export class Operator extends Component<OperatorContext> implements Program {
   start(): void {

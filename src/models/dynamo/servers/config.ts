@@ -1,6 +1,6 @@
 import { numericSettings, type Settings } from 'capcheck/unstable/simulation';
 
-/** Parameters of a Dynamo cluster and its clients, by the names in the plan's settings. */
+/** The parameters of a Dynamo cluster and its clients. The field names match the plan's settings. */
 export interface Config {
   /** Number of replicas of a key (N), and the numbers of replicas that a read (R) and a write (W) wait for. */
   readonly replicas: number;
@@ -9,7 +9,7 @@ export interface Config {
   readonly virtualNodes: number;
   /** Timeout for a replica's answer. */
   readonly replicaTimeoutMicros: number;
-  /** A client's timeout for one coordinator, and for a request over all coordinators. */
+  /** A client's timeouts for a single attempt, and for the whole request including retries. */
   readonly tryTimeoutMicros: number;
   readonly requestTimeoutMicros: number;
   readonly gossipMicros: number;

@@ -16,21 +16,25 @@ import {
 import { contextOf, type Dot, type DotSet, hasDot, identityOf, NO_DOTS, type Siblings } from './dotted-versions.ts';
 
 /**
- * Coordinates a put: sends a copy to each owner of the key, or with a hint to a stand-in. Acknowledges once W servers
- * have it durably, or once no other server answers. In that case the coordinator itself is the last stand-in (Dynamo,
- * sections 4.5 and 4.6), and the write is only on its disk until the hints are delivered.
+ * Coordinates a put (Dynamo, sections 4.5 and 4.6). Sends a copy to each of the key's owners. If an owner is
+ * unreachable, its copy goes to a fallback server (`standIn`) as a hint.
+ * The put is acknowledged once W servers have it on disk, or once no other server answers. The coordinator is the last
+ * fallback, so a write may exist only on the coordinator's disk until the hints are delivered.
  */
 export class WriteCoordinator extends Component<Context> {
   readonly #actor = this.chooseActor();
-  /** Number of versions of each key that this actor has named. */
+  /** How many version ids this process has allocated for each key. */
   readonly #counts = new Map<string, number>();
 
-  /** The name under which this process counts versions. It must be new, since the counts are not on disk. */
+  /**
+   * Chooses the actor name for this process's version ids. The name must change on every restart, because the version
+   * counters are not stored on disk.
+   */
   protected chooseActor(): string {
     return `${this.host.name}-${this.host.randomBelow(2 ** 30).toString(36)}`;
   }
 
-  /** Names a new version of a key (section 4.4). */
+  /** Allocates the id (dot) for a new version of a key (section 4.4). */
   nextDot(key: string): Dot {
     const count = (this.#counts.get(key) ?? 0) + 1;
     this.#counts.set(key, count);
@@ -40,7 +44,7 @@ export class WriteCoordinator extends Component<Context> {
   *put({ key, dot, context, value }: Put): Task<PutReply | Refusal> {
     const host = this.host;
 
-    // Name the version. It replaces exactly those that its writer has seen.
+    // Create the new version. It replaces exactly the versions that the writer has seen.
     const seen = context ?? NO_DOTS;
     const siblings = [{ dot: dot ?? this.nextDot(key), context: seen, value, writtenMicros: host.now() }];
     const owners = this.membership.owners(key);
@@ -60,7 +64,7 @@ export class WriteCoordinator extends Component<Context> {
       });
     }
 
-    // Wait for W of them. The others continue in the background.
+    // Wait until W copies are durable. The remaining writes continue in the background.
     yield* host.wait(decided, Infinity, `${this.config.writeQuorum} copies of ${key} to be durable`);
     this.#verifyQuorum(key, holders, open);
     return yield* this.acknowledge({ key, siblings }, owners, holders);
@@ -82,9 +86,7 @@ export class WriteCoordinator extends Component<Context> {
     return { durableOn: [...holders].sort() };
   }
 
-  /**
-   * Asks all other servers at once, including suspected ones, before a write is acknowledged with fewer than W copies.
-   */
+  /** A last attempt to reach W copies: sends the write to all remaining servers, even those that appear to be down. */
   *#askSuspected(
     key: string,
     siblings: Siblings<unknown>,
@@ -110,13 +112,13 @@ export class WriteCoordinator extends Component<Context> {
     for (const { from } of late.accepted) holders.add(from);
   }
 
-  /** Stand-ins in the order of the preference list. Each is used once for a write. */
+  /** Returns the key's fallback servers in preference order. A write uses each fallback server at most once. */
   #standInsFor(key: string): string[] {
     const others = this.membership.preferenceList(key).slice(this.config.replicas);
     return others.filter((name) => name !== this.host.name && this.membership.isReachable(name));
   }
 
-  /** Stores the owner's copy on the owner or a stand-in, and returns that server. */
+  /** Stores one copy on its owner or, failing that, on a fallback server. Returns the server that stored the copy. */
   *#place(key: string, siblings: Siblings<unknown>, owner: string, standIns: string[]): Task<string | undefined> {
     const copy: Store = { kind: 'store', key, siblings, hintFor: null };
     if (this.membership.isReachable(owner) && (yield* this.#isKept(owner, copy))) return owner;
@@ -126,10 +128,11 @@ export class WriteCoordinator extends Component<Context> {
   protected *placeHint(hint: Store, standIns: string[]): Task<string | undefined> {
     const { host } = this;
     for (;;) {
-      // The coordinator may stand in for other owners, but not for itself: that hint would come back and leave one copy
-      // instead of two.
+      // The coordinator never sends its own copy to a fallback server. It may also be holding another owner's copy, so
+      // when the hint came back, one disk would hold both copies.
       const standIn = (hint.hintFor === host.name ? undefined : standIns.shift()) ?? host.name;
-      // A message to itself is never lost, and repeating it would only pile up writes behind a stalled disk.
+      // Use no timeout, because a message to the local server is never lost. Retries would only pile up behind a
+      // stalled disk.
       if (standIn === host.name) yield* host.call(standIn, hint, Infinity);
       else if (!(yield* this.#isKept(standIn, hint))) continue;
       host.reachable(standIn === host.name ? 'a hint stayed with its coordinator' : 'a fallback server took a hint');
@@ -199,7 +202,7 @@ export class ReadCoordinator extends Component<Context> {
     yield* host.wait(enough, replicaTimeoutMicros, `${readQuorum} replicas to answer for ${key}`);
     host.spawn(`repair of ${key}`, this.#repair(key, contacted, answers, all));
 
-    // Merge. Versions that no other one replaces are all returned, as siblings.
+    // Merge the answers. Every version that has not been superseded is returned as a sibling.
     const merged = this.#merge(answers, this.replica.lookUp(key));
     const reply = {
       values: liveValues(merged),

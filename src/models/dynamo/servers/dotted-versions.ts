@@ -5,9 +5,10 @@ export interface Dot {
 }
 
 /**
- * A set of dots, as the causal context of a write: per actor `[n, …beyond]`, all dots up to `n` and single ones beyond,
- * ascending. Exact where a version vector isn't: that can't express "the fifth but not the fourth" (Almeida, Shoker, Baquero,
- * "Delta state replicated data types", 2018). Plain data.
+ * A set of dots (write ids) that forms the causal context of a write. Each actor maps to `[n, …beyond]`, meaning all
+ * dots up to `n`, plus individual higher dots in ascending order.
+ * Unlike a version vector, a dot set can express "the fifth write but not the fourth" (Almeida, Shoker, Baquero, "Delta
+ * state replicated data types", 2018).
  */
 export type DotSet = Readonly<Record<string, readonly [number, ...number[]]>>;
 
@@ -22,7 +23,7 @@ export function addDot(set: DotSet, { actor, count }: Dot): DotSet {
   return { ...set, [actor]: join(set[actor] ?? [0], [0, count]) };
 }
 
-/** Canonical text: `a:3 b:0+2+5`. */
+/** Formats a dot set as canonical text, such as `a:3 b:0+2+5`. */
 export function formatDots(set: DotSet): string {
   const actors = Object.keys(set).sort();
   return actors.map((actor) => `${actor}:${(set[actor] ?? []).join('+')}`).join(' ');
@@ -44,8 +45,8 @@ function join(a: readonly [number, ...number[]], b: readonly [number, ...number[
 }
 
 /**
- * A value with its dotted version vector: `dot` names the write, `context` the writes that its writer had seen (Preguiça et al.,
- * "Dotted version vectors", 2010). Plain data.
+ * A value with its dotted version vector, as plain data. `dot` identifies the write, and `context` lists the writes
+ * that the writer had seen (Preguiça et al., "Dotted version vectors", 2010).
  */
 export interface Version<T> {
   readonly dot: Dot;
@@ -55,7 +56,7 @@ export interface Version<T> {
   readonly writtenMicros: number;
 }
 
-/** Causal relation of the first of two versions to the second. */
+/** How one version is causally related to another. */
 type Causality = 'equal' | 'descends' | 'precedes' | 'concurrent';
 
 /** Concurrent versions of one key, ordered by dot. None descends from another. */

@@ -4,17 +4,26 @@ import type { Context } from './context.ts';
 import { MEMBERS } from './membership.ts';
 import type { Gossip } from './messages.ts';
 
-/** Gossip: each round sends to one reachable peer, and to one suspected peer that may be reachable again. */
+/**
+ * Spreads membership information. In each round, the server gossips with one reachable peer, and with one peer that
+ * appears to be down, in case it has recovered.
+ */
 export class Gossiper extends Component<Context> {
   /** For each suspected peer, the number of consecutive rounds in which it was suspected. */
   #suspicions = new Map<string, number>();
 
-  /** Number of peers whose suspicion has lasted. One slow message is enough for a brief one. */
+  /**
+   * The number of peers that have been suspected for more than `timeoutRounds` rounds. Brief suspicions are not
+   * counted, because a single slow message can cause them.
+   */
   get lastingSuspicions(): number {
     return [...this.#suspicions.values()].filter((rounds) => rounds > this.config.timeoutRounds).length;
   }
 
-  /** Never returns. Syncs first, so that a power loss is not mistaken for a disk loss. */
+  /**
+   * Gossips forever. Syncs the membership log first, because an empty log after a power loss would look like a lost
+   * disk.
+   */
   *run(): Task<void> {
     yield* this.host.sync(MEMBERS);
     for (;;) {

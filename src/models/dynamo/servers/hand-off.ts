@@ -4,14 +4,14 @@ import type { Context } from './context.ts';
 import { MEMBERS } from './membership.ts';
 import type { Entry, Handoff } from './messages.ts';
 
-/** Number of rounds between copies of undeliverable entries to the reachable owners. */
+/** How often, in rounds, entries that cannot be handed off are copied to the owners that are reachable. */
 const ROUNDS_BETWEEN_COPIES = 8;
 /** Tombstones must outlive any outage of a replica. Ten days is Cassandra's default for `gc_grace_seconds`. */
 const GRACE_MICROS = 864_000_000_000;
 
 /**
- * Delivers hints, and keys that this server no longer owns, to their owners. They are deleted here only once they are
- * durable there.
+ * Hands data over to its owners: both hints and keys that this server no longer owns ("foreign keys"). The local copy
+ * is deleted only after the owners have stored the data durably.
  */
 export class HandOff extends Component<Context> {
   *run(): Task<void> {
@@ -26,7 +26,10 @@ export class HandOff extends Component<Context> {
     }
   }
 
-  /** Makes another server's entries durable here. Returns whether this server owned them all on arrival. */
+  /**
+   * Durably stores entries that another server hands off. Returns whether this server owned all of their keys when they
+   * arrived.
+   */
   *take({ entries }: Handoff): Task<boolean> {
     const isOwner = entries.every(({ key }) => this.membership.owns(key));
     yield* this.replica.receive(entries);
@@ -41,7 +44,10 @@ export class HandOff extends Component<Context> {
     for (const { key, siblings } of entries) this.replica.releaseHint(target, key, siblings);
   }
 
-  /** Stops when the ring changes: keys may have other owners then, or be this server's own again. */
+  /**
+   * Sends the keys that this server no longer owns to their new owners. Stops if the ring changes, because ownership
+   * may have changed again.
+   */
   *#handOverForeignKeys(): Task<void> {
     const { store } = this.replica;
     const { revision } = this.membership;
@@ -49,7 +55,8 @@ export class HandOff extends Component<Context> {
       const owners = this.membership.owners(entry.key);
       if (!owners.every((owner) => this.membership.isReachable(owner))) continue;
       const takers = new Set<string>();
-      // Servers whose rings differ could hand a key to each other and all delete it, so only an owner counts.
+      // Count a receiver only if it agrees that it owns the key. Otherwise, servers with different views of the ring
+      // could hand the key to each other and all delete it.
       for (const owner of owners) if ((yield* this.#send(owner, [entry])) === true) takers.add(owner);
       if (this.membership.revision !== revision) return;
       if (takers.size < owners.length || store.get(entry.key) !== entry.siblings) continue;
@@ -62,8 +69,9 @@ export class HandOff extends Component<Context> {
   }
 
   /**
-   * A hint or a foreign key may be the only reachable copy, visible only to reads that query this server. Without this
-   * step, such reads would differ from others for as long as one owner is down.
+   * Copies data that is still waiting for handoff to the reachable owners. This server may hold the only reachable
+   * copy. Without this step, a read's result would depend on whether it contacts this server, for as long as one owner
+   * is down.
    */
   *#copyUndelivered(): Task<void> {
     const { hints } = this.replica;
@@ -88,7 +96,7 @@ export class HandOff extends Component<Context> {
     this.host.reachable('a server left the ring');
   }
 
-  /** Returns the answer of `take`; undefined if there is none in time. */
+  /** Hands entries to a server. Returns whether the receiver considers itself their owner, or undefined on timeout. */
   *#send(owner: string, entries: readonly Entry[]): Task<boolean | undefined> {
     const handoff: Handoff = { kind: 'handoff', entries };
     const isOwner = yield* this.host.call(owner, handoff, this.config.replicaTimeoutMicros);

@@ -35,7 +35,10 @@ export class Membership {
   readonly #config: Config;
   readonly #seeds: readonly Seed[];
   readonly #table: MemberTable<Status>;
-  /** Whether the disk was lost. The status then comes from peers instead of the seeds. */
+  /**
+   * True after a disk loss, until this server relearns its own status. The status must come from its peers, not from
+   * the seed list.
+   */
   #isAmnesic: boolean;
   #ring: HashRing | undefined = undefined;
   readonly #preferences = new Map<string, readonly string[]>();
@@ -58,7 +61,10 @@ export class Membership {
     return this.#own.status;
   }
 
-  /** The number of the last order that this server is known to have received; 0 before the first. */
+  /**
+   * The sequence number of the last operator command that this server is known to have received, or 0 if there was
+   * none.
+   */
   get order(): number {
     return this.#own.order;
   }
@@ -70,7 +76,8 @@ export class Membership {
   }
 
   /**
-   * Entries for gossip. Excludes this server's own entry while it does not know its former status after a disk loss.
+   * Returns the entries to gossip. After a disk loss, this server omits its own entry until it has relearned its
+   * status.
    */
   entries(): readonly Member<Status>[] {
     const entries = this.#table.entries();
@@ -93,13 +100,14 @@ export class Membership {
   }
 
   /**
-   * Whether a server owns keys: a member, or a former member that keeps its keys until the ring has N members again.
+   * Whether a server owns any keys. Members always do. A former member keeps its keys while the ring has fewer than N
+   * members.
    */
   ownsKeys(name: string): boolean {
     return this.#ownersAmong((other) => this.isMember(other)).some((seed) => seed.name === name);
   }
 
-  /** Whether a later change of the member's status is known. */
+  /** Whether this server knows a newer status for the member than the given entry has. */
   isOutdated(member: Member<Status>): boolean {
     return hasLaterStatus(this.#table.get(member.name) ?? member, member);
   }
@@ -145,7 +153,10 @@ export class Membership {
     if (!this.#isAmnesic) this.#table.merge([{ ...own, heartbeat: own.heartbeat + 1 }]);
   }
 
-  /** Merges another server's entries. After a disk fault, others may know a later status of this server than itself. */
+  /**
+   * Merges membership entries from a peer. After a disk fault, the peer may have a newer entry for this server, which
+   * this server then adopts.
+   */
   hear(members: readonly Member<Status>[]): void {
     const own = members.find(({ name }) => name === this.host.name);
     if (own !== undefined && (this.#isAmnesic || hasLaterStatus(own, this.#own))) {
@@ -168,8 +179,8 @@ export class Membership {
   }
 
   /**
-   * Changes this server's status. After a disk loss, this replaces the unknown former status. Durable after the next
-   * sync.
+   * Changes this server's status, even if the previous status was lost with the disk. The change becomes durable at the
+   * next sync.
    */
   become(status: Status, order: number = this.order): void {
     const from = this.status;
@@ -211,7 +222,10 @@ export class Membership {
     return hashText(text);
   }
 
-  /** Servers that leave at the same time each count on the others. If fewer than N remain, some keep owning keys. */
+  /**
+   * Returns the servers that own keys. If several servers leave at once, each assumes that the others are staying, so
+   * fewer than N members may remain. Servers outside the ring then make up the difference.
+   */
   #ownersAmong(isIn: (name: string) => boolean): readonly Seed[] {
     const members = this.#seeds.filter(({ name }) => isIn(name));
     const missing = Math.max(0, this.#config.replicas - members.length);

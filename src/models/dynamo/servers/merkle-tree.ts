@@ -12,7 +12,7 @@ export const LEAF_LEVEL = 2;
  * hash. A node is identified by its level and its index there.
  */
 export class MerkleTree {
-  /** By level and index. Empty nodes may be missing. */
+  /** Node hashes, indexed by level and then by position. Empty nodes may be missing. */
   readonly #levels: readonly number[][] = [[], [], []];
   readonly #keys = new Map<number, Map<string, number>>();
 
@@ -28,19 +28,19 @@ export class MerkleTree {
     this.#change(leaf, before ^ after);
   }
 
-  /** The hashes of some nodes of a level. */
+  /** Returns the hashes of the given nodes on one level. */
   hashes(level: number, nodes: readonly number[]): readonly number[] {
     return nodes.map((node) => this.#levels[level]?.[node] ?? 0);
   }
 
-  /** The keys in some leaves. */
+  /** Returns the keys stored under the given leaves. */
   keysOf(leaves: readonly number[]): readonly string[] {
     return leaves.flatMap((leaf) => [...(this.#keys.get(leaf)?.keys() ?? [])]);
   }
 
   /**
-   * Updates a leaf, which is the xor of its keys, and its ancestors. An inner node hashes its children in order; it is
-   * 0 if all of them are.
+   * Updates a leaf and its ancestors. A leaf's hash is the XOR of its entries' hashes. An inner node hashes its
+   * children in order, and is 0 if all its children are 0.
    */
   #change(leaf: number, difference: number): void {
     let children = this.#levels[LEAF_LEVEL];

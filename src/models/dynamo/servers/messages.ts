@@ -17,20 +17,23 @@ export interface Get extends Message<'get', GetReply | Refusal> {
 }
 
 export interface GetReply {
-  /** Values of all siblings but tombstones, in the order of their dots. */
+  /** The values of all siblings except tombstones, ordered by dot. */
   readonly values: readonly unknown[];
-  /** Causal context for a later put of the reader. */
+  /** The causal context that the reader should send with its next put. */
   readonly context: DotSet;
   /** Servers whose versions were merged. */
   readonly readFrom: readonly string[];
 }
 
-/** Client → coordinator; answered by a new `Dot`, under which a put stays one version however often it is sent. */
+/**
+ * Client → coordinator: allocates a `Dot` (version id). A put that carries this dot creates only one version, however
+ * often it is retried.
+ */
 export interface Reserve extends Message<'reserve', Dot> {
   readonly key: string;
 }
 
-/** The value of a version that deletes those in its context. */
+/** The value that marks a deletion. A tombstone deletes the versions in its causal context. */
 export const TOMBSTONE = null;
 
 /** The values of the versions that are not tombstones. */
@@ -58,22 +61,25 @@ export interface Refusal {
   readonly refused: string;
 }
 
-/** Coordinator → replica; answered by its siblings. */
+/** Coordinator → replica: requests the replica's versions of a key. */
 export interface Fetch extends Message<'fetch', Siblings<unknown>> {
   readonly key: string;
 }
 
-/** Coordinator → replica, or → stand-in for the replica `hintFor`; answered by true once it is durable. */
+/**
+ * Coordinator → replica: stores a write. If `hintFor` is set, the receiver is a fallback server and keeps the write for
+ * that replica. The receiver replies once the write is durable.
+ */
 export interface Store extends Message<'store', true>, Entry {
   readonly hintFor: string | null;
 }
 
-/** Coordinator → replica that returned an older state to a read. */
+/** Coordinator → replica: updates a replica that returned stale data during a read. */
 export interface Repair extends Message<'repair'>, Entry {}
 
 /**
- * Holder of hints, or of keys that it no longer owns → their owner. Answered once they are durable, by whether the receiver
- * owns them in its own ring.
+ * Delivers hints, or keys that the sender no longer owns, to their owner. The receiver replies once the entries are
+ * durable. The reply says whether the receiver agrees that it owns them.
  */
 export interface Handoff extends Message<'handoff', boolean> {
   readonly entries: readonly Entry[];
@@ -85,7 +91,10 @@ export interface Gossip extends Message<'gossip'> {
   readonly wantsAnswer: boolean;
 }
 
-/** A server with a new status → all others; answered once it is durable: false if they know of a later change. */
+/**
+ * Announces the sender's new status to all other servers. Each replies once the status is durable. The reply is false
+ * if the receiver already knows a newer status for the sender.
+ */
 export interface News extends Message<'news', boolean> {
   readonly members: readonly Member<Status>[];
 }
@@ -96,7 +105,10 @@ export interface Hashes extends Message<'hashes', readonly number[]> {
   readonly nodes: readonly number[];
 }
 
-/** The sender's entries in some leaves; answered by the receiver's. */
+/**
+ * Sends the entries under the Merkle tree leaves that differ. The receiver replies with its own entries for those
+ * leaves.
+ */
 export interface Exchange extends Message<'exchange', readonly Entry[]> {
   readonly leaves: readonly number[];
   readonly entries: readonly Entry[];
@@ -105,9 +117,12 @@ export interface Exchange extends Message<'exchange', readonly Entry[]> {
 /** A joining node requests the entries that it will own. */
 export type Transfer = Message<'transfer', readonly Entry[]>;
 
-/** Operator → server; answered by true once the new status is durable on W servers, or by undefined if too few confirm. */
+/**
+ * Operator → server: a command to join or leave the ring. The reply is true once the new status is durable on W
+ * servers, or undefined if too few servers confirm it.
+ */
 export interface RingChangeOrder extends Message<'join' | 'leave', true | undefined> {
-  /** Counts the operator's orders from 1, so that a late copy does not undo a later order. */
+  /** The command's sequence number, starting at 1. It prevents a delayed duplicate from undoing a newer command. */
   readonly number: number;
 }
 

@@ -16,7 +16,7 @@ export class Replica {
     this.hints = this.openHints(host);
   }
 
-  /** Hints count as copies of a write, so they are logged like the store. */
+  /** Opens the hint store. Hints count towards the write quorum, so they must be written to disk like regular data. */
   protected openHints(journal: Journal): HintStore<Siblings<unknown>> {
     return new HintStore(journal, (held, incoming) => this.store.merge(held, incoming));
   }
@@ -65,7 +65,10 @@ export class Replica {
     this.store.drop(key);
   }
 
-  /** Deletes a delivered hint. Records what is really gone, which need not be what was delivered. */
+  /**
+   * Deletes a delivered hint. The history records the versions that were actually deleted, so that the checker can
+   * compare them with the delivered versions.
+   */
   releaseHint(target: string, key: string, delivered: Siblings<unknown>): void {
     const held = this.hints.heldFor(target).get(key);
     this.hints.release(target, key, delivered);
@@ -76,7 +79,7 @@ export class Replica {
 
 interface StoreRecord {
   readonly key: string;
-  /** All siblings of the key after this record; null deletes it. */
+  /** The key's complete set of siblings after this change, or null if the key was dropped. */
   readonly siblings: Siblings<unknown> | null;
 }
 
@@ -86,7 +89,7 @@ const NONE: Siblings<unknown> = [];
 
 /** The stored keys, in memory and in a log on disk. Changes are durable after the next sync. */
 export class ReplicaStore {
-  /** Counts changes. */
+  /** Increases whenever the stored data changes. */
   revision = 0;
   readonly #host: Host;
   readonly #contents = new Map<string, Siblings<unknown>>();
@@ -108,7 +111,10 @@ export class ReplicaStore {
     return keys.map((key) => ({ key, siblings: this.get(key) }));
   }
 
-  /** Syntactic reconciliation (section 4.4): keeps every version from which no other one descends. */
+  /**
+   * Merges two sets of versions, keeping every version that has no descendant ("syntactic reconciliation", section
+   * 4.4).
+   */
   merge(stored: Siblings<unknown>, incoming: Siblings<unknown>): Siblings<unknown> {
     return mergeSiblings(stored, incoming);
   }

@@ -11,8 +11,8 @@ import { STORE } from './replica.ts';
  */
 export class RingChange extends Component<Context> {
   /**
-   * Joins whenever this server's status is `joining`: after an order, after a restart, or after peers restored a lost
-   * status.
+   * Runs the join procedure whenever this server's status is `joining`. That status can come from an operator command,
+   * from the disk after a restart, or from peers after a disk loss.
    */
   *run(): Task<void> {
     for (;;) {
@@ -22,9 +22,9 @@ export class RingChange extends Component<Context> {
   }
 
   /**
-   * Executes an operator's order, unless this or a later one was already received. The number is recorded even if the
-   * status is unchanged: after a disk fault, others may know a different one. Returns true once the status is durable
-   * on W servers; undefined if too few confirm in time.
+   * Executes an operator's command, unless it is a duplicate or outdated. The command's number is recorded even if the
+   * status does not change, because after a disk fault peers may remember a different status.
+   * Returns true once the status is durable on W servers, or undefined if too few confirm in time.
    */
   *order({ kind, number }: RingChangeOrder): Task<true | undefined> {
     if (number > this.membership.order) this.membership.become(this.#statusAfter(kind), number);
@@ -35,14 +35,19 @@ export class RingChange extends Component<Context> {
     return yield* this.#announce();
   }
 
-  /** Executes an order that is given at the server's console. It has no number, because it can't arrive late. */
+  /**
+   * Executes a command entered at the server's own console. It needs no sequence number, because it cannot arrive late.
+   */
   *orderLocally(kind: RingChangeOrder['kind']): Task<true | undefined> {
     const status = this.#statusAfter(kind);
     if (status !== this.membership.status) this.membership.become(status);
     return yield* this.#announce();
   }
 
-  /** Refuses to leave fewer than N members, as far as this server knows. */
+  /**
+   * Returns this server's status after a join or leave command. The server refuses to leave if, as far as it knows,
+   * fewer than N members would remain.
+   */
   #statusAfter(kind: RingChangeOrder['kind']): Status {
     const { status } = this.membership;
     const isIn = status === 'member' || status === 'joining';
@@ -53,7 +58,10 @@ export class RingChange extends Component<Context> {
     return status;
   }
 
-  /** Returns true once this server's status is durable on W servers, as for a write; undefined if too few confirm in time. */
+  /**
+   * Announces this server's status. Returns true once W servers have stored it durably, or undefined if too few confirm
+   * in time.
+   */
   *#announce(): Task<true | undefined> {
     yield* this.host.sync(MEMBERS);
     const news: News = { kind: 'news', members: this.membership.entries() };
@@ -63,7 +71,7 @@ export class RingChange extends Component<Context> {
     return reported.isReached ? true : undefined;
   }
 
-  /** Stores another server's new status. Returns false if this server knows of a later change than the sender itself. */
+  /** Stores the sender's new status. Returns false if this server already knows a newer status for the sender. */
   *hear(from: string, { members }: News): Task<boolean> {
     this.membership.hear(members);
     this.host.assertDurableReply(MEMBERS);

@@ -66,7 +66,10 @@ export class DynamoServer extends Component<Context> implements Program {
     }
   }
 
-  /** Dynamo has no leader. The most valuable target for faults is a server with undelivered hints. */
+  /**
+   * Dynamo has no leader, so faults that target the primary go to servers with undelivered hints, where they do the
+   * most harm.
+   */
   isPrimary(): boolean {
     return this.replica.hints.targets().length > 0;
   }

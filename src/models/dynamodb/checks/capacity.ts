@@ -22,7 +22,7 @@ import {
 } from 'capcheck/unstable/checkers';
 import { FIRST_BOUNDARY } from '../operations.ts';
 
-/** The maximum rate error of the clocks that refill token buckets. Each bucket holds one second of writes. */
+/** The maximum drift of the clocks that refill the token buckets. Each bucket holds one second's worth of writes. */
 type Clocks = { readonly clockErrorPercent: number };
 
 export function noNeedlessThrottling(parameters: Clocks): Guarantee {
@@ -53,7 +53,10 @@ export function enforcedCapacity(parameters: Clocks): Guarantee {
 /** The operations that consume write capacity. */
 const PUTS: readonly string[] = ['write', 'put', 'delete', 'append', 'cas', 'put-session'];
 
-/** A throttled write is an anomaly if the buckets of its region and of its partition both had a token throughout. */
+/**
+ * Reports a throttled write if both its region's and its partition's token buckets had a token during the whole
+ * request.
+ */
 function checkThrottled(history: History, { clockErrorPercent }: Clocks): Verdict {
   const writes = history.of(...PUTS);
   const throttled = writes.filter(isThrottled).length;
@@ -68,7 +71,7 @@ function checkThrottled(history: History, { clockErrorPercent }: Clocks): Verdic
   const findings = new Findings();
   for (const { region, puts, partitionOf } of byRegion(history, writes))
     for (const [low, suspects] of groupBy(belowLimit(puts, writesPerSecond), ({ key }) => partitionOf(key))) {
-      // Both halves of a split are charged with the earlier writes. A throttled attempt takes no token of a partition.
+      // Writes from before a split count against both halves. Throttled attempts do not consume a partition's tokens.
       const charged = puts
         .filter(({ key, start }) => partitionOf(key, start.index) === partitionOf(low, start.index))
         .map((put) => ({ ...put, maxTokens: put.maxTokens - put.throttled }));
@@ -84,8 +87,8 @@ function checkThrottled(history: History, { clockErrorPercent }: Clocks): Verdic
 }
 
 /**
- * Checks the successful writes of the final phase. Under faults there is no limit: routers proceed without an answer from
- * admission control, and restarts refill buckets.
+ * Checks that successful writes stay within capacity. Only the final phase is checked, because limits are not enforced
+ * during faults: routers proceed if admission control does not answer, and restarts refill the buckets.
  */
 function checkAccepted(history: History, { clockErrorPercent }: Clocks): Verdict {
   const isHealed = readCore(history) === undefined;
@@ -111,7 +114,7 @@ function checkAccepted(history: History, { clockErrorPercent }: Clocks): Verdict
   return verdictOf(findings.all(), exercised, exercised.throttled === 0 ? 'no final write was throttled' : undefined);
 }
 
-/** The elections and splits of the final phase. Each may bring a full bucket into use. */
+/** Counts the elections and splits in the final phase. Each new leader may start with a full token bucket. */
 function countNewLeaders(history: History): number {
   const start = finalPhaseStart(history) ?? Infinity;
   const terms = groupBy(history.observations('lease'), (lease) => {
@@ -125,11 +128,14 @@ function countNewLeaders(history: History): number {
 interface Put extends Required<TokenRequest> {
   readonly write: Invocation;
   readonly key: string;
-  /** The number of its attempts that were throttled. */
+  /** How many of this write's attempts were throttled. */
   readonly throttled: number;
 }
 
-/** Clients report the attempts of a write. Those that got no answer may still be in flight. */
+/**
+ * Works out how many tokens a write may have consumed, from the attempt counts that the client reports. Unanswered
+ * attempts may still be in flight.
+ */
 function readPut(write: Invocation): Put {
   const { invoke: start, completion: end, outcome } = write;
   const key = String(start.f === 'put-session' ? fieldsOf(start, '{ session }')['session'] : pairOf(start)[0]);
@@ -144,7 +150,10 @@ function isThrottled({ completion }: Invocation): boolean {
   return completion?.['error'] === 'throttled';
 }
 
-/** The writes of each region. `partitionOf` returns the lowest key of a key's partition at an index of the history. */
+/**
+ * Groups the writes by region. `partitionOf` identifies the partition that held a key at a given history index, by
+ * returning the partition's lowest key.
+ */
 function byRegion(history: History, writes: readonly Invocation[]) {
   const topology = readTopology(history);
   const regions = groupBy(writes.map(readPut), ({ start }) => topology?.quorums[clientOf(topology, start.process)]);

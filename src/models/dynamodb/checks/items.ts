@@ -36,7 +36,10 @@ export const LINEARIZABLE_REGIONS: Guarantee = linearizableRegions({
   ignore: [...OTHERS, 'txn', 'append', 'get'],
 });
 
-/** The steps of a transaction that read, or those that write. A read of a list yields each of its elements. */
+/**
+ * Returns an accessor for either the read steps or the write steps of a transaction. A list read yields one entry per
+ * element.
+ */
 function steps(areReads: boolean): EntryAccessor {
   return (operation) =>
     microsOf(operation).flatMap(([f, key, found]) =>
@@ -54,7 +57,10 @@ export const NO_PHANTOM_VALUES: Guarantee = noPhantomValues({
   writes: { ...WRITES, txn: steps(false), append: entry.plain, 'put-session': entry.fields('session', 'token') },
 });
 
-/** Identifies a transaction: a client that sends the same appends again uses the same token. Reads have none. */
+/**
+ * Returns a transaction's idempotency token. Transactions with the same appends share a token. Read-only transactions
+ * have no token, so their history index is used instead.
+ */
 function tokenOf(invoke: Operation): string | number {
   return microsOf(invoke).some(([f]) => f === 'append') ? canonicalText(invoke.value) : invoke.index;
 }
@@ -67,7 +73,10 @@ export const IDEMPOTENT_TRANSACTIONS: Guarantee = idempotentReplies({
 
 const serializable = strictSerializability({ txn: 'txn' });
 
-/** Transactions and plain appends share their lists. A repeated transaction must have no effect, so it is left out. */
+/**
+ * Checks transactions together with plain appends, since both use the same lists. Repeats of a transaction must have no
+ * effect, so they are removed from the history first.
+ */
 export const STRICT_SERIALIZABILITY: Guarantee = {
   ...serializable,
   property: { name: 'external-consistency', of: 'transactions in a region' },
@@ -90,7 +99,7 @@ function itemsOf(result: Operation): readonly (readonly unknown[])[] {
   return items;
 }
 
-/** A query returns the items whose value leaves the remainder `group` when divided by `groups`. */
+/** The index must agree with the table. A query should return the items for which `value % groups` equals `group`. */
 export const INDEX_AGREEMENT: Guarantee = indexAgreement((history) => {
   const succeeded = (f: string) => finalInvocations(history, f).filter(({ outcome }) => outcome === 'ok');
   const stored = new Map(succeeded('read').map((read) => [pairOf(resultOf(read))[0], read]));

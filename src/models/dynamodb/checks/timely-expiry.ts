@@ -39,7 +39,7 @@ export function timelyExpiry(limits: ExpiryLimits): Guarantee {
 
 const NANOS_PER_MICRO = 1000;
 
-/** A write of a session, with the time of its expiry by a perfect clock, in nanoseconds. */
+/** A write to a session item. `expiresAt` is the true expiry time in nanoseconds, without any clock error. */
 interface Renewal {
   readonly put: Invocation;
   readonly session: unknown;
@@ -48,10 +48,11 @@ interface Renewal {
 }
 
 /**
- * Checks sessions with a time to live (`put-session`, `get-session`). A read that finds nothing is an anomaly if no write
- * that may have been the latest can have expired before its end. At the end, servers must not store sessions that expired
- * longer ago than the limit. The general checks of registers know no expiry, so they would miss a renewed item that is
- * deleted early. O(reads × writes of a session).
+ * Checks sessions with a time to live (`put-session`, `get-session`). A read may miss a written session only if the
+ * latest write could have expired by the end of the read. At the end of the run, servers must have deleted all sessions
+ * that expired more than `deletedWithinMicros` ago.
+ * The generic register checkers do not model expiry, so they would miss a renewed item that is deleted early. O(reads ×
+ * writes per session).
  */
 function check(history: History, limits: ExpiryLimits): Verdict {
   const renewals = readRenewals(history);
@@ -94,8 +95,9 @@ function readRenewals(history: History): readonly Renewal[] {
 }
 
 /**
- * The earliest expiry among the writes that a read may have found: those that began before its end, and that no later one
- * had certainly replaced at its beginning. -Infinity if there may have been none.
+ * Returns the earliest expiry time among the writes that a read could have seen. A write qualifies if it began before
+ * the read ended, unless it was definitely overwritten before the read began. Returns -Infinity if the session may not
+ * have existed yet.
  */
 function earliestExpiry(read: Invocation, renewals: readonly Renewal[]): number {
   const last = renewals.findLast(({ put }) => acknowledgedAt(put) < read.invoke.index);

@@ -7,7 +7,7 @@ import { GROUPS } from '../servers/replicator.ts';
 import type { Answer, Sdk } from './sdk.ts';
 import { onHotKey } from '../workload.ts';
 
-/** A session of a user, which expires. `token` is null if there is none. */
+/** A user session with a time to live. `token` is null if the session does not exist. */
 interface Session {
   readonly session: string;
   readonly token: string | null;
@@ -38,10 +38,15 @@ interface ApplicationContext {
 }
 
 /**
- * An application. `read` and `get` are GetItem with and without `ConsistentRead`, `query` is Query of the secondary index, `write` is PutItem,
- * `delete` is DeleteItem, which writes a tombstone,
- * `cas` is PutItem on the condition that the item has the old value, `txn` is a transaction on lists, and `append` is UpdateItem on one of those lists. `put-session` and
- * `get-session` use an item with a time to live.
+ * An application that maps operations to DynamoDB calls:
+ * - `read`, `get`: GetItem with and without `ConsistentRead`
+ * - `query`: Query on the secondary index
+ * - `write`: PutItem
+ * - `delete`: DeleteItem, which writes a tombstone
+ * - `cas`: PutItem, conditional on the item's old value
+ * - `txn`: a transaction on lists
+ * - `append`: UpdateItem on one of the same lists
+ * - `put-session`, `get-session`: a write and a read of an item with a time to live
  */
 export class Application extends Component<ApplicationContext> implements Client {
   perform({ f, value, phase }: PlannedOperation): Task<Completion> {
@@ -74,8 +79,8 @@ export class Application extends Component<ApplicationContext> implements Client
   }
 
   /**
-   * TransactGetItems if all steps are reads, TransactWriteItems if all are appends. Their element determines the token, so an
-   * operation with the same steps repeats the transaction.
+   * Calls TransactGetItems if all steps are reads, or TransactWriteItems if all are appends. The idempotency token is
+   * derived from the appended element, so an operation with the same steps counts as a retry.
    */
   *#transact(steps: readonly MicroOperation[]): Task<Completion> {
     if (steps.some(([step]) => step === 'append')) {
@@ -116,7 +121,8 @@ export class Application extends Component<ApplicationContext> implements Client
       if (reply?.status === 'done') return reply;
       yield* this.host.sleep(1 + this.host.randomBelow(FIRST_BACK_OFF_MICROS));
     }
-    // Each turn needs two round trips in a row, which a slow or lossy link rarely allows.
+    // Fall back to a broadcast without a connection. The attempts above need two consecutive round trips, which rarely
+    // succeed on a slow or lossy link.
     const message = { kind: 'item', connection: null, action } as const;
     const addresses = [this.region, ...this.elsewhere].flatMap(({ seen }) => [...seen]);
     const answer = yield* askAll(this.host, addresses, message, READ_TIMEOUT_MICROS / 2);
@@ -141,7 +147,10 @@ export class Application extends Component<ApplicationContext> implements Client
 
   readonly #resolve = (): Task<readonly string[]> => this.region.resolve();
 
-  /** A server that throttles is alive. The next one may not be, and a put can't be repeated after a timeout. */
+  /**
+   * Returns only the nearest server, so that a throttled put is retried there. That server is known to be alive.
+   * Another server might time out, and a put cannot be retried safely after a timeout.
+   */
   *#resolveNearest(): Task<readonly string[]> {
     return (yield* this.region.resolve()).slice(0, 1);
   }
@@ -192,7 +201,10 @@ export class Application extends Component<ApplicationContext> implements Client
     return this.outcome([key, element], answer);
   }
 
-  /** A put that expects no item must not be retried either: after a delete, it would succeed again. */
+  /**
+   * Performs a conditional put. A put that expects the item to be absent is not safe to retry, because it would succeed
+   * a second time if the item were deleted in between.
+   */
   *#replace(key: string, [old, value]: readonly [old: unknown, value: unknown]): Task<Completion> {
     const action: PutItem = { type: 'put', key, value, condition: { value: old } };
     const isRepeatable = old !== null;
@@ -200,8 +212,8 @@ export class Application extends Component<ApplicationContext> implements Client
   }
 
   /**
-   * After an attempt of unknown outcome, a refusal is inconclusive: the condition may have failed because that attempt
-   * succeeded.
+   * Converts the SDK's answer to a history entry. If an earlier attempt had an unknown outcome, a rejection is recorded
+   * as `info`, because the condition may have failed precisely because that attempt succeeded.
    */
   protected outcome(value: unknown, { reply: { status }, attempts, throttled, isRepeated }: Answer): Completion {
     const extra = { attempts, ...(throttled > 0 && { throttled }) };

@@ -11,7 +11,7 @@ interface EndpointContext {
   readonly home: string;
 }
 
-/** The endpoint of a region, whose addresses a client gets by DNS and caches. */
+/** A region's endpoint. The client looks up the endpoint's addresses in DNS and caches them. */
 export class Endpoint extends Component<EndpointContext> {
   /** Every address that DNS has ever returned. Health checks may remove a server that can still answer reads. */
   readonly seen: Set<string> = new Set();
@@ -19,7 +19,7 @@ export class Endpoint extends Component<EndpointContext> {
   #addresses: readonly string[] = [];
   #expiresAt = -Infinity;
 
-  /** The addresses, with the nearest first. Without an answer from DNS, these are the last known ones. */
+  /** Returns the endpoint's addresses, nearest first. If DNS does not answer, returns the last known addresses. */
   *resolve(): Task<readonly string[]> {
     const now = this.host.now();
     if (now < this.#expiresAt) return this.#addresses;

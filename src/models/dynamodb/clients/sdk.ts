@@ -32,8 +32,8 @@ export class Sdk extends Component<{ host: Host<DynamodbMessage>; quota: number 
   #tokens = this.quota;
 
   /**
-   * Sends a request to the resolved addresses in turn. Stops after an attempt of unknown outcome if the request must not
-   * be repeated.
+   * Sends a request, retrying on each resolved address in turn. If `isRepeatable` is false, stops as soon as an attempt
+   * has an unknown outcome.
    */
   *send(
     action: Action,
@@ -72,9 +72,9 @@ export class Sdk extends Component<{ host: Host<DynamodbMessage>; quota: number 
   }
 
   /**
-   * Makes one attempt. `unknown` means that no answer came, or an error that does not reveal the effect (HTTP 500).
-   * Tests an idle connection first, because a request on a connection that a restart has broken may have been served.
-   * An abandoned attempt sends nothing more: it could overtake the next request on its connection.
+   * Makes one attempt. Returns `unknown` after a timeout, or after an error that leaves the effect unclear (HTTP 500).
+   * An idle connection is tested first: if the real request ran into a server restart, its outcome would be unknown. An
+   * abandoned attempt stops sending, because it could otherwise overtake the next request on the same connection.
    */
   *sendOnce(
     action: Action,

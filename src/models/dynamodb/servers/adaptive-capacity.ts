@@ -1,13 +1,16 @@
 import type { Host } from 'capcheck/unstable/simulation';
 import { FIRST_RANGES, INDEX_PARTITION } from './partition-map.ts';
 
-/** The cost of a write. In millionths, the refill of a microsecond is an integer. */
+/**
+ * The cost of one write. Capacity is counted in millionths of a write, so that the refill per microsecond is an
+ * integer.
+ */
 const WRITE = 1_000_000;
 
 /**
- * Adaptive capacity (Elhemali et al., section 4.1.2). A table's capacity is divided evenly among its partitions, each of
- * which saves up to one second of its share. A hot partition borrows what the others leave unused. Tokens only move, so
- * the limit of the table still holds.
+ * Adaptive capacity (Elhemali et al., section 4.1.2). A table's capacity is divided evenly among its partitions, and
+ * each can save up to one second's worth. A hot partition borrows whatever the others leave unused. Borrowing only
+ * moves tokens between partitions, so the table's overall limit still holds.
  */
 export class AdaptiveCapacity {
   readonly #host: Host;
@@ -20,7 +23,7 @@ export class AdaptiveCapacity {
   constructor(host: Host, perSecond: number) {
     this.#host = host;
     this.#perSecond = perSecond;
-    // One second ago, so that all partitions begin full.
+    // Pretend that the last refill was a second ago, so that all partitions start with a full balance.
     this.#filledAt = host.now() - 1_000_000;
     for (const { partition } of FIRST_RANGES) if (partition !== INDEX_PARTITION) this.#balances.set(partition, 0);
   }

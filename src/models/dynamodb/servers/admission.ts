@@ -1,7 +1,10 @@
 import { Component } from 'capcheck/unstable/parts';
 import type { Host } from 'capcheck/unstable/simulation';
 
-/** Admission control. It decides once for each request, even if it arrives repeatedly. */
+/**
+ * Admission control that remembers its decisions, so that a duplicate request gets the same answer and is not charged
+ * twice.
+ */
 export class Admission extends Component<{ host: Host; mark: string }> {
   readonly #decisions = new Map<string, boolean>();
 

@@ -10,17 +10,17 @@ export interface StorageOptions {
   readonly writesPerSecond: number;
   /** The write limit of one partition, below the capacity of its region. */
   readonly partitionWritesPerSecond: number;
-  /** Number of requests in an interval after which a partition is split. */
+  /** A partition is split when it receives this many requests within `HEAT_MICROS`. */
   readonly splitAfter: number;
   /** Duration of a leader's lease. */
   readonly leaseMicros: number;
-  /** Resolution of the stamps of puts. A coarse one produces ties between regions. */
+  /** The resolution of write timestamps. A coarse resolution produces ties between regions. */
   readonly stampTickMicros: number;
 }
 
 /**
- * Writes per second of a region and of one partition, of which each run draws a pair. The workload reaches both
- * limits, only that of a partition, or none.
+ * Write limits for a region and for a single partition. Each run picks one pair at random. Depending on the pair, the
+ * workload hits both limits, only the partition limit, or neither.
  */
 export const CAPACITIES = [
   { writesPerSecond: 10, partitionWritesPerSecond: 8 },
@@ -29,78 +29,83 @@ export const CAPACITIES = [
   { writesPerSecond: 1_000, partitionWritesPerSecond: 500 },
 ] as const;
 
-/** Bound on the error of a storage node's clock, for the leases of leaders. */
+/** The maximum clock error that leader leases allow for on a storage node. */
 export const CLOCK_ERROR_MICROS = 25_000;
 
 /**
- * Durations of a leader's lease, of which each run draws one. The real one lasts a couple of seconds (Elhemali et al.,
- * section 6.2); a short one brings more failovers into a run.
+ * Leader lease durations. Each run picks one at random. DynamoDB's real lease lasts a couple of seconds (Elhemali et
+ * al., section 6.2). A shorter lease fits more failovers into a run.
  */
 export const LEADER_LEASES_MICROS: readonly number[] = [720_000, 1_560_000, 1_560_000, 1_560_000];
 /** Number of commands after which a snapshot replaces a partition's log. */
 export const SNAPSHOT_EVERY = 24;
 
-/** A request router's timeout for a request to the storage nodes, and for a read or merge on a single node. */
+/**
+ * A request router's timeouts: one for a whole storage request, and a shorter one for a read or merge on a single node.
+ */
 export const STORAGE_TRY_MICROS = 600_000;
 export const STORAGE_READ_MICROS = 200_000;
-/**
- * A router's timeout for the metadata service and for global admission control, and its interval for refreshing the
- * partition map.
- */
+/** A router's timeout for calls to the metadata service and to global admission control. */
 export const LOCATE_MICROS = 50_000;
-/** Time in which a node of the metadata service answers one request. */
+/** How long a metadata node takes to answer one request. */
 export const LOOK_UP_MICROS = 25_000;
 export const MAP_REFRESH_MICROS = 2_000_000;
 /** A router's delay before it retries a search for a partition or its leader. */
 export const ROUTER_PAUSE_MICROS = 15_000;
-/** Age after which a coordinator finishes another coordinator's transaction. */
+/** Once a transaction has been prepared for this long, any other coordinator may finish it. */
 export const TAKE_OVER_MICROS = 1_000_000;
-/** Interval in which a leader counts requests before it decides whether to split its partition. */
+/** How long a leader counts requests before it decides whether to split its partition. */
 export const HEAT_MICROS = 2_000_000;
-/** Time that a new partition needs to write its copy. In reality, this takes minutes. */
+/** How long it takes to copy items to a new partition. In the real system, this takes minutes. */
 export const COPY_MICROS = 400_000;
 /**
- * Interval in which a leader looks for expired items, and its delay before it deletes them. In reality, this takes up to
- * a few days.
+ * How often a leader scans for expired items, and how long it then waits before deleting them. In the real system,
+ * deletion can take a few days.
  */
 export const EXPIRY_SCAN_MICROS = 1_000_000;
 export const DELETION_MICROS = 500_000;
 /** Idle time after which the SDK tests a connection before it uses it. */
 export const CONNECTION_IDLE_MICROS = 500_000;
-/** Timeout, number and delays of the SDK's attempts for one request. */
+/** The SDK's retry settings: the timeout per attempt, the maximum number of attempts, and the back-off range. */
 export const ATTEMPT_MICROS = 800_000;
 export const MAX_ATTEMPTS = 4;
 export const FIRST_BACK_OFF_MICROS = 25_000;
 export const MAX_BACK_OFF_MICROS = 20_000_000;
 /**
- * Timeout for a transaction attempt, which needs several round trips to storage nodes, and for the only attempt of a
- * non-retryable write, whose key may have moved to a new partition.
+ * A longer timeout for two kinds of attempt. A transaction needs several round trips to storage nodes. A non-retryable
+ * write gets only one attempt, which must allow for its key having moved to a new partition.
  */
 export const LONG_ATTEMPT_MICROS = 1_600_000;
-/** Retry quotas, of which each run draws one: the SDK's default, and one that a run is long enough to use up. */
+/** Retry quotas. Each run picks either the SDK's default or a quota that is small enough to run out. */
 export const RETRY_QUOTAS: readonly number[] = [500, 500, 500, 40];
 /** Time for which a client caches the addresses of an endpoint. */
 export const DNS_CACHE_MICROS = 2_000_000;
 /** Timeout for DNS. */
 export const RESOLVE_MICROS = 200_000;
 
-/** Interval in which the control plane makes a new plan of addresses. */
+/** How often the control plane creates a new DNS plan, which is a numbered list of the endpoint's addresses. */
 export const PLAN_MICROS = 1_500_000;
-/** Time in which a zone's machine applies a plan, and after which it deletes older ones. */
+/** How long a host takes to apply a DNS plan, and how long it then waits before deleting older plans. */
 export const APPLY_PLAN_MICROS = 1_000_000;
 export const CLEAN_UP_MICROS = 1_200_000;
-/** Lifetime of a host's lease, interval of its renewal, and timeout for it. */
+/** How long a host's lease lasts, how often the host renews it, and the timeout for a renewal request. */
 export const HOST_LEASE_MICROS = 3_000_000;
 export const LEASE_RENEWAL_MICROS = 1_500_000;
 export const LEASE_TRY_MICROS = 400_000;
-/** Time in which the control plane checks a host without a valid lease, and renews a valid one. */
+/**
+ * How long the control plane takes to grant a lease: a slow check if the old lease has expired, or else a quick
+ * renewal.
+ */
 export const HOST_CHECK_MICROS = 200_000;
 export const HOST_RENEWAL_MICROS = 2_000;
-/** Time to propagate the network state of a host with a new lease, and time without it after which health checks fail. */
+/**
+ * How long it takes to propagate a host's network state after the host gets a new lease. If the state is still out of
+ * date after `HEALTH_GRACE_MICROS`, the host fails its health checks.
+ */
 export const PROPAGATION_MICROS = 900_000;
 export const HEALTH_GRACE_MICROS = 2_700_000;
 
-/** Total timeout of an application for an eventually consistent read. */
+/** How long an application keeps retrying an eventually consistent read. */
 export const READ_TIMEOUT_MICROS = 6_000_000;
 
 /** Recovery objective: from two seconds after an incident, 90% of requests are answered within two seconds. */

@@ -4,7 +4,7 @@ import type { StorageOptions } from './config.ts';
 import type { DynamodbMessage } from './messages.ts';
 import type { Table } from './table.ts';
 
-/** The state that the background tasks of a partition's leader share. */
+/** The state shared by a partition leader's background tasks. */
 export interface PartitionContext {
   readonly host: Host<DynamodbMessage>;
   readonly options: StorageOptions;

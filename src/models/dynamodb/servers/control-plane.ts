@@ -9,7 +9,7 @@ import {
 } from './config.ts';
 import type { ControlMessage, RenewLease } from './messages.ts';
 
-/** The node with the control plane of a region. */
+/** Returns the name of the node that runs a region's control plane. */
 export function controlPlaneOf(region: string): string {
   return `${region}-control`;
 }
@@ -22,10 +22,10 @@ export class ControlPlane implements Program {
   protected readonly host: Host;
   readonly #addresses: readonly string[];
   readonly #startedAt: number;
-  /** The numbered plans that DNS has, with the addresses of each. */
+  /** The DNS plans by number. Each plan is a list of addresses for the endpoint. */
   readonly #plans = new Map<number, readonly string[]>();
   #newest = 0;
-  /** Number of the plan to which the endpoint refers. */
+  /** The number of the DNS plan that the endpoint currently uses. */
   protected active = 0;
   protected busyUntil = 0;
   /** For each host, the last interval in which its network state was out of date. */
@@ -58,7 +58,7 @@ export class ControlPlane implements Program {
     return this.#plans.get(this.active) ?? [];
   }
 
-  /** Makes a new plan at regular intervals. */
+  /** Creates a new DNS plan if one is due, and returns the newest plan's number. */
   protected plan(): number {
     const due = Math.floor((this.host.now() - this.#startedAt) / PLAN_MICROS);
     if (due > this.#newest) this.#plans.set(due, this.#addresses);
@@ -66,7 +66,10 @@ export class ControlPlane implements Program {
     return this.#newest;
   }
 
-  /** Appliers can be delayed for any time, so the age of a plan is checked when it is written. */
+  /**
+   * Activates a DNS plan unless a newer plan is already active. The check must happen here, because the host that
+   * applies the plan can be delayed indefinitely.
+   */
   protected activate(plan: number): void {
     const isOutdated = plan < this.active;
     this.host.sometimes('dynamodb: a stale DNS plan arrives late', isOutdated);
@@ -82,7 +85,10 @@ export class ControlPlane implements Program {
     this.checkEndpoint();
   }
 
-  /** The sender's own plan may never have become active, since messages get lost. */
+  /**
+   * Deletes old DNS plans, but never the active plan. An old plan may still be active if the sender's activation
+   * message was lost.
+   */
   protected cleanUp(before: number): void {
     this.deletePlans(Math.min(before, this.active));
   }
@@ -105,7 +111,10 @@ export class ControlPlane implements Program {
     this.host.spawn('renew a lease', this.grantAfter(doneAt - now, request));
   }
 
-  /** Whether a host will have given up by then. Serving it anyway would make the next ones late, too. */
+  /**
+   * Whether the requesting host will have timed out by `doneAt`. Serving such a request would only delay the requests
+   * behind it.
+   */
   protected isTooLate(doneAt: number): boolean {
     return doneAt > this.host.now() + LEASE_TRY_MICROS;
   }
@@ -120,7 +129,7 @@ export class ControlPlane implements Program {
     request.reply({ newestPlan: this.plan(), activePlan: this.active });
   }
 
-  /** Queues the network state of a host with a new lease. One entry in the queue is enough for a host. */
+  /** Queues a network state update for a host that has a new lease, unless an update is already queued. */
   protected propagate(address: string): void {
     const now = this.host.now();
     if (now >= (this.outdated.get(address)?.until ?? 0)) this.enqueue(address, now);
@@ -131,7 +140,10 @@ export class ControlPlane implements Program {
     this.outdated.set(address, { from, until: this.#propagatingUntil });
   }
 
-  /** Health checks take a host out of DNS while its network state is overdue, although it could serve. */
+  /**
+   * Whether a host passes its health check. A host whose network state update is overdue is removed from DNS, even
+   * though it could serve requests.
+   */
   #isHealthy(address: string): boolean {
     const outdated = this.outdated.get(address);
     const now = this.host.now();

@@ -13,7 +13,7 @@ interface ExpiryScanContext extends PartitionContext {
  * is replicated to the other regions.
  */
 export class ExpiryScan extends Component<ExpiryScanContext> {
-  /** Scans while this replica leads. */
+  /** Scans for expired items for as long as this replica is the leader. */
   *run(isCurrent: () => boolean): Task<void> {
     const { host, table } = this;
     while (isCurrent()) {

@@ -10,8 +10,8 @@ import { controlPlaneOf } from './control-plane.ts';
 import type { DynamodbMessage, RenewLease } from './messages.ts';
 
 /**
- * Connects a machine to the control plane of its region: renews the lease without which it serves no clients, and
- * applies plans of addresses for its zone.
+ * Connects a machine to its region's control plane. The agent renews the host lease, which the machine needs in order
+ * to serve clients, and applies DNS plans for its zone.
  */
 export class HostAgent {
   readonly #host: Host<DynamodbMessage>;
@@ -46,7 +46,7 @@ export class HostAgent {
     }
   }
 
-  /** Applies a plan that was the newest, and deletes older ones afterwards. */
+  /** Activates a DNS plan after a delay, then deletes older plans. By then, the plan may no longer be the newest. */
   *#apply(plan: number): Task<void> {
     yield* this.#host.sleep(APPLY_PLAN_MICROS);
     this.#host.send(this.#control, { kind: 'activate-plan', plan });

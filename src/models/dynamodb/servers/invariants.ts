@@ -4,7 +4,10 @@ import type { Write, WriteResult } from './messages.ts';
 import { indexedKeyOf, isInLedger } from './partition-map.ts';
 import { type Command, type ItemState, prepareIdOf, type Table } from './table.ts';
 
-/** Applies a command to a table, and asserts what transactions, splits and streams rely on. Returns the changed keys. */
+/**
+ * Applies a command to a table and returns the changed keys. Also asserts the invariants that transactions, splits and
+ * replication depend on.
+ */
 export function applyChecked(host: Host, table: Table, command: Command): readonly string[] {
   if (command.type === 'write') return applyWrite(host, table, command);
   const { range, leaving } = table;

@@ -45,7 +45,9 @@ export interface PutItem {
   readonly isAppend?: true;
 }
 
-/** TransactWriteItems: appends an element to each of several lists, or to none. The SDK chooses the token. */
+/**
+ * TransactWriteItems: atomically appends an element to each of several lists. The SDK chooses the idempotency token.
+ */
 export interface TransactWriteItems {
   readonly type: 'transact-write';
   readonly token: string;
@@ -58,7 +60,10 @@ export interface TransactGetItems {
   readonly keys: readonly string[];
 }
 
-/** Reserves an item for a transaction with this timestamp, if it is newer than the item. */
+/**
+ * Reserves an item for a transaction, provided that the transaction's timestamp `at` is newer than the item's last
+ * write.
+ */
 export interface PrepareItem {
   readonly type: 'prepare';
   readonly key: string;
@@ -67,7 +72,7 @@ export interface PrepareItem {
   readonly element: unknown;
 }
 
-/** Ends a reservation. */
+/** Commits or cancels a transaction's change to an item, and releases the item's reservation. */
 export interface FinishItem {
   readonly type: 'finish';
   readonly key: string;
@@ -81,7 +86,7 @@ export interface InspectItem {
   readonly key: string;
 }
 
-/** An item from another region. It replaces an older one. */
+/** An item replicated from another region. It replaces the local version if it is newer. */
 export interface MergeItem {
   readonly type: 'merge';
   readonly key: string;
@@ -100,14 +105,17 @@ export type Action = GetItem | Query | PutItem | TransactGetItems | TransactWrit
 
 /** Client → request router. */
 export interface ItemRequest extends Message<'item', ItemReply | Reconnect> {
-  /** Null for an eventually consistent read on a connection of its own, which may be served twice or late. */
+  /**
+   * Null if an eventually consistent read is sent without the usual connection. Such a read may be served twice or out
+   * of order.
+   */
   readonly connection: Connection | null;
   readonly action: Action | Connect;
 }
 
 /**
- * The outcome of a request. `conflict` means that the item is prepared, or newer than the transaction. Only `done` and
- * `unknown` can have an effect.
+ * The outcome of a request. `conflict` means that a transaction has reserved the item, or that the item is newer than
+ * the requesting transaction. Any status other than `done` or `unknown` means that the request had no effect.
  */
 export type ItemReply =
   | { readonly status: 'done'; readonly value: unknown; readonly expiresAt?: number }
@@ -128,17 +136,22 @@ export interface Moved {
 
 export type StorageReply = ItemReply | Moved | NotLeading;
 
-/** Leader of a partition → request router of another region; answered by true once all items are merged. */
+/**
+ * Partition leader → request router in another region: replicates items. The reply is true once all items are merged.
+ */
 export interface Replicate extends Message<'replicate', boolean> {
   readonly items: readonly MergeItem[];
 }
 
-/** Leader of a partition that is being split → leader of the new one, which starts to serve after the last message. */
+/**
+ * Transfers items during a split, from the old partition's leader to the new partition's leader. The new partition
+ * starts serving after the message with `isLast`.
+ */
 export interface Adopt extends Message<'adopt', AdoptReply> {
   readonly partition: string;
   readonly range: KeyRange;
   readonly items: readonly MergeItem[];
-  /** Outcomes of writes that were served before the split, because the network may deliver them again. */
+  /** The outcomes of writes from before the split, so that the new partition can recognise duplicates. */
   readonly outcomes: readonly (readonly [id: string, outcome: WriteResult])[];
   readonly isLast: boolean;
 }
@@ -153,37 +166,37 @@ export interface Publish extends Message<'publish'> {
   readonly ranges: readonly KeyRange[];
 }
 
-/** Request router → metadata service; answered by all known ranges. */
+/** Request router → metadata service: requests all known key ranges. */
 export type Locate = Message<'locate', readonly KeyRange[]>;
 
 /** Request router → global admission control: requests admission of a write. */
 export interface Admit extends Message<'admit', boolean> {
   readonly id: string;
   readonly key: string;
-  /** The time from which the router no longer waits for the answer. */
+  /** The time at which the router stops waiting for the answer. */
   readonly expiresAt: number;
 }
 
-/** Client → control plane; answered by the addresses of the region's endpoint. */
+/** Client → control plane: a DNS lookup of the region's endpoint. */
 export type Resolve = Message<'resolve', readonly string[]>;
 
-/** Machine → control plane, with whether it has a valid lease. */
+/** Machine → control plane: renews the machine's lease. `isValid` is false if the lease has already expired. */
 export interface RenewLease extends Message<'renew-lease', Lease> {
   readonly isValid: boolean;
 }
 
-/** Grants a lease, and reports the numbers of the newest plan of addresses and of the active one. */
+/** The reply that grants a host lease. It also carries the numbers of the newest DNS plan and the active DNS plan. */
 export interface Lease {
   readonly newestPlan: number;
   readonly activePlan: number;
 }
 
-/** Machine → control plane: makes the region's endpoint refer to the addresses of a plan. */
+/** Machine → control plane: points the region's endpoint at the addresses in a DNS plan. */
 export interface ActivatePlan extends Message<'activate-plan'> {
   readonly plan: number;
 }
 
-/** Machine → control plane: deletes all plans before this one. */
+/** Machine → control plane: deletes all DNS plans with a number lower than `before`. */
 export interface DeletePlans extends Message<'delete-plans'> {
   readonly before: number;
 }

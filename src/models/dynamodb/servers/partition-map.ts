@@ -23,8 +23,8 @@ export const FIRST_RANGES: readonly KeyRange[] = [
 ];
 
 /**
- * The range that a split at this key takes from a partition. Each version of a range is split at most once, so it gives
- * the new partition a unique name.
+ * Returns the new partition's range for a split at `at`. The new name includes the old range's version, which makes it
+ * unique because each version is split at most once.
  */
 export function upperPart({ partition, high, version }: KeyRange, at: string): KeyRange {
   return { partition: `${partition}.${version}`, low: at, high, version: version + 1 };
@@ -33,7 +33,7 @@ export function upperPart({ partition, high, version }: KeyRange, at: string): K
 /** Ledger keys sort before all item keys. */
 const LEDGER_PREFIX = '#';
 
-/** The key under which the ledger has the outcome of a transaction. */
+/** Returns the ledger key that stores a transaction's outcome. */
 export function ledgerKeyOf(transaction: string): string {
   return `${LEDGER_PREFIX}${transaction}`;
 }
@@ -42,12 +42,12 @@ export function isInLedger(key: string): boolean {
   return key.startsWith(LEDGER_PREFIX);
 }
 
-/** The key under which the index has the entry of an item. */
+/** Returns the key of an item's index entry. */
 export function indexKeyOf(key: string): string {
   return `${INDEX_PREFIX}${key}`;
 }
 
-/** The key of the item that an index entry is about; undefined for an ordinary item key. */
+/** The inverse of `indexKeyOf`. Returns undefined if `key` is not an index key. */
 export function indexedKeyOf(key: string): string | undefined {
   return key.startsWith(INDEX_PREFIX) ? key.slice(INDEX_PREFIX.length) : undefined;
 }

@@ -133,7 +133,10 @@ export class PartitionReplica implements LogOwner {
     return { status: 'done', value: state.value, ...(expiresAt === undefined ? {} : { expiresAt }) };
   }
 
-  /** Whether no other leader can have accepted a write: the lease is valid, or a majority accepts a no-op. */
+  /**
+   * Confirms that no other leader can have accepted a write. A valid lease is enough. Without one, a majority must
+   * accept a no-op.
+   */
   protected *confirmLeadership(): Task<boolean> {
     return this.log.holdsLease || (yield* this.log.propose({ type: 'look' } satisfies Command));
   }
@@ -142,12 +145,12 @@ export class PartitionReplica implements LogOwner {
     if (!this.#table.has(write.key)) return this.#moved();
     if (write.type === 'merge' && this.#table.covers(write)) return { status: 'done', value: null };
 
-    // Admit. Only new puts of clients count toward the throughput limit.
+    // Apply admission control. Only new client puts count towards the throughput limit.
     const isNew = write.type === 'put' && !isInLedger(write.key) && !this.#table.isDecided(id);
     const pay = (): boolean => this.#bucket.take(this.#host.now()) === 0;
     if (isNew && !this.#admission.admits(id, pay)) return { status: 'throttled' };
 
-    // Replicate. Conditions are evaluated in the order of the log, so all replicas agree on them.
+    // Replicate the write. Conditions are evaluated in log order, so all replicas reach the same result.
     const outcome = yield* this.#apply(id, write);
     if (outcome === undefined) return { status: 'unknown' };
     if (outcome === 'condition-failed' || outcome === 'conflict') return { status: outcome };
@@ -155,7 +158,7 @@ export class PartitionReplica implements LogOwner {
     return { status: 'done', value: null };
   }
 
-  /** Undefined if the outcome is unknown. */
+  /** Commits a write through the log and returns its result, or undefined if the outcome is unknown. */
   *#apply(id: string, write: Write): Task<WriteResult | undefined> {
     const now = this.#host.now();
     const at = now - (now % this.#options.stampTickMicros);

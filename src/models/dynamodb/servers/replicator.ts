@@ -8,7 +8,7 @@ import { INDEX_PARTITION, indexKeyOf } from './partition-map.ts';
 /** Selects the changes that a follower needs. */
 type Select = (changes: readonly MergeItem[]) => readonly MergeItem[];
 
-/** Number of groups by which the secondary index finds items. */
+/** The secondary index divides items into this many groups, by `value % GROUPS`. */
 export const GROUPS = 3;
 
 /** A copy of an item's value in the secondary index. */
@@ -22,34 +22,37 @@ function isIndexed({ item }: MergeItem): boolean {
   return typeof item.value === 'number' || item.value === null;
 }
 
-/** The entry or its tombstone has the stamp of its item, so that the latest one wins in whatever order they arrive. */
+/**
+ * Converts an item change to an index change. The index entry keeps the item's timestamp, so the latest change wins
+ * even if changes arrive out of order.
+ */
 function entryOf({ key, item }: MergeItem): MergeItem {
   const { value, stamp } = item;
   const entry: IndexEntry | null = value === null ? null : { group: Number(value) % GROUPS, value };
   return { type: 'merge', key: indexKeyOf(key), item: { value: entry, stamp } };
 }
 
-/** Each change has the whole item, so it replaces the earlier ones of its key. */
+/** Keeps only the last change to each key. This is safe because every change contains the whole item. */
 function lastOfEachKey(changes: readonly MergeItem[]): readonly MergeItem[] {
   return [...new Map(changes.map((change) => [change.key, change])).values()];
 }
 
 /**
- * The leader of a partition streams its changes to each follower independently: local writes to every other region of a
- * global table, and all writes to the region's secondary index. A new leader resumes at the position that the log
- * records for its predecessor, so some changes may be sent twice, but none is skipped.
+ * Streams a partition leader's changes to each follower independently. The followers are the other regions, which
+ * receive this region's writes, and the local secondary index, which receives all writes.
+ * A new leader resumes from the positions recorded in the log, so a change may be sent twice but is never skipped.
  */
 export class Replicator extends Component<PartitionContext> {
   /** Notified when the stream may have grown, or a follower has advanced. */
   readonly news: Condition = new Condition(this.host, `changes of ${this.partition}`);
   #sent: Readonly<Record<string, number>> = {};
 
-  /** The position in the stream up to which each follower has received it: another region, or the index. */
+  /** How much of the stream each follower (another region or the index) has received. */
   get sent(): Readonly<Record<string, number>> {
     return this.#sent;
   }
 
-  /** Replicates while this replica leads. */
+  /** Streams changes to all followers for as long as this replica is the leader. */
   start(isCurrent: () => boolean): void {
     const { host, options, partition, table } = this;
     this.#sent = table.sent;
@@ -81,7 +84,10 @@ export class Replicator extends Component<PartitionContext> {
     }
   }
 
-  /** Returns whether the follower has certainly merged the items. Otherwise they are sent again, to another router. */
+  /**
+   * Sends items to a follower's router, and returns whether the router confirmed the merge. If not, the caller retries
+   * with another router.
+   */
   protected *deliver(router: string, items: readonly MergeItem[]): Task<boolean> {
     const { host } = this;
     const isMerged = yield* host.call(router, { kind: 'replicate', items }, STREAM_TRY_MICROS);

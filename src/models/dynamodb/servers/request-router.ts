@@ -26,7 +26,7 @@ import type { IndexEntry } from './replicator.ts';
 import type { LocalCopy } from './table.ts';
 import { TransactionCoordinator } from './transactions.ts';
 
-/** The longest delay between two refusals, as a multiple of `ROUTER_PAUSE_MICROS`. */
+/** The maximum back-off after a storage node refuses a request, as a multiple of `ROUTER_PAUSE_MICROS`. */
 const MAX_PAUSES = 8;
 
 interface RequestRouterContext {
@@ -50,7 +50,10 @@ export class RequestRouter extends Component<RequestRouterContext> {
   /** The leader of each partition, as far as this router knows. */
   readonly #leaders = new Map<string, string>();
   #requests = 0;
-  /** Counts polls of the metadata service from a random start. Random choices could hit a dead node repeatedly. */
+  /**
+   * A round-robin counter for choosing a metadata node. Only the start is random, because random choices could hit a
+   * dead node repeatedly.
+   */
   #polls: number | undefined = undefined;
 
   start(): void {
@@ -91,7 +94,8 @@ export class RequestRouter extends Component<RequestRouterContext> {
     const id = this.#nextId();
     if (action.type === 'put' && !(yield* this.#isAdmitted(id, action.key))) return { status: 'throttled' };
     const reply = yield* this.#askLeader(id, action);
-    // The transaction may have lost its coordinator, and would then block the item until another one meets it.
+    // A transaction has reserved the item. Check whether its coordinator has failed, or the item would stay blocked
+    // until another transaction touched it.
     if (reply.status === 'conflict') this.host.spawn('inspect', this.#coordinator.inspect([action.key]));
     return reply;
   }
@@ -117,9 +121,10 @@ export class RequestRouter extends Component<RequestRouterContext> {
   }
 
   /**
-   * Sends a request to the partition's leader. A write goes to another node only after a refusal, because a node that
-   * timed out may have served it. Reads and merges are idempotent, so they skip a silent node. The timeout restarts
-   * once if the key has moved, because finding its new leader takes as long as the first search.
+   * Sends a request to the partition's leader. A write is sent to another node only after an explicit refusal, because
+   * a node that timed out may have applied it. Reads and merges are idempotent, so they are also retried after a
+   * timeout.
+   * If the key has moved, the deadline is reset once, because the search for a leader has to start over.
    */
   *#askLeader(id: string, action: StorageRequest['action']): Task<ItemReply> {
     let deadline = this.host.now() + STORAGE_TRY_MICROS;
@@ -145,8 +150,8 @@ export class RequestRouter extends Component<RequestRouterContext> {
       if (reply === undefined) this.#leaders.delete(partition);
       else if (reply.status === 'not-leading') yield* this.#followHint(partition, reply.leader, refusals++);
       else {
-        // Only a leader replies `moved`. During a split it soon has the key, and another search would exhaust the
-        // timeout.
+        // Remember the leader even if it replied `moved`. During a split, the new partition will soon own the key, and
+        // searching for its leader again would use up the timeout.
         this.#leaders.set(partition, server);
         if (reply.status !== 'moved') return reply;
         if (!hasMoved) deadline = this.host.now() + STORAGE_TRY_MICROS;
@@ -180,7 +185,10 @@ export class RequestRouter extends Component<RequestRouterContext> {
     }
   }
 
-  /** Polls the metadata service on the other machines in turn. Returns whether it answered in time; a late answer still counts. */
+  /**
+   * Polls the next metadata node, and returns whether it answered in time. A late answer still updates the partition
+   * map.
+   */
   protected *refreshMap(): Task<boolean> {
     const message: Locate = { kind: 'locate' };
     const others = this.members.filter((name) => name !== this.host.name);

@@ -86,13 +86,19 @@ export class DynamodbServer extends Component<DynamodbServerContext> implements 
     this.host.observe('replica-state', { keys: Object.fromEntries(keys) });
   }
 
-  /** After a restart, the map is empty for a while. Until then, writes count against the first partition. */
+  /**
+   * Charges a write to its partition's capacity. While the partition map is empty after a restart, writes count against
+   * the first partition.
+   */
   #admit({ id, key }: Admit): boolean {
     const partition = this.#metadata.map.find(key) ?? FIRST_RANGES[0]!.partition;
     return this.#admission.admits(id, () => this.#capacity.take(partition));
   }
 
-  /** The first message for a new partition creates its replica. Undefined until that is done. */
+  /**
+   * Returns the local replica of a partition. For an unknown partition, starts creating the replica and returns
+   * undefined until it is ready.
+   */
   #replicaOf(partition: string): PartitionReplica | undefined {
     const replica = this.#replicas.get(partition);
     if (replica !== undefined || this.host.read<string>(PARTITIONS).includes(partition)) return replica;
@@ -101,7 +107,10 @@ export class DynamodbServer extends Component<DynamodbServerContext> implements 
     return undefined;
   }
 
-  /** Only a partition's leader publishes its range, so one that all servers forgot in a power loss would be lost. */
+  /**
+   * Syncs the partition list before opening a replica. Only a partition's own leader advertises its range, so the
+   * partition would be lost if a power loss made every server forget it.
+   */
   *#openDurably(partition: string): Task<void> {
     yield* this.host.sync(PARTITIONS);
     this.#open(partition);

@@ -6,19 +6,23 @@ import type { Adopt, AdoptReply, MergeItem } from './messages.ts';
 import { INDEX_PARTITION, isInLedger, type KeyRange, upperPart } from './partition-map.ts';
 import type { Command } from './table.ts';
 
-/** Maximum share of requests for a single key, in percent. Above it, a split would not help. */
+/**
+ * A partition is not split if a single key receives more than this percentage of its requests, because a split would
+ * not help.
+ */
 const HOTTEST_PERCENT = 80;
 
 /**
- * Runs on the leader and splits a hot partition: at the median of the requests instead of the middle of the key range,
- * and not at all if they access a single key (Elhemali et al., section 4.4). The new partition first gets a copy of the
- * items; then the old one stops serving them and sends the changes since. Both halves can be split again.
+ * Runs on the leader and splits a hot partition (Elhemali et al., section 4.4). The split point divides the traffic in
+ * half, rather than the key range. There is no split if a single key gets nearly all the traffic.
+ * The new partition first receives a copy of its items. The old partition then stops serving those items and sends any
+ * changes made since the copy. Both halves can be split again.
  */
 export class Splitter extends Component<PartitionContext> {
   readonly #receiver = new LeaderSession<Adopt>(this.host, this.log.options.members);
   #requests = new Map<string, number>();
 
-  /** Counts a request for a key. Outcomes of transactions are requested once, so they do not count as load. */
+  /** Counts a request towards a key's load. Transaction ledger keys are ignored, because each is used only once. */
   count(key: string): void {
     if (isInLedger(key) || !this.table.has(key)) return;
     this.#requests.set(key, (this.#requests.get(key) ?? 0) + 1);
@@ -62,7 +66,7 @@ export class Splitter extends Component<PartitionContext> {
     yield* this.handOver(table.leaving, copied);
   }
 
-  /** Sends the items that the new partition still lacks, after which it starts to serve. */
+  /** Sends the items that changed since the initial copy. The new partition then starts serving. */
   protected *handOver(range: KeyRange, copied: readonly MergeItem[]): Task<void> {
     const { host, table, log } = this;
     host.observe('partition-split', { at: range.low });
@@ -79,7 +83,8 @@ export class Splitter extends Component<PartitionContext> {
 }
 
 /**
- * The first key of the second half of the requests; undefined if there are too few, or if nearly all access one key.
+ * Returns the key that divides the requests in half. Returns undefined if there are too few requests, or if nearly all
+ * of them go to one key.
  */
 function splitPoint(host: Host, requests: ReadonlyMap<string, number>, splitAfter: number): string | undefined {
   const keys = [...requests].sort(([a], [b]) => (a < b ? -1 : 1));

@@ -27,7 +27,9 @@ export function prepareIdOf({ transaction, key }: Pick<PrepareItem, 'transaction
 
 /** A command in a partition's log. */
 export type Command =
-  /** `at` is the time of the leader's clock, `sent` the positions up to which other regions have the stream. */
+  /**
+   * `at` is the time on the leader's clock. `sent` records how much of the change stream each follower has received.
+   */
   | {
       readonly type: 'write';
       readonly id: string;
@@ -36,7 +38,10 @@ export type Command =
       readonly sent: Readonly<Record<string, number>>;
     }
   | { readonly type: 'look' }
-  /** Both name the new partition, so that a late command of a former leader does not apply to another split. */
+  /**
+   * `split` and `handed-over` both identify the new partition, so that a former leader's delayed command cannot affect
+   * a different split.
+   */
   /** Moves the keys from the key `at` upwards to the partition `to`. */
   | { readonly type: 'split'; readonly at: string; readonly to: string }
   | { readonly type: 'handed-over'; readonly to: string }
@@ -63,7 +68,7 @@ export class Table {
   sent: Readonly<Record<string, number>> = {};
   /** Undefined for a partition without keys. */
   range: KeyRange | undefined;
-  /** The keys that were split off, until the new partition has them. */
+  /** The key range that has been split off but not yet handed over to the new partition. */
   leaving: KeyRange | undefined = undefined;
 
   constructor(region: string, range: KeyRange | undefined) {
@@ -92,7 +97,10 @@ export class Table {
     return this.#outcomes.get(id);
   }
 
-  /** Whether a write was applied here. A write that reached the wrong partition may still reach the right one. */
+  /**
+   * Whether a write already has a final outcome. `moved` is not final, because the write may still reach the right
+   * partition.
+   */
   isDecided(id: string): boolean {
     return (this.#outcomes.get(id) ?? 'moved') !== 'moved';
   }
@@ -129,7 +137,7 @@ export class Table {
     return items.map(([key, item]) => ({ type: 'merge', key, item }));
   }
 
-  /** The items whose time to live is over. Each belongs to the region that wrote it last. */
+  /** Returns the expired items that this region must delete. An item is deleted by the region that last wrote it. */
   expiredItems(now: number): readonly MergeItem[] {
     const items = this.range === undefined ? [] : this.itemsIn(this.range);
     return items.filter(({ item }) => item.stamp.region === this.#region && (item.expiresAt ?? Infinity) <= now);
@@ -164,7 +172,10 @@ export class Table {
     return 'done';
   }
 
-  /** A prepared item is reserved for its transaction, whose commit would otherwise be lost or overwrite the put. */
+  /**
+   * Applies a put unless a transaction has reserved the item. Without this check, either the put or the transaction's
+   * write would be lost.
+   */
   protected put(write: PutItem, at: number): WriteResult {
     return this.#prepared.has(write.key) ? 'conflict' : this.replaceItem(write, at);
   }
@@ -181,7 +192,10 @@ export class Table {
     return 'done';
   }
 
-  /** A write must win over the version that it replaces, even if that came from a region with a faster clock. */
+  /**
+   * Returns a timestamp that is later than the replaced version's, even if that version came from a region whose clock
+   * is ahead.
+   */
   protected stampWrite(at: number, replaced: Item | undefined): Stamp {
     return { at: Math.max(at, (replaced?.stamp.at ?? 0) + 1), region: this.#region };
   }
@@ -199,7 +213,7 @@ export class Table {
       this.#prepared.delete(key);
       if (isCommitted) this.#append(prepared);
     }
-    // The network may deliver the request to prepare the item after this one.
+    // The prepare request may arrive after this finish request, so reject it in advance.
     const id = prepareIdOf({ transaction, key });
     if (!this.isDecided(id)) this.#outcomes.set(id, 'conflict');
     return 'done';
@@ -214,7 +228,10 @@ export class Table {
     return [...((this.#items.get(key)?.value ?? []) as readonly unknown[]), element];
   }
 
-  /** Splits the partition, unless the last split is unfinished, or a transaction has reserved an item that would leave. */
+  /**
+   * Splits the partition. Does nothing if the previous split is unfinished, or if a transaction has reserved an item
+   * that would move.
+   */
   #split(splitKey: string, to: string): void {
     if (this.range === undefined || this.leaving !== undefined || !contains(this.range, splitKey)) return;
     const leaving = upperPart(this.range, splitKey);
@@ -265,7 +282,10 @@ export class LocalCopy {
     return this.#items;
   }
 
-  /** Adopts an item unless the stored one is newer, because logs are replayed from their last snapshot. */
+  /**
+   * Stores an item only if it is newer than the stored version. Old versions reappear when a log is replayed from its
+   * last snapshot.
+   */
   follow(key: string, item: Item | undefined): void {
     if (item === undefined || !isLater(item.stamp, this.#items.get(key)?.stamp)) return;
     this.#items.set(key, item);

@@ -7,7 +7,7 @@ import { type ItemState, prepareIdOf } from './table.ts';
 
 type Action = StorageRequest['action'];
 
-/** Sends an action to the leader of its partition. An id makes repeated ones take effect once. */
+/** Sends an action to its partition's leader. Actions with the same `id` take effect only once. */
 type AskLeader = (action: Action, id?: string) => Task<StorageReply>;
 
 /**
@@ -16,7 +16,7 @@ type AskLeader = (action: Action, id?: string) => Task<StorageReply>;
  * has one outcome for each transaction, so that any coordinator can finish it.
  */
 export class TransactionCoordinator extends Component<{ host: Host; askLeader: AskLeader }> {
-  /** Appends to all lists or to none. A repeated request has the outcome of the first. */
+  /** Atomically appends to all the lists. A repeated request returns the outcome of the original request. */
   *write({ token, appends }: TransactWriteItems): Task<ItemReply> {
     // Prepare each item under the transaction's timestamp.
     const at = this.host.now();
@@ -24,7 +24,7 @@ export class TransactionCoordinator extends Component<{ host: Host; askLeader: A
       appends.map(([key, element]) => ({ type: 'prepare', key, transaction: token, at, element }) as const),
     );
 
-    // Decide. The first outcome in the ledger is final.
+    // Record the decision in the ledger. If another coordinator got there first, its decision stands.
     const isCommitted = yield* this.decide(
       token,
       prepared.every(({ status }) => status === 'done'),
@@ -40,7 +40,8 @@ export class TransactionCoordinator extends Component<{ host: Host; askLeader: A
   }
 
   /**
-   * Reads items until none has changed between two reads. It is cancelled if running transactions keep changing them.
+   * Reads the items repeatedly until two consecutive reads agree. The read is cancelled if other transactions keep
+   * changing the items.
    */
   *read({ keys }: TransactGetItems): Task<ItemReply> {
     const deadline = this.host.now() + STORAGE_TRY_MICROS;
@@ -60,7 +61,7 @@ export class TransactionCoordinator extends Component<{ host: Host; askLeader: A
     return { status: isContended ? 'cancelled' : 'unknown' };
   }
 
-  /** Whether two reads prove that all items had the values of the first at one moment. */
+  /** Whether two consecutive reads form a consistent snapshot, meaning that no item was reserved or changed. */
   protected isSnapshot(first: readonly ItemState[], second: readonly ItemState[]): boolean {
     const isUnreserved = [...first, ...second].every(({ prepared }) => prepared === null);
     return isUnreserved && first.every(({ at }, i) => at === second[i]?.at);
@@ -84,7 +85,10 @@ export class TransactionCoordinator extends Component<{ host: Host; askLeader: A
     return states.length === keys.length ? states : undefined;
   }
 
-  /** Writes the outcome of a transaction to the ledger, unless it has one. Returns its outcome, if known. */
+  /**
+   * Writes a transaction's outcome to the ledger, unless an outcome is already recorded. Returns whether the
+   * transaction committed, or undefined if that is unknown.
+   */
   protected *decide(transaction: string, isCommitted: boolean): Task<boolean | undefined> {
     const key = ledgerKeyOf(transaction);
     const value = isCommitted ? 'committed' : 'cancelled';
@@ -117,8 +121,8 @@ export class TransactionCoordinator extends Component<{ host: Host; askLeader: A
 }
 
 /**
- * Whether one transaction has an item prepared in both reads. Its coordinator may have failed too recently for it to
- * count as stalled.
+ * Whether the same transaction holds an item in both reads. If so, its coordinator may have just failed, even though
+ * the transaction does not count as stalled yet.
  */
 function isHeldThroughout(earlier: readonly ItemState[], later: readonly ItemState[]): boolean {
   return later.some(

@@ -8,7 +8,10 @@ import {
   type Operation,
 } from 'capcheck/unstable/checkers';
 
-/** Convergence of the servers' final entries. A missing entry is always correct; a deleted one has the value null. */
+/**
+ * The servers' final cache entries must agree. A missing entry is always allowed, and a deleted entry has the value
+ * null.
+ */
 export const COHERENT_ZONES: Guarantee = {
   name: 'coherent-zones',
   property: { name: 'convergence', of: 'cached values' },
@@ -25,7 +28,7 @@ export const COHERENT_ZONES: Guarantee = {
 
 const SHAPE = '{ entries: { key: { value } } }';
 
-/** The entries of an observation `cached`. */
+/** Parses the entries in a `cached` observation. */
 export function cachedEntries(observation: Operation): readonly Entry[] {
   const { entries } = fieldsOf(observation, SHAPE);
   if (!isFields(entries)) throw invalidValue(observation, SHAPE);

@@ -14,8 +14,8 @@ import { cachedEntries } from './coherent-zones.ts';
 import { readHits } from './hits.ts';
 
 /**
- * `boundedStaleness` would miss an expired value that was never replaced.
- *
+ * Guarantees that entry lifetimes and cache capacity are respected. The generic `boundedStaleness` would miss an
+ * expired value that was never replaced.
  * @param parameters the margin for clock errors
  */
 export function entryLimits(parameters: { readonly marginMicros: number }): Guarantee {

@@ -17,9 +17,9 @@ import {
 import { readHits } from './hits.ts';
 
 /**
- * `boundedStaleness` lets either of two overlapping updates win, so it would miss zones that all keep the earlier one.
- *
- * @param parameters the margin for the clocks of different writers, which order the updates of a key
+ * Guarantees that the latest update wins. The generic `boundedStaleness` lets either of two overlapping updates win, so
+ * it would not notice if every zone kept the earlier update.
+ * @param parameters the allowed difference between writers' clocks, which determine the order of updates
  */
 export function lastWriteWins(parameters: { readonly clockErrorMicros: number }): Guarantee {
   return {
@@ -32,7 +32,10 @@ export function lastWriteWins(parameters: { readonly clockErrorMicros: number })
   };
 }
 
-/** Catches what a comparison of zones cannot: all of them keep the wrong value. O(final hits × updates of their key). */
+/**
+ * Checks final reads against the updates. Comparing zones is not enough, because they might all hold the same wrong
+ * value. O(final hits × updates per key).
+ */
 function check(history: History, clockErrorMicros: number): Verdict {
   const recovery = finalPhaseStart(history) ?? -Infinity;
   const final = new Set(readCore(history) === undefined ? finalInvocations(history, 'get') : []);

@@ -26,13 +26,16 @@ import {
 import { cachedEntries } from './coherent-zones.ts';
 
 export type MissTolerances = {
-  /** Margin for the clocks of writers, which order the updates of a key and expire its entry. */
+  /** The allowed error in writers' clocks, which determine the order of updates and when entries expire. */
   readonly clockErrorMicros: number;
   /** How long a fault may still have effects: messages are queued, and a restarted server distrusts its entries. */
   readonly aftermathMicros: number;
 };
 
-/** The general checkers must allow any cache miss, so they can't find `timeout-is-a-miss` or `no-warm-up`. */
+/**
+ * Guarantees that a single zone failure causes no cache misses. The generic checkers must allow any miss, so they can't
+ * catch the `timeout-is-a-miss` or `no-warm-up` variants.
+ */
 export function noNeedlessMiss(tolerances: MissTolerances): Guarantee {
   return {
     name: 'no-needless-miss',
@@ -51,17 +54,20 @@ export function noNeedlessMiss(tolerances: MissTolerances): Guarantee {
   };
 }
 
-/** Faults under which a server finds its syncs overdue. */
+/** Faults that can make a server's disk appear stalled. */
 const DELAYING_SYNCS = ['slow-disk', 'stalled-disk', 'selective-stall', 'hung-disk', 'slow-cpu', 'pause'];
-/** Faults that `Cluster` accounts for, or that delay no answer. Under any other, a server may answer too late. */
+/**
+ * Faults that either are modelled by `Cluster` or do not delay replies. Any other fault may make a server answer too
+ * late.
+ */
 const PLAIN_FAULTS = ['partition', 'crash', 'power-loss', 'pause', 'hot-key'];
 
-/** The put whose entry is certainly the newest of a key, and not expired, at a time in nanoseconds. */
+/** Returns the put that is definitely a key's newest, unexpired entry at the given time, if there is one. */
 type CurrentPut = (key: string, nanos: number) => Invocation | undefined;
 
 /**
- * Checks the hit rate of a cache with room for all keys. The plan has `lifeMicros` and `capacity`; a `get` that
- * found an entry names its `node`. Sound but incomplete. O(reads × servers × faults).
+ * Looks for avoidable misses, provided that the cache has room for all keys. `lifeMicros` and `capacity` come from the
+ * plan, and each hit records the `node` that served it. Sound but incomplete. O(reads × servers × faults).
  */
 function check(history: History, { clockErrorMicros, aftermathMicros }: MissTolerances): Verdict {
   const cluster = Cluster.of(history);
@@ -129,8 +135,8 @@ function checkRefusals(history: History, { topology }: Cluster, aftermathMicros:
 }
 
 /**
- * A read must hit if a reachable server has the current entry: one that has served it before, or one of the two that
- * have acknowledged it, unless a fault made them drop it. Returns the number of such reads.
+ * Checks that a read hits if a reachable server must have the current entry. That is the case if the server has served
+ * or acknowledged the entry, and no fault could have removed it since. Returns the number of reads checked.
  */
 function checkReads(
   history: History,
@@ -150,7 +156,7 @@ function checkReads(
   };
   const isPlain = (read: Invocation, beforeMicros: number): boolean =>
     kindsNear(read, beforeMicros).every((kind) => PLAIN_FAULTS.includes(kind));
-  /** For each put, the last read that each server has answered with it. */
+  /** For each put, the last read in which each server returned that put's value. */
   const hits = new Map<Invocation, Map<unknown, Invocation>>();
   let due = 0;
   for (const read of history.of('get').filter(({ outcome }) => outcome === 'ok')) {
@@ -179,8 +185,8 @@ function checkReads(
 }
 
 /**
- * Whether a put was acknowledged in the reader's region before the read, and all zones there but one could answer with
- * it. Two zones have an acknowledged entry, so one of these does.
+ * Whether the reader must be able to reach a copy of the put. An acknowledged put is stored in two zones, so this holds
+ * if the put was acknowledged earlier in the reader's region and at most one zone there is unavailable.
  */
 function hasCopyInReach(cluster: Cluster, put: Invocation, read: Invocation): boolean {
   const { servers, homes } = cluster.topology;
@@ -193,7 +199,10 @@ function hasCopyInReach(cluster: Cluster, put: Invocation, read: Invocation): bo
   return new Set(lost.map(({ zone }) => zone)).size <= 1;
 }
 
-/** Whether a server has run since an earlier operation, is in the reader's region, and was linked to it throughout. */
+/**
+ * Whether a server in the reader's region has stayed up since the `earlier` operation, and was reachable throughout the
+ * read.
+ */
 function couldServe(cluster: Cluster, node: unknown, earlier: Invocation, read: Invocation): boolean {
   const { servers, homes } = cluster.topology;
   const server = servers.findIndex(({ name }) => name === node);
@@ -209,8 +218,9 @@ function couldServe(cluster: Cluster, node: unknown, earlier: Invocation, read: 
 }
 
 /**
- * Checks that every zone ends up with every current entry, provided that at most one zone failed (or none, with several
- * regions, since a value may be gone before another region reads it). Returns the number of copies checked.
+ * Checks that every zone ends up with every current entry, and returns the number of copies checked.
+ * The check applies only if at most one zone failed. With several regions, no zone may have failed, because a value
+ * could be lost before another region fetches it.
  */
 function checkZones(
   history: History,
@@ -232,7 +242,8 @@ function checkZones(
     const cached = new Set(reports.flatMap((report) => cachedEntries(report).map(({ key }) => key)));
     for (const key of keys) {
       const put = currentPut(key, reports[0]!.time);
-      // A server that fails during a put may confirm it, and then copy from zones that don't have it yet.
+      // Skip puts during which a server failed. The server may acknowledge the put, restart, and warm up from zones
+      // that don't have it yet.
       if (
         put?.outcome !== 'ok' ||
         cluster.statesDuring(put).some(({ live }, _, [first]) => live.join() !== first!.live.join())

@@ -1,6 +1,9 @@
 import { type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/unstable/checkers';
 
-/** The shadow cluster usually has the right value, so the general checkers miss `reads-from-shadow`. */
+/**
+ * Clients must never see the shadow cluster's responses. Those responses are usually correct, so the generic checkers
+ * miss the `reads-from-shadow` variant.
+ */
 export const SILENT_SHADOW: Guarantee = {
   name: 'silent-shadow',
   promise: 'A shadow cluster receives a copy of the traffic, but its responses never reach a client.',
@@ -9,7 +12,7 @@ export const SILENT_SHADOW: Guarantee = {
   check: checkSilentShadow,
 };
 
-/** Checks that no completion names as its `node` a server that has reported `shadow`. O(operations). */
+/** Checks that no operation was answered by a server that reported itself as a `shadow`. O(operations). */
 export function checkSilentShadow(history: History): Verdict {
   const shadows = new Set<unknown>(history.observations('shadow').map(({ process }) => process));
   const answered = history.invocations.filter(({ completion }) => completion?.['node'] !== undefined);

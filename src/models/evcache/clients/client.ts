@@ -60,8 +60,8 @@ export class CacheClient extends Component<CacheClientContext> implements Client
   }
 
   /**
-   * Tries the next zone after a miss or a timeout, but does not copy its entry to the local zone. If none of the key's
-   * servers answers, any other one confirms that the key is missing.
+   * Looks up a key, trying the next zone after a miss or a timeout. A hit is not copied back to the local zone. If none
+   * of the key's owners answers, a reply from any other server counts as a miss.
    */
   protected *find(key: string, servers: readonly string[]): Task<Found> {
     const owners = this.region.ownersOf(key).length;
@@ -90,13 +90,13 @@ export class CacheClient extends Component<CacheClientContext> implements Client
       : Math.max(JOURNAL_COPIES, owners.length - this.config.missingAnswers);
     this.#verifyPolicy(key, need, owners);
 
-    // Send to every zone. The confirmation follows in the background.
+    // Send the entry to every zone. A background task later tells the servers which of them stored it.
     const message: Put = { kind: 'put', entry };
     const pending = owners.map((server) => [server, this.host.ask(server, message)] as const);
     this.host.send(SHADOW, message);
     this.host.spawn('confirm', this.#confirm(entry, pending));
 
-    // Wait as the policy demands, and then count the copies.
+    // Wait for as many responses as the write policy requires, then count the copies.
     const { accepted: answers } = yield* this.host.collect(pending, need, WRITE_MICROS, () => true, message.kind);
     const refusedBy = answers.filter(({ reply }) => !reply).map(({ from }) => from);
     const successes = this.countCopies(answers.map(({ reply }) => reply));
@@ -113,7 +113,9 @@ export class CacheClient extends Component<CacheClientContext> implements Client
     return replies.filter((isStored) => isStored).length;
   }
 
-  /** Notifies the servers that stored an entry of which others have it, once all have responded or timed out. */
+  /**
+   * Waits until all servers respond or time out, then tells each server that stored the entry which others have it too.
+   */
   *#confirm({ key, version }: Entry, pending: readonly (readonly [string, Future<boolean>])[]): Task<void> {
     const answers = yield* this.host.collect(pending, pending.length, WRITE_MICROS, () => true, 'put');
     const servers = answers.accepted.filter(({ reply }) => reply).map(({ from }) => from);

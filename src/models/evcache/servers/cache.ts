@@ -8,15 +8,18 @@ export class Cache extends Component<{ host: Host; config: Config }> {
   /** Entries in order of use, most recent last. */
   protected readonly byKey: Map<string, Entry> = new Map();
   /**
-   * Entries written up to this time may have been here and evicted. Older ones are rejected, because they might replace
-   * a newer entry.
+   * Entries written up to this time may have been evicted. Incoming entries that old are rejected, because an evicted
+   * entry may have been newer.
    */
   #forgottenUntil = 0;
-  /** The same for entries that a restart may have lost. 0 after a copy of them has arrived. */
+  /** Entries written up to this time may have been lost in a restart. Reset to 0 once the cache has warmed up. */
   #coldUntil = this.host.restarts === 0 ? 0 : this.host.now() + CLOCK_ERROR_MICROS;
-  /** Such entries that arrived before the copy. Only the copy shows whether they are still the newest. */
+  /**
+   * Entries older than `#coldUntil` that arrived before the warm-up. They are held back until the other zones' copies
+   * show whether they are still current.
+   */
   readonly #postponed: Entry[] = [];
-  /** The highest reading of the clock. What has expired stays so if the clock steps back. */
+  /** The latest clock reading so far, which keeps expired entries expired if the clock steps back. */
   #latestTime = 0;
 
   get entries(): readonly Entry[] {
@@ -40,7 +43,7 @@ export class Cache extends Component<{ host: Host; config: Config }> {
     return entry;
   }
 
-  /** Stores an entry, unless a newer one is here or may have been. */
+  /** Stores an entry, unless the cache has a newer version or may have dropped one. */
   put(entry: Entry): void {
     const held = this.byKey.get(entry.key);
     this.#putVersioned(entry, held);
@@ -54,7 +57,7 @@ export class Cache extends Component<{ host: Host; config: Config }> {
     this.host.always(this.keepsOutOlder(entry), 'an entry that is not kept keeps out older ones', details);
   }
 
-  /** Whether nothing that is older than an entry can be served, now or after a late arrival. */
+  /** Whether the cache is certain never to serve an older version than `entry`, even if that version arrives late. */
   keepsOutOlder(entry: Entry): boolean {
     const keptAt = this.byKey.get(entry.key)?.version.at ?? 0;
     return entry.version.at <= Math.max(keptAt, this.#forgottenUntil, this.#coldUntil) || this.isExpired(entry);
@@ -85,7 +88,7 @@ export class Cache extends Component<{ host: Host; config: Config }> {
     );
   }
 
-  /** Fills a restarted cache with what it had, from copies of the other zones and from its own journal. */
+  /** Refills the cache after a restart, from the other zones' copies and this server's journal. */
   warm(copies: readonly Copy[], journaled: readonly Entry[] = []): void {
     this.#coldUntil = 0;
     this.#forgottenUntil = Math.max(this.#forgottenUntil, ...copies.map(({ forgottenUntil }) => forgottenUntil));

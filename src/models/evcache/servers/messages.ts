@@ -7,65 +7,76 @@ export interface Version {
 }
 
 /**
- * An entry of the cache. The value of a deleted entry is null; it is kept as long as other servers may have an older
- * one.
+ * A cache entry. A deletion is stored as an entry with a null value, and kept for as long as other servers may have an
+ * older version.
  */
 export interface Entry {
   readonly key: string;
   readonly value: number | null;
   readonly version: Version;
-  /** Whether the value is no longer known. Such an entry only removes older ones. */
+  /** Set if the value is no longer known. The entry then serves only to invalidate older versions. */
   readonly isLost?: true;
   /**
-   * In a journal: held for the region that the entry came from. That region must not announce it again, or it would
-   * loop forever.
+   * Set on a journal entry that is to be sent back to the region it came from. That region must not relay the entry
+   * again, or it would loop forever.
    */
   readonly isEcho?: true;
 }
 
-/** Client → server; answered by the entry, or null for a miss. */
+/** Client → server: reads a key. The reply is null on a miss. */
 export interface Get extends Message<'get', Entry | null> {
   readonly key: string;
 }
 
-/** Client → the key's server in every zone; answered by true once it is in the journal, or by false if it is refused. */
+/**
+ * Client → the key's server in every zone: writes an entry. The reply is true once the entry is in the journal, or
+ * false if the write is refused.
+ */
 export interface Put extends Message<'put', boolean> {
   readonly entry: Entry;
 }
 
-/** Client → servers with an entry: the servers that have it and do not need a replay. */
+/**
+ * Client → the servers that stored an entry: lists those servers, so that they need not replay the entry to each other.
+ */
 export interface Confirm extends Message<'confirm'> {
   readonly key: string;
   readonly version: Version;
   readonly servers: readonly string[];
 }
 
-/** Server → server of another zone that missed an entry. */
+/** Server → server in another zone: delivers an entry that the receiver missed. */
 export interface Replay extends Message<'replay', true> {
   readonly entry: Entry;
   /**
-   * Set if only the sender's journal has the entry: the other servers and regions that lack it. The receiver then holds
-   * it for them.
+   * The other servers and regions that lack the entry. Set if only the sender's journal has the entry, in which case
+   * the receiver journals it for them too.
    */
   readonly missedBy?: readonly string[];
 }
 
-/** Server → server of another region: a key that has changed, without the value. Answered by whether it is up to date. */
+/**
+ * Server → server in another region: announces that a key has changed, without sending the value. The reply says
+ * whether the receiver is now up to date.
+ */
 export interface Relay extends Message<'relay', boolean> {
   readonly key: string;
   readonly version: Version;
-  /** Whether the sender's other zones may all lack the entry. The receiver then announces it to them. */
+  /**
+   * True if the other zones in the sender's region may all lack the entry. The receiver then relays the entry back to
+   * them.
+   */
   readonly isOnlyCopy: boolean;
 }
 
-/** Restarted server → servers of other zones. */
+/** Restarted server → servers in other zones: requests their entries to warm up its cache. */
 export type CopyRequest = Message<'copy', Copy>;
 
-/** All entries of a server, and the time up to which it may have lost others. */
+/** A server's cached entries. Entries written up to `forgottenUntil` may be missing. */
 export interface Copy {
   readonly entries: readonly Entry[];
   readonly forgottenUntil: number;
-  /** Whether it leaves out entries that no other zone is known to have yet. */
+  /** Whether the copy omits entries that no other zone is known to have yet. */
   readonly isPartial?: boolean;
 }
 

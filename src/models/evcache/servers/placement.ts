@@ -9,7 +9,7 @@ export class RegionPlacement {
   readonly servers: readonly PlannedServer[];
   readonly #ring: HashRing;
   readonly #zones: readonly string[];
-  /** By nearest zone and key. */
+  /** Caches the results of `serversFor`, keyed by zone and key. */
   readonly #lists = new Map<string, readonly string[]>();
 
   constructor(servers: readonly PlannedServer[]) {
@@ -19,7 +19,7 @@ export class RegionPlacement {
     this.#zones = [...new Set(servers.map(({ zone }) => zone))];
   }
 
-  /** The owners of a key, starting with that in the given zone. */
+  /** Returns a key's owners, starting with the owner in the given zone. */
   ownersOf(key: string, zone?: string): readonly string[] {
     return this.serversFor(key, zone).slice(0, this.#zones.length);
   }

@@ -15,17 +15,17 @@ interface CacheServerContext {
 }
 
 /**
- * A server with a part of its zone's copy of the cache. Its journal has entries that the key's servers in other zones
- * may have missed, and those of which other regions do not know yet.
+ * A server that holds part of its zone's copy of the cache. Its on-disk journal keeps the entries that other zones or
+ * regions may not have received yet.
  */
 export class CacheServer extends Component<CacheServerContext> implements Program {
   readonly #cache = new Cache(this);
   readonly #disk = new DurableLog<unknown>(this.host, HINTS);
-  /** By target: a server of the same region, or another region. */
+  /** The undelivered entries for each target. A target is either a server in this region or another region. */
   protected readonly journal: HintStore<Entry> = new HintStore(this.host, (held, incoming) =>
     isLater(incoming.version, held.version) ? incoming : held,
   );
-  /** The times of arrival of the writes that wait for the disk, the oldest first. */
+  /** The arrival times of the writes that are waiting for the disk, oldest first. */
   readonly #queue: number[] = [];
 
   start(): void {
@@ -56,7 +56,7 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
     this.host.observe('cached', { entries: Object.fromEntries(entries) as object });
   }
 
-  /** Refuses a write while the queue is stalled. */
+  /** Stores a client's write, or refuses it if the journal's disk is stalled. */
   *#put({ entry }: Put): Task<boolean> {
     const now = this.host.now();
     const isStalled = now - (this.#queue[0] ?? now) > STALLED_MICROS;
@@ -69,8 +69,8 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
   }
 
   /**
-   * Stores an entry that is new in this region, and holds `relayed` for the other regions. All hints are one record: a
-   * target without a hint is taken to have the entry.
+   * Stores an entry that is new to this region, and journals `relayed` for the other regions. All hints are written as
+   * one atomic record, because a target without a hint is assumed to have the entry.
    */
   protected *accept(entry: Entry, relayed: Entry | undefined): Task<true> {
     this.#store(entry);
@@ -88,7 +88,10 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
     this.#cache.put(entry);
   }
 
-  /** Leaves out entries that are only here. Their replay brings them into a second journal, and a copy would not. */
+  /**
+   * Returns the entries for a restarted server. Entries that only this server has are left for the replay, which also
+   * puts them in a second journal.
+   */
   #copy(): Copy {
     const { entries, forgottenUntil } = this.#cache.copy;
     const shared = entries.filter((entry) => !this.#isOnlyHere(entry));
@@ -112,12 +115,12 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
   }
 
   /**
-   * Whether no other zone of the region is known to have an entry. If this server forwards it to some zones and then
-   * fails permanently, they must forward it to the rest.
+   * Whether this server may hold the region's only copy of an entry. If so, receivers must also journal the entry, in
+   * case this server fails permanently before reaching every zone.
    */
   #isOnlyHere(entry: Entry): boolean {
     const peers = this.#peersFor(entry);
-    // A hint for an older entry, which arrived late from another region, says nothing about this one.
+    // Ignore hints for older versions, which may have arrived late from another region.
     const lacks = (peer: string): boolean => {
       const held = this.journal.heldFor(peer).get(entry.key);
       return held !== undefined && !isLater(entry.version, held.version);
@@ -129,7 +132,10 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
     return this.region.ownersOf(key).filter((server) => server !== this.host.name);
   }
 
-  /** Releases the hints for an entry. Only its first servers notify other regions. */
+  /**
+   * Drops the hints for servers that already have the entry. Only the first `JOURNAL_COPIES` of those servers go on to
+   * notify other regions.
+   */
   #confirm({ key, version, servers }: Confirm): void {
     this.host.always(
       servers.includes(this.host.name),
@@ -143,12 +149,13 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
     }
   }
 
-  /** Sends what the journal holds. Never returns. */
+  /** Periodically delivers the journal's entries to their targets. Never returns. */
   protected *replay(): Task<void> {
     for (let turn = 0; ; turn++) {
       yield* this.host.sleep(REPLAY_MICROS);
       for (const target of this.journal.targets()) {
-        // The final comparison of zones is too late for this: the next write or restart repairs the cache.
+        // Assert this now. By the time zones are compared at the end, a later write or restart would have repaired the
+        // cache.
         for (const entry of this.#cache.isWarm ? this.journal.heldFor(target).values() : [])
           this.host.always(this.#cache.keepsOutOlder(entry), 'a cache is never behind its own journal', () => entry);
         const region = this.otherRegions.get(target);
@@ -169,7 +176,7 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
     }
   }
 
-  /** Relays all keys at once. In sequence, a dead zone would delay the last key by a timeout for each other one. */
+  /** Relays all changed keys in parallel. If they were sent one by one, a dead zone would cost one timeout per key. */
   *#relayTo(name: string, region: RegionPlacement, turn: number): Task<void> {
     const entries = [...this.journal.heldFor(name).values()];
     const relays = entries.map((entry) => this.host.spawn('relay', this.#relay(entry, name, region, turn)));
@@ -210,7 +217,10 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
     return yield* this.accept(entry, echo);
   }
 
-  /** If the other region no longer has the announced value, an entry without one still removes older entries. */
+  /**
+   * Returns the entry to store for an announced change. If the other region no longer has the value, returns a
+   * placeholder that still invalidates older versions.
+   */
   protected entryAsAnnounced(key: string, version: Version, found: Entry | null): Entry {
     const isGone = found === null || isLater(version, found.version);
     this.host.sometimes('evcache: a changed value is gone before another region reads it', isGone);

@@ -17,7 +17,7 @@ export function* warmUp(
 ): Task<void> {
   const others = region.servers.filter(({ zone }) => zone !== host.zone).map(({ name }) => name);
   const message: CopyRequest = { kind: 'copy' };
-  // Read first: a replay may deliver and release an entry after a zone has made its copy.
+  // Read the journal first, because a replay may deliver and remove an entry after a zone has made its copy.
   const own = journal.targets().flatMap((target) => [...journal.heldFor(target).values()]);
   for (;;) {
     const answers = yield* host.quorum(others, message, others.length, SERVER_MICROS, () => true);
@@ -28,7 +28,8 @@ export function* warmUp(
       });
       cache.warm(copies, own);
       host.sometimes('evcache: a restarted server gets its entries back', cache.entries.length > 0);
-      // A write that this server confirmed before its restart is never replayed, so it must come from a copy.
+      // Repeat until every copy is complete. A write that this server acknowledged before its restart is never replayed
+      // to it.
       if (answers.accepted.every(({ reply }) => reply.isPartial !== true)) return;
     }
     yield* host.sleep(REPLAY_MICROS);

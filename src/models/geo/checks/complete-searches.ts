@@ -18,11 +18,14 @@ import { readLookups } from './index-answers.ts';
 type Limits = {
   /** How long a fault or a surge of searches may still degrade answers. */
   readonly aftermathMicros: number;
-  /** Number of searches in that time that do not overload a server. */
+  /** How many searches a server can handle within `aftermathMicros` without being overloaded. */
   readonly searchesAtOnce: number;
 };
 
-/** Other checks expect less of partial and repeated answers, so this one limits when they may occur. */
+/**
+ * Limits when a server may return partial or cached answers. This is needed because the other checks are more lenient
+ * with such answers.
+ */
 export function completeSearches(limits: Limits): Guarantee {
   return {
     name: 'complete-searches',
@@ -50,7 +53,7 @@ function check(history: History, { aftermathMicros, searchesAtOnce }: Limits): V
         (other) => mayPrecede(other, search) && (other.completion?.time ?? Infinity) > search.invoke.time - nanos,
       );
     const local = recent.filter((other) => resultOf(other)['node'] === resultOf(search)['node']);
-    // The members of a crowd may turn to any server.
+    // A crowd's requests may go to any server, so any crowd counts as overload.
     return local.length > searchesAtOnce || recent.some(({ invoke }) => 'crowd' in fieldsOf(invoke, '{ crowd? }'));
   };
   const due = history.view(readLookups).filter(({ invocation }) => hasOnlyLoad(invocation));

@@ -17,7 +17,10 @@ import {
 } from 'capcheck/unstable/checkers';
 import { readLookups } from './index-answers.ts';
 
-/** `boundedStaleness` would miss an app that draws the newest map although it is malformed. */
+/**
+ * Servers and apps must use the newest valid map. The generic `boundedStaleness` would miss an app that draws the
+ * newest map even though it is malformed.
+ */
 export const CURRENT_MAPS: Guarantee = {
   name: 'current-maps',
   promise:
@@ -31,7 +34,7 @@ export const CURRENT_MAPS: Guarantee = {
   check: checkCurrentMaps,
 };
 
-/** A version of the map that an operation shows a server or an app to have. */
+/** An operation that reveals which map version a server or an app has. */
 interface Use {
   readonly operation: Invocation;
   readonly version: number;
@@ -40,8 +43,8 @@ interface Use {
 }
 
 /**
- * Completions have the version in `map`: of a search, the newest at its `node`; of a booking, the one that the app draws.
- * O(operations × versions).
+ * Checks the `map` version in completions. For a search, this is the newest version on the answering server. For a
+ * booking, it is the version that the app displays. O(operations × versions).
  */
 function checkCurrentMaps(history: History): Verdict {
   const topology = readTopology(history);
@@ -55,7 +58,7 @@ function checkCurrentMaps(history: History): Verdict {
   const final = new Set(finalInvocations(history));
   const served = history
     .view(readLookups)
-    // During faults, a search may name no map.
+    // During faults, a search reply may omit the map version.
     .filter(({ isStale, invocation }) => !isStale && (resultOf(invocation)['map'] !== null || final.has(invocation)))
     .map(({ invocation }) => use(invocation, resultOf(invocation)['map']));
   const drawn = succeeded('ride', 'travel').map((booking) =>
@@ -95,7 +98,7 @@ function checkCurrentMaps(history: History): Verdict {
   const finalServed = served.filter(({ operation }) => final.has(operation));
   for (const later of finalServed) compare('outdated-map', later, newest);
   for (const later of drawn.filter(({ operation }) => final.has(operation))) {
-    // An app learns of a map from its searches, and keeps its own if the newest is malformed.
+    // An app learns about new maps from search replies, but keeps its current map if the new one is malformed.
     const { invoke } = later.operation;
     const search = finalServed.findLast(
       ({ operation }) => operation.invoke.process === invoke.process && operation.invoke.index < invoke.index,
@@ -107,7 +110,7 @@ function checkCurrentMaps(history: History): Verdict {
   return verdictOf(findings.all(), exercised, isIdle ? 'no map was published, or no search answered' : undefined);
 }
 
-/** For each user, the uses that were the first to complete with a higher version. */
+/** For each server or app, lists the operations in which its map version reached a new high. */
 function firstUses(uses: readonly Use[]): ReadonlyMap<unknown, readonly Use[]> {
   const firsts = new Map<unknown, Use[]>();
   for (const use of uses.toSorted((a, b) => resultOf(a.operation).index - resultOf(b.operation).index)) {

@@ -37,7 +37,10 @@ const LIST = { bookings: arrayOf(BOOKING) };
 const PHANTOM = 'phantom-booking';
 const KINDS = { lost: 'lost-booking', duplicate: 'duplicate-booking', phantom: PHANTOM, failed: PHANTOM };
 
-/** Completions name the server that answered in `node`. O(lists × bookings). */
+/**
+ * Compares the booking lists with the booking requests. A completion's `node` field identifies the server that
+ * answered. O(lists × bookings).
+ */
 function checkDurableBookings(history: History): Verdict {
   const requests = history
     .of('ride', 'travel')

@@ -16,9 +16,9 @@ import { readLookups } from './index-answers.ts';
 import { metersFrom, type Point, pointOf, radiusOf, readReports, type Report } from './places.ts';
 
 /**
- * No general checker measures distances, so they miss `one-ring` and `no-distance-filter`.
- *
- * @param parameters the distance from the edge of a search within which a driver may be on either side
+ * Guarantees that search results are geometrically correct. No generic checker measures distances, so only this check
+ * catches the `one-ring` and `no-distance-filter` variants.
+ * @param parameters a driver within `toleranceMeters` of the search boundary may be either included or left out
  */
 export function exactGeometry(parameters: { readonly toleranceMeters: number }): Guarantee {
   return {
@@ -39,9 +39,9 @@ export function exactGeometry(parameters: { readonly toleranceMeters: number }):
 }
 
 /**
- * Measures the distance of each shown driver, at the version that is shown. Searches after a recovery of all servers
- * must show every driver within their radius whose newest report was acknowledged before the recovery.
- * O(shown drivers × their reports + final searches × drivers).
+ * Checks that each returned driver was within the search radius at the returned location version. Once all servers have
+ * recovered, a search must also return every driver in its radius whose latest report was acknowledged before the
+ * recovery. O(returned drivers × their reports + final searches × drivers).
  */
 function check(history: History, toleranceMeters: number): Verdict {
   const findings = new Findings();
@@ -87,7 +87,10 @@ function check(history: History, toleranceMeters: number): Verdict {
   );
 }
 
-/** A report fails only if a server rejects it, so the text of the error does not matter. */
+/**
+ * Checks that valid coordinates are accepted and invalid coordinates are rejected. A report fails only when a server
+ * rejects it, so the error text is not checked.
+ */
 function checkValidation(report: Invocation, point: Point | undefined, findings: Findings): void {
   const [latitude, longitude] = point ?? [0, 0];
   const isValid = Math.abs(latitude) <= 90 && Math.abs(longitude) <= 180;

@@ -15,7 +15,7 @@ import { readLookups } from './index-answers.ts';
 export type FreshnessBounds = {
   /** Maximum time from the acknowledgement of a report until every index has it. */
   readonly staleMicros: number;
-  /** Additional time for an answer that is marked as stale, which a server repeats under load. */
+  /** The extra staleness allowed for a cached answer, which an overloaded server marks as stale. */
   readonly repeatMicros: number;
 };
 
@@ -32,12 +32,12 @@ export function freshLocations(bounds: FreshnessBounds): Guarantee {
   };
 }
 
-/** Faults that only add requests. The bounds hold under them. */
+/** Faults that only add load. The freshness bounds must hold even during these faults. */
 export const LOAD: readonly string[] = ['hot-key', 'retry-storm'];
 
 /**
- * The bound applies to the lookups that follow a fault-free interval as long as the bound: they return no older
- * version of a driver, and miss no driver who has stayed in the cell.
+ * Builds the staleness checker's options. A lookup is checked only if no fault was active for the length of the bound
+ * before it. Such a lookup must not return an outdated location, or miss a driver who has stayed in the cell.
  */
 function dueReports(history: History, { staleMicros, repeatMicros }: FreshnessBounds): StalenessOptions {
   const [isFaultFree, wasFaultFree] = [staleMicros, staleMicros + repeatMicros].map((micros) =>

@@ -12,12 +12,12 @@ const SHAPE = '{ drivers: [[driver, version], …], isStale }';
 /** An answer of an index, with the location versions of the drivers in it. */
 export interface IndexAnswer {
   readonly invocation: Invocation;
-  /** The region of the server that answered, which the completion names as `node`. */
+  /** The region whose index answered, derived from the completion's `node` field. */
   readonly index: string | undefined;
   readonly drivers: readonly (readonly [driver: string, version: number])[];
-  /** Whether it is an earlier answer, repeated under load. */
+  /** Whether an overloaded server returned this answer from its cache. */
   readonly isStale: boolean;
-  /** Whether it says that it lacks some quarters. Its completion then has `isDegraded`. */
+  /** Whether the server reported that some quarters are missing from the answer (`isDegraded` in the completion). */
   readonly isPartial: boolean;
 }
 

@@ -16,7 +16,10 @@ import {
 } from 'capcheck/unstable/checkers';
 import { readReports, type Report } from './places.ts';
 
-/** `convergence` would miss a location that every region lost, as in `acknowledged-before-synced`. */
+/**
+ * All regions must end up with each driver's latest location. The generic `convergence` would miss a location that
+ * every region lost, as in the `acknowledged-before-synced` variant.
+ */
 export const LOCATION_AGREEMENT: Guarantee = {
   name: 'location-agreement',
   property: { name: 'convergence', of: 'locations' },
@@ -41,9 +44,9 @@ const SHARD = {
 } as const;
 
 /**
- * Compares the final shards of each region with the drivers' reports. A report of unknown outcome must be in all regions
- * or none. If only a core of the cluster healed, reports and quarters may be on the other servers, so only ownership is
- * checked. O(reports + regions × drivers).
+ * Compares each region's final shards with the drivers' reports. A report with an unknown outcome must appear in all
+ * regions or in none. If some servers never recover, they may hold reports and quarters, so only ownership is checked.
+ * O(reports + regions × drivers).
  */
 function checkLocationAgreement(history: History): Verdict {
   const shards = finalObservations(history, 'shard').map((source) => ({ source, ...readFields(source, SHARD) }));

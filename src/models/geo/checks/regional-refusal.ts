@@ -11,7 +11,10 @@ import {
   verdictOf,
 } from 'capcheck/unstable/checkers';
 
-/** `minorityRefuses` considers only the quorum of the client, not of the destination, so it would miss `booked-blindly`. */
+/**
+ * Trips into an unreachable region must be refused. The generic `minorityRefuses` looks only at the client's region,
+ * not the destination, so it would miss the `booked-blindly` variant.
+ */
 export const REGIONAL_REFUSAL: Guarantee = {
   name: 'regional-refusal',
   promise: 'A trip into an unreachable region is refused, not booked.',

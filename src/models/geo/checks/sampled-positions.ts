@@ -8,14 +8,19 @@ import {
   resultOf,
 } from 'capcheck/unstable/checkers';
 
-/** Each bound is a sampling interval plus the time in which a report reaches every index. */
+/**
+ * Guarantees that tracked positions are fresh. Each bound is a sampling interval plus the time for a report to reach
+ * every index.
+ */
 export function sampledPositions(bounds: { readonly onTripMicros: number; readonly idleMicros: number }): Guarantee {
   const { onTripMicros, idleMicros } = bounds;
   const version = entry.fields('driver', 'version');
   const ignore = ['locate', 'nearby', 'ride', 'travel', 'bookings', 'publish-map'];
   return {
     ...boundedStaleness((history) => {
-      /** The short bound applies if the last position that it would make due was taken on a trip. */
+      /**
+       * Use the shorter on-trip bound if the driver's last position before that deadline was recorded during a trip.
+       */
       const micros = (track: Invocation): number => {
         if (resultOf(track)['isDegraded'] === true) return Infinity;
         const deadline = track.invoke.time - onTripMicros * 1000;

@@ -12,9 +12,9 @@ import { type IndexAnswer, readLookups } from './index-answers.ts';
 import { metersFrom, radiusOf, readReports, type Report } from './places.ts';
 
 /**
- * `fresh-locations` allows a lag, so it misses a driver who vanishes briefly, as in `split-without-hand-over`.
- *
- * @param parameters the distance from the edge of a search within which a driver may be on either side
+ * Guarantees that an index never drops a driver or goes back in time. `fresh-locations` tolerates some lag, so it
+ * misses a driver who vanishes briefly, as in the `split-without-hand-over` variant.
+ * @param parameters a driver within `toleranceMeters` of the search boundary may be either included or left out
  */
 export function steadyIndex(parameters: { readonly toleranceMeters: number }): Guarantee {
   return {
@@ -40,9 +40,9 @@ interface Shown {
 }
 
 /**
- * Compares each answer with the locations in its circle that the same index returned before the lookup began. Answers
- * that are marked as stale or partial promise nothing, but what they return counts. A driver may have left as soon as
- * the next report began. O(lookups × drivers + shown drivers × their reports).
+ * Checks each answer against the locations in its search circle that the same index had already returned. Stale and
+ * partial answers are exempt, but later answers must still respect what they returned. A driver may disappear as soon
+ * as their next report begins. O(lookups × drivers + returned drivers × their reports).
  */
 function check(history: History, toleranceMeters: number): Verdict {
   const lookups = history.view(readLookups);

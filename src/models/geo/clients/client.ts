@@ -14,35 +14,44 @@ import { atStadium, type Fix, type Report } from '../workload.ts';
 import { Sampler } from './sampler.ts';
 
 const TRY_MICROS = 700_000;
-/** The tries of a request at one server after another, and the time for which it then goes to all. */
+/**
+ * A request is tried this many times, on one server at a time, and then broadcast to all servers for
+ * `BROADCAST_MICROS`.
+ */
 const TRIES = 6;
 const BROADCAST_MICROS = 4_200_000;
 /** The retry budget of each app in a crowd. */
 const CROWD_TRIES = 2;
 const NO_ANSWER = 'no server answered';
-/** The retry budget for map data, without which an app can continue. */
+/** The retry budget for map data. It is small because an app can continue without a new map. */
 const MAP_TRIES = 2;
-/** The circuit breaker for map data opens after this many consecutive failures, and admits a probe after its sleep. */
+/**
+ * The circuit breaker for map data opens after `failures` consecutive failures, and allows a probe after `sleepMicros`.
+ */
 const BREAKER = { failures: 2, sleepMicros: 2_000_000 } as const;
 
 /** Value of `nearby`. */
 interface NearbyQuery extends Circle {
-  /** The cell of the point, for readers of the history. */
+  /** The cell that contains the search's centre. Included for anyone reading the history. */
   readonly cell: string;
   /** Number of people who send the same request, including the client. */
   readonly crowd?: number;
 }
 
-/**
- * The apps of all people in a block. They draw the city from the newest usable map data.
- */
+/** One client that plays the apps of everyone in a city block. The apps display the newest usable map. */
 export class PhoneClient implements Client {
   protected readonly host: Host<GeoMessage>;
   readonly #servers: Failover<AppMessage>;
-  /** Versions of map data: the newest that a server has, the newest that was read, and the one that is drawn. */
+  /**
+   * Map versions: the newest that a server has announced (`known`), the newest downloaded (`seen`), and the version on
+   * screen (`drawn`).
+   */
   protected readonly map: Record<'known' | 'seen' | 'drawn', number> = { known: 0, seen: 0, drawn: 0 };
   readonly #breaker = { failures: 0, openUntil: -Infinity };
-  /** By driver: the cells of the last acknowledged report and of all later ones. */
+  /**
+   * The cells in which each driver may be listed: the cells from the last acknowledged report and from every later
+   * report.
+   */
   readonly #cells = new Map<string, readonly string[]>();
   readonly #samplers = new Map<string, Sampler>();
 
@@ -102,7 +111,7 @@ export class PhoneClient implements Client {
     if ((yield* this.#locate(fix)).type === 'info') yield* this.#reportUntilAnswered(fix);
   }
 
-  /** Looks for one car. A partial or repeated answer is degraded. */
+  /** Searches for one driver's car. A partial or cached answer is marked as degraded. */
   *#track(value: Circle & Pick<Fix, 'driver'>): Task<Completion> {
     const reply = yield* this.request({ kind: 'nearby', at: value.at, radiusMeters: value.radiusMeters });
     if (reply === undefined) return { type: 'fail', value, error: NO_ANSWER };
@@ -169,7 +178,7 @@ export class PhoneClient implements Client {
     const breaker = this.#breaker;
     if (this.host.now() < breaker.openUntil) return;
     const data = yield* this.request({ kind: 'read-map' }, MAP_TRIES);
-    // Another server than the one that announced the map may not have it yet.
+    // The request may have gone to a server that does not have the announced map yet.
     if (data === null || (data !== undefined && data.version <= this.map.seen)) return;
     const isUsable = data !== undefined && canBeDrawn(data);
     breaker.failures = isUsable ? 0 : breaker.failures + 1;
@@ -180,7 +189,10 @@ export class PhoneClient implements Client {
     if (isUsable) this.map.drawn = data.version;
   }
 
-  /** Sends a request to one server after another, and then to all, unless it has a budget of tries. */
+  /**
+   * Tries the servers one at a time, then falls back to a broadcast. If `budget` is given, makes only that many
+   * attempts and does not broadcast.
+   */
   protected request<K extends AppMessage['kind']>(
     message: MessageOf<AppMessage, K>,
     budget?: number,

@@ -1,7 +1,7 @@
 import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import type { Fix } from '../workload.ts';
 
-/** The time between two reports of a car that a rider is watching, and of one that is idle. */
+/** The reporting intervals for a car that a rider is watching, and for an idle car. */
 export const ON_TRIP_MICROS = 500_000;
 const IDLE_MICROS = 4_000_000;
 
@@ -19,7 +19,7 @@ export class Sampler {
     host.spawn('sample positions', this.#run(report));
   }
 
-  /** A fix replaces an unsent one, and never postpones its report. */
+  /** Records a new position. It replaces any unsent position, and never delays a report that is already scheduled. */
   record(fix: Fix): void {
     const dueAt = this.#sentAt + this.intervalFor(fix);
     const planned = this.#unsent?.dueAt;

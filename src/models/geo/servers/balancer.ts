@@ -5,7 +5,7 @@ import type { Region } from './region.ts';
 import { SERVER_MICROS } from './router.ts';
 import { driversIn, type Shard } from './shard.ts';
 
-/** Number of drivers from which a quarter is hot. One driver here stands for many. */
+/** A quarter is hot if it has at least this many drivers. Each simulated driver represents many real drivers. */
 export const HOT_DRIVERS = 2;
 /** Minimum interval between two handovers that a server begins. */
 const PACE_MICROS = 200_000;
@@ -39,7 +39,7 @@ export class Balancer extends Component<{ host: Host<GeoMessage>; region: Region
   }
 
   *#move(quarter: string, to: string): Task<void> {
-    // A handover cannot be revoked, and nobody serves the quarter until it arrives.
+    // Ping the receiver first. A handover cannot be revoked, and no server serves the quarter while it is in transit.
     if ((yield* this.host.call(to, { kind: 'ping' }, SERVER_MICROS)) === undefined) return;
     const isMerge = to === this.region.districtServerOf(quarter);
     this.host.reachable(`geo: a district was ${isMerge ? 'merged' : 'split'}`);
@@ -47,7 +47,7 @@ export class Balancer extends Component<{ host: Host<GeoMessage>; region: Region
   }
 
   *#transfer(handover: Handover): Task<void> {
-    // A release that a power loss undoes would leave two owners.
+    // Sync the release before sending it. If a power loss undid the release, the quarter would have two owners.
     const message = yield* this.shard.onceDurable(handover);
     this.host.always(
       this.shard.isOwnershipDurable(message.quarter, message.epoch),
@@ -59,7 +59,10 @@ export class Balancer extends Component<{ host: Host<GeoMessage>; region: Region
     this.shard.drop(message);
   }
 
-  /** The owned quarters that belong elsewhere, with each server that may take them. */
+  /**
+   * Lists the possible handovers, as pairs of a quarter that this server should give up and a server that could take
+   * it.
+   */
   #dueMoves(): readonly (readonly [quarter: string, to: string])[] {
     const { name } = this.host;
     return [...this.shard.quarters].flatMap(([quarter, state]) => {

@@ -5,7 +5,7 @@ import type { Region } from './region.ts';
 import { SERVER_MICROS } from './router.ts';
 import type { StreetMap } from './street-map.ts';
 
-/** Silence after which a region counts as cut off. */
+/** A region counts as cut off if it has not been heard from for this long. */
 const SILENCE_MICROS = 2_500_000;
 
 interface Refusal {
@@ -14,8 +14,8 @@ interface Refusal {
 }
 
 /**
- * Books trips. A server stores its own decisions on disk, and sends its bookings to all others, which keep them in
- * memory. Refusals are stored too, or a delayed copy of a request could book a trip that its rider saw refused.
+ * Books trips. A server stores its own bookings on disk and sends them to all other servers, which keep them in memory.
+ * Refusals are stored too, so that a delayed duplicate cannot book a trip that was already refused.
  */
 export class Bookings {
   readonly #host: Host<GeoMessage>;
@@ -95,7 +95,10 @@ export class Bookings {
     return { status: 'refused', why };
   }
 
-  /** A trip to another region requires an answer from a server there. */
+  /**
+   * Returns why a booking must be refused, or undefined if it may proceed. A trip to another region needs a server in
+   * that region to answer.
+   */
   *#whyRefused({ from, to }: Booking): Task<string | undefined> {
     if (from === to || to === this.#host.region) return undefined;
     if (this.isCutOff(to)) return `${to} is cut off`;

@@ -19,16 +19,18 @@ export function districtOf(quarter: string): string {
   return cellToParent(quarter, DISTRICT_RESOLUTION);
 }
 
-/** Equal for equal circles. */
+/** Returns a cache key for a search circle. */
 export function nameOf({ at, radiusMeters }: Circle): string {
   return `${at.join()} ${radiusMeters}`;
 }
 
-/** Cached because H3 is slow at this, and riders search in the same places repeatedly. */
+/**
+ * Caches the results of `quartersAround`, because the H3 calls are slow and riders keep searching in the same places.
+ */
 const knownQuarters = new Map<string, readonly string[]>();
 const MAX_KNOWN = 256;
 
-/** The quarters of the cells that cover a circle. They reach beyond it. */
+/** Returns the quarters that cover a search circle. They extend beyond the circle. */
 export function quartersAround(circle: Circle): readonly string[] {
   const key = nameOf(circle);
   const known = knownQuarters.get(key);
@@ -42,8 +44,9 @@ export function quartersAround(circle: Circle): readonly string[] {
 }
 
 /**
- * The number of rings around a cell that cover a radius from any of its points: k rings reach at least 1.5 k − 0.5
- * edges. Cells are irregular and vary in size, so this uses the distance to the nearest corner, minus 5%.
+ * Returns how many rings of cells are needed to cover a radius from any point in `cell`. k rings extend at least 1.5 k
+ * − 0.5 edge lengths. Cells are irregular, so the edge length is estimated as 95% of the distance to the nearest
+ * corner.
  */
 function ringsFor(cell: string, radiusMeters: number): number {
   const centre = cellToLatLng(cell);

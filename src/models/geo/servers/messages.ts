@@ -3,27 +3,30 @@ import type { Message } from 'capcheck/unstable/simulation';
 /** Latitude and longitude in degrees. */
 export type Point = readonly [latitude: number, longitude: number];
 
-/** The entry of a driver in a quarter. Versions are the driver's own count of reports; a higher one is newer. */
+/** A driver's entry in a quarter. `version` counts the driver's reports, so a higher version is newer. */
 export interface Listing {
   readonly driver: string;
   readonly version: number;
-  /** Null for a tombstone: the driver left the quarter or signed off, and earlier reports may still be in flight. */
+  /**
+   * The location, or null if the driver left the quarter or signed off. This tombstone overrides older reports that are
+   * still in flight.
+   */
   readonly at: Point | null;
 }
 
 /** The data from which apps draw the city. */
 export interface MapData {
   readonly version: number;
-  /** A list of names. Invalid if the map production failed. */
+  /** A list of street names, unless the map data is malformed. */
   readonly streets: unknown;
 }
 
 /**
- * Driver → any server: the current location, or null on signing off. Answered by `accepted` once it is durable, or
- * `invalid`.
+ * Driver → any server: reports the current location, or null to sign off. The server replies `accepted` once the report
+ * is durable, or else `invalid`.
  */
 export interface Locate extends Message<'locate', LocateReply>, Listing {
-  /** The cells in which the driver may be listed: those of the last acknowledged report and of all later ones. */
+  /** The cells in which the driver may still be listed, from the last acknowledged report and every later report. */
   readonly earlierCells: readonly string[];
 }
 
@@ -42,16 +45,16 @@ export interface NearbyReply {
   readonly drivers: readonly (readonly [driver: string, version: number])[];
   /** Whether the owner of some quarter did not answer, so that its drivers are missing. */
   readonly isPartial: boolean;
-  /** Whether the answer is an earlier one, repeated because of overload. */
+  /** Whether the server was overloaded and returned a cached answer. */
   readonly isStale: boolean;
-  /** The version of the server's newest map data; null if its disk did not confirm that in time. */
+  /** The version of the server's newest map, or null if the map could not be synced to disk in time. */
   readonly map: number | null;
 }
 
-/** Map producer → any server; answered by true once it is durable. */
+/** Map producer → any server: publishes a map. The server replies once the map is durable. */
 export interface PublishMap extends Message<'publish-map', true>, MapData {}
 
-/** App → any server; answered by the newest `MapData`, or null. */
+/** App → any server: requests the newest map. The reply is null if the server has no map. */
 export type ReadMap = Message<'read-map', MapData | null>;
 
 /** A trip within a region or between regions. */
@@ -61,20 +64,20 @@ export interface Booking {
   readonly to: string;
 }
 
-/** Rider → any server. The reply is durable: the server gives the same one to every request for the trip. */
+/** Rider → any server: books a trip. The server stores its decision durably, so every retry gets the same reply. */
 export interface Book extends Message<'book', BookReply>, Booking {}
 
 export type BookReply = { readonly status: 'booked' } | { readonly status: 'refused'; readonly why: string };
 
-/** App → any server; answered by all bookings that it knows. */
+/** App → any server: requests all bookings that the server knows about. */
 export type ListBookings = Message<'list-bookings', readonly Booking[]>;
 
 /** Server → server: tests whether the receiver is reachable. */
 export type Ping = Message<'ping', true>;
 
 /**
- * Server → every other server: its bookings and its newest map. Answered by the receiver's restart count, because it
- * keeps the bookings of others in memory.
+ * Server → every other server: sends the sender's bookings and newest map. The receiver keeps these bookings only in
+ * memory, so it replies with its restart count to let the sender detect a restart.
  */
 export interface Feed extends Message<'feed', number> {
   readonly map: MapData | null;
@@ -90,24 +93,27 @@ export interface Ownership {
 /** Listings by quarter. */
 export type Quarters = Readonly<Record<string, readonly Listing[]>>;
 
-/** Server → the presumed owner of some quarters. */
+/** Server → the presumed owner of the given quarters: reads their listings. */
 export interface ReadQuarters extends Message<'read-quarters', ShardReply> {
   readonly quarters: readonly string[];
 }
 
-/** Outbox → the presumed owner of some quarters. */
+/** Outbox → the presumed owner of the given quarters: updates their listings. */
 export interface WriteQuarters extends Message<'write-quarters', ShardReply> {
   readonly listings: Quarters;
 }
 
 /** Each quarter of a request is either served or redirected. Everything in the reply is durable. */
 export interface ShardReply {
-  /** After a write, the lists are empty. */
+  /** The listings of each quarter that was served. In the reply to a write, the lists are empty. */
   readonly served: Quarters;
   readonly redirected: Readonly<Record<string, Ownership>>;
 }
 
-/** Former owner → new owner of a quarter, until it is answered. The answer means that the quarter is durable there. */
+/**
+ * Old owner → new owner: transfers a quarter. The message is retried until the new owner confirms that the quarter is
+ * durable.
+ */
 export interface Handover extends Message<'handover', true>, Ownership {
   readonly quarter: string;
   readonly listings: readonly Listing[];

@@ -8,11 +8,11 @@ import type { Region } from './region.ts';
 const RETRY_MICROS = 100_000;
 
 /**
- * The reports that this server accepted, on disk until the owners of their quarters have them in every region
+ * Keeps accepted location reports on disk until the owners of their quarters, in every region, have received them
  * (Richardson, "Microservices Patterns", 2018, chapter 3). An unreachable owner blocks only its own quarters.
  */
 export class Outbox extends Component<{ host: Host; regions: readonly Region[] }> {
-  /** By `region/quarter` and driver. */
+  /** The undelivered listings, keyed by `region/quarter` and then by driver. */
   readonly #held = new HintStore<Listing>(this.host, (held, incoming) =>
     incoming.version > held.version ? incoming : held,
   );
@@ -24,7 +24,9 @@ export class Outbox extends Component<{ host: Host; regions: readonly Region[] }
     return this.#held.targets().length;
   }
 
-  /** Stores a listing for the driver's quarter and tombstones for the earlier ones, atomically. */
+  /**
+   * Atomically stores a listing for the driver's current quarter, and tombstones for the driver's previous quarters.
+   */
   *accept({ driver, version, at, earlierCells }: Locate): Task<void> {
     const listings = new Map<string, Listing>(
       earlierCells.map((cell) => [quarterOf(cell), { driver, version, at: null }]),
@@ -50,7 +52,7 @@ export class Outbox extends Component<{ host: Host; regions: readonly Region[] }
       const batch = new Map(
         targets.map((target) => [target.slice(prefix.length), [...this.#held.heldFor(target).values()]]),
       );
-      // After a power loss, a report that was sent before its sync would be in some quarters and regions only.
+      // Sync before sending. Otherwise, a power loss could leave a report delivered to only some quarters and regions.
       yield* this.sync();
       const served = yield* router.send([...batch.keys()], (quarters) => ({
         kind: 'write-quarters',
@@ -61,7 +63,10 @@ export class Outbox extends Component<{ host: Host; regions: readonly Region[] }
     }
   }
 
-  /** By way of the cell, as for tombstones: the cells of a quarter extend beyond its hexagon. */
+  /**
+   * Finds a point's quarter through its cell, as is done for tombstones. A direct lookup could differ, because a
+   * quarter's cells extend beyond its hexagon.
+   */
   protected quarterAt(point: Point): string {
     return quarterOf(cellAt(point));
   }

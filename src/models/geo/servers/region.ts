@@ -7,7 +7,10 @@ import type { Ownership } from './messages.ts';
 export class Region extends Component<{ name: string; servers: readonly string[] }> {
   readonly #initial = new Map<string, Ownership>();
 
-  /** The server of a quarter's district. It sends or receives each handover of the quarter, so it knows the owner. */
+  /**
+   * Returns the server responsible for a quarter's district. It takes part in every handover of the quarter, so it
+   * always knows the owner.
+   */
   districtServerOf(quarter: string): string {
     return this.initialOwnership(quarter).owner;
   }

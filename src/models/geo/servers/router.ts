@@ -7,7 +7,10 @@ import type { Region } from './region.ts';
 /** Timeout for a request to another server. */
 export const SERVER_MICROS = 250_000;
 const ROUNDS = 6;
-/** A stale route takes two redirects. Further rounds wait for a quarter that is in transit. */
+/**
+ * The number of rounds without a pause. A stale route is fixed within two redirects, so needing more rounds means that
+ * the quarter is in transit.
+ */
 const IMMEDIATE_ROUNDS = 2;
 const PAUSE_MICROS = 40_000;
 
@@ -41,7 +44,8 @@ export class Router extends Component<{ host: Host<GeoMessage>; region: Region }
       }
       for (const [owner, own] of byOwner) {
         silent.add(owner);
-        // The silent server may have returned them, which the server of their district knows.
+        // Forget the routes to the unresponsive server. It may have handed these quarters back, and their district's
+        // server would know.
         for (const quarter of own) this.#routes.delete(quarter);
       }
     }

@@ -5,22 +5,28 @@ import type { Circle, Listing, Nearby, NearbyReply, Point } from './messages.ts'
 import type { Router } from './router.ts';
 import type { StreetMap } from './street-map.ts';
 
-/** Rate limit for searches of the index. Above it, a server repeats earlier answers. */
+/** The rate limit for index searches. Above this rate, a server returns cached answers. */
 export const SEARCHES_PER_SECOND = 15;
 const SEARCHES_AT_ONCE = 8;
 /** Processor time per search. */
 export const SEARCH_MICROS = 40_000;
-/** Time for which an answer may be repeated. */
+/** How long a cached answer may be reused. */
 const REPEAT_MICROS = 1_000_000;
-/** Time after which an answer goes without the version of the map, so that a stalled disk does not block searches. */
+/**
+ * How long a search waits for the map version. It then answers without the version, so that a stalled disk does not
+ * block searches.
+ */
 const MAP_MICROS = 100_000;
 
 /** Answers searches by reading all quarters around the rider from their owners in this region. */
 export class Search extends Component<{ host: Host; processor: Processor; router: Router; map: StreetMap }> {
   readonly #rate = new TokenBucket(SEARCHES_PER_SECOND, SEARCHES_AT_ONCE, this.host.now());
-  /** By circle: the latest answer with the time at which its reads began. */
+  /** The cached answer for each search circle, with the time at which that search started reading. */
   readonly #answers = new Map<string, { readonly answer: NearbyReply; readonly at: number }>();
-  /** By circle: a search that waits for the processor. Once it reads, it may be too old for a new request. */
+  /**
+   * The queued search for each circle, which identical requests can share. A search is removed when it starts reading,
+   * because its data could then be too old for a new request.
+   */
   readonly #waiting = new Map<string, Future<NearbyReply>>();
 
   /**
@@ -59,7 +65,7 @@ export class Search extends Component<{ host: Host; processor: Processor; router
     const quarters = this.quartersToRead(circle);
     const served = yield* this.router.send(quarters, (own) => ({ kind: 'read-quarters', quarters: own }));
 
-    // Gather. A silent owner makes the answer partial, instead of failing it.
+    // Gather the results. If an owner does not respond, return a partial answer instead of failing.
     const drivers = this.#newestOf([...served.values()].flat())
       .filter(({ at }) => at !== null && this.isWithin(at, circle))
       .map(({ driver, version }) => [driver, version] as const);
@@ -80,7 +86,10 @@ export class Search extends Component<{ host: Host; processor: Processor; router
     return metersBetween(point, at) <= radiusMeters;
   }
 
-  /** One listing per driver. A driver who moved has a tombstone of the same version in the earlier quarter. */
+  /**
+   * Returns each driver's newest listing. A driver who moved leaves a tombstone with the same version in the previous
+   * quarter, so a location wins a tie.
+   */
   #newestOf(listings: readonly Listing[]): readonly Listing[] {
     const newest = new Map<string, Listing>();
     for (const listing of listings) {

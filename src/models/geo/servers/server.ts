@@ -13,7 +13,7 @@ import { StreetMap } from './street-map.ts';
 /** Processor time to send map data to an app, and to accept a write. */
 const READ_MAP_MICROS = 40_000;
 const WRITE_MICROS = 1_000;
-/** The requests that queue for the processor, except searches, which have their own limit. */
+/** The requests that are dropped when the processor's queue is full. Searches have their own limit. */
 const DROPPABLE: readonly GeoMessage['kind'][] = ['locate', 'book', 'read-map', 'publish-map'];
 
 interface GeoServerContext {
@@ -105,7 +105,7 @@ export class GeoServer extends Component<GeoServerContext> implements Configurab
     return { status: 'accepted' };
   }
 
-  /** H3 cannot be left to check coordinates: it accepts a latitude of 91 degrees. */
+  /** Validates the coordinates. H3 cannot be relied on for this, because it accepts a latitude of 91 degrees. */
   protected isValid({ at }: Locate): boolean {
     return at === null || (Math.abs(at[0]) <= 90 && Math.abs(at[1]) <= 180);
   }

@@ -10,15 +10,16 @@ export type ShardRecord = { readonly quarter: string } & (
   | { readonly type: 'drop' }
 );
 
-/** A quarter as one server knows it. */
+/** One server's view of a quarter (a group of seven map cells). */
 export interface Quarter extends Ownership {
-  /** By driver. A former owner keeps them unchanged until the new one has them on disk. */
+  /** The listings, keyed by driver. After a handover, the old owner keeps them until the new owner has them on disk. */
   readonly listings: Map<string, Listing> | undefined;
 }
 
 /**
- * A server's part of its region's index, on disk. Only the owner of a quarter serves it, and only the owner names the
- * next one, so a quarter never has two owners and needs no consensus. While it is in transit, it has none.
+ * One server's durable share of its region's index. Only a quarter's owner can serve the quarter or choose its next
+ * owner. A quarter therefore never has two owners, even without a consensus protocol. During a handover, it has no
+ * owner.
  */
 export class Shard {
   readonly #host: Host;
@@ -50,20 +51,23 @@ export class Shard {
     });
   }
 
-  /** Stops serving a quarter and names its next owner. */
+  /** Stops serving a quarter, and records which server owns it next. */
   release(quarter: string, owner: string): Handover {
     this.#record({ type: 'release', quarter, owner, epoch: this.#stateOf(quarter).epoch + 1 });
     return this.handoverOf(quarter);
   }
 
-  /** The handovers that this server began and that are not known to have arrived. */
+  /** Returns this server's outgoing handovers that have not been acknowledged yet. */
   inTransit(): readonly Handover[] {
     return [...this.#quarters]
       .filter(([, { owner, listings }]) => owner !== this.#host.name && listings !== undefined)
       .map(([quarter]) => this.handoverOf(quarter));
   }
 
-  /** Ignores a repeated handover: the quarter may have changed or moved on since. */
+  /**
+   * Takes ownership of a quarter. A duplicate handover is ignored, because the quarter may have changed or moved again
+   * since.
+   */
   *adopt({ quarter, owner, epoch, listings }: Handover): Task<true> {
     this.#host.always(owner === this.#host.name, 'a quarter goes to the owner that its release named', () => ({
       owner,
@@ -84,7 +88,7 @@ export class Shard {
     if (this.#stateOf(quarter).epoch === epoch) this.#record({ type: 'drop', quarter });
   }
 
-  /** Holds back a result until the state that it was computed from is durable. */
+  /** Waits until the shard's current state is durable, then returns `result`. */
   *onceDurable<const T>(result: T): Task<T> {
     const { length } = this.#log.entries;
     yield* this.#log.settle();

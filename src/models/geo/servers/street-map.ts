@@ -4,14 +4,14 @@ import type { MapData } from './messages.ts';
 
 /** The map data of a server, on disk. Servers forward any data, valid or not, because they never draw it. */
 export class StreetMap {
-  /** In the order of the versions. */
+  /** The stored maps, in version order. */
   readonly #log: DurableLog<MapData>;
 
   constructor(host: Host) {
     this.#log = new DurableLog(host, 'maps');
   }
 
-  /** Null until map data is published. It may not be durable yet. */
+  /** The newest map, which may not be durable yet. Null if no map has been published. */
   get newest(): MapData | null {
     return this.#log.entries.at(-1) ?? null;
   }
@@ -23,7 +23,7 @@ export class StreetMap {
     return newest;
   }
 
-  /** Stores data, unless this or a newer version is known. It is durable after the next `read`. */
+  /** Stores a map if it is newer than the current map. It becomes durable with the next `read`. */
   adopt(data: MapData): void {
     if (data.version > (this.newest?.version ?? 0)) this.#log.append(data);
   }

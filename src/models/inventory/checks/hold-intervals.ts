@@ -8,13 +8,14 @@ export interface HoldInterval {
   /** The first answer that confirmed the reservation. */
   readonly grant: Invocation;
   readonly from: number;
-  /** The first operation at which it may have ended. */
+  /** The first history index at which the reservation may have ended. */
   readonly until: number;
 }
 
 /**
- * The intervals in which reservations certainly exist, by item: from the answer that grants one until the first request to
- * cancel it or its earliest expiry. A sold reservation never ends.
+ * Returns the intervals in which reservations definitely held their units, grouped by item. An interval starts with the
+ * reply that grants the reservation, and ends at the first cancel request or the earliest possible expiry. A sold
+ * reservation never ends.
  */
 export function holdIntervals(history: History): ReadonlyMap<string, readonly HoldInterval[]> {
   const { bookings } = history.view(readStockHistory);

@@ -34,9 +34,9 @@ interface Placed {
 }
 
 /**
- * Checks that each item is linearizable. The expiry of a reservation is modelled as an operation without a client. It
- * takes effect between the earliest possible expiry and the server's report of it; without a report, at any later time
- * or never. Each item is searched separately by the general linearizability checker.
+ * Checks that each item is linearizable, by running the generic linearizability checker on each item separately.
+ * A reservation's expiry is modelled as an extra operation, which starts at the earliest possible expiry time and
+ * completes when a server reports the expiry. If no server does, the expiry may take effect at any later time or never.
  */
 export function checkLinearizableStock(history: History): Verdict {
   const read = history.view(readStockHistory);
@@ -76,7 +76,10 @@ export function checkLinearizableStock(history: History): Verdict {
   return { ...verdict, anomalies: [reword(first), ...others.map(reword)] };
 }
 
-/** Whether any reply or report shows that a reservation existed. `listed` has those in stock reads. */
+/**
+ * Whether any reply or server report proves that a reservation existed. `listed` contains the reservations seen in
+ * stock reads.
+ */
 function isObserved(
   { reservation, attempts, confirms, cancels, expiries }: Booking,
   listed: ReadonlySet<string>,
@@ -89,8 +92,9 @@ function isObserved(
 }
 
 /**
- * The requests of unknown outcome that no valid order needs. Each would double the search. A reservation that was never
- * observed can only take units from others, and one that has certainly ended cannot also have ended in another way.
+ * Returns requests with an unknown outcome that can safely be left out, since each would double the search space. A
+ * reservation that nobody observed could only take units away from others. A reservation that is known to have ended
+ * one way cannot also have ended in another.
  */
 function needlessRequests(booking: Booking, listed: ReadonlySet<string>): readonly Invocation[] {
   const ends = [...booking.confirms, ...booking.cancels];
@@ -103,7 +107,10 @@ function needlessRequests(booking: Booking, listed: ReadonlySet<string>): readon
   return ends.filter((end) => isUnknown(end) && succeeded.length > 0 && !succeeded.includes(nameOf(end)));
 }
 
-/** Expiries have process numbers above those of clients, which would otherwise be shown as a client's name. */
+/**
+ * Removes the client name from expiry operations in a message. Expiries use made-up process numbers, which would
+ * otherwise be displayed as clients.
+ */
 function withoutClient({ parts, operations }: Sentence, lastClient: number): Sentence {
   const reworded = parts.map((part): Part =>
     part.kind === 'operation' && Number(part.process) > lastClient

@@ -13,7 +13,7 @@ export function earliestEndNanos({ attempts, lifeMicros }: Booking): number {
   return (attempts[0]?.invoke.time ?? 0) + lifeMicros * NANOS_PER_MICRO;
 }
 
-/** The latest possible expiry; undefined if no grant was acknowledged. */
+/** Returns the latest time at which a reservation could expire, or undefined if no client saw it granted. */
 export function latestEndNanos({ attempts, lifeMicros }: Booking, clockErrorMicros: number): number | undefined {
   const granted = attempts.find(({ outcome }) => outcome === 'ok')?.completion;
   // The clocks that record the grant and the expiry may err in opposite directions.

@@ -28,11 +28,11 @@ export const NO_LOST_RESERVATION: Guarantee = {
 };
 
 /**
- * Checks that acknowledged changes of reservations are durable. A stock read must show every reservation that certainly
- * existed throughout the read, as sold if a confirmation was acknowledged. It must not show reservations that were
- * cancelled or expired before it began, were refused, or were never requested. `compareEffects` checks sales and
- * phantoms. Its effects never end, so it would miss a reservation that vanishes before its expiry or returns after it.
- * O(reads × reservations of an item).
+ * Checks that acknowledged changes to reservations are durable. A stock read must show every reservation that
+ * definitely existed throughout the read, and must show it as sold if it was confirmed. The read must not show
+ * reservations that had already ended, were rejected or were never requested.
+ * The generic `compareEffects` covers sales and phantoms. It assumes that effects are permanent, so it would miss a
+ * reservation that vanishes early or reappears after expiry. O(reads × reservations per item).
  */
 export function checkNoLostReservation(history: History): Verdict {
   const { bookings, readings } = history.view(readStockHistory);

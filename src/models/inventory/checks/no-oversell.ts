@@ -23,9 +23,10 @@ export const NO_OVERSELL: Guarantee = {
 };
 
 /**
- * Checks that an item is never oversold: at each reply that grants units, the units that are certainly reserved or
- * sold must not exceed the stock. The same holds for the numbers that stock reads return. The `limit` workload
- * counts successes, so it cannot allow for units that are returned. O(n × reservations of an item).
+ * Checks that no item is oversold. Whenever a reservation is granted, the units that are definitely reserved or sold
+ * must not exceed the stock. The totals in stock reads must not exceed it either.
+ * The generic `limit` workload only counts successes, so it cannot account for returned units. O(n × reservations per
+ * item).
  */
 export function checkNoOversell(history: History): Verdict {
   const { stock, bookings, readings } = history.view(readStockHistory);

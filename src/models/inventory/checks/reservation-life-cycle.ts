@@ -40,10 +40,10 @@ export function reservationLifeCycle({ clockErrorMicros }: { readonly clockError
 type Ending = Invocation | Operation;
 
 /**
- * Checks that a reservation ends once: by one confirm or cancel request, however often that is answered, or by expiry.
- * It must not expire early, and it cannot be confirmed after its expiry. A reservation that was refused or never
- * requested has no end. `exactlyOnce` knows one effect per request, so it would miss a sale that also expires.
- * O(operations).
+ * Checks that a reservation ends only once: by a confirmation, a cancellation or expiry. Retries of the same request
+ * count once. A reservation must not expire early, be confirmed after expiry, or end without having been made.
+ * The generic `exactlyOnce` looks at each request separately, so it would miss a reservation that is both sold and
+ * expired. O(operations).
  */
 function check(history: History, clockErrorMicros: number): Verdict {
   const { bookings } = history.view(readStockHistory);
@@ -72,7 +72,10 @@ function requestOf({ invoke }: Invocation): unknown {
   return fieldsOf(invoke, '{ request, … }')['request'];
 }
 
-/** One ending for each successful request (retries count once), and one for the expiry. */
+/**
+ * Lists the ways in which a reservation ended: each successful confirm or cancel request (ignoring retries), and its
+ * expiry.
+ */
 function endingsOf({ confirms, cancels, expiries }: Booking): readonly Ending[] {
   const byRequest = new Map<string, Invocation>();
   for (const end of [...confirms, ...cancels].filter(isOk)) {

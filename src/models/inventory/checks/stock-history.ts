@@ -11,18 +11,20 @@ import { readingOf, type StockReading } from './readings.ts';
 const RESERVE = { request: 'string', item: 'string', lifeMicros: 'number' } as const;
 const END = { reservation: 'string', item: 'string' } as const;
 
-/** The operations on one reservation, which is named after the request for it. */
+/** All operations on one reservation. The reservation's name is the id of the request that created it. */
 export interface Booking {
   readonly reservation: string;
   readonly item: string;
-  /** Granted units; if no grant was acknowledged, the smallest number that may have been granted. */
+  /**
+   * The number of units granted. If no grant was acknowledged, this is the smallest number that may have been granted.
+   */
   readonly units: number;
   readonly lifeMicros: number;
-  /** Requests for it, in the order of their invocations; empty if there are none. */
+  /** The `reserve` requests for this reservation, in invocation order. May be empty. */
   readonly attempts: readonly Invocation[];
   readonly confirms: readonly Invocation[];
   readonly cancels: readonly Invocation[];
-  /** Server reports that it expired and its units were returned. */
+  /** The server observations which say that the reservation expired and its units were returned. */
   readonly expiries: readonly Operation[];
 }
 

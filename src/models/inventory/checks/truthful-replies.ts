@@ -37,7 +37,10 @@ export function truthfulReplies(clocks: Clocks): Guarantee {
   };
 }
 
-/** Checks each reply against the most favourable outcomes of the other requests. O(n × reservations). */
+/**
+ * Checks that each reply could be true. The other requests are assumed to have had whichever outcome best explains the
+ * reply. O(n × reservations).
+ */
 function check(history: History, clocks: Clocks): Verdict {
   const read = history.view(readStockHistory);
   const findings = new Findings();
@@ -81,7 +84,10 @@ function isReplyTrue(request: Invocation, booking: Booking, { clockErrorMicros, 
   return earliestEndNanos(booking) <= untilNanos && untilNanos <= latestNanos;
 }
 
-/** Undefined for an error that states nothing about the reservation, such as a timeout. */
+/**
+ * Whether the reason for a rejection could have been true. Returns undefined if the error makes no claim about the
+ * reservation, as with a timeout.
+ */
 function mayBeRejected(request: Invocation, booking: Booking, read: StockHistory, clocks: Clocks): boolean | undefined {
   const { attempts, confirms, cancels } = booking;
   const { error, time } = resultOf(request);
@@ -113,7 +119,7 @@ function mayBeRejected(request: Invocation, booking: Booking, read: StockHistory
   }
 }
 
-/** A lower bound on the free units of a reservation's item, from its first request until an index of the history. */
+/** Returns a lower bound on the item's free units between the reservation's first request and history index `until`. */
 function minAvailable(booking: Booking, until: number, { bookings, stock }: StockHistory): number {
   const from = booking.attempts[0]?.invoke.index ?? 0;
   let available = stock.get(booking.item) ?? 0;

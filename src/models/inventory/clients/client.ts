@@ -17,7 +17,7 @@ import {
 } from '../servers/config.ts';
 import type { CustomerRequest, InventoryMessage, ShopReply } from '../servers/messages.ts';
 
-/** Value of a reserve operation. `request` identifies it over all attempts. */
+/** The argument of a `reserve` operation. `request` is an id that stays the same across retries. */
 export interface ReserveValue {
   readonly request: string;
   readonly item: string;
@@ -45,7 +45,8 @@ export class Customer extends Component<CustomerContext> implements Client {
   *perform(operation: PlannedOperation): Task<Completion> {
     const { f, value } = operation;
     const shortMicros = Math.min(this.shortTimeoutMicros, f === 'stock' ? READER_TIMEOUT_MICROS : Infinity);
-    // Each reservation of unknown outcome doubles the states that the check of linearizability must search.
+    // Reservations always get the full timeout, because each unknown outcome doubles the linearizability checker's
+    // search space.
     const timeoutMicros = timeoutOf(
       operation,
       CLIENT_TIMEOUT_MICROS,
@@ -58,7 +59,7 @@ export class Customer extends Component<CustomerContext> implements Client {
         value: answer.value,
         ...(answer.underLease && { extra: { underLease: [answer.underLease] } }),
       };
-    // A read without an answer has changed nothing.
+    // A read has no side effects, so an unanswered read counts as `fail` rather than `info`.
     return { type: answer.status === 'retry' && f !== 'stock' ? 'info' : 'fail', value, error: answer.why };
   }
 }
@@ -72,7 +73,7 @@ function questionOf(f: string, value: unknown): CustomerRequest {
   return { kind: f as 'confirm' | 'cancel', ...(value as EndValue) };
 }
 
-/** Final result of a request. `unavailable`: it had and will have no effect. */
+/** The final result of a request. `unavailable` guarantees that the request has not taken effect and never will. */
 export type Answer = Extract<ShopReply, { readonly status: 'done' | 'refused' | 'unavailable' | 'retry' }>;
 
 type Reply = ShopReply | Reconnect | undefined;
@@ -92,8 +93,8 @@ export class ShopSession extends Component<ShopSessionContext> {
   #shop = this.shops[0] ?? '';
 
   /**
-   * Sends a request until its result is final or the timeout has passed. With `retriesUnavailable` false, it accepts the first
-   * `unavailable`, unless an earlier attempt may have had an effect.
+   * Retries a request until its result is final or the timeout passes. If `retriesUnavailable` is false, gives up at
+   * the first `unavailable` reply, unless an earlier attempt may have taken effect.
    */
   *ask(question: CustomerRequest, timeoutMicros: number, retriesUnavailable: boolean): Task<Answer> {
     const deadline = this.host.now() + timeoutMicros;
@@ -102,7 +103,8 @@ export class ShopSession extends Component<ShopSessionContext> {
       const reply = yield* this.#try(question, Math.min(SHOP_TRY_MICROS, deadline - this.host.now()));
       if (reply?.status === 'done' || reply?.status === 'refused') return reply;
       this.host.sometimes('inventory: a client retries', true);
-      // A shop that is being scaled in may still hold the lock, and the others would send the request straight back.
+      // Back off first. A shop that is shutting down may still hold the lock, so other shops would redirect the request
+      // straight back.
       if (reply?.status === 'not-leading' && reply.leader === null) yield* this.host.sleep(FIRST_BACK_OFF_MICROS);
       if (reply?.status === 'not-leading' || reply?.status === 'reconnect') continue;
       if (reply?.status !== 'unavailable' || answer.status !== 'retry') answer = reply ?? SILENCE;

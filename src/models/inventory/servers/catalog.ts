@@ -2,7 +2,7 @@ import { Component } from 'capcheck/unstable/parts';
 import { hashText, numericSettings, type Settings } from 'capcheck/unstable/simulation';
 import { LIFE_MICROS } from './config.ts';
 
-/** Kinds of items: the first part of an item's name. */
+/** An item's kind, which is the prefix of its name. */
 type ItemKind = 'hot' | 'shelf' | 'flash' | 'last';
 
 /** Initial units of each kind. */
@@ -12,7 +12,7 @@ const STOCK: Readonly<Record<ItemKind, number>> = { hot: 20, shelf: 12, flash: 9
 interface CatalogSettings {
   /** The names of all items. */
   readonly items: readonly string[];
-  /** Number of locks over which all counters are distributed. */
+  /** The number of stripes. A stripe is a group of stock counters that share one lock. */
   readonly stripes: number;
   /** Number of counters over which the stock of a hot item is divided. */
   readonly shards: number;
@@ -20,7 +20,10 @@ interface CatalogSettings {
   readonly flashLifeMicros: number;
 }
 
-/** Items, their stock, and the distribution over counters and locks. The same on all servers. */
+/**
+ * Describes the items, their stock, and how the stock is divided among counters and locks. All servers have the same
+ * catalog.
+ */
 export class Catalog extends Component<CatalogSettings> {
   /** @throws RangeError for a missing setting or one that is not a positive integer */
   static of(items: readonly string[], settings: Settings): Catalog {

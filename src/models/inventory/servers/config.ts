@@ -4,16 +4,16 @@ export const SECOND_MICROS = 1_000_000;
 export const LIFE_MICROS: number = 15 * 60 * SECOND_MICROS;
 
 /**
- * Bound on clock errors. Clocks of stock servers may be off by 12 ms, drift by another 10 ms, and after a leap second
- * run slow by 12 parts per million for the rest of a run.
+ * The maximum clock error. A stock server's clock may be offset by 12 ms and drift by another 10 ms. After a leap
+ * second, it also runs 12 ppm slow for the rest of the run.
  */
 export const CLOCK_ERROR_MICROS = 25_000;
 
-/** Duration of a lock's lease, interval of renewals, and idle time after which it is released. */
+/** How long a lock's lease lasts, how often a shop renews it, and how long a shop keeps a lock that it is not using. */
 export const LOCK_LEASE_MICROS = 500_000;
 export const LOCK_RENEWAL_MICROS = 150_000;
 export const LOCK_IDLE_MICROS = 900_000;
-/** A lease that ends between two renewals, so that shops lose locks all the time without noticing. */
+/** A lease that is shorter than the renewal interval, so that shops constantly lose their locks without noticing. */
 export const SHORT_LOCK_LEASE_MICROS = 50_000;
 
 /** Timeouts for each attempt and each request. */
@@ -27,5 +27,8 @@ export const READER_TIMEOUT_MICROS = 600_000;
 export const FIRST_BACK_OFF_MICROS = 20_000;
 export const MAX_BACK_OFF_MICROS = 300_000;
 export const EXPIRY_RETRY_MICROS = 100_000;
-/** Delay before retrying if a reservation remains although a shop reports its end: this leader may be outdated. */
+/**
+ * The retry delay when a shop reports that a reservation has ended, but this server still sees it as held. That
+ * suggests that this server is no longer the leader.
+ */
 export const REMAINING_RETRY_MICROS: number = 5 * SECOND_MICROS;

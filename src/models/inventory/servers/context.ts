@@ -11,7 +11,7 @@ const HEARTBEAT_MICROS = 270_000;
 const ELECTION_MICROS = 450_000;
 
 export interface ExpiryConfig {
-  /** The error of its clock that the store allows for when it decides whether a reservation has expired. */
+  /** The clock error that the store allows for when it decides whether a reservation has expired. */
   readonly clockErrorMicros: number;
 }
 
@@ -20,18 +20,21 @@ export interface Context extends ExpiryConfig {
   readonly host: Host<InventoryMessage>;
   readonly stores: readonly string[];
   readonly shops: readonly string[];
-  /** Further shops, which serve only under load. */
+  /** Extra shops that run only when the load is high. */
   readonly spares: readonly string[];
   readonly catalog: Catalog;
   readonly lockLeaseMicros: number;
 }
 
 export interface StoreContext extends Context {
-  /** The time from which both logs need a leader, because a reservation is about to expire. */
+  /**
+   * Returns when the stock log and the lock log next need a leader, which is shortly before the next reservation
+   * expires.
+   */
   nextWorkAt(): number;
 }
 
-/** The log of the stock, or that of the locks. */
+/** Creates this server's replica of the stock log or the lock log. */
 export function openLog({ host, stores, nextWorkAt }: StoreContext, group: string, owner: LogOwner): ReplicatedLog {
   const timing = {
     leaseMicros: LEADER_LEASE_MICROS,

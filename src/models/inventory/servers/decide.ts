@@ -3,10 +3,10 @@ import { type Catalog, counterOf } from './catalog.ts';
 import { endOf, isHolding, type Order, type Reservation, reservationOf, type Reserve } from './messages.ts';
 import { ANY_TIME, type Draft, type HeldStripe, type TimeWindow } from './stripes.ts';
 
-/** The reply to an order: `value` for its client, or the reason of a final refusal. */
+/** The reply to an order: either a function that builds the result, or the reason for a final rejection. */
 export type Answer = { readonly value: (at: number) => unknown } | { readonly why: string };
 
-/** Result of an order, given the contents of its stripe. */
+/** What a shop must do to execute an order. */
 export type Decision =
   | { readonly do: 'answer'; readonly answer: Answer }
   | { readonly do: 'change'; readonly draft: Draft; readonly window: TimeWindow; readonly answer: Answer }
@@ -14,17 +14,21 @@ export type Decision =
   | { readonly do: 'gather' };
 
 /**
- * Decides orders, given the contents of their stripe. A final refusal always depends on a durable record, so that a late
- * duplicate of the request gets the same answer.
+ * Decides how to execute an order, based on the shop's copy of the stripe (the counters and reservations under one
+ * lock). Every final rejection is backed by a durable record, so that a delayed duplicate gets the same answer.
  */
 export class Decider extends Component<{ catalog: Catalog; held: HeldStripe }> {
-  /** @param isSoldOut whether the store had too few units in all counters of the item after the order arrived */
+  /**
+   * @param isSoldOut whether the store has confirmed, since the order arrived, that all the item's counters together
+   *   have too few units
+   */
   decide(order: Order, isSoldOut: boolean): Decision {
     const row = this.held.reservations.get(reservationOf(order));
     if (order.kind === 'reserve')
       return row === undefined ? this.reserve(order, isSoldOut) : reply(answerAgain(row, order.units));
     if (order.kind === 'expire') return row === undefined ? reply(EXPIRED) : this.expire(row);
-    // Unless it is recorded as refused, an unknown reservation could still be made after its end was refused.
+    // Record the unknown reservation as refused. Otherwise, a delayed `reserve` request could still create it after
+    // this rejection.
     if (row === undefined) return this.refuse(this.#newRow(order, 0), 'no such reservation');
     const { kind, request } = order;
     const { reservation, item, units } = row;
@@ -48,7 +52,7 @@ export class Decider extends Component<{ catalog: Catalog; held: HeldStripe }> {
     return change({ free: [], reservations: [{ ...row, status: 'refused' }] }, { why });
   }
 
-  /** Sells the units, but only while the reservation has certainly not expired. */
+  /** Sells the reserved units. The store accepts the change only if the reservation has definitely not expired yet. */
   protected confirm(row: Reservation, request: string, answer: Answer): Decision {
     if (row.status === 'sold' && row.endedBy === request) return reply(answer);
     if (row.status !== 'held') return reply({ why: `reservation is ${row.status}` });
@@ -62,7 +66,10 @@ export class Decider extends Component<{ catalog: Catalog; held: HeldStripe }> {
     return change(this.#adjust({ ...row, status: 'cancelled', endedBy: request }, row.units), answer);
   }
 
-  /** Returns the units once the reservation has certainly expired, unless it has ended since the store noticed that. */
+  /**
+   * Returns an expired reservation's units to the stock. Does nothing if the reservation has already ended in another
+   * way.
+   */
   protected expire(row: Reservation): Decision {
     if (!isHolding(row)) return reply(EXPIRED);
     return change(this.#adjust({ ...row, status: 'expired' }, row.units), EXPIRED, { before: null, after: endOf(row) });
@@ -74,7 +81,7 @@ export class Decider extends Component<{ catalog: Catalog; held: HeldStripe }> {
     return { reservation: reservationOf(order), item, units, lifeMicros, status: 'held', madeAt: null, endedBy: null };
   }
 
-  /** Stores a reservation, and adds units to the counter that it draws on. */
+  /** Builds a change that saves the reservation and adds `units`, which may be negative, to its counter. */
   #adjust(row: Reservation, units: number): Draft {
     const { counter, free } = this.#counterOf(row);
     return { free: [[counter, free + units]], reservations: [row] };
@@ -88,7 +95,7 @@ export class Decider extends Component<{ catalog: Catalog; held: HeldStripe }> {
 
 const EXPIRED: Answer = { value: () => null };
 
-/** The answer that a reservation got when it was made. */
+/** Reconstructs the original answer for a repeated `reserve` request. */
 function answerAgain(row: Reservation, units: number): Answer {
   if (row.status === 'refused' && row.units === 0) return { why: 'cancelled before it arrived' };
   if (row.units !== units) return { why: 'request id reused with different parameters' };

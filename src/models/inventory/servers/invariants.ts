@@ -12,13 +12,16 @@ const NEXT_STATUSES: Readonly<Record<ReservationStatus | 'absent', readonly Rese
   refused: [],
 };
 
-/** Whether `after` is `before`, or a later state of it. */
+/** Whether `after` is the same reservation as `before`, in the same state or a valid next state. */
 export function isSuccessor(before: Reservation, after: Reservation | undefined): boolean {
   if (after === undefined || after.units !== before.units || after.item !== before.item) return false;
   return after.status === before.status || NEXT_STATUSES[before.status].includes(after.status);
 }
 
-/** Call it before changes are applied. Returns a function that asserts their effect, if the store has accepted them. */
+/**
+ * Captures the state before changes are applied. Returns a function that asserts the invariants, to be called if the
+ * store accepts the changes.
+ */
 export function verifyChanges(host: Host, table: StockTable, changes: readonly StripeChange[]): () => void {
   const rows = changes.flatMap(({ stripe, reservations }) =>
     reservations.map((after) => [table.rowOf(stripe, after.reservation), after] as const),

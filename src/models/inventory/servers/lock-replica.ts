@@ -16,14 +16,15 @@ interface Lock {
 }
 
 /**
- * A replica of the lock service: holder and token of each stripe. A lock is a lease that expires by the leader's clock (Burrows,
- * "The Chubby lock service", OSDI 2006, section 2.8). A new leader extends every lease once.
+ * A replica of the lock service, which tracks each stripe's lock holder and fencing token. A lock is a lease that
+ * expires by the leader's clock (Burrows, "The Chubby lock service", OSDI 2006, section 2.8). A new leader starts by
+ * extending every lease.
  */
 export class LockReplica extends Component<StoreContext> implements LogOwner {
   readonly log: ReplicatedLog = openLog(this, LOCK_LOG, this);
   readonly #locks = new Map<number, Lock>();
   readonly #until = new Map<number, number>();
-  /** The candidate for each stripe whose grant is not decided yet. */
+  /** Maps each stripe to the shop whose lock request is currently being committed. */
   readonly #undecided = new Map<number, string>();
   #isServing = false;
 

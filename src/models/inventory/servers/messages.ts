@@ -2,12 +2,12 @@ import type { Connection, LogMessage, NotLeading, Reconnect, UnderLease } from '
 import type { Message } from 'capcheck/unstable/simulation';
 
 /**
- * State of a reservation. `closing`: it can no longer be confirmed, but has not certainly expired yet. `refused`: it
- * was never made, and never will be.
+ * The state of a reservation. A `closing` reservation can no longer be confirmed, but may not have expired yet. A
+ * `refused` reservation was never made and never will be.
  */
 export type ReservationStatus = 'held' | 'closing' | 'sold' | 'cancelled' | 'expired' | 'refused';
 
-/** A reservation, named by its request. */
+/** A reservation. Its name is the id of the request that created it. */
 export interface Reservation {
   readonly reservation: string;
   readonly item: string;
@@ -16,11 +16,11 @@ export interface Reservation {
   readonly status: ReservationStatus;
   /** Time of creation by the store's clock; null until the store has recorded it. */
   readonly madeAt: number | null;
-  /** The request that confirmed or cancelled it. */
+  /** The id of the request that confirmed or cancelled the reservation. */
   readonly endedBy: string | null;
 }
 
-/** Whether its units are reserved. */
+/** Whether the reservation currently holds its units. */
 export function isHolding({ status }: Reservation): boolean {
   return status === 'held' || status === 'closing';
 }
@@ -65,8 +65,10 @@ export function reservationOf(order: Order): string {
 }
 
 /**
- * A shop's reply. `refused`: the request never has an effect. `unavailable`: this attempt had and will have no effect. `retry`:
- * the outcome is unknown.
+ * A shop's reply.
+ * - `refused`: the request is rejected for good.
+ * - `unavailable`: this attempt has not taken effect and never will.
+ * - `retry`: the outcome is unknown.
  */
 export type ShopReply =
   | { readonly status: 'done'; readonly value: unknown; readonly underLease?: UnderLease | undefined }
@@ -127,9 +129,9 @@ export interface StripeChange {
 /** Shop → store: changes several stripes atomically. */
 export interface ChangeStripes extends Message<'change-stripes', StoreReply> {
   readonly changes: readonly StripeChange[];
-  /** Latest time for the change: the store's clock must certainly show less. Null for no limit. */
+  /** The store accepts the change only if it is definitely earlier than this time. Null means no limit. */
   readonly before: number | null;
-  /** Earliest time for the change: the store's clock must certainly show more. Null for no limit. */
+  /** The store accepts the change only if it is definitely later than this time. Null means no limit. */
   readonly after: number | null;
 }
 
@@ -158,7 +160,7 @@ export type StoreReply =
   /** `at`: the creation time that the store recorded for new reservations. */
   | { readonly status: 'changed'; readonly at: number }
   | { readonly status: 'reading'; readonly reading: StockReading; readonly underLease?: UnderLease }
-  /** The token is outdated, or the change is not the next one under it. */
+  /** The fencing token is outdated, or the change's sequence number is out of order. */
   | { readonly status: 'fenced' }
   | { readonly status: 'too-early' }
   | { readonly status: 'too-late' }

@@ -6,14 +6,17 @@ import type { Stripes } from './stripes.ts';
 
 type State = 'permanent' | 'stopped' | 'serving' | 'draining';
 
-/** Load is the number of orders that a shop executes in this time. Real scaling policies measure minutes. */
+/**
+ * A shop's load is the number of orders that it executes within this window. Real autoscalers use windows of minutes.
+ */
 const WINDOW_MICROS = 1_000_000;
 const SCALE_OUT_AT = 6;
 const SCALE_IN_BELOW = 4;
 
 /**
- * Scales the shops with the load. A busy shop starts a spare one, which takes over a stripe; customers follow its lock.
- * When the load of a spare falls, it takes no new requests, finishes those that it has, and releases its locks.
+ * Scales the number of shops with the load. A busy shop starts a spare shop, which takes over one stripe's lock and
+ * therefore its customers. When the spare's load drops, it stops accepting requests, finishes the requests in progress,
+ * and releases its locks.
  */
 export class Scaling extends Component<Context & { stripes: Stripes }> {
   readonly #answered = new Condition(this.host, 'its requests to drain');
@@ -21,7 +24,7 @@ export class Scaling extends Component<Context & { stripes: Stripes }> {
   #state: State = this.spares.includes(this.host.name) ? 'stopped' : 'permanent';
   #orderTimes: readonly number[] = [];
 
-  /** Serves a request, or sends it on to another shop if this one is out of service. */
+  /** Serves a request. If this shop is stopped or draining, tells the sender to try another shop. */
   serve(request: Responder<ShopReply>, task: Task<ShopReply>): void {
     if (this.#state === 'stopped' || this.#state === 'draining')
       return request.reply({ status: 'not-leading', leader: null });
@@ -33,7 +36,10 @@ export class Scaling extends Component<Context & { stripes: Stripes }> {
     });
   }
 
-  /** Counts an order. The stripe of the one that overloads a shop is probably a busy one, and goes to a spare. */
+  /**
+   * Counts an order towards this shop's load. If the shop is now overloaded, hands the order's stripe to a spare shop,
+   * since that stripe is probably busy.
+   */
   count(stripe: number): void {
     const { host, spares } = this;
     this.#orderTimes = [...this.#recentOrders(), host.now()];
@@ -42,7 +48,7 @@ export class Scaling extends Component<Context & { stripes: Stripes }> {
     host.send(spares[stripe % spares.length]!, { kind: 'scale-out', stripe });
   }
 
-  /** Starts this spare, unless it is running. Returns false while it drains. */
+  /** Starts this spare shop if it is stopped. Returns false if the shop is still draining. */
   scaleOut(): boolean {
     if (this.#state !== 'stopped') return this.#state === 'serving';
     this.#state = 'serving';
@@ -61,7 +67,10 @@ export class Scaling extends Component<Context & { stripes: Stripes }> {
     this.#state = 'stopped';
   }
 
-  /** An accepted order may already be on its way to the store, so it can no longer be refused. */
+  /**
+   * Waits for the requests in progress to finish. They cannot simply be refused, because their changes may already be
+   * on the way to the store.
+   */
   protected *drain(): Task<void> {
     while (this.inFlight.size > 0) yield* this.#answered.wait(Infinity);
   }

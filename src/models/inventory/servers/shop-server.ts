@@ -20,13 +20,13 @@ import { ANY_TIME, type Draft, HeldStripe, NO_CHANGE, Stripes } from './stripes.
 
 const WHY = 'store or lock service unavailable';
 const UNSURE: ShopReply = { status: 'retry', why: WHY };
-/** The reply if no change was requested from the store. */
+/** The failure reply when the shop has sent no change to the store, so that the order definitely had no effect. */
 const UNAVAILABLE: ShopReply = { status: 'unavailable', why: WHY };
 /** The order's counter has too few units, but the item's other counters may have more. */
 const MUST_GATHER = 'must-gather';
 type Attempt = ShopReply | typeof MUST_GATHER;
 
-/** Maximum number of times that a shop gathers units for one order while the store reports enough. */
+/** How many times a shop tries to gather units from other counters for one order. */
 const MAX_GATHERINGS = 3;
 
 /** A shop: accepts orders, holds locks on stripes, and changes them in the store. It has no durable state. */
@@ -69,8 +69,9 @@ export class ShopServer extends Component<Context> implements Program {
   }
 
   /**
-   * Only the store can determine that an item is sold out: other orders take gathered units away, and this shop's copy
-   * of a counter is stale if it has lost that lock.
+   * Gathers units from the item's other counters, then retries the reservation. Only the store can confirm that an item
+   * is sold out: other orders may take the gathered units, and this shop's copy of a counter is stale if the shop has
+   * lost the lock.
    */
   *#gatherAndReserve(order: Reserve): Task<ShopReply> {
     for (let i = 0; i < MAX_GATHERINGS; i++) {
@@ -106,15 +107,15 @@ export class ShopServer extends Component<Context> implements Program {
   *#carryOut(held: HeldStripe, order: Order, isSoldOut: boolean): Task<Attempt> {
     this.#scaling.count(held.stripe);
 
-    // Decide on this shop's copy, which is current unless the lock has been lost.
+    // Base the decision on this shop's copy of the stripe, which is up to date unless the lock has been lost.
     const decision = new Decider({ catalog: this.catalog, held }).decide(order, isSoldOut);
     if (decision.do === 'gather') return MUST_GATHER;
 
-    // Write under the fencing token, by which the store detects a lost lock.
+    // The write carries the fencing token, so the store rejects it if the lock has been lost.
     if (decision.do === 'change') return yield* this.#change(held, order, decision);
     const isRepeated = order.kind !== 'expire' && 'value' in decision.answer;
     this.host.sometimes('inventory: a repeated request gets its stored answer', isRepeated);
-    // An answer without a change also needs a token that the store still accepts.
+    // Even when nothing changes, send an empty write to confirm that the fencing token is still valid.
     const reply = yield* this.#stripes.change([[held, NO_CHANGE]], ANY_TIME);
     return reply?.status === 'changed' ? replyOf(decision.answer, 0) : UNSURE;
   }
@@ -138,8 +139,9 @@ export class ShopServer extends Component<Context> implements Program {
   }
 
   /**
-   * Moves free units to the counter of a request that has too few, in one change under both locks, so that no unit is
-   * lost or counted twice. Returns true once the counter has enough or the others are empty; false if that is unknown.
+   * Moves free units from the item's other counters to the counter that the request uses. Each move is one atomic
+   * change under both locks, so no unit is lost or counted twice.
+   * Returns true once the counter has enough units or the others are empty, and false if a move could not be confirmed.
    */
   *#gather({ item, request, units }: Reserve): Task<boolean> {
     const shard = this.catalog.shardOf(item, request);

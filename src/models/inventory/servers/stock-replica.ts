@@ -48,7 +48,7 @@ export class StockReplica extends Component<StoreContext> implements LogOwner {
   apply(_slot: number, command: unknown): void {
     if (command === null) return;
     const decided = command as StockCommand;
-    // Followers apply the same commands to the same state.
+    // Check invariants only on the leader, since followers apply the same commands to the same state.
     const isVerified = this.#isServing && decided.type === 'change';
     const verify = isVerified ? verifyChanges(this.host, this.table, decided.changes) : undefined;
     const isDone = this.table.apply(decided);
@@ -94,7 +94,8 @@ export class StockReplica extends Component<StoreContext> implements LogOwner {
   }
 
   /**
-   * Checks the time window when the change is proposed. The change may be chosen later; fencing protects it until then.
+   * Proposes a change if the current time is within its window. The change may be committed after the window ends, but
+   * fencing prevents conflicting changes in between.
    */
   *#change({ changes, before, after }: ChangeStripes): Task<StoreReply> {
     const { earliest, latest } = this.#clock.now();
@@ -143,13 +144,13 @@ interface ExpirerContext {
 }
 
 /**
- * Runs on the leader. Finds reservations that have certainly expired, and sends them to the shop that holds the lock,
- * which ends them.
+ * Runs on the store's leader. Finds reservations that have definitely expired, and asks the shop that holds their lock
+ * to release the units.
  */
 class Expirer extends Component<ExpirerContext> {
   readonly #news = new Condition(this.host, 'reservations to expire');
   readonly #inWork = new Set<string>();
-  /** End of the current wait. */
+  /** When the expiry loop is next due to wake up. */
   #waitsUntil = Infinity;
 
   /** Monitors reservations while this server leads. */
@@ -169,7 +170,7 @@ class Expirer extends Component<ExpirerContext> {
       for (const row of this.table.holding.values())
         if (endOf(row) < earliest && !this.#inWork.has(row.reservation)) this.#expire(row);
       this.#waitsUntil = this.#nextEnd();
-      // One microsecond longer, because expiry is certain only after the end.
+      // Wait one extra microsecond, because a reservation expires only after its end time has passed.
       yield* this.#news.wait(this.#waitsUntil === Infinity ? Infinity : Math.max(1, this.#waitsUntil - earliest + 1));
       this.#waitsUntil = Infinity;
     }

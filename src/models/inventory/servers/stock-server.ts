@@ -5,11 +5,12 @@ import { LockReplica, LOCK_LOG } from './lock-replica.ts';
 import type { LockMessage, StoreMessage } from './messages.ts';
 import { StockReplica } from './stock-replica.ts';
 
-/** Idle logs wake this long before an expiry, in case their leaders have failed meanwhile. */
+/** Idle logs wake up this long before a reservation expires, which leaves time to replace a failed leader. */
 const FAILOVER_MICROS = 1_000_000;
 
 /**
- * A server of the store, with a replica of the stock and one of the lock service. The two may have different leaders.
+ * A store server. It hosts one replica of the stock and one replica of the lock service, which elect their leaders
+ * independently.
  */
 export class StockServer extends Component<Context> implements Program {
   readonly nextWorkAt = (): number => this.#stock.nextExpiry - FAILOVER_MICROS;

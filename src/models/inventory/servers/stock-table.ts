@@ -5,12 +5,12 @@ import { isHolding, type Reservation, type StockReading, type StripeChange, type
 export type StockCommand =
   | { readonly type: 'open'; readonly id: string; readonly stripe: number; readonly token: number }
   | { readonly type: 'change'; readonly id: string; readonly changes: readonly StripeChange[] }
-  /** A no-op: once applied, all earlier commands are, too. */
+  /** A no-op used for reads. Once it is applied, all earlier commands have been applied too. */
   | { readonly type: 'look'; readonly id: string };
 
 /**
- * The store's state of a lock stripe: the newest token, the number of changes under it, and the guarded counters and
- * reservations.
+ * The counters and reservations that one lock guards, along with the lock's newest fencing token and the number of
+ * changes made under that token.
  */
 class Stripe {
   token = 0;

@@ -54,9 +54,10 @@ export const ANY_TIME: TimeWindow = { before: null, after: null };
 export const NO_CHANGE: Draft = { free: [], reservations: [] };
 
 /**
- * The locks that a shop holds. A shop can't detect a lost lock reliably, because it may be paused at any moment;
- * therefore the store refuses changes under an outdated fencing token. While the lock service does not answer, a shop
- * starts no change, so that it can refuse orders definitely.
+ * Manages the stripe locks that a shop holds. A shop can be paused at any moment, so it can't reliably tell that it has
+ * lost a lock. The store therefore rejects changes that carry an outdated fencing token.
+ * While the lock service is unreachable, the shop starts no changes, so it can tell customers that their orders
+ * definitely failed.
  */
 export class Stripes extends Component<Context> {
   readonly #locks = new LeaderSession<LockMessage>(this.host, this.stores);
@@ -99,7 +100,7 @@ export class Stripes extends Component<Context> {
   }
 
   *#acquire(stripe: number): Task<HeldStripe | { readonly holder: string } | undefined> {
-    // Lock. Each grant has a higher token than all earlier ones.
+    // Acquire the lock. Each grant comes with a higher fencing token.
     const lock = yield* this.#ask({ kind: 'acquire-lock', stripe });
     if (lock?.status === 'held') return { holder: lock.holder };
     if (lock?.status !== 'granted') return undefined;
@@ -116,7 +117,10 @@ export class Stripes extends Component<Context> {
     return held;
   }
 
-  /** Changes stripes atomically. After an unknown outcome, they must be opened again. */
+  /**
+   * Changes stripes atomically. If the outcome is unknown, the shop discards its copies and must acquire the stripes
+   * again.
+   */
   *change(drafts: readonly (readonly [HeldStripe, Draft])[], window: TimeWindow): Task<Served<StoreReply> | undefined> {
     for (const [{ stripe }] of drafts)
       this.host.always(this.#mutexes[stripe]?.isLocked === true, 'one task at a time changes a stripe', () => ({
@@ -148,7 +152,7 @@ export class Stripes extends Component<Context> {
     return this.#store.ask(message, STOCK_TRY_MICROS, STOCK_TIMEOUT_MICROS);
   }
 
-  /** Sends a request to the lock service, with a shorter timeout while it does not answer. */
+  /** Sends a request to the lock service. Uses a shorter timeout if the previous request went unanswered. */
   *#ask(message: LockMessage): Task<Served<LockReply> | undefined> {
     const timeoutMicros = this.#isInDoubt ? STOCK_TRY_MICROS : STOCK_TIMEOUT_MICROS;
     const reply = yield* this.#locks.ask(message, STOCK_TRY_MICROS, timeoutMicros);

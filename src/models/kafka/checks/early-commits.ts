@@ -11,9 +11,11 @@ import {
 const SHAPE = '{ partition, inSync: [server, …], epoch?, epochStart?, highWatermark?, ends? }';
 
 /**
- * Compares each report of a leader with its previous one in the same epoch. The high watermark must not advance while
- * too few replicas are in sync (KIP-966), and an admitted replica has reached the offset at which the epoch began
- * (KAFKA-7128). Clients notice a violation of either rule only after two more faults. O(n).
+ * Checks two rules by comparing a leader's consecutive reports within an epoch:
+ * - The high watermark must not advance while too few replicas are in sync (KIP-966).
+ * - A replica may join the in-sync set only after reaching the offset at which the epoch began (KAFKA-7128).
+ *
+ * It would take two more faults before a client noticed either violation. O(n).
  */
 export function findEarlyCommits(history: History, minimum: number, findings: Findings): void {
   const previous = new Map<string, Operation>();
@@ -45,7 +47,7 @@ export function findEarlyCommits(history: History, minimum: number, findings: Fi
   }
 }
 
-/** Offsets that a history does not report prove nothing. */
+/** Compares two offsets. Returns false if either is missing from the history. */
 function isBelow(offset: unknown, other: unknown): boolean {
   return typeof offset === 'number' && typeof other === 'number' && offset < other;
 }

@@ -27,11 +27,13 @@ export const EXACTLY_ONCE_PROCESSING: Guarantee = {
 };
 
 /**
- * Checks exactly-once processing (consume, transform, produce). `process` operations poll records and send one result
- * for each: a value `{ of, by }` that names its source. No source may have two results (processed-twice). In each
- * partition, every record up to the last successfully processed one must have a result (unprocessed), provided that the
- * results were read to the end and retention cannot have removed the source before. `exactlyOnce` would miss a skipped
- * record, since no operation acknowledges it. O(records).
+ * Checks exactly-once processing (consume, transform, produce). A `process` operation polls records and sends one
+ * result `{ of, by }` for each, where `of` is the source record.
+ * - `processed-twice`: a source record has two results.
+ * - `unprocessed`: a record has no result, although processing has moved past it. This is reported only if the results
+ *   were read to the end and retention cannot have removed the record first.
+ *
+ * The generic `exactlyOnce` would miss a skipped record, because no operation acknowledges it. O(records).
  */
 export function checkExactlyOnceProcessing(history: History): Verdict {
   const findings = new Findings();
@@ -41,7 +43,8 @@ export function checkExactlyOnceProcessing(history: History): Verdict {
   const targets = [...partitions].filter(([, partition]) => hasResults(partition)).map(([name]) => name);
   const readAt = targets.reduce((at, name) => Math.min(at, finalPolls.get(name) ?? -1), Infinity);
   const wasRead = targets.length > 0 && readAt >= 0;
-  // A transaction of unknown outcome may have written a result after the last read, unless others had continued past it by then.
+  // A transaction with an unknown outcome may write its result after the last read. In that case, rely only on the
+  // progress made before that read.
   const hasUnknown = history.of('process').some(({ outcome }) => outcome === 'info');
   const settled = readProgress(log, hasUnknown ? readAt : Infinity);
   let sources = 0;
@@ -52,7 +55,8 @@ export function checkExactlyOnceProcessing(history: History): Verdict {
     const floor = log.floorOf(name, last.operation.completion?.index);
     for (const record of partition.records) {
       const { value, identity, sends, firstPoll } = record;
-      // A poll of unknown outcome counts: if it was committed there is a result, and if not, nobody may continue past it.
+      // Include polls with an unknown outcome. If the transaction committed, the record has a result. If it did not, no
+      // worker may skip the record.
       const poll =
         firstPoll ??
         (sends.some(({ operation }) => operation.outcome === 'ok') ? polledInDoubt.get(record) : undefined);
@@ -77,7 +81,7 @@ export function checkExactlyOnceProcessing(history: History): Verdict {
 
 type Result = ReportedOffset & { readonly partition: string };
 
-/** The first result of each source. Reports further results at other offsets. */
+/** Maps each source record to its first result, and reports any additional result as an anomaly. */
 function readResults(
   partitions: ReadonlyMap<string, PartitionHistory>,
   findings: Findings,
@@ -103,10 +107,7 @@ function readResults(
   return results;
 }
 
-/**
- * Whether the partition contains results, or some were sent to it. Only such partitions can show that a result is
- * missing.
- */
+/** Whether any results were sent to this partition. Only these partitions can reveal a missing result. */
 function hasResults({ records }: PartitionHistory): boolean {
   return records.some(({ value }) => sourceOf(value) !== undefined);
 }
@@ -117,7 +118,7 @@ function sourceOf(value: unknown): { readonly of: unknown } | undefined {
   return value;
 }
 
-/** The last successfully processed record of each partition, before an index of the history. */
+/** Returns the last record in each partition that was successfully processed before the given history index. */
 function readProgress({ operations }: Log, before: number): ReadonlyMap<string, ReportedOffset> {
   const last = new Map<string, ReportedOffset>();
   for (const { operation, polls } of operations) {

@@ -22,7 +22,7 @@ import { floorOf } from './retention.ts';
 interface RecoveryOptions {
   /** The partitions that workers process, and that retention applies to. */
   readonly inputs: readonly string[];
-  /** Retention removes whole segments, so a log may exceed its limit by less than this many records. */
+  /** The segment size. Retention removes only whole segments, so a log may exceed its limit by up to one segment. */
   readonly segmentRecords: number;
 }
 
@@ -65,8 +65,9 @@ const IN_SYNC = {
 } as const;
 
 /**
- * A partition must be complete under its preferred leader at some time between the heal and the final phase. It need
- * not stay so: with a short lag limit, a follower in another region drops out now and then without any fault.
+ * Checks that each partition had all replicas in sync under its preferred leader at some point during recovery. That
+ * state need not last: with a short lag limit, a follower in another region occasionally falls out of sync even without
+ * a fault.
  */
 function checkLeaders(history: History, findings: Findings): number {
   const healed = history.nemesis().find(({ f }) => f === 'heal')?.index;
@@ -78,7 +79,8 @@ function checkLeaders(history: History, findings: Findings): number {
     .map((report) => ({ report, ...readFields(report, IN_SYNC) }));
   const byPartition = groupBy(reports, ({ partition }) => partition);
   for (const [partition, all] of byPartition) {
-    // A replaced leader may learn of its term late, and report it after its successor.
+    // Pick the report with the highest epoch. A replaced leader may learn of its election late, and report after its
+    // successor.
     const last = all.reduce((latest, state) => (state.epoch < latest.epoch ? latest : state));
     const sinceHeal = all.filter((state) => state.report.index > healed || state === last);
     const complete = sinceHeal.filter(({ inSync, replicas }) => inSync.length === replicas.length);
@@ -97,7 +99,8 @@ function checkBacklog(history: History, inputs: readonly string[], findings: Fin
   const topology = readTopology(history);
   const rounds = history.of('process');
   if (topology === undefined || rounds.length === 0) return 0;
-  // A worker takes its partitions in turn, and may own all of them.
+  // A worker processes one partition per round and may own all partitions. Skip the check unless every worker had
+  // enough rounds.
   const lastRounds = groupBy(finalInvocations(history, 'process'), ({ invoke }) => clientOf(topology, invoke.process));
   if (rounds.some(({ invoke }) => (lastRounds.get(clientOf(topology, invoke.process))?.length ?? 0) < inputs.length))
     return 0;
@@ -107,7 +110,7 @@ function checkBacklog(history: History, inputs: readonly string[], findings: Fin
   ))
     reached.set(partition, Math.max(reached.get(partition) ?? -1, records.at(-1)?.[0] ?? -1));
   let orders = 0;
-  // A final send may follow the workers' last round.
+  // Ignore sends in the final phase, which may come after the workers' last round.
   const final = finalPhaseStart(history) ?? Infinity;
   for (const send of history.of('send', 'txn').filter(({ invoke }) => invoke.index < final))
     for (const { partition, offset } of send.outcome === 'ok' ? stepsOf(send).sends : []) {

@@ -20,7 +20,10 @@ interface Acknowledged {
   readonly operation: Invocation;
 }
 
-/** By partition, and by server and partition for records whose acknowledgement names the server. */
+/**
+ * Acknowledged offsets, keyed by partition. If an acknowledgement identifies its server, it is also stored under
+ * `[server, partition]`.
+ */
 type AcknowledgedBy = ReadonlyMap<string, readonly Acknowledged[]>;
 
 const SHAPE = '{ partition, inSync: [server, …], epoch?, ends?: { server: offset } }';
@@ -36,8 +39,9 @@ export function findIncompleteReplicas(history: History, findings: Findings): nu
 }
 
 /**
- * Admitted to the in-sync set: must have what was acknowledged before the leader's epoch began, or by this leader. Later records of
- * other leaders don't count, because a leader that was replaced may learn late of its last changes.
+ * Checks replicas that join the in-sync set. Each must have every record acknowledged before the leader's epoch or by
+ * the leader itself. Records from later leaders do not count, because a replaced leader may report its last changes
+ * late.
  */
 function findAdmitted(history: History, acknowledged: AcknowledgedBy, findings: Findings): number {
   const before = new Map<string, { readonly epoch: unknown; readonly since: number; readonly inSync: Set<unknown> }>();
@@ -74,9 +78,9 @@ function findAdmitted(history: History, acknowledged: AcknowledgedBy, findings: 
 }
 
 /**
- * Restarted, possibly without the end of the log: counts as complete only with everything that was acknowledged before
- * the restart. It reports the controller's verdict on its registration only once it learns of it, and may have been
- * dropped in the meantime.
+ * Checks restarted replicas, which may have lost the end of their log. A replica that still counts as complete must
+ * have every record acknowledged before the restart. Later records are not required, because the replica reports its
+ * status with a delay and may have left the in-sync set by then.
  */
 function findRestarted(history: History, acknowledged: AcknowledgedBy, findings: Findings): number {
   const reports = history.observations('restarted-replica');
@@ -95,7 +99,10 @@ function findRestarted(history: History, acknowledged: AcknowledgedBy, findings:
   return reports.length;
 }
 
-/** Index of the last restart of the reporting server; of the report itself, if the history has none. */
+/**
+ * Returns the history index of the reporting server's last restart, or the report's own index if no restart is
+ * recorded.
+ */
 function restartBefore(history: History, report: Operation): number {
   const isItsRestart = ({ f, index, value }: Operation): boolean => {
     const { targets }: { readonly targets?: unknown } = value ?? {};

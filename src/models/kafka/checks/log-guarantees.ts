@@ -43,14 +43,16 @@ function withRetention(guarantee: Guarantee): Guarantee {
   };
 }
 
-/** Logs that end before the records that had to be retained. Checked only if all servers healed and report their logs. */
+/**
+ * Finds servers whose retention removed too many records. Runs only if all servers recovered and reported their logs.
+ */
 function findRemovedEarly(history: History): readonly Anomaly[] {
   const starts = history.view(readLogStarts);
   if (starts.length === 0 || readCore(history) !== undefined) return [];
   const logs = history.view(readReportedLogs);
   const findings = new Findings();
   const retained = plannedSetting(history, 'retainedRecords', Infinity);
-  // These follow the reports, so they extend the logs.
+  // The final sends happen after the servers report their logs, so count them towards each log's length.
   const finalSends = finalInvocations(history, 'send').flatMap((send) => stepsOf(send).sends);
   for (const { report, partition, start } of starts) {
     const laterEnds = finalSends.filter((send) => send.partition === partition).map(({ offset = -1 }) => offset + 1);

@@ -41,10 +41,11 @@ interface InSyncReport {
 
 /**
  * Checks that a leader acknowledges a send only while enough replicas are in sync (Kafka's min.insync.replicas with
- * acks=all). An anomaly is a send that names the leader in `acknowledgedBy` although the leader's `in-sync-replicas`
- * observations show too few from invocation to completion. Sound but incomplete: sends during which the number was
- * sufficient at any moment are not checked. If the observations name the leader's epoch and the ends of the followers' logs,
- * replicas must have all acknowledged records when they are admitted. O(operations · log observations).
+ * acks=all).
+ * A send is reported if the acknowledging leader's `in-sync-replicas` observations stay below the minimum for the whole
+ * send. The check is sound but incomplete, because it skips a send if the minimum was met at any moment.
+ * If the observations include epochs and log ends, it also checks that replicas have all acknowledged records when they
+ * join the in-sync set. O(operations · log observations).
  */
 export function checkMinimumInSync(history: History): Verdict {
   const findings = new Findings();
@@ -85,7 +86,7 @@ export function checkMinimumInSync(history: History): Verdict {
   );
 }
 
-/** The observation of too few replicas that was valid from invocation to completion; undefined if there is none. */
+/** If the leader had too few in-sync replicas for the whole operation, returns the observation that shows this. */
 function belowThroughout(
   reports: readonly InSyncReport[],
   { invoke, completion }: Invocation,
@@ -101,8 +102,8 @@ function isBelow({ inSync, minimum }: InSyncReport): boolean {
 }
 
 /**
- * Observations by server and partition, in history order. Consecutive ones on the same side of the minimum are merged
- * into the first.
+ * Groups the observations by server and partition, in history order. After the first, keeps only observations in which
+ * the in-sync count crosses the minimum.
  */
 function readReports(history: History, minimum: number): ReadonlyMap<string, readonly InSyncReport[]> {
   const reports = new Map<string, InSyncReport[]>();

@@ -1,6 +1,9 @@
 import { isFields, phrase, shown } from 'capcheck/unstable/checkers';
 
-/** A record of a partition's log, as a noun phrase. What a client sent is quoted; the brokers' own records are named. */
+/**
+ * Describes a log record as a noun phrase. Client records are quoted, and the brokers' internal records are described
+ * in words.
+ */
 export function recordText(record: unknown): string {
   if (record === null || record === undefined) return 'an empty record';
   if (record === 'commit' || record === 'abort') return `the ${record} marker of a transaction`;

@@ -7,7 +7,7 @@ interface LogStart {
   readonly start: number;
 }
 
-/** Servers report `log-start` before they remove anything. */
+/** Reads the `log-start` observations, which servers record just before retention removes records. */
 export function readLogStarts(history: History): readonly LogStart[] {
   return history.observations('log-start').map((report) => {
     const { partition, start } = readFields(report, { partition: 'string', start: 'number' });
@@ -15,7 +15,10 @@ export function readLogStarts(history: History): readonly LogStart[] {
   });
 }
 
-/** The highest start of a partition's log that was reported before an index. Records from there on must exist. */
+/**
+ * Returns the highest log start offset reported before the given history index. Retention cannot have removed any
+ * record at or above that offset.
+ */
 export function floorOf(history: History, partition: string, index: number): number {
   const floors = history.view(readFloors).get(partition);
   return floors?.findLast(({ report }) => report.index < index)?.start ?? 0;

@@ -6,12 +6,12 @@ import { Producer, TransactionalProducer } from './producer.ts';
 import { Session, type SessionContext } from './session.ts';
 
 /**
- * `["send", partition, value]`, and `["send", partition, [offset, value]]` in the completion, as in Jepsen's Kafka
- * workload.
+ * A send step, as in Jepsen's Kafka workload: `["send", partition, value]` in the invocation, and `["send", partition,
+ * [offset, value]]` in the completion.
  */
 type SendStep = readonly ['send', string, unknown];
 
-/** Duration of an assignment, which involves no broker. */
+/** How long an `assign` operation takes. It is local to the client and contacts no broker. */
 const ASSIGN_MICROS = 50;
 
 /** An application: sends records and polls partitions. */
@@ -90,15 +90,15 @@ class Consumer extends Component<{ host: Host; session: Session }> {
   readonly #positions = new Map<string, number>();
   #assigned: readonly string[] = [];
 
-  /** Assigns partitions. `isFromStart`: seeks to their beginning. */
+  /** Assigns partitions to this consumer. With `isFromStart`, also seeks to the beginning of each partition. */
   assign(partitions: readonly string[], isFromStart: boolean): void {
     this.#assigned = partitions;
     if (isFromStart) for (const partition of partitions) this.#positions.delete(partition);
   }
 
   /**
-   * Polls the assigned partitions. Undefined if no leader answered. With `isComplete`, it reads each partition to its
-   * end, or returns undefined.
+   * Polls the assigned partitions, and returns undefined if no leader answers. With `isComplete`, the poll succeeds
+   * only if it reads every partition to the end.
    */
   *poll(deadline: number, isComplete: boolean): Task<Readonly<Record<string, readonly Read[]>> | undefined> {
     const found: Record<string, readonly Read[]> = {};
@@ -129,7 +129,7 @@ class Consumer extends Component<{ host: Host; session: Session }> {
       const isWaiting = answer.next === offset;
       offset = answer.next;
       if (answer.isAtEnd || !isComplete) break;
-      // A transaction is still open.
+      // The fetch made no progress because a transaction is still open, so wait before retrying.
       if (isWaiting) yield* this.host.sleep(PAUSE_MICROS);
     }
     reached.set(partition, offset);

@@ -3,12 +3,12 @@ import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { ProduceReply, Refused } from '../servers/messages.ts';
 import type { Answer, Session } from './session.ts';
 
-/** The topic under which a session knows the active controller. */
+/** The key under which a session caches the active controller. */
 const CONTROLLER = 'controller';
 
 /**
- * An idempotent producer: numbers its records for each partition, so that retries append them only once. After an
- * unknown outcome, it continues with a new id, because it can't know which numbers were used.
+ * An idempotent producer. It assigns per-partition sequence numbers, so that a retried record is appended only once.
+ * After an unknown outcome, it requests a new producer id, because it can't know which sequence numbers were used.
  */
 export class Producer extends Component<{ host: Host; session: Session }> {
   readonly #sequences = new Map<string, number>();
@@ -53,16 +53,16 @@ export interface Outgoing {
 }
 
 /**
- * Outcome of a transaction, with the offsets of its records. `aborted`: it had no effect. `fenced`: it never began,
- * because another producer had claimed the id.
+ * The outcome of a transaction. `aborted` means that it had no effect. `fenced` means that it never began, because
+ * another producer had claimed the transactional id.
  */
 export type TransactionEnd =
   | { readonly is: 'committed'; readonly offsets: readonly number[] }
   | { readonly is: 'fenced' | 'aborted' | 'unknown'; readonly why: string };
 
 /**
- * A transactional producer: records in several partitions become visible together or not at all. A later claim of the same
- * transactional id fences it.
+ * A transactional producer, whose records become visible atomically across partitions. The producer is fenced off when
+ * another producer claims the same transactional id.
  */
 export class TransactionalProducer extends Component<{ session: Session; transactionalId: string }> {
   #stamp: { readonly id: number; readonly epoch: number } | undefined = undefined;
@@ -85,7 +85,10 @@ export class TransactionalProducer extends Component<{ session: Session; transac
     return this.#stamp !== undefined;
   }
 
-  /** Runs one transaction. If its end is never requested, the next holder of the id or the timeout aborts it. */
+  /**
+   * Runs one transaction. If this producer gives up halfway, the transaction is aborted by a timeout or by the next
+   * producer that claims the id.
+   */
   *run(records: readonly Outgoing[], isCommit: boolean, deadline: number): Task<TransactionEnd> {
     const refusal = yield* this.begin(deadline);
     const stamp = this.#stamp;
@@ -99,7 +102,8 @@ export class TransactionalProducer extends Component<{ session: Session; transac
       partitions,
     }));
     if (added.status !== 'ok') {
-      // No records were written. If the producer is fenced, a transaction that an earlier attempt began has ended, too.
+      // No records have been written yet. If the producer was fenced, any transaction that an earlier attempt opened
+      // has also ended.
       const isFenced = added.status === 'refused' ? !added.mayRetry : added.isRefusedNow === true;
       return { is: isFenced ? 'fenced' : 'aborted', why: added.why };
     }

@@ -16,8 +16,8 @@ const PAUSE_MICROS = 40_000;
 type AnyReply = { readonly status: 'ok' } | Refused | Unsure | Redirect;
 
 /**
- * Result of a request over all its attempts. `isRefusedNow`: the last attempt was refused permanently, but an earlier
- * one may have had an effect.
+ * The result of a request after all retries. `isRefusedNow` means that the last attempt was refused permanently, but an
+ * earlier attempt may have taken effect.
  */
 export type Answer<R> =
   Extract<R, { readonly status: 'ok' }> | Refused | (Unsure & { readonly isRefusedNow?: boolean });
@@ -46,7 +46,10 @@ export class Session extends Component<SessionContext> {
     return this.host.now() + timeoutOf(operation, requestTimeoutMicros, impatientTimeoutMicros);
   }
 
-  /** Sends a request to the leader of `about`. `refused` means that no attempt had or will have an effect. */
+  /**
+   * Sends a request to the broker responsible for `about`, which is a partition or a coordinator. A `refused` result
+   * guarantees that no attempt has taken or will take effect.
+   */
   *ask<K extends ClientMessage['kind']>(
     about: string,
     deadline: number,
@@ -77,8 +80,8 @@ export class Session extends Component<SessionContext> {
   }
 
   /**
-   * Selects the next server for a request. After a timeout, all requests that went to the silent server use the next
-   * one.
+   * Records `next` as the server to try for `about`. After a timeout, also redirects all other requests away from the
+   * unresponsive server.
    */
   #turnTo(next: string, about: string, server: string, reply: AnyReply | undefined): string {
     this.#leaders.set(about, next);

@@ -9,7 +9,7 @@ import type { Session } from './session.ts';
 /** A record as a consumer sees it. */
 export type Read = readonly [offset: number, value: unknown];
 
-/** Number of orders in a transaction, except at the end of a run. */
+/** The maximum number of orders per transaction. The limit does not apply in the final phase. */
 const ORDERS_AT_ONCE = 4;
 
 /** A bill for an order. `by` identifies the attempt that wrote it. */
@@ -19,8 +19,8 @@ interface Bill {
 }
 
 /**
- * An assigned partition. An operation that outlasts the assignment keeps its own `Holding`, so that it can't interfere
- * with the next one.
+ * A worker's state for one assigned partition. Each assignment gets a new `Holding`, so an operation that outlives its
+ * assignment can't interfere with the next assignment.
  */
 interface Holding {
   readonly producer: TransactionalProducer;
@@ -38,15 +38,18 @@ export class Worker extends Component<{ host: Host; config: Config; session: Ses
   );
   readonly #holdings = new Map<string, Holding>();
   #turn = 0;
-  /** Number of times that it reloaded the committed offset. */
+  /** How many times this worker has reloaded a committed offset. */
   #readings = 0;
 
-  /** Joins the group. A worker does so when it starts, since each join takes partitions from others and fences them. */
+  /**
+   * Joins the consumer group. Workers join at startup, because every join takes partitions away from other workers and
+   * fences them.
+   */
   subscribe(): void {
     this.#member.start();
   }
 
-  /** Processes some orders of one of its partitions. */
+  /** Processes a batch of orders from one of this worker's partitions. */
   *process(operation: PlannedOperation): Task<Completion> {
     const { id, value, phase } = operation;
     const deadline = this.session.deadlineOf(operation);
@@ -71,7 +74,7 @@ export class Worker extends Component<{ host: Host; config: Config; session: Ses
     }
   }
 
-  /** The results and the consumed offset are one transaction. */
+  /** Commits the results and the consumer offset in a single transaction. */
   protected commitOutput(
     producer: TransactionalProducer,
     output: readonly Outgoing[],
@@ -81,7 +84,10 @@ export class Worker extends Component<{ host: Host; config: Config; session: Ses
     return producer.run([...output, progress], true, deadline);
   }
 
-  /** Undefined if the producer was fenced although the partition is assigned to this worker. */
+  /**
+   * Commits the bills and the new offset. Returns undefined if the producer was fenced while this worker still owns the
+   * partition, in which case the caller retries.
+   */
   *#commit(
     holding: Holding,
     bills: readonly Bill[],
@@ -109,13 +115,14 @@ export class Worker extends Component<{ host: Host; config: Config; session: Ses
   }
 
   /**
-   * Loads the committed offset. This requires the partition's transactional id, so that no other worker can change the
-   * offset meanwhile.
+   * Returns the next offset to process. Before loading the committed offset, the worker claims the partition's
+   * transactional id, so that no other worker can change the offset.
    */
   *#position(partition: string, holding: Holding, deadline: number): Task<number | undefined> {
     const { producer, position } = holding;
     if (producer.isReady && position !== undefined) return position;
-    // A worker that hears nothing from the group may have been replaced, and would fence its successor repeatedly.
+    // Don't claim the id if the group session has expired. This worker may have been replaced, and would keep fencing
+    // its successor.
     if (!producer.isReady && !this.#member.isInSession) return undefined;
     if ((yield* producer.begin(deadline)) !== undefined) return undefined;
     const answer = yield* this.session.ask('offsets', deadline, (connection) => ({
@@ -165,8 +172,8 @@ export class GroupMember extends Component<GroupMemberContext> {
   #generation = -1;
   #partitions: readonly string[] = [];
   /**
-   * Whether its last join failed or made it revoke partitions. The coordinator may know of neither, and so may not
-   * request another join.
+   * True if this member's last join failed or revoked partitions. The member must then rejoin on its own initiative,
+   * because the coordinator may not know that another join is needed.
    */
   #mustRejoin = false;
   #confirmedAt = -Infinity;
@@ -180,7 +187,7 @@ export class GroupMember extends Component<GroupMemberContext> {
     return this.#partitions;
   }
 
-  /** Whether the group's coordinator has confirmed its assignment within the session timeout. */
+  /** Whether the group coordinator has confirmed this member's assignment within the session timeout. */
   get isInSession(): boolean {
     return this.host.now() - this.#confirmedAt < this.config.memberSessionMicros;
   }
@@ -213,8 +220,8 @@ export class GroupMember extends Component<GroupMemberContext> {
   }
 
   /**
-   * Rejoins the group. Eager: revokes all partitions first. Cooperative: keeps them, and joins again if it had to
-   * revoke some.
+   * Rejoins the group. An eager member first revokes all its partitions. A cooperative member keeps them, and joins a
+   * second time if the new assignment takes any away.
    */
   *#join(): Task<void> {
     this.#mustRejoin = true;
@@ -237,7 +244,7 @@ export class GroupMember extends Component<GroupMemberContext> {
     if (this.#mustRejoin) yield* this.#join();
   }
 
-  /** Revokes all other partitions. Returns whether there were any. */
+  /** Keeps the given partitions and revokes the rest. Returns whether any were revoked. */
   #keep(partitions: readonly string[]): boolean {
     const revoked = this.#partitions.filter((partition) => !partitions.includes(partition));
     this.#partitions = this.#partitions.filter((partition) => partitions.includes(partition));

@@ -1,9 +1,9 @@
 import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
- * The controller is paused for longer than its session timeout, is replaced, and then continues. Later, a partition
- * does the same to the next controller. Without epochs, brokers obey both. The step finds the current controller when
- * it begins.
+ * The controller is paused for longer than its session timeout, and resumes after it has been replaced. Later, a
+ * network partition isolates the new controller in the same way. Without controller epochs, brokers obey both the old
+ * and the new controller. Each step targets whichever server is the controller when the step begins.
  */
 export const SPLIT_BRAIN_2013: Scenario = {
   format: 'capcheck-scenario/1',

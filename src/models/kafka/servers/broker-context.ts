@@ -3,7 +3,7 @@ import type { Config } from './config.ts';
 import type { KafkaMessage } from './messages.ts';
 import type { Metadata, MetadataCommand } from './metadata.ts';
 
-/** Shared services of a broker's components. */
+/** The services that a broker's components share. */
 export interface BrokerContext {
   readonly host: Host<KafkaMessage>;
   readonly config: Config;
@@ -11,7 +11,7 @@ export interface BrokerContext {
   readonly metadata: Metadata;
   /** Sends a change to the controller, without waiting for the outcome. */
   readonly propose: (command: MetadataCommand) => void;
-  /** Whether this incarnation is registered. */
+  /** Whether this broker has registered with the controller since its last restart. */
   readonly isRegistered: () => boolean;
 }
 

@@ -91,7 +91,7 @@ export class Broker extends Component<ServerContext> implements Program {
     }
   }
 
-  /** For partitions without a leader, the replicas that may hold the only copy of a committed record. */
+  /** Returns the replicas of leaderless partitions that may hold the only copy of a committed record. */
   lastCopies(): readonly string[] {
     const states = [...this.#replicas.keys()].flatMap((name) => this.metadata.partition(name) ?? []);
     return states.flatMap(({ leader, isr, eligible, uncertain }) =>

@@ -18,7 +18,7 @@ export const TRANSACTIONS = '__transactions';
 /** All partitions of the cluster. */
 export const PARTITIONS: readonly string[] = [...ORDERS, BILLS, OFFSETS, TRANSACTIONS];
 
-/** Parameters of a Kafka cluster and its clients, by the names in the plan's settings. */
+/** The parameters of a Kafka cluster and its clients. The field names match the plan's settings. */
 export interface Config {
   /** Whether all in-sync replicas must have a record before it is acknowledged, or only the leader. */
   readonly acks: 'all' | 1;
@@ -29,22 +29,22 @@ export interface Config {
   readonly brokerSessionMicros: number;
   /** Time after which a lagging follower is removed from the in-sync replicas (replica.lag.time.max.ms). */
   readonly replicaLagMicros: number;
-  /** Maximum wait of a fetch at the leader, and its timeout at the follower. */
+  /** How long the leader may hold a fetch while waiting for new records, and the follower's timeout for that fetch. */
   readonly fetchWaitMicros: number;
   readonly fetchTimeoutMicros: number;
-  /** Maximum number of records in the answer to a fetch, unless half of the reader's backlog is more. */
+  /** The maximum number of records per fetch. A reader that is far behind gets half its backlog instead. */
   readonly fetchRecords: number;
   /** Interval at which the operating system writes the page cache to disk. */
   readonly writeBackMicros: number;
   /** Interval at which leadership returns to preferred leaders. */
   readonly preferredLeaderMicros: number;
-  /** Maximum wait for the in-sync replicas, after which the leader answers that the outcome is unknown. */
+  /** How long a leader waits for the in-sync replicas before it replies that the outcome is unknown. */
   readonly commitTimeoutMicros: number;
   /** Duration after which an open transaction is aborted (transaction.timeout.ms). */
   readonly transactionTimeoutMicros: number;
   /** Session timeout of workers. */
   readonly memberSessionMicros: number;
-  /** Maximum wait of a rebalance for workers to rejoin. */
+  /** How long a rebalance waits for workers to rejoin. */
   readonly rebalanceTimeoutMicros: number;
   /** Whether leadership returns to a preferred leader as soon as it is back in sync. */
   readonly isFailbackImmediate: boolean;
@@ -54,9 +54,7 @@ export interface Config {
   readonly impatientTimeoutMicros: number;
   /** Interval of retention checks. */
   readonly retentionCheckMicros: number;
-  /**
-   * Number of committed records that retention leaves in a partition of orders (log.retention.bytes); Infinity for all.
-   */
+  /** How many committed records an orders partition retains (like log.retention.bytes). Infinity disables retention. */
   readonly retainedRecords: number;
   /** Whether workers keep their partitions during a rebalance (KIP-429), instead of revoking all of them first. */
   readonly isCooperative: boolean;
@@ -96,8 +94,8 @@ const FAST_FAILOVERS: Settings = {
 };
 
 /**
- * Draws the settings: one of the two rebalance protocols, in some runs retention with a short log or small fetches, and in half of the
- * runs timeouts that bring the events of a failover close together.
+ * Generates random settings. Each run uses one of the two rebalance protocols. Some runs have short retention or small
+ * fetches, and half use the `FAST_FAILOVERS` timeouts.
  */
 export function drawConfig(random: Random): Settings {
   const isCooperative = random.percent(50);

@@ -11,7 +11,7 @@ const QUORUM = {
   leaseMicros: 500_000,
   heartbeatMicros: 170_000,
   electionMicros: 400_000,
-  /** Time without answers from a majority after which a controller resigns. */
+  /** A controller resigns if it has not heard from a majority for this long. */
   resignMicros: 800_000,
 };
 
@@ -62,7 +62,7 @@ export class Controller extends Component<ControllerContext> implements LogOwner
     if (this.#isActive && this.config.isFailbackImmediate) this.#preferLeaders();
   }
 
-  /** Starts a full session for every broker. */
+  /** Makes this server the active controller. Every broker's session timeout starts again from now. */
   elected(): void {
     this.host.sometimes('kafka: a controller takes over', this.metadata.brokers.size > 0);
     this.#isActive = true;
@@ -76,8 +76,8 @@ export class Controller extends Component<ControllerContext> implements LogOwner
   }
 
   /**
-   * Handles a broker's heartbeat. The session counts from the last answer that reached the broker: one that can send but not
-   * receive must not lead or follow.
+   * Handles a broker's heartbeat. The session is measured from the last reply that actually reached the broker, so a
+   * broker that can send but not receive is fenced too.
    */
   heard(broker: string, { incarnation, heardMicros }: BrokerHeartbeat): void {
     if (!this.#isActive) return;
@@ -92,20 +92,23 @@ export class Controller extends Component<ControllerContext> implements LogOwner
       this.#decideOnce({ type: 'unfence', broker, epoch: known.epoch });
   }
 
-  /** Decides a change by a majority of controllers (KIP-595). Returns false if this one is not active. */
+  /**
+   * Commits a metadata change through a majority of controllers (KIP-595). Returns false if this server is not the
+   * active controller.
+   */
   *decide(command: MetadataCommand): Task<boolean> {
     if (!this.#isActive) return false;
     return yield* this.log.propose(command);
   }
 
-  /** A producer id is a slot number of the metadata log, so it is unique. */
+  /** Allocates a producer id. The id is a slot number in the metadata log, which makes it unique. */
   *assignProducerId(request: string): Task<NewProducerIdReply> {
     const isDecided = yield* this.decide({ type: 'producer-id', request });
     const id = isDecided ? this.metadata.producerIdFor(request) : undefined;
     return id === undefined ? { status: 'not-leader', leader: this.log.leaderHint ?? null } : { status: 'ok', id };
   }
 
-  /** Decides a change, unless the same one is already being decided. */
+  /** Proposes a metadata change, unless an identical change is already in progress. */
   #decideOnce(command: MetadataCommand): void {
     const name = JSON.stringify(command);
     if (this.#undecided.has(name)) return;
@@ -160,9 +163,10 @@ export class Controller extends Component<ControllerContext> implements LogOwner
 }
 
 /**
- * "Balanced" unclean recovery (KIP-966), for partitions in which every replica with all committed records has restarted
- * and may have lost the end of its log. Once all of them answer, the one with the longest log becomes leader: it has
- * every committed record that any of them still has.
+ * Implements "balanced" unclean recovery (KIP-966). It is needed when every replica that had all committed records has
+ * restarted, and so may have lost the end of its log.
+ * The controller waits until all these replicas answer, then elects the replica with the most up-to-date log, which
+ * contains every committed record that survived.
  */
 function* recoverLeaderless(controller: Controller): Task<void> {
   const { metadata } = controller;

@@ -10,8 +10,8 @@ interface CoordinatorStateContext extends ReplicaContext {
 }
 
 /**
- * The state of a coordinator, stored in a partition whose leader is the coordinator. Before it serves, it loads the
- * records of earlier leaders and ensures that all of them are committed.
+ * A coordinator's state, stored in an internal partition. The partition's leader acts as the coordinator. Before
+ * serving, a new coordinator makes sure that its predecessors' records are committed, and loads them.
  */
 export class CoordinatorState extends Component<CoordinatorStateContext> {
   #loadedUnder: Leadership | undefined = undefined;
@@ -26,7 +26,7 @@ export class CoordinatorState extends Component<CoordinatorStateContext> {
     const { leadership } = this.replica;
     if (leadership === undefined) return false;
     if (leadership === this.#loadedUnder) return true;
-    // Once a no-op is committed, this broker certainly leads.
+    // Commit a no-op to confirm that this broker really is the leader.
     if (!(yield* this.write(null)) || this.replica.leadership !== leadership) return false;
     if (this.isLoaded) return true;
     this.restore(this.replica.log.slice(0));

@@ -13,19 +13,20 @@ import type {
 } from './messages.ts';
 import type { ReplicaContext } from './replica.ts';
 
-/** A member, as the coordinator knows it. */
+/** The coordinator's view of a group member. */
 interface Member {
   seenAt: number;
-  /** Partitions that it owns; empty if it named another generation when it joined. */
+  /** The partitions that the member owns. Empty if the member joined with an outdated generation. */
   owned: readonly string[];
   hasJoined: boolean;
 }
 
 /**
- * The group coordinator: members and their partitions. A membership change starts a rebalance: a barrier until every
- * member has rejoined or its session has expired, then the next generation. Eager members revoke their partitions
- * before they join. Cooperative ones (KIP-429) keep them, and a partition that moves is assigned one generation after
- * its revocation. All state is volatile, so all members rejoin at a new coordinator.
+ * Tracks the consumer group's members and assigns partitions to them. A membership change starts a rebalance, which
+ * waits until every member has rejoined or timed out, and then starts the next generation.
+ * Eager members revoke all their partitions before they rejoin. Cooperative members keep theirs (KIP-429), so a
+ * partition that moves is revoked in one generation and reassigned in the next.
+ * The state is kept only in memory, so all members must rejoin when the coordinator changes.
  */
 export class GroupCoordinator extends Component<ReplicaContext> {
   readonly #changed = new Condition(this.host, 'all workers to join');
@@ -33,12 +34,15 @@ export class GroupCoordinator extends Component<ReplicaContext> {
   #servedUnder: Leadership | undefined = undefined;
   #generation = 0;
   #shares: ReadonlyMap<string, readonly string[]> = new Map();
-  /** Whether a partition waits for the next generation. Its owner may not know that, if a late copy of a join has named it. */
+  /**
+   * Whether a partition is left unassigned until the next generation. Heartbeat replies then ask members to rejoin. The
+   * supposed owner might not rejoin by itself, if its claim came from a delayed duplicate of a join request.
+   */
   #isWithholding = false;
-  /** End of the barrier; undefined if there is none. */
+  /** The deadline for members to rejoin, or undefined if no rebalance is in progress. */
   #barrierUntil: number | undefined = undefined;
 
-  /** Joins the next generation: returns the assigned partitions once it begins. */
+  /** Adds a member to the next generation. Waits for the rebalance to finish, then returns the member's partitions. */
   *join({ member, generation, owned }: JoinGroup): Task<JoinGroupReply> {
     const leadership = this.#serve();
     if (leadership === undefined) return this.replica.redirectElsewhere();
@@ -68,7 +72,10 @@ export class GroupCoordinator extends Component<ReplicaContext> {
     return { status: 'ok', mustJoin: !isCurrent || this.#isWithholding || this.#barrierUntil !== undefined };
   }
 
-  /** The current leadership. A new one starts without members. */
+  /**
+   * Returns this broker's `Leadership` if the broker is the coordinator. Clears the group's state at the start of each
+   * new term.
+   */
   #serve(): Leadership | undefined {
     const { leadership } = this.replica;
     if (leadership !== undefined && leadership !== this.#servedUnder) {
@@ -150,7 +157,9 @@ export function assignPartitions(
   return shares;
 }
 
-/** Removes partitions that another member must revoke first (KIP-429). */
+/**
+ * Removes from each member's assignment any partition that another member still owns and must revoke first (KIP-429).
+ */
 export function withoutOwnedByOthers(
   shares: ReadonlyMap<string, readonly string[]>,
   owned: ReadonlyMap<string, readonly string[]>,
@@ -180,8 +189,8 @@ export class CommittedOffsets extends Component<ReplicaContext> {
   readonly #state = new CoordinatorState(childContext(this, { restore: () => undefined }));
 
   /**
-   * Returns the committed offset. Refuses while a transaction that changes it is open (stable offsets, KIP-447), or if
-   * this broker may no longer lead.
+   * Returns a partition's committed offset. Fails if an open transaction is changing the offset (stable offsets,
+   * KIP-447), or if this broker cannot confirm that it is still the leader.
    */
   *answer({ partition }: CommittedOffset): Task<CommittedOffsetReply> {
     if (!(yield* this.#state.load())) return { status: 'not-leader', leader: null };

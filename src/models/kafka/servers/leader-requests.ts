@@ -17,24 +17,27 @@ export function* produce(replica: Replica, request: Produce): Task<ProduceReply>
   const { host, config, leadership } = replica;
   if (leadership === undefined) return redirect(replica);
 
-  // Admit. Nothing has been appended yet, so a refusal is definite.
+  // Check that enough replicas are in sync. Nothing has been appended yet, so a refusal here is definite.
   if (config.acks === 'all' && !leadership.hasEnoughInsyncReplicas()) {
     host.reachable('kafka: send rejected below the minimum of in-sync replicas');
     return { status: 'refused', why: 'not enough in-sync replicas', mayRetry: true };
   }
 
-  // Append, which wakes the waiting fetches of the followers.
+  // Append the records. This wakes any follower fetches that are waiting for data.
   const offsets = appendAll(replica, request, leadership.epoch);
   if ('status' in offsets) return offsets;
 
-  // Commit: wait for the high watermark. After a timeout, the records may still be committed.
+  // Wait for the high watermark to pass the records. If the wait times out, they may still be committed later.
   const last = Math.max(...offsets);
   if (config.acks === 1 || (yield* replica.awaitCommit(last, config.commitTimeoutMicros)))
     return { status: 'ok', offsets, leader: host.name };
   return { status: 'unsure', why: 'appended, but replication unconfirmed' };
 }
 
-/** Appends new records. Repeated ones keep their offsets (idempotent producer). */
+/**
+ * Appends records and returns their offsets. A duplicate is not appended again, but gets its original offset
+ * (idempotent producer).
+ */
 function appendAll(
   replica: Replica,
   { records, isTransactional }: Produce,
@@ -53,14 +56,14 @@ function appendAll(
 }
 
 /**
- * Handles a follower's fetch: returns new records, after a short wait if there are none, or the point at which the logs
- * diverge.
+ * Handles a follower's fetch. Returns new records, waiting briefly if there are none. If the follower's log has
+ * diverged, returns the point of divergence instead.
  */
 export function* replicate(replica: Replica, follower: string, request: ReplicaFetch): Task<ReplicaFetchReply> {
   const { metadata, config, leadership, log } = replica;
   const { offset, lastEpoch, leaderEpoch, brokerEpoch } = request;
 
-  // Validate: the follower must be in this epoch, with a prefix of this log.
+  // The follower must be in the current epoch, and its log must be a prefix of the leader's.
   if (leadership?.epoch !== leaderEpoch || metadata.broker(follower)?.epoch !== brokerEpoch)
     return { status: 'fenced' };
   if (offset < log.start.offset) return { status: 'out-of-range', start: log.start };
@@ -68,11 +71,11 @@ export function* replicate(replica: Replica, follower: string, request: ReplicaF
   if (divergence !== undefined) return { status: 'diverging', ...divergence };
   verifyPrefix(replica, request);
 
-  // Acknowledge: a fetch at an offset proves that the follower has all earlier records.
+  // A fetch doubles as an acknowledgement, because it proves that the follower has all records before its offset.
   leadership.fetched(follower, brokerEpoch, offset);
   replica.advance();
 
-  // Answer, as soon as there is something new.
+  // If the follower is up to date, wait for new records before replying.
   if (offset >= log.end) yield* replica.changed.wait(config.fetchWaitMicros);
   if (replica.leadership !== leadership) return { status: 'fenced' };
   const records = log.slice(offset, offset + batchSize(replica, log.end - offset));
@@ -101,7 +104,10 @@ export function read(replica: Replica, { offset }: Fetch): FetchReply {
   return { status: 'ok', records, next, isAtEnd: next >= highWatermark };
 }
 
-/** With batches of a fixed size, the time to catch up would grow with the backlog, beyond any recovery time. */
+/**
+ * Returns how many records one fetch may return. The size grows with the backlog, because with fixed batches a reader
+ * that is far behind could not catch up within the recovery time.
+ */
 function batchSize({ config }: Replica, backlog: number): number {
   return Math.max(config.fetchRecords, backlog >> 1);
 }
@@ -114,8 +120,8 @@ function redirect({ state }: Replica): Redirect {
 const SEGMENT_RECORDS = 4;
 
 /**
- * Retention (log.retention.bytes): removes the oldest committed segments, except for the retained records. Followers
- * adopt their leader's start offset. The observation precedes the removal, so that checkers know which records may be
+ * Enforces retention (log.retention.bytes) by removing the oldest committed segments. Followers later adopt the
+ * leader's start offset. The removal is recorded in the history first, so that checkers know which records may be
  * missing.
  */
 export function retain(replica: Replica): void {

@@ -3,14 +3,14 @@ import type { InsyncReplica, PartitionState } from './metadata.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { PartitionContext } from './broker-context.ts';
 
-/** Progress of a follower, by its fetches. */
+/** A follower's progress, as the leader infers it from the follower's fetches. */
 interface Progress {
   readonly brokerEpoch: number;
   end: number;
-  /** The last time it was caught up. */
+  /** When the follower was last fully caught up. */
   caughtUpAt: number;
   fetchedAt: number;
-  /** End offset of the leader's log at its last fetch. */
+  /** The leader's log end offset at the time of the follower's last fetch. */
   leaderEnd: number;
 }
 
@@ -24,8 +24,8 @@ export class Leadership extends Component<PartitionContext & { log: PartitionLog
   readonly #startedAt = this.host.now();
   readonly #followers = new Map<string, Progress>();
   /**
-   * The in-sync replicas in the last request to the controller, which may have been admitted, and the metadata version
-   * of the request.
+   * The replicas that this leader has proposed as in sync under the given metadata version. The controller may already
+   * have accepted them.
    */
   #proposed: { readonly version: number; readonly members: Set<string> } = { version: -1, members: new Set() };
 
@@ -60,7 +60,10 @@ export class Leadership extends Component<PartitionContext & { log: PartitionLog
     return [...this.state.isr, ...this.#pending()];
   }
 
-  /** The new high watermark: the lowest end offset in the maximal ISR, or the current one if too few are in sync. */
+  /**
+   * Returns the new high watermark, which is the lowest log end offset among the replicas in `maximalIsr`. The
+   * watermark does not advance while too few replicas are in sync.
+   */
   highWatermark(present: number): number {
     const { metadata, host } = this;
     let min = this.log.end;
@@ -76,8 +79,9 @@ export class Leadership extends Component<PartitionContext & { log: PartitionLog
   }
 
   /**
-   * Asks the controller to remove lagging replicas and to admit caught-up ones. If a refused admission may still take
-   * effect, the leader proposes the current set again, because a newer version overrides it.
+   * Asks the controller to remove lagging replicas from the in-sync set, and to add replicas that have caught up. If an
+   * earlier request to add a replica is no longer wanted, the leader proposes the current set again. That raises the
+   * version, which invalidates the earlier request.
    */
   maintainIsr(highWatermark: number): void {
     const { host, metadata, partition, epoch: leaderEpoch } = this;
@@ -96,8 +100,8 @@ export class Leadership extends Component<PartitionContext & { log: PartitionLog
   }
 
   /**
-   * Whether a broker should be in sync. Members remain while they were recently caught up. Others are admitted once
-   * they have all committed records.
+   * Whether a broker belongs in the in-sync set. A current member stays if it was caught up recently. A new member must
+   * have all committed records.
    */
   #isInSync(broker: string, highWatermark: number): boolean {
     const { host, metadata, config } = this;
@@ -110,7 +114,10 @@ export class Leadership extends Component<PartitionContext & { log: PartitionLog
     return this.hasCommitted(progress.end, highWatermark);
   }
 
-  /** The high watermark lags after an election, so any record from before this epoch may be committed (KAFKA-7128). */
+  /**
+   * Whether a log that ends at `end` has all committed records. The high watermark lags after an election, so the log
+   * must also reach the start of this epoch (KAFKA-7128).
+   */
   protected hasCommitted(end: number, highWatermark: number): boolean {
     return end >= Math.max(highWatermark, this.startOffset);
   }

@@ -3,10 +3,10 @@ import type { Message } from 'capcheck/unstable/simulation';
 import type { MetadataCommand } from './metadata.ts';
 import type { LogRecord, LogStart, ProducerStamp } from './partition-log.ts';
 
-/** Broker → controller: heartbeat. Registers a new incarnation. */
+/** Broker → controller: a heartbeat. The first heartbeat after a restart also registers the broker. */
 export interface BrokerHeartbeat extends Message<'broker-heartbeat'> {
   readonly incarnation: number;
-  /** Time of this controller's last answer, by its clock; 0 before the first. */
+  /** The timestamp in the last reply that the broker received from this controller, or 0 if there was none. */
   readonly heardMicros: number;
 }
 
@@ -15,7 +15,10 @@ export interface HeartbeatHeard extends Message<'heartbeat-heard'> {
   readonly atMicros: number;
 }
 
-/** Requests a metadata change; answered by true once the change is decided, even if it was outdated by then. */
+/**
+ * Requests a metadata change. The reply is true once the command is committed, even if it was outdated and had no
+ * effect.
+ */
 export interface ChangeMetadata extends Message<'change-metadata', boolean> {
   readonly command: MetadataCommand;
 }
@@ -31,7 +34,7 @@ export interface LogExtentReply {
   readonly end: number;
 }
 
-/** A follower requests records from an offset on, which confirms that it has all records before. */
+/** Follower → leader: requests records starting at `offset`. This also acknowledges all earlier records. */
 export interface ReplicaFetch extends Message<'replica-fetch', ReplicaFetchReply> {
   readonly partition: string;
   readonly leaderEpoch: number;
@@ -51,7 +54,7 @@ export type ReplicaFetchReply =
     }
   /** The leader has removed the requested records; the follower must start again from `start`. */
   | { readonly status: 'out-of-range'; readonly start: LogStart }
-  /** The follower's log differs; it must truncate its log after the end of that epoch. */
+  /** The follower's log has diverged, and must be truncated to the end of `epoch`. */
   | { readonly status: 'diverging'; readonly epoch: number; readonly end: number }
   | { readonly status: 'fenced' };
 
@@ -103,7 +106,7 @@ export type FetchReply =
       readonly records: readonly (readonly [offset: number, value: unknown])[];
       /** Offset of the next fetch. */
       readonly next: number;
-      /** Whether that is the current end of committed records. False while a transaction before it is open. */
+      /** Whether `next` has reached the high watermark. An open transaction keeps this false. */
       readonly isAtEnd: boolean;
     }
   | Redirect;
@@ -143,7 +146,10 @@ export interface WriteMarker extends Message<'write-marker', DoneReply> {
   readonly isCommit: boolean;
 }
 
-/** A worker joins the group's next generation. `owned`: its partitions in the last generation that it knows. */
+/**
+ * Asks to join the group's next generation. `owned` lists the worker's partitions in the last generation that it knows
+ * about.
+ */
 export interface JoinGroup extends Message<'join-group', JoinGroupReply> {
   readonly member: string;
   readonly generation: number;
@@ -156,8 +162,8 @@ export type JoinGroupReply =
       readonly generation: number;
       readonly partitions: readonly string[];
       /**
-       * Whether its generation ended without it. Other members may have owned its partitions since, even those that it
-       * gets again.
+       * True if the worker missed a generation. Other members may have owned its partitions in the meantime, even
+       * partitions that it now gets back.
        */
       readonly wasLeftBehind: boolean;
     }

@@ -1,7 +1,10 @@
 import type { Host } from 'capcheck/unstable/simulation';
 import type { Metadata, PartitionState } from './metadata.ts';
 
-/** Asserts what elections and fetches rely on after a command, which may have left the partition unchanged. */
+/**
+ * Asserts the partition invariants that elections and fetches depend on. Called after every metadata command, even if
+ * the partition did not change.
+ */
 export function assertChange(
   host: Host,
   metadata: Metadata,

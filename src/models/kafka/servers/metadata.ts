@@ -1,10 +1,12 @@
 /** A record in the controllers' log. */
 export type MetadataCommand =
-  /** A broker restarted. Its memory is lost, so it leaves all in-sync replicas. */
+  /**
+   * A broker has started. A restarted broker may have lost unsynced records, so it is removed from every in-sync set.
+   */
   | { readonly type: 'register'; readonly broker: string; readonly incarnation: number }
-  /** A registered broker's session expired, or it sends heartbeats again. */
+  /** `fence`: a broker's session has expired. `unfence`: the broker is sending heartbeats again. */
   | { readonly type: 'fence' | 'unfence'; readonly broker: string; readonly epoch: number }
-  /** A leader changes the in-sync replicas. Each is named with the broker epoch under which it caught up. */
+  /** A leader changes the in-sync set. Each replica is listed with the broker epoch in which it caught up. */
   | {
       readonly type: 'alter-isr';
       readonly partition: string;
@@ -29,7 +31,7 @@ export interface PartitionState {
   readonly leader: string | null;
   /** Number of leaders so far. Every record contains the epoch of the leader that wrote it. */
   readonly leaderEpoch: number;
-  /** Number of changes so far. A change must name the version that it is based on. */
+  /** Increases with every change. A requested change is ignored unless it specifies the current version. */
   readonly version: number;
   /** In-sync replicas: each has every committed record. */
   readonly isr: readonly string[];
@@ -38,11 +40,14 @@ export interface PartitionState {
    * record.
    */
   readonly eligible: readonly string[];
-  /** Like `eligible`, but restarted since, so they may have lost records that were only in memory. */
+  /** Replicas that would be `eligible` but have restarted, and so may have lost records that were only in memory. */
   readonly uncertain: readonly string[];
 }
 
-/** Changes the in-sync replicas. Those that leave while too few remain stay eligible as leaders (KIP-966). */
+/**
+ * Returns the state with a new in-sync set. If the set falls below the minimum, the replicas that left remain
+ * candidates for leader (KIP-966).
+ */
 function withIsr(
   state: PartitionState,
   isr: readonly string[],
@@ -57,7 +62,7 @@ function withIsr(
   return { ...state, isr, ...others, uncertain: [...others.uncertain, ...left] };
 }
 
-/** The state after a broker lost its memory. */
+/** Returns the partition's state after `broker` restarts and possibly loses its unsynced records. */
 function withoutMemoryOf(state: PartitionState, broker: string, minInsyncReplicas: number): PartitionState {
   const isr = state.isr.filter((member) => member !== broker);
   const changed = withIsr(state, isr, 'unclean', minInsyncReplicas);
@@ -70,9 +75,12 @@ function withoutMemoryOf(state: PartitionState, broker: string, minInsyncReplica
 interface BrokerState {
   /** Restart count of the registered process. */
   readonly incarnation: number;
-  /** Number of that registration. Progress under earlier epochs does not count (KIP-903). */
+  /**
+   * The broker epoch, which changes with every registration. Replication progress from earlier epochs does not count
+   * (KIP-903).
+   */
   readonly epoch: number;
-  /** Whether it is fenced: a fenced broker neither leads nor joins the in-sync replicas. */
+  /** A fenced broker can neither lead a partition nor join an in-sync set. */
   readonly isFenced: boolean;
 }
 
@@ -148,7 +156,10 @@ export class Metadata {
     }
   }
 
-  /** Registers a broker. A broker that is new to the cluster had no memory to lose. */
+  /**
+   * Registers a broker. A restarted broker leaves all in-sync sets, but a brand-new broker stays because it had no
+   * records to lose.
+   */
   #register(slot: number, broker: string, incarnation: number): void {
     const known = this.#brokers.get(broker);
     if (known !== undefined && known.incarnation >= incarnation) return;
@@ -184,8 +195,8 @@ export class Metadata {
   }
 
   /**
-   * Moves the leadership. An in-sync replica can always lead; a replica that lost its memory only after the controller
-   * compared all logs.
+   * Makes a replica the leader. An in-sync replica can always be elected. A restarted (`uncertain`) replica can be
+   * elected only as a last resort, after the controller has compared the logs.
    */
   #elect({ partition, version, leader }: MetadataCommand & { type: 'elect' }): void {
     const state = this.partition(partition);
@@ -199,7 +210,9 @@ export class Metadata {
     for (const [name, state] of this.#partitions) this.#change(name, change(state));
   }
 
-  /** Sets a state, with a new leader if the current one can't continue or another one is requested. */
+  /**
+   * Stores a partition's new state. Also changes the leader if `wanted` is set or the current leader can't continue.
+   */
   #change(name: string, changed: PartitionState, wanted?: string): void {
     const before = this.partition(name);
     const { leader: present } = changed;

@@ -1,14 +1,17 @@
 import { Component } from 'capcheck/unstable/parts';
 import type { Host, Task } from 'capcheck/unstable/simulation';
 
-/** Producer id, its epoch (which fences earlier holders) and the sequence number in that epoch. */
+/**
+ * Identifies a producer's record by producer id, epoch and sequence number. A higher epoch fences off earlier users of
+ * the id.
+ */
 export interface ProducerStamp {
   readonly id: number;
   readonly epoch: number;
   readonly sequence: number;
 }
 
-/** For records written by brokers. No producer gets this id. */
+/** The stamp on records that brokers write themselves. No real producer has this id. */
 export const NO_PRODUCER: ProducerStamp = { id: 0, epoch: 0, sequence: 0 };
 
 /** A record; its offset is its position in the log. `commit` and `abort` are transaction markers. */
@@ -21,7 +24,7 @@ export interface LogRecord {
   readonly value: unknown;
 }
 
-/** The start of a log after retention, with the state that depended on removed records. */
+/** Marks where a log starts after retention, and preserves the state that was derived from the removed records. */
 export interface LogStart {
   readonly type: 'start';
   readonly offset: number;
@@ -39,12 +42,15 @@ interface ProducerSnapshotEntry {
   readonly offsets: readonly (readonly [sequence: number, offset: number])[];
 }
 
-/** State of all producers at an offset before which all transactions have ended. Plain data. */
+/** The state of all producers as plain data, taken at an offset where no transaction is open. */
 export type ProducerSnapshot = readonly ProducerSnapshotEntry[];
 
 const ORIGIN: LogStart = { type: 'start', offset: 0, lastEpoch: 0, producers: [] };
 
-/** The end offset of a leader epoch. If the log lacks the requested epoch, the last one before it. */
+/**
+ * The offset at which a leader epoch ends. If the log has no records from the requested epoch, this describes the
+ * closest earlier epoch.
+ */
 export interface EpochEnd {
   readonly epoch: number;
   readonly end: number;
@@ -56,7 +62,10 @@ export interface EpochEnd {
  */
 export class PartitionLog extends Component<{ host: Host; partition: string }> {
   readonly #file = `log/${this.partition}`;
-  /** Truncations so far, and those that are durable. An earlier process may have left one. */
+  /**
+   * Counts all truncations, and the truncations that are durable. After a restart, assume that the previous process
+   * left one unsynced.
+   */
   #truncations = this.host.restarts > 0 ? 1 : 0;
   #syncedTruncations = 0;
 
@@ -138,7 +147,10 @@ export class PartitionLog extends Component<{ host: Host; partition: string }> {
     this.host.replace(this.#file, start.offset === 0 ? [] : [start]);
   }
 
-  /** The end of the last epoch up to the given one (KIP-101). Epochs never decrease along a log. */
+  /**
+   * Returns where `epoch` ends in this log, or else where the closest earlier epoch ends (KIP-101). Epochs never
+   * decrease along a log, so a binary search works.
+   */
   endOf(epoch: number): EpochEnd {
     let high = this.end;
     // Nearly every fetch asks for the current epoch.
@@ -151,7 +163,10 @@ export class PartitionLog extends Component<{ host: Host; partition: string }> {
     return { epoch: this.epochBefore(low), end: low };
   }
 
-  /** Where a follower's log diverges from this one, given its end and last epoch; undefined if it is a prefix (KIP-279). */
+  /**
+   * Finds where a follower's log diverges from this log, given the follower's end offset and last epoch. Returns
+   * undefined if the follower's log is a prefix (KIP-279).
+   */
   findDivergence(offset: number, lastEpoch: number): EpochEnd | undefined {
     const known = this.endOf(lastEpoch);
     this.host.sometimes(
@@ -166,7 +181,7 @@ export class PartitionLog extends Component<{ host: Host; partition: string }> {
   }
 }
 
-/** Offset minus position in the file. */
+/** Returns the difference between a record's offset and its index in the file. */
 function shiftOf(entries: readonly (LogStart | LogRecord)[]): number {
   const first = entries[0];
   return first?.type === 'start' ? first.offset - 1 : 0;

@@ -12,7 +12,7 @@ interface ProducerState {
   nextSequence: number;
   /** Offsets of the records of the current epoch, by sequence number. */
   offsets: Map<number, number>;
-  /** Offsets of its open transaction. */
+  /** The offsets of the records in this producer's open transaction. */
   open: number[];
 }
 
@@ -40,8 +40,9 @@ export class ProducerStates {
   }
 
   /**
-   * The offset of the first record whose producer's previous transaction has no marker; Infinity if there is none. A
-   * replaced leader that missed the marker can append such a record, but never commit it.
+   * The first offset at which a producer wrote in a new transaction while its previous transaction had no end marker,
+   * or Infinity if this never happened. A deposed leader that missed the marker can append such a record, but can never
+   * commit it.
    */
   get firstOverlap(): number {
     return this.#firstOverlap;

@@ -45,12 +45,15 @@ export class Replica extends Component<PartitionContext> {
     return this.producers.lastStableOffset(this.#highWatermark);
   }
 
-  /** The current leadership, while this replica leads. */
+  /** The state of this replica's term as leader, or undefined if this replica is not the leader. */
   get leadership(): Leadership | undefined {
     return this.#leadership;
   }
 
-  /** A coordinator's answer while it does not serve. It never sends the client back to this broker. */
+  /**
+   * Returns the redirect that a coordinator sends when it cannot serve a request. The redirect never points back to
+   * this broker.
+   */
   redirectElsewhere(): Redirect {
     const { leader } = this.state;
     return { status: 'not-leader', leader: leader === this.host.name ? null : leader };
@@ -137,7 +140,7 @@ export class Replica extends Component<PartitionContext> {
     log.beginAt({ type: 'start', offset, lastEpoch: log.epochBefore(offset), producers: before.snapshot() });
   }
 
-  /** Removes all records, and starts at the beginning of the leader's log. */
+  /** Discards the whole log, and restarts it at the leader's start offset. */
   beginAgain(start: LogStart): void {
     this.host.reachable("kafka: a follower restarts its log at the leader's start offset");
     this.host.always(start.offset > this.log.end, 'a follower discards its log only for a later one', () => ({
@@ -178,7 +181,10 @@ export class Replica extends Component<PartitionContext> {
     this.changed.notify();
   }
 
-  /** Waits until the record at an offset is committed. Returns false if that is unknown. */
+  /**
+   * Waits until the record at `offset` is committed. Returns false on timeout or if the leader changes, which leaves
+   * the outcome unknown.
+   */
   *awaitCommit(offset: number, timeoutMicros: number): Task<boolean> {
     const { host } = this;
     const leadership = this.#leadership;
@@ -192,7 +198,10 @@ export class Replica extends Component<PartitionContext> {
     return false;
   }
 
-  /** Runs a request that is answered from the log as the task's first step leaves it. */
+  /**
+   * Runs a request handler, and asserts that a successful reply is based only on committed records. These are the
+   * records in the log at the moment the handler first yields.
+   */
   *verifyAnswer<R extends { readonly status: string }>(task: Task<R>): Task<R> {
     let step = task.next();
     const { end } = this.log;
@@ -228,7 +237,10 @@ export class Replica extends Component<PartitionContext> {
     this.follow(leader, leaderEpoch);
   }
 
-  /** A new follower keeps its whole log until the leader says where it diverges (KIP-101). */
+  /**
+   * Starts following a leader. The replica keeps its whole log until the leader reports where the logs diverge
+   * (KIP-101).
+   */
   protected follow(leader: string, leaderEpoch: number): void {
     this.host.spawn(`follow ${leader}`, new Follower(childContext(this, { replica: this, leader, leaderEpoch })).run());
   }

@@ -14,11 +14,14 @@ import type {
 import type { LogRecord } from './partition-log.ts';
 import type { Replica, ReplicaContext } from './replica.ts';
 
-/** State of a transactional id. Plain data; the latest record in the log is valid. */
+/** The state of a transactional id, as plain data. The latest record in the log is the current state. */
 export interface TransactionState {
   readonly transactionalId: string;
   readonly id: number;
-  /** Fences all holders of earlier epochs. Every end of a transaction increments it (KIP-890). */
+  /**
+   * The producer epoch. Producers with a lower epoch are fenced off. The epoch increases whenever a transaction ends
+   * (KIP-890).
+   */
   readonly epoch: number;
   readonly status: 'empty' | 'open' | 'committing' | 'aborting';
   readonly partitions: readonly string[];
@@ -26,13 +29,19 @@ export interface TransactionState {
   readonly wasCommitted: boolean;
 }
 
-/** The state after the outcome is decided. Markers carry the next epoch. */
+/**
+ * Returns a transaction's state once it is decided to commit or abort. The epoch increases, and the markers carry the
+ * new epoch.
+ */
 function ending(state: TransactionState, isCommit: boolean): TransactionState {
   const status = isCommit ? 'committing' : 'aborting';
   return { ...state, epoch: state.epoch + 1, status, wasCommitted: isCommit };
 }
 
-/** The transitions of KIP-98, with the epochs of KIP-890. A state may be written again. */
+/**
+ * Whether a state transition is legal under KIP-98, with the epoch rules of KIP-890. Rewriting the same state is
+ * allowed.
+ */
 function mayFollow(before: TransactionState, after: TransactionState): boolean {
   const epochs = after.epoch - before.epoch;
   const hasAllPartitions = before.partitions.every((partition) => after.partitions.includes(partition));
@@ -49,8 +58,9 @@ const UNSURE: Unsure = { status: 'unsure', why: 'replication unconfirmed' };
 const RETRY_MICROS = 60_000;
 
 /**
- * Coordinates transactions, on the leader of the partition with their states: begin, two-phase end with markers in
- * every partition, timeouts, and fencing by epochs (KIP-98, KIP-890).
+ * The transaction coordinator, which runs on the leader of the transaction state partition (KIP-98, KIP-890). It ends a
+ * transaction in two phases: it logs the outcome, then writes a marker to every partition involved. It also aborts
+ * transactions that time out, and fences old producers by epoch.
  */
 export class TransactionCoordinator extends Component<ReplicaContext> {
   readonly #state = new CoordinatorState(
@@ -100,8 +110,8 @@ export class TransactionCoordinator extends Component<ReplicaContext> {
     if (!(yield* this.#state.load())) return this.replica.redirectElsewhere();
     const state = this.#states.get(id);
     if (state?.epoch === epoch + 1 && state.status !== 'open' && state.wasCommitted === isCommit) {
-      // Even an empty state is written again: a deposed coordinator may have reached this epoch by claims that were
-      // never replicated.
+      // Write the state again even if the transaction is complete. This broker may be a deposed coordinator that
+      // reached this epoch through writes that were never replicated.
       return (yield* this.#write(state)) ? { status: 'ok' } : UNSURE;
     }
     if (state?.epoch !== epoch || state.status !== 'open') return FENCED;
@@ -132,7 +142,7 @@ export class TransactionCoordinator extends Component<ReplicaContext> {
     return true;
   }
 
-  /** Stores a state. It is valid immediately, but answers wait until it is committed. */
+  /** Updates the state in memory immediately, then waits for the change to be committed to the log. */
   *#write(state: TransactionState): Task<boolean> {
     if (state.status === 'open' && this.#states.get(state.id)?.status !== 'open')
       this.#openSince.set(state.id, this.host.now());
@@ -153,13 +163,13 @@ export class TransactionCoordinator extends Component<ReplicaContext> {
   *#writeMarkers(state: TransactionState): Task<void> {
     const { host } = this;
     const { leadership } = this.replica;
-    // The outcome must be committed before the markers are written, because an earlier attempt may have failed before
-    // that.
+    // Make sure that the outcome is committed before writing any markers. The original write may not have been
+    // replicated.
     if (!(yield* this.#state.write(state))) return;
     const pending = state.partitions.map((partition) => host.spawn('marker', this.#writeMarker(state, partition)));
     for (const done of pending) yield* host.wait(done, Infinity, 'markers of a transaction');
-    // While another broker coordinated, the markers were abandoned, and the producer may have begun its next
-    // transaction.
+    // If another broker was the coordinator in the meantime, these markers were abandoned and the producer may have
+    // started a new transaction, whose state must not be overwritten.
     const isCurrent = this.replica.leadership === leadership && this.#states.get(state.id)?.epoch === state.epoch;
     if (isCurrent) yield* this.#write({ ...state, status: 'empty', partitions: [] });
   }
@@ -195,7 +205,7 @@ export class TransactionCoordinator extends Component<ReplicaContext> {
   }
 }
 
-/** Writes a transaction marker to a partition, once. Answers when it is committed there. */
+/** Appends a transaction marker to a partition, unless it is already there. Replies once the marker is committed. */
 export function* writeMarker(replica: Replica, { id, epoch, isCommit }: WriteMarker): Task<DoneReply> {
   const { config, leadership } = replica;
   if (leadership === undefined) return { status: 'not-leader', leader: replica.state.leader };

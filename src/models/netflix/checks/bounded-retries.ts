@@ -13,11 +13,14 @@ import { readDependencyCalls } from './dependency-calls.ts';
 export type RetryBudget = {
   /** Retries per 100 calls. */
   readonly retryPercent: number;
-  /** Additional retries in any period. */
+  /** How many extra retries are allowed in any period, on top of `retryPercent`. */
   readonly retryReserve: number;
 };
 
-/** Clients see no retries between servers, so the general checkers miss `retries-without-budget`. */
+/**
+ * Guarantees that servers stay within their retry budget. Clients cannot see retries between servers, so the generic
+ * checkers miss the `retries-without-budget` variant.
+ */
 export function boundedRetries(budget: RetryBudget): Guarantee {
   return {
     name: 'bounded-retries',
@@ -42,7 +45,8 @@ function check(history: History, { retryPercent, retryReserve }: RetryBudget): V
   for (const { caller, dependency, events } of history.view(readDependencyCalls)) {
     const maxAttempts = plannedSetting(history, 'maxAttempts');
     const attempts = new Map<number, number>();
-    // Of all periods that end here, the one whose retries exceed their share by the most.
+    // Track the calls and retries of the worst period that ends at the current event, meaning the period with the most
+    // excess retries.
     let calls = 0;
     let retries = 0;
     for (const { call, what, line } of events) {

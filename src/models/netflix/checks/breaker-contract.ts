@@ -17,8 +17,9 @@ export type OutageThreshold = {
 };
 
 /**
- * Fallbacks hide a breaker from the general checkers, which miss `stampede`.
- * The plan has the other limits: `minCalls`, `sleepMicros` and `callsAtOnce`.
+ * Guarantees that circuit breakers open and close correctly. Fallbacks hide a breaker's behaviour from clients, so the
+ * generic checkers miss the `stampede` variant. The limits `minCalls`, `sleepMicros` and `callsAtOnce` come from the
+ * plan.
  */
 export function breakerContract(threshold: OutageThreshold): Guarantee {
   return {
@@ -50,8 +51,8 @@ const REASONS = {
 } satisfies Record<string, Sentence>;
 
 /**
- * Divides the traffic to each service into healthy periods and outages, by the answers that arrived, and checks what was
- * sent in each. Times are those of the caller's clock, because it has no other. O(calls).
+ * Splits the calls to each service into healthy periods and outages, based on their results, and checks what the caller
+ * sent in each period. Uses the caller's clock, since that is what the breaker sees. O(calls).
  */
 function check(history: History, threshold: OutageThreshold): Verdict {
   const exercised = { calls: 0, outages: 0, rejected: 0 };
@@ -85,8 +86,9 @@ function check(history: History, threshold: OutageThreshold): Verdict {
 }
 
 /**
- * Only a full bulkhead excuses a rejection, which then counts as a failure. Returns the index of the result with which
- * the recent failures reach the threshold; the number of events if none does.
+ * Checks a healthy period, in which a call may be rejected only if the concurrency limit (bulkhead) is reached. Such a
+ * rejection counts as a failure.
+ * Returns the index of the event that should trip the breaker, or `events.length` if there is none.
  */
 function checkHealthy(events: readonly CallEvent[], from: number, limits: Limits, report: Report): number {
   const results: CallEvent[] = [];
@@ -108,8 +110,8 @@ function checkHealthy(events: readonly CallEvent[], from: number, limits: Limits
 }
 
 /**
- * The first call after each pause is a probe, and no other is sent. Returns the index of the answer to a probe; the
- * number of events if none is answered.
+ * Checks an outage, in which the caller may send only one probe after each pause. Returns the index at which a probe
+ * succeeds, or `events.length` if none does.
  */
 function checkOutage(events: readonly CallEvent[], start: number, limits: Limits, report: Report): number {
   let failedAt = events[start]?.at ?? 0;

@@ -3,16 +3,16 @@ import { type History, oneOf, type Operation, readFields } from 'capcheck/unstab
 /** An entry of a caller's access log, which it reports as `dependency-call`. */
 export interface CallEvent {
   readonly call: number;
-  /** A call is `sent` once, may be `retried`, and ends `answered` or `unanswered`; or it is `rejected` without traffic. */
+  /** A call is `sent`, possibly `retried`, and ends as `answered` or `unanswered`. A `rejected` call is never sent. */
   readonly what: 'sent' | 'retried' | 'answered' | 'unanswered' | 'rejected';
   /** Time of the caller's clock, in microseconds. */
   readonly at: number;
-  /** Number of calls that had been sent and had not ended before this entry. */
+  /** How many calls were in flight just before this entry. */
   readonly pending: number;
   readonly line: Operation;
 }
 
-/** The calls of a caller to one service, between two restarts. */
+/** The calls from one caller to one service, between two restarts of the caller. */
 export interface DependencyCalls {
   readonly caller: string;
   readonly dependency: string;

@@ -16,15 +16,18 @@ import {
 } from 'capcheck/unstable/checkers';
 
 export type RecoveryLimits = {
-  /** Time for a gateway to fetch a record, after a playback that needed it. */
+  /** How long a gateway may take to fetch a record after a playback has requested it. */
   readonly fillMicros: number;
-  /** Maximum age of a record that a gateway does not renew, including the time to replicate it. */
+  /** How stale a gateway's cached record may be, including the replication delay. */
   readonly maxAgeMicros: number;
   /** A gateway that serves more final home pages than this must personalize one of them. */
   readonly maxFallbackPages: number;
 };
 
-/** To the general checkers, a stale record is a full answer, so they miss an edge cache that never renews one. */
+/**
+ * Guarantees that fallbacks stop after recovery. The generic checkers accept a stale record as a normal answer, so they
+ * would miss an edge cache that never refreshes.
+ */
 export function fallbacksEnd(limits: RecoveryLimits): Guarantee {
   return {
     name: 'fallbacks-end',
@@ -43,8 +46,8 @@ export function fallbacksEnd(limits: RecoveryLimits): Guarantee {
 }
 
 /**
- * Caches are filled on demand, so only a final playback that repeats an earlier one at the same gateway must have
- * current records. O(final plays × updates of users).
+ * Checks the final operations. Caches fill on demand, so a playback must use current records only if it repeats an
+ * earlier playback at the same gateway. O(final plays × user updates).
  */
 function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }: RecoveryLimits): Verdict {
   const topology = readTopology(history);
@@ -73,7 +76,7 @@ function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }:
         findings.add('outdated-plan', () => sentence`${play} missed ${missed}, even after ${first}.`);
     }
   }
-  // Single requests may be shed, or be refused during a probe.
+  // An occasional fallback is fine, because a request may be shed or arrive while a breaker is probing.
   const pages = finalInvocations(history, 'browse').filter(({ outcome }) => outcome === 'ok');
   for (const own of groupBy(pages, (page) => resultOf(page)['node']).values())
     if (own.length > maxFallbackPages && own.every((page) => resultOf(page)['isDegraded'] === true))
@@ -81,7 +84,7 @@ function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }:
         'lasting-fallback',
         () => sentence`${own.at(-1)!} got a fallback, like all final pages of its gateway.`,
       );
-  // A bad configuration outlasts the job that pushed it, so devices have to stay away.
+  // A misconfigured gateway stays broken after the fault ends, so its devices are not expected to return.
   const misconfigured = history
     .nemesis()
     .filter(({ f }) => f === 'start-bad-configuration')

@@ -14,7 +14,7 @@ import {
   type StalenessOptions,
 } from 'capcheck/unstable/checkers';
 
-/** Bounded staleness with a bound of zero, for each region. The `node` that answered gives the region. */
+/** Within a region, reads must never be stale. An operation belongs to the region of the `node` that answered it. */
 export const LOCAL_QUORUM: Guarantee = {
   ...boundedStaleness(regionalVersions),
   name: 'local-quorum',
@@ -31,7 +31,10 @@ function regionalVersions(history: History): StalenessOptions {
   const hasReached = reachesCore(history);
   const start = finalPhaseStart(history) ?? Infinity;
   const final = new Set(finalInvocations(history, 'get-user'));
-  /** A record has one key per region. Final reads, and the writes before them, also access a global key: the user. */
+  /**
+   * Model each record as one key per region. To check replication, final reads and the writes before them also use a
+   * global key.
+   */
   const versions = (operation: Invocation, isGlobal: boolean): readonly Entry[] => {
     if (operation.outcome !== 'ok') return [];
     const { user } = fieldsOf(operation.invoke, '{ user }');

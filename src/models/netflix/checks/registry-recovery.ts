@@ -11,7 +11,10 @@ import {
   verdictOf,
 } from 'capcheck/unstable/checkers';
 
-/** Clients can't see a violation: a registry in which all leases have expired lists every instance, dead or alive. */
+/**
+ * Every instance must renew its lease after recovery. Clients can't see a violation, because a registry falls back to
+ * listing every instance when all leases have expired.
+ */
 export const REGISTRY_RECOVERY: Guarantee = {
   name: 'registry-recovery',
   promise: 'After recovery, every instance has a lease in the registries of its region again.',

@@ -9,7 +9,10 @@ import {
 } from 'capcheck/unstable/checkers';
 import { latestWrites } from 'capcheck/unstable/parts';
 
-/** A personalized home page must have the title that its profile played last. A degraded page has read no profile. */
+/**
+ * Measures personalized home pages that lack the profile's most recently played title. Degraded pages are skipped,
+ * because they do not read the profile.
+ */
 export const STALE_HOME_PAGES: Tradeoff = staleReads((history) => {
   const playOf = ({ invoke }: Invocation) => fieldsOf(invoke, '{ profile, title }');
   const plays = history.of('play').flatMap((operation) => (operation.outcome === 'fail' ? [] : { operation }));

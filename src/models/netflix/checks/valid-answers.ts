@@ -29,7 +29,10 @@ const ENCODINGS: Readonly<Record<string, string>> = {
 };
 const FALLBACK_ENCODING = 'sd';
 
-/** `noPhantomValues` would miss a fallback that is not labelled, and a page in the wrong order. */
+/**
+ * Guarantees that responses are correct or marked as fallbacks. The generic `noPhantomValues` would miss an unmarked
+ * fallback, or a page in the wrong order.
+ */
 export function validAnswers({ pageLength }: { readonly pageLength: number }): Guarantee {
   return {
     name: 'valid-answers',
@@ -75,7 +78,10 @@ function check(history: History, pageLength: number): Verdict {
   return verdictOf(findings.all(), exercised, answers.length + pages === 0 ? 'no request was answered' : undefined);
 }
 
-/** A personalized page comes from a profile server of the gateway's region. Returns the number of pages. */
+/**
+ * Checks the home pages and returns their number. A personalized page must come from a profile server in the gateway's
+ * region.
+ */
 function checkPages(history: History, pageLength: number, findings: Findings): number {
   const plays = firstOf(history, 'play', 'profile', 'title');
   const regions = new Map<unknown, unknown>(readTopology(history)?.servers.map(({ name, region }) => [name, region]));
@@ -100,8 +106,8 @@ function checkPages(history: History, pageLength: number, findings: Findings): n
 }
 
 /**
- * For a final page, the titles of its profile from the latest to the first, as a final `activity` from the same server
- * lists them. Undefined if there is none, or the views may have changed in between.
+ * Returns a function that finds the expected titles for a final page, newest first, using a final `activity` read from
+ * the same server. The result is undefined if there is no such read, or if the views may have changed in between.
  */
 function readFinalTitles(
   history: History,

@@ -14,8 +14,9 @@ import { onHotProfile } from '../workload.ts';
 
 const NO_ANSWER = 'no gateway answered';
 /**
- * After timeouts of this total length, a device asks all silent gateways at once, at a short interval. In turn, a large
- * region would delay its evacuation, and the only reachable gateway would get too few tries to make up for lost messages.
+ * A device tries gateways one at a time until its timeouts add up to this value. It then sends to all unresponsive
+ * gateways at once, every `RESEND_MICROS`. Continuing one at a time would be too slow to leave a large region, and
+ * would give a gateway on a lossy link too few attempts.
  */
 const IN_TURN_MICROS = 2_500_000;
 const RESEND_MICROS = 150_000;
@@ -25,7 +26,7 @@ type Answer = readonly [gateway: string, reply: Exclude<GatewayReply, { status: 
 
 interface DeviceContext {
   readonly host: Host<GatewayRequest>;
-  /** The client's local one, then the others of its region, then those of the other region. */
+  /** The gateways in order of preference: the local gateway, the rest of its region, and then the other region. */
   readonly gateways: Instances;
 }
 
@@ -35,7 +36,7 @@ interface DeviceContext {
  */
 export class Device extends Component<DeviceContext> implements Client {
   readonly #home = this.gateways.near[0] ?? this.host.name;
-  /** The other gateway that answered last, and when the device returns to its local one. */
+  /** The gateway that this device has failed over to, and the time at which it returns to its local gateway. */
   #fallback: { readonly gateway: string; readonly until: number } | undefined;
 
   *perform({ f, value }: PlannedOperation): Task<Completion> {
@@ -91,8 +92,9 @@ export class Device extends Component<DeviceContext> implements Client {
         if (answer[0] !== preferred) this.#fallback = { gateway: answer[0], until: this.host.now() + AWAY_MICROS };
         return answer;
       }
-      // A gateway that sheds playback is reachable and will have capacity, so timeouts at other gateways must not end
-      // the retries. Other requests may lack a service for a long time, and retrying them would delay playback.
+      // A gateway that sheds playback is reachable and will soon have capacity, so reset the timeout budget. Do this
+      // only for playback: other requests may depend on a service that stays down, and retrying them would delay
+      // playback.
       if (reply.isDone && message.kind === 'play') silentMicros = 0;
       if (reply.isDone) yield* this.host.sleep(backOffMicros(this.host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
       else silentMicros += waitMicros;

@@ -6,8 +6,8 @@ import type { ProfileRequest } from './messages.ts';
 export type Send<R> = (instance: string, timeoutMicros: number) => Task<R | undefined>;
 
 /**
- * The traffic from a gateway to one service, as a proxy would log it. It knows nothing of breakers and budgets, so the
- * checks of those see what was sent, and not what the caller believes.
+ * Logs a gateway's traffic to one service, as a proxy would. The log is independent of circuit breakers and retry
+ * budgets, so their checkers see what was actually sent.
  */
 export class AccessLog extends Component<{ host: Host<ProfileRequest>; dependency: string }> {
   #calls = 0;

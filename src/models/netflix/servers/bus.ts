@@ -5,7 +5,7 @@ const BATCH = 64;
 const TRY_MICROS = 400_000;
 const IDLE_WAIT_MICROS = 3_600_000_000;
 
-/** Calls a consumer with events, and with the one before them. */
+/** Sends a batch of events to a consumer, along with the event that precedes the batch. */
 type Deliver<Event> = (
   consumer: string,
   events: readonly Event[],
@@ -46,7 +46,7 @@ export class Bus<Event> {
     }));
   }
 
-  /** Reports, for each consumer, the number of events that a restart would deliver. */
+  /** Reports each consumer's backlog, which is the number of events after its stored offset. */
   report(): void {
     for (const queue of this.#consumers)
       this.#host.observe('backlog', { queue, pending: this.#log.entries.length - this.#storedOffsetOf(queue) });

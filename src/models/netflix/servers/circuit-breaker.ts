@@ -36,7 +36,7 @@ export class CircuitBreaker {
     return this.#openedAt !== undefined;
   }
 
-  /** Whether a call may be made. The caller must report the result of every admitted call to `end`, also a timeout. */
+  /** Whether a call may proceed. The caller must pass every admitted call's result to `end`, including timeouts. */
   admits(call: number, now: number): boolean {
     if (this.#openedAt === undefined) return true;
     return now - this.#openedAt >= this.#settings.sleepMicros && this.startProbe(call);

@@ -22,28 +22,34 @@ export function readConfig(settings: Settings): Config {
   };
 }
 
-/** The limit of queueing and processing at a gateway. It is below the timeout of devices. */
+/**
+ * The maximum time that a request may spend queueing and being processed at a gateway. It is shorter than the devices'
+ * timeout.
+ */
 export const QUEUE_MICROS = 400_000;
 /** A gateway's timeout for one instance of a dependency. */
 export const INSTANCE_TRY_MICROS = 80_000;
 /** A gateway's timeout for a quorum of the user service. */
 export const QUORUM_MICROS = 300_000;
-/** Longest time until automation next scales a load balancer. */
+/** The longest delay before automation next rescales a load balancer. */
 export const SCALING_MICROS = 3_000_000;
 /** The retry budget: retries per 100 calls, and a reserve. */
 export const RETRY_PERCENT = 20;
 export const RETRY_RESERVE = 3;
 
-/** Time for which a gateway serves a record of the catalog or of billing without refreshing it. */
+/** How long a gateway serves a cached catalog or billing record before refreshing it. */
 export const FRESH_MICROS = 5_000_000;
-/** Longest wait of a playback for a record that the gateway does not have. */
+/** How long playback waits for a record after a cache miss. */
 export const MISS_MICROS = 50_000;
 
-/** Interval and length of the leases of instances. */
+/** How often a service instance renews its lease in the registry, and how long the lease lasts. */
 export const RENEW_MICROS = 500_000;
 export const LEASE_MICROS = 1_600_000;
 
-/** A device's timeout for a gateway, and its limits of the sum of timeouts (for playback: in a row) and of attempts. */
+/**
+ * A device's retry limits: the timeout per attempt, the total time it may spend on timeouts, and the number of
+ * attempts. For playback, only consecutive timeouts count towards the total.
+ */
 export const GATEWAY_TRY_MICROS = 500_000;
 export const MAX_SILENCE_MICROS = 6_000_000;
 export const MAX_TRIES = 60;

@@ -2,7 +2,7 @@ import { Component } from 'capcheck/unstable/parts';
 import type { Future, Host, Task } from 'capcheck/unstable/simulation';
 import { FRESH_MICROS, MISS_MICROS } from './config.ts';
 
-/** A cached answer. `isFailed`: the last attempt to renew it had no answer. */
+/** A cached answer. `isFailed` is true if the last attempt to refresh it got no reply. */
 interface CachedRecord<Value> {
   value: Value | undefined;
   freshUntil: number;
@@ -19,13 +19,14 @@ interface EdgeCacheContext<Value> {
 }
 
 /**
- * A gateway's cache of a service's records. An expired record is served while one request renews it, and for as long as
- * that fails (`stale-while-revalidate` and `stale-if-error` of RFC 5861). Only a miss waits for the service, briefly.
+ * A gateway's cache of a service's records. An expired record is still served while a background request refreshes it,
+ * and for as long as refreshing fails (`stale-while-revalidate` and `stale-if-error` in RFC 5861). Only a cache miss
+ * waits for the service, and only briefly.
  */
 export class EdgeCache<Value> extends Component<EdgeCacheContext<Value>> {
   readonly #records = new Map<string, CachedRecord<Value>>();
 
-  /** The record of a key. It has no value until a fill has succeeded. */
+  /** Returns the cached record for a key. Its value is undefined until a fetch has succeeded. */
   *get(key: string): Task<Cached<Value>> {
     const record = this.#records.get(key) ?? { value: undefined, freshUntil: 0, fill: undefined, isFailed: false };
     this.#records.set(key, record);

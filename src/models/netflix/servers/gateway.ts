@@ -28,10 +28,10 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
     this.host.call(to, { kind: 'consume', views, previous }, micros),
   );
   readonly #users = new UserService({ host: this.host, replicas: this.userReplicas });
-  /** Whether the load balancer in front of the gateway has it as a back end. */
+  /** Whether the load balancer routes requests to this gateway. */
   #isRouted = this.host.read<boolean>(BALANCER).at(-1) ?? true;
   readonly #shedder = new LoadShedder(this);
-  /** The admission of each playback that is waiting for the processor, by its view. */
+  /** The pending admission decision for each queued playback request, keyed by view id. */
   readonly #admissions = new Map<string, Future<boolean>>();
   readonly #registry = new Registry(this.host, this.profileServers.near);
   readonly #profiles = this.#dependency('profiles');
@@ -69,7 +69,7 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
     return new Dependency(childContext(this, { name, registry: this.#registry }));
   }
 
-  /** The balancer works until automation next scales it, and gives it a configuration without back ends. */
+  /** The load balancer keeps working until automation next rescales it. Its new configuration then has no back ends. */
   *#scaleWithoutState(): Task<void> {
     yield* this.host.sleep(this.host.randomBelow(SCALING_MICROS));
     this.#isRouted = false;
@@ -97,7 +97,10 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
     }
   }
 
-  /** Copies of a playback share one place in the queue. The refusal of a copy would otherwise overtake the answer. */
+  /**
+   * Passes a request through the load shedder. Retries of a playback request share the original's place in the queue.
+   * Otherwise, a retry's rejection could reach the device before the original's answer.
+   */
   *#admit(message: GatewayRequest): Task<boolean> {
     if (message.kind !== 'play') return yield* this.#shedder.admit(message.kind);
     const earlier = this.#admissions.get(message.view);
@@ -112,7 +115,8 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
 
   protected *play({ view, profile, title }: View, encoding: Cached<string>, plan: Cached<number>): Task<GatewayReply> {
     yield* this.recordView({ view, profile, title });
-    // Without a record, playback fails open: at the quality that every title has and every viewer may see.
+    // If a record is missing, playback fails open, using the basic quality that is available for every title and
+    // viewer.
     const isDegraded = encoding.value === undefined || plan.value === undefined;
     return { status: 'playing', encoding: encoding.value ?? FALLBACK_ENCODING, plan: plan.value ?? null, isDegraded };
   }

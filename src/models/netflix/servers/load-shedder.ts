@@ -3,7 +3,7 @@ import type { Host, Task } from 'capcheck/unstable/simulation';
 import { type Config, GATEWAY_TRY_MICROS, QUEUE_MICROS } from './config.ts';
 import type { GatewayRequest } from './messages.ts';
 
-/** From 1 (critical) to 100. */
+/** Request priorities, from 1 (critical) to 100 (shed first). */
 const PRIORITIES: Readonly<Record<GatewayRequest['kind'], number>> = {
   play: 10,
   'get-user': 30,

@@ -21,7 +21,10 @@ export interface Activity extends Message<'activity', GatewayReply> {
   readonly profile: string;
 }
 
-/** The record of a user. Its version, which the writer chooses, stands for its contents; 0 for none. */
+/**
+ * A user's record. The version, which the writer chooses, represents the record's contents. Version 0 means that there
+ * is no record.
+ */
 export interface User {
   readonly user: string;
   readonly version: number;
@@ -36,17 +39,20 @@ export interface GetUser {
   readonly user: string;
 }
 
-/** Gateway → replica; answered by true once the records are synced to disk. */
+/** Gateway → replica: stores user records. The replica replies once they are synced to disk. */
 export interface StoreUsers extends Message<'store-users', true> {
   readonly users: readonly User[];
-  /** From the bus: the record before these, which the replica has acknowledged. */
+  /** If the batch comes from the bus, this is the preceding record, which the replica has already acknowledged. */
   readonly previous: User | null;
 }
 
 export type GatewayRequest = Play | Browse | Activity | SetUser | (GetUser & Message<'get-user', GatewayReply>);
 
 export type GatewayReply =
-  /** The best encoding of the title, and the viewer's plan; null for the basic one. `isDegraded` if one is a fallback. */
+  /**
+   * The title's best encoding and the viewer's plan (null for the basic plan). `isDegraded` is true if either is a
+   * fallback.
+   */
   | {
       readonly status: 'playing';
       readonly encoding: string;
@@ -81,10 +87,10 @@ export interface Profile {
 /** Profile server → gateways of its region: renews its lease in their registries. */
 export type Renew = Message<'renew'>;
 
-/** Bus → profile server; answered by true once the views are synced to disk. */
+/** Bus → profile server: delivers views. The server replies once they are synced to disk. */
 export interface Consume extends Message<'consume', true> {
   readonly views: readonly View[];
-  /** The view before these, which the server has acknowledged. */
+  /** The view that precedes this batch, which the server has already acknowledged. */
   readonly previous: View | null;
 }
 
@@ -93,7 +99,10 @@ export interface GetEncoding extends Message<'get-encoding', string> {
   readonly title: string;
 }
 
-/** Gateway → billing, which runs on the profile servers. The version of a user's record stands for the plan in it. */
+/**
+ * Gateway → billing service, which runs on the profile servers. The version of a user's record represents the user's
+ * plan.
+ */
 export interface GetPlan extends Message<'get-plan', number> {
   readonly user: string;
 }

@@ -6,7 +6,7 @@ import type { GatewayReply, GetUser, ProfileRequest, ReplicaRequest, SetUser, St
 
 const LOG = 'users';
 
-/** The servers of a service: those of all regions, and those of the local region. */
+/** A service's servers: `all` covers every region, and `near` only the local region. */
 export interface Instances {
   readonly all: readonly string[];
   readonly near: readonly string[];

@@ -1,8 +1,8 @@
 import { convergence, fieldsOf, type Guarantee, unordered } from 'capcheck/unstable/checkers';
 
 /**
- * The origin's plan for an appliance and the files on that appliance are two replicas of one set. Both leave out base
- * files, which are never evicted; a missing one blocks a release, and so violates `timely-releases`.
+ * Each appliance's files must converge to the origin's plan. Base (lowest-bitrate) files are excluded, because they are
+ * never evicted. A missing base file blocks a release, which `timely-releases` detects.
  */
 export const PLACEMENT_CONVERGENCE: Guarantee = {
   ...convergence({

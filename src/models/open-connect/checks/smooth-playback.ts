@@ -14,10 +14,13 @@ import {
 } from 'capcheck/unstable/checkers';
 import { readStreams, type Stream } from './streams.ts';
 
-/** A line is promised the highest of these bitrates that it could carry twice. */
+/** A viewer is promised the highest of these bitrates that uses at most half of the connection's bandwidth. */
 const PROMISED_KBPS = [300, 1_500, 6_000];
 
-/** The general checkers ignore bitrates, so only this one finds `fixed-bitrate` and `steers-by-distance`. */
+/**
+ * Guarantees playback quality. The generic checkers ignore bitrates, so only this check catches the `fixed-bitrate` and
+ * `steers-by-distance` variants.
+ */
 export function smoothPlayback({ aftermathMicros }: { readonly aftermathMicros: number }): Guarantee {
   return {
     name: 'smooth-playback',
@@ -52,7 +55,10 @@ export function smoothPlayback({ aftermathMicros }: { readonly aftermathMicros: 
   };
 }
 
-/** A stream involves the origin, the exchanges and the viewer's own provider, but no other provider. */
+/**
+ * Whether a stream's route was free of recent faults. The route consists of the origin, the exchanges and the viewer's
+ * own provider.
+ */
 function isRouteCalm(history: History, watch: Invocation, aftermathMicros: number): boolean {
   const cluster = Cluster.of(history);
   const home = cluster?.topology.homes[cluster.clientOf(watch)];

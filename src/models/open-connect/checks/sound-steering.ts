@@ -15,11 +15,14 @@ import { readStreams } from './streams.ts';
 export type SteeringLimits = {
   /** The time that a running origin needs to notice that an appliance is down. */
   readonly detectionMicros: number;
-  /** The number of titles that a provider serves by itself. */
+  /** How many titles an internet provider's own appliance must serve. */
   readonly localTitles: number;
 };
 
-/** Failover hides a bad route from the general checkers: only this one finds `ignores-health` and `ignores-forecast`. */
+/**
+ * Guarantees that devices are sent to suitable appliances. Failover hides a bad route from the generic checkers, so
+ * only this check catches the `ignores-health` and `ignores-forecast` variants.
+ */
 export function soundSteering(limits: SteeringLimits): Guarantee {
   return {
     name: 'sound-steering',
@@ -46,7 +49,10 @@ export function soundSteering(limits: SteeringLimits): Guarantee {
   };
 }
 
-/** Returns the number of streams that were steered while an appliance was known to be down. */
+/**
+ * Checks that no device was steered to a dead appliance. Returns how many streams started while an appliance was known
+ * to be down.
+ */
 function checkHealth(history: History, cluster: Cluster, detectionMicros: number, findings: Findings): number {
   const names = cluster.topology.servers.map(({ name }) => name);
   let checked = 0;
@@ -68,7 +74,10 @@ function checkHealth(history: History, cluster: Cluster, detectionMicros: number
   return checked;
 }
 
-/** Returns the number of final streams whose title is certainly among those with the highest forecasts. */
+/**
+ * Checks that the titles with the highest forecasts are served from the viewer's own provider. Returns how many final
+ * streams were checked.
+ */
 function checkLocality(history: History, cluster: Cluster, localTitles: number, findings: Findings): number {
   const streams = history.view(readStreams).filter(({ isFinal }) => isFinal);
   const released = new Map(streams.map(({ title, version }) => [title, version]));

@@ -17,10 +17,10 @@ export interface Stream {
   /** For each segment, its bitrate and its appliance. */
   readonly bitrates: readonly number[];
   readonly servedBy: readonly string[];
-  /** The appliances that the origin named; none if it did not answer. */
+  /** The appliances that the origin recommended. Empty if the origin did not answer. */
   readonly steeredTo: readonly string[];
   readonly stallMicros: number;
-  /** Whether it began after all servers had recovered. */
+  /** Whether the stream began after all servers had recovered. */
   readonly isFinal: boolean;
 }
 

@@ -10,7 +10,10 @@ import {
   type VersionOptions,
 } from 'capcheck/unstable/checkers';
 
-/** Each version of a title is a key that is written once, so the bytes of another version are a phantom value there. */
+/**
+ * A stream must not mix versions. Each version of a title is treated as a write-once key, so content from another
+ * version shows up as a phantom value.
+ */
 export const SINGLE_VERSION: Guarantee = {
   ...noPhantomValues({
     writes: {
@@ -30,7 +33,7 @@ export const SINGLE_VERSION: Guarantee = {
           version: 'number',
           contents: 'array',
         });
-        // Version 0 is older than the history.
+        // Version 0 exists from the start, so the history has no write for it.
         const published = [...new Set(contents)].filter((content) => version !== 0 || content !== `${title}-0`);
         return published.map((value) => ({ key: `${title}/${version}`, value }));
       },
@@ -52,7 +55,10 @@ const VERSIONS: VersionOptions = {
   },
 };
 
-/** A release waits for every appliance, so the bound applies only after that much time without faults. */
+/**
+ * Guarantees that published versions are released promptly. A release waits for every appliance, so the bound applies
+ * only after `withinMicros` without faults.
+ */
 export function timelyReleases({ withinMicros }: { readonly withinMicros: number }): Guarantee {
   return {
     ...boundedStaleness((history) => {

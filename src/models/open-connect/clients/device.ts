@@ -11,7 +11,7 @@ interface Watch {
 
 interface DeviceContext {
   readonly host: Host<OriginRequest>;
-  /** The appliance in the device's provider. */
+  /** The appliance hosted by the device's internet provider. */
   readonly local: string;
   readonly appliances: readonly string[];
 }

@@ -3,10 +3,10 @@ import type { Host, Task } from 'capcheck/unstable/simulation';
 import { BASE_KBPS, BITRATES, SEGMENT_TRY_MICROS } from '../servers/config.ts';
 import { type Manifest, type OriginRequest, urlOf } from '../servers/messages.ts';
 
-/** Runs are short, so titles are too. */
+/** The number of segments in a title. Titles are kept short to fit in a run. */
 export const SEGMENTS = 4;
 export const SEGMENT_MICROS = 250_000;
-/** The player requests the next segment when its buffer has drained to this. */
+/** The player requests the next segment when this much video is left in its buffer. */
 export const BUFFER_MICROS = 400_000;
 /** The share of the measured throughput that a bitrate may use. */
 const HEADROOM = 0.7;
@@ -19,7 +19,10 @@ export interface Segment {
   readonly appliance: string;
 }
 
-/** Plays one stream. It keeps the version of its manifest, and chooses a bitrate and an appliance for each segment. */
+/**
+ * Plays one stream. The player sticks to the version in its manifest, and chooses a bitrate and an appliance for each
+ * segment.
+ */
 export class Player extends Component<{
   host: Host<OriginRequest>;
   manifest: Manifest;
@@ -28,7 +31,10 @@ export class Player extends Component<{
   /** The sources of the manifest that have not failed during this stream. */
   protected sources: Manifest['sources'] = this.manifest.sources;
 
-  /** Returns the segments and the time for which the picture froze, or undefined if the stream broke off. */
+  /**
+   * Plays the stream, and returns its segments and the total time spent rebuffering. Returns undefined if playback
+   * failed.
+   */
   *play(lineKbps: number): Task<{ segments: readonly Segment[]; stallMicros: number } | undefined> {
     const host = this.host;
     const segments: Segment[] = [];
@@ -45,11 +51,11 @@ export class Player extends Component<{
       const segment = yield* this.fetch(this.chooseBitrate(throughputKbps));
       if (segment === undefined) return undefined;
 
-      // Measure. Simulated messages have no size, so the time on the viewer's line is added here.
+      // Measure the throughput. Simulated messages have no size, so add the download time here.
       yield* host.sleep(Math.ceil((SEGMENT_MICROS * segment.kbps) / lineKbps));
       throughputKbps = (SEGMENT_MICROS * segment.kbps) / (host.now() - requestedAt);
 
-      // Buffer. If it ran empty meanwhile, the picture froze.
+      // Add the segment to the buffer. If the buffer ran empty in the meantime, playback stalled.
       if (previous !== undefined) {
         stallMicros += Math.max(0, host.now() - bufferedUntil);
         this.#observeSwitch(previous, segment, sources);
@@ -60,7 +66,7 @@ export class Player extends Component<{
     return { segments, stallMicros };
   }
 
-  /** The highest bitrate that a source has and that the throughput of the last segment allows. */
+  /** Returns the highest available bitrate that the last segment's throughput can sustain. */
   protected chooseBitrate(throughputKbps: number): number {
     const isOffered = (kbps: number): boolean => this.sources.some(({ bitrates }) => bitrates.includes(kbps));
     return BITRATES.findLast((kbps) => kbps <= HEADROOM * throughputKbps && isOffered(kbps)) ?? BASE_KBPS;
@@ -82,7 +88,10 @@ export class Player extends Component<{
     return typeof content === 'string' ? { content, kbps, appliance } : undefined;
   }
 
-  /** The buffer is running out, so this asks all appliances at once for the base file. Late answers count. */
+  /**
+   * A last resort when the buffer is running out: requests the lowest bitrate from all appliances at once, and takes
+   * the first answer.
+   */
   *#fetchFromAnyAppliance(): Task<Segment | undefined> {
     const url = urlOf(this.manifest, BASE_KBPS);
     const answer = yield* askAll(

@@ -3,14 +3,17 @@ import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation'
 import { BASE_KBPS, FIRST_MASTERS, isEmbedded, ORIGIN, TRY_MICROS } from './config.ts';
 import { type ApplianceRequest, type Url, urlOf } from './messages.ts';
 
-/** A file that was stored, or without content, evicted. */
+/** A log record for a stored file. Null content means that the file was evicted. */
 type Change = readonly [url: Url, content: string | null];
 
 export function isBaseFile(url: Url): boolean {
   return url.endsWith(`/${BASE_KBPS}`);
 }
 
-/** A cache that holds what the origin plans for it. A miss fetches nothing, so viewers put no load on the origin's storage. */
+/**
+ * A cache server that holds the files the origin assigns to it. A miss does not trigger a fetch, so viewers put no load
+ * on the origin's storage.
+ */
 export class Appliance implements Program {
   protected readonly files: Map<Url, string> = new Map();
   protected readonly filling: Set<Url> = new Set();
@@ -30,7 +33,7 @@ export class Appliance implements Program {
   receive(request: Request<ApplianceRequest>): void {
     const { kind, message } = request;
     if (kind === 'get') return request.reply(this.read(message.url) ?? null);
-    // A delayed poll would evict the files of a newer plan.
+    // Ignore the plan in an outdated poll, because it could evict files that a newer plan needs.
     if (message.revision >= this.#revision) this.#follow(message.planned);
     this.#revision = Math.max(this.#revision, message.revision);
     this.#host.serve(request, this.#listDurableFiles());
@@ -44,7 +47,10 @@ export class Appliance implements Program {
     return this.files.get(url);
   }
 
-  /** Base files are never evicted: a device that cannot reach the origin may still play an old version. */
+  /**
+   * Evicts and fetches files to match the plan. Base files are never evicted, because a device that cannot reach the
+   * origin may still play an old version.
+   */
   #follow(planned: readonly Url[]): void {
     for (const url of this.files.keys()) if (!planned.includes(url) && !isBaseFile(url)) this.#write([url, null]);
     for (const url of planned)
@@ -64,7 +70,10 @@ export class Appliance implements Program {
     this.filling.delete(url);
   }
 
-  /** The origin releases versions based on this list, so a power loss must not shorten it. */
+  /**
+   * Lists the files once they are durable. The origin releases versions based on this list, so the files must survive a
+   * power loss.
+   */
   *#listDurableFiles(): Task<readonly Url[]> {
     const urls = [...this.files.keys()];
     yield* this.#log.settle();

@@ -9,9 +9,12 @@ interface Change {
   readonly master: Master;
 }
 
-/** The versions of all titles, and their placement. A version is published, then filled, and only then released to viewers. */
+/**
+ * Tracks every title's versions and where their files belong. A version is first published, then copied to the
+ * appliances, and only then released to viewers.
+ */
 export class Catalog {
-  /** The number of changes so far, which orders the plans. */
+  /** Increases with every change, so that appliances can recognise an outdated plan. */
   revision = 0;
   readonly #host: Host;
   readonly #files = new Map<Url, string>();

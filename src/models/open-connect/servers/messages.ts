@@ -4,7 +4,7 @@ import type { Message } from 'capcheck/unstable/simulation';
 export interface Master {
   readonly title: string;
   readonly version: number;
-  /** Stands for the video. */
+  /** A placeholder for the video data. */
   readonly content: string;
   /** The predicted number of views. */
   readonly forecast: number;
@@ -22,7 +22,9 @@ interface Publish extends Message<'publish', true> {
   readonly master: Master;
 }
 
-/** Origin → appliance: the files that it should hold. Answered by those that it has on disk. */
+/**
+ * Origin → appliance: lists the files that the appliance should hold. The reply lists the files that it has on disk.
+ */
 interface Poll extends Message<'poll', readonly Url[]> {
   readonly revision: number;
   readonly planned: readonly Url[];
@@ -31,7 +33,7 @@ interface Poll extends Message<'poll', readonly Url[]> {
 /** Device → origin: where to get a title. */
 interface Steer extends Message<'steer', Manifest> {
   readonly title: string;
-  /** The appliance in the device's provider. */
+  /** The appliance hosted by the device's internet provider. */
   readonly local: string;
 }
 
@@ -42,7 +44,10 @@ export interface Manifest {
   readonly sources: readonly { readonly appliance: string; readonly bitrates: readonly number[] }[];
 }
 
-/** Device → appliance, for a segment; appliance → upstream, for a whole file. Answered by the content, or null. */
+/**
+ * Requests a segment (device → appliance) or a whole file (appliance → upstream). The reply is null if the receiver
+ * lacks the file.
+ */
 interface Get extends Message<'get', string | null> {
   readonly url: Url;
 }

@@ -43,9 +43,10 @@ export class Origin
     return manifest;
   }
 
-  /** Each poll has the whole plan, so the next one makes up for any that was lost. */
+  /** Polls an appliance forever. Every poll carries the whole plan, so a lost poll does no harm. */
   *#poll(appliance: string): Task<void> {
-    // After a crash, the catalog may have unsynced changes. A power loss must not take back a revision that was sent.
+    // Sync first, because the catalog may have unsynced changes after a crash. A power loss must not undo a revision
+    // that was already sent.
     yield* this.host.sync();
     for (;;) {
       const poll = { kind: 'poll', revision: this.#catalog.revision, planned: this.#catalog.plan(appliance) } as const;

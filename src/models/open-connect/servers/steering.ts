@@ -2,7 +2,9 @@ import { Component } from 'capcheck/unstable/parts';
 import { BASE_KBPS, BITRATES, isExchange } from './config.ts';
 import { type Manifest, type Master, type Url, urlOf } from './messages.ts';
 
-/** The health and the files of the appliances. They are only in memory, since one round of polls restores them. */
+/**
+ * Tracks each appliance's health and files. This state is kept only in memory, since one round of polls restores it.
+ */
 export class Steering extends Component<{ appliances: readonly string[] }> {
   readonly #files = new Map<string, readonly Url[]>();
   readonly #healthy = new Set<string>();
@@ -14,7 +16,7 @@ export class Steering extends Component<{ appliances: readonly string[] }> {
     this.#files.set(appliance, files);
   }
 
-  /** Whether a stream of this version can fail over to any appliance. */
+  /** Whether every appliance has this version's base file, so that a stream can fail over to any of them. */
   isDeployed(master: Master): boolean {
     return this.appliances.every((appliance) => this.holds(appliance, urlOf(master, BASE_KBPS)));
   }

@@ -7,18 +7,18 @@ import {
   verdictOf,
 } from 'capcheck/unstable/checkers';
 
-/** A final query of an index, and the result that the final reads of the store imply. */
+/** Pairs a final index query with its expected result, which is derived from the final reads of the store. */
 export interface IndexAnswer {
   readonly query: Invocation;
   /** The names of the entries that the query returned. */
   readonly listed: readonly string[];
   /** The entries that match the query, each with the read that found it in the store. */
   readonly stored: ReadonlyMap<string, Invocation>;
-  /** The final read that would have found a listed entry, if there is one. */
+  /** Returns the final store read that covers the given entry, or undefined if no read covers it. */
   readonly readOf: (name: string) => Invocation | undefined;
 }
 
-/** A secondary index lists exactly what the store contains in the end. O(entries). */
+/** Guarantees that, at the end of a run, a secondary index lists exactly the entries in the store. O(entries). */
 export function indexAgreement(answersIn: (history: History) => readonly IndexAnswer[]): Guarantee {
   return {
     name: 'index-agreement',

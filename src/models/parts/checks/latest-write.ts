@@ -1,9 +1,9 @@
 import { acknowledgedAt, countPreceding, type Invocation } from 'capcheck/unstable/checkers';
 
 /**
- * Returns a function that finds the write of a key that a fresh read must show: the last one to begin before the read
- * ended, provided that all earlier ones were acknowledged before it began. O(log writes) per read.
- *
+ * Returns a function that finds the write whose value an up-to-date read must return. This is the last write to the key
+ * that began before the read ended. If an earlier write was still unacknowledged when that write began, their order is
+ * unknown and the function returns undefined. O(log writes) per read.
  * @param byKey the writes that did not fail, in invocation order
  */
 export function latestWrites<Write extends { readonly operation: Invocation }>(

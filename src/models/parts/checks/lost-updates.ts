@@ -15,7 +15,7 @@ import {
   type Tradeoff,
 } from 'capcheck/unstable/checkers';
 
-/** The cost of last-writer-wins: updates that lost against a concurrent one. */
+/** Measures the cost of last-writer-wins: updates that were overwritten by a concurrent update. */
 export function lostUpdates(operations: KeyOperations): Tradeoff {
   return {
     name: 'lost-updates',
@@ -26,8 +26,8 @@ export function lostUpdates(operations: KeyOperations): Tradeoff {
 }
 
 /**
- * Counts the last update of each region per key as lost if the final value cannot have been meant to replace it. Keys
- * without a final value are left out: a cache may have dropped them.
+ * Looks at each region's last update to each key. The update counts as lost unless the key's final value comes from
+ * that update or a later one. Keys without a final value are skipped, because a cache may have evicted them.
  */
 function measure(history: History, operations: KeyOperations): Measure {
   const topology = readTopology(history);
@@ -54,12 +54,12 @@ function measure(history: History, operations: KeyOperations): Measure {
 }
 
 /**
- * Whether the winner is the update or comes after it. A blind write does if it began after the update completed. A
- * conditional write names the value that it saw, so it does only if the writer of that value does.
+ * Whether `winner` is `update` itself or a later write. An unconditional write is later if it began after `update`
+ * completed. For a conditional write, the same test is applied to the write that produced its expected value.
  */
 function follows(winner: Access | undefined, update: Access, writers: ReadonlyMap<string, Access>): boolean {
   let writer = winner;
-  // Values that were written twice could form a cycle.
+  // Limit the number of steps, because a value that was written twice could form a cycle.
   for (let steps = 0; writer !== undefined && steps < writers.size; steps++) {
     if (writer === update) return true;
     if (writer.expected === undefined) return isBefore(update, writer);

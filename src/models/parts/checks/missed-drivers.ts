@@ -1,7 +1,7 @@
 import { cite, fieldsOf, type Measure, resultOf, sentence, type Tradeoff } from 'capcheck/unstable/checkers';
 import { findNearbyDrivers, type LocationNames, type NearbyDriver, RECENT_MICROS } from './nearby-drivers.ts';
 
-/** The cost of answering queries from the memory of any server. */
+/** Measures how often a lookup misses a driver. This is the cost of letting any server answer queries from memory. */
 export function missedDrivers(names: LocationNames): Tradeoff {
   return {
     name: 'missed-drivers',
@@ -27,7 +27,7 @@ function measure(due: readonly NearbyDriver[]): Measure {
   };
 }
 
-/** An answer lists drivers by name, or by name and location version. */
+/** Returns the driver's name from a lookup result, where a driver is either a name or a `[name, version]` pair. */
 function nameOf(shown: unknown): unknown {
   return Array.isArray(shown) ? shown[0] : shown;
 }

@@ -1,15 +1,15 @@
 import { fieldsOf, type History, type Invocation } from 'capcheck/unstable/checkers';
 
-/** How long a location report must be remembered, from a user's point of view. */
+/** How long users expect the system to remember a location report. */
 export const RECENT_MICROS = 5_000_000;
 
-/** The names of the operations that report a driver's location (`{ driver, cell }`) and that look into a cell. */
+/** Operation names: `report` sets a driver's location (`{ driver, cell }`), and `lookup` searches a cell. */
 export interface LocationNames {
   readonly report: string;
   readonly lookup: string;
 }
 
-/** An operation about a cell, and the last report of a driver who was in that cell. */
+/** A lookup of a cell, paired with a driver who was in that cell and the driver's last location report. */
 export interface NearbyDriver {
   readonly request: Invocation;
   readonly driver: unknown;
@@ -17,8 +17,9 @@ export interface NearbyDriver {
 }
 
 /**
- * Successful lookups, each with the drivers whom it should find: those whose last report, of all that can have taken
- * effect before the lookup completed, placed them in the cell, and was acknowledged at most `recentMicros` before it.
+ * Pairs each successful lookup with the drivers that it should find.
+ * For each driver, only the last report that could have taken effect before the lookup completed counts. That report
+ * must place the driver in the cell, and must have been acknowledged at most `recentMicros` before the lookup began.
  */
 export function findNearbyDrivers(
   history: History,

@@ -12,7 +12,7 @@ import {
 } from 'capcheck/unstable/checkers';
 import { statesIn } from './replica-states.ts';
 
-/** Convergence of the placement and the version of each key. `convergence` compares the values. */
+/** Guarantees that servers end up agreeing on each key's owners and version. Values are checked by `convergence`. */
 export function replicaAgreement(observation: string): Guarantee {
   return {
     name: 'replica-agreement',

@@ -25,7 +25,7 @@ export interface ReplicaState {
   readonly source: Operation;
 }
 
-/** The states in the final observations of the servers that healed. */
+/** Reads the replica states from the final observation of each server that recovered. */
 export function readReplicaStates(history: History, observation: string): readonly ReplicaState[] {
   return finalObservations(history, observation).flatMap(statesIn);
 }
@@ -42,7 +42,10 @@ export function statesIn(source: Operation): readonly ReplicaState[] {
   });
 }
 
-/** `convergence` for a store whose servers report replica states: the owners of a key have the same set of siblings. */
+/**
+ * The `convergence` guarantee for a store whose servers report their replica states. All owners of a key must end up
+ * with the same set of siblings (concurrent values).
+ */
 export function replicaConvergence(observation: string, operations: KeyOperations | false): Guarantee {
   const entries = (source: Operation) =>
     statesIn(source).map(({ key, siblings, owners }) => ({ key, value: siblings, owners }));

@@ -11,7 +11,9 @@ import {
   type Tradeoff,
 } from 'capcheck/unstable/checkers';
 
-/** The cost of acknowledging a delete before every replica has it. */
+/**
+ * Measures how often a deleted value reappears. This is the cost of acknowledging a delete before every replica has it.
+ */
 export function resurrectedEntries(operations: KeyOperations): Tradeoff {
   return {
     name: 'resurrected-entries',
@@ -27,7 +29,10 @@ export function resurrectedEntries(operations: KeyOperations): Tradeoff {
   };
 }
 
-/** Sweeps over the deletes, and keeps for each key the latest stale read of a value that was written before. */
+/**
+ * Returns the deletes after which a read still returned an older value. Visits the deletes in order, and tracks each
+ * key's latest stale read of a value that predates the current delete.
+ */
 function findUndone(history: History, operations: KeyOperations, deletes: readonly Access[]): readonly Access[] {
   const pending = findStaleReads(history, { versions: 0 }, { operations }, 'acknowledgement')
     .stale.flatMap(({ read, source }) => (source === undefined || read.value === null ? [] : { read, source }))

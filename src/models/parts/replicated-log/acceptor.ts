@@ -12,8 +12,8 @@ import {
 import type { IntervalClock } from '../true-time.ts';
 
 /**
- * The acceptor of Paxos, for a whole log: its promises and accepted commands are on disk before they are sent (Lamport, "Paxos
- * Made Simple", 2001, section 2.2).
+ * The Paxos acceptor for every slot of a log. It writes each promise and accepted command to disk before replying
+ * (Lamport, "Paxos Made Simple", 2001, section 2.2).
  */
 export class Acceptor {
   promised: Ballot = NO_BALLOT;
@@ -32,7 +32,7 @@ export class Acceptor {
     this.#host.assertNextWriteDurable();
   }
 
-  /** Replays a record of the disk after a restart. */
+  /** Replays one record from disk after a restart. */
   protected recover(record: AcceptorRecord): void {
     this.promised = Math.max(this.promised, record.ballot);
     if (record.type === 'accept') this.#remember(record);
@@ -41,7 +41,9 @@ export class Acceptor {
     this.#snapshot = { slot, state, configuration, barrier };
   }
 
-  /** Phase 1: promises to accept nothing under a lower ballot, and returns the commands accepted from a slot on. */
+  /**
+   * Paxos phase 1: promises to reject lower ballots, and returns the commands accepted in `fromSlot` and later slots.
+   */
   *prepare(ballot: Ballot, fromSlot: number): Task<PrepareReply> {
     if (ballot < this.promised) return { isOk: false, promised: this.promised };
     this.#promise(ballot);
@@ -58,7 +60,10 @@ export class Acceptor {
     return { isOk: true };
   }
 
-  /** Makes a promise or an accepted command durable. Others rely on it as soon as they have the reply. */
+  /**
+   * Syncs a promise or an accepted command to disk. This must happen before the reply, because the proposer relies on
+   * it.
+   */
   protected *persist(record: AcceptorRecord): Task<void> {
     this.write(record);
     yield* this.#host.sync(this.#file);
@@ -93,7 +98,7 @@ export class Acceptor {
     return this.#accepted.get(slot);
   }
 
-  /** Whether it has accepted a command of this ballot in this slot or a later one. */
+  /** Whether this acceptor has accepted a command under `ballot` in `slot` or any later slot. */
   hasAcceptedFrom(slot: number, ballot: Ballot): boolean {
     return [...this.#accepted.values()].some((entry) => entry.slot >= slot && entry.ballot === ballot);
   }
@@ -106,7 +111,10 @@ export class Acceptor {
     this.promised = ballot;
   }
 
-  /** Asserts that a restart would change nothing. Reads the whole file, so it runs only at elections and snapshots. */
+  /**
+   * Asserts that the state in memory matches the disk. The check reads the whole file, so it runs only during elections
+   * and snapshots.
+   */
   #verifyDisk(): void {
     const host = this.#host;
     const truncatedBelow = this.#snapshot?.slot ?? 0;
@@ -144,8 +152,9 @@ export class Acceptor {
 }
 
 /**
- * This replica's lease votes. A vote binds until it has certainly expired by true time, so the leases of two leaders
- * never overlap (Corbett et al., "Spanner", OSDI 2012, section 4.1.1 and appendix A).
+ * Tracks the lease votes that this replica has cast. The replica honours each vote until it has definitely expired,
+ * allowing for clock uncertainty, so two leaders' leases never overlap (Corbett et al., "Spanner", OSDI 2012, section
+ * 4.1.1 and appendix A).
  */
 export class LeaseVotes extends Component<{
   host: Pick<Host, 'sometimes'>;
@@ -154,9 +163,12 @@ export class LeaseVotes extends Component<{
   isRestart: boolean;
 }> {
   #leader: string | undefined = undefined;
-  /** Lease votes are volatile, so a restarted replica waits until all its possible votes have expired. */
+  /** Lease votes are not stored on disk, so a restarted replica waits until any vote it might have cast has expired. */
   #until = this.isRestart ? this.clock.now().latest + this.leaseMicros : 0;
-  /** End of the votes before those for `#leader`. A former leader's message can arrive while its successor counts on them. */
+  /**
+   * When the votes for leaders other than `#leader` expire. This is tracked separately because a late message from a
+   * former leader can change `#leader` while the new leader still relies on its votes.
+   */
   #othersUntil = 0;
 
   /** Votes for a leader, for the duration of a lease from now. */
@@ -166,20 +178,22 @@ export class LeaseVotes extends Component<{
     this.#until = Math.max(this.#until, this.clock.now().latest + this.leaseMicros);
   }
 
-  /** End of the last vote. */
+  /** The time at which the latest vote expires. */
   get until(): number {
     return this.#until;
   }
 
   /**
-   * Withdraws the votes for a candidate that end after `until`. Only the candidate can know that no lease depends on
-   * them.
+   * Shortens the votes for `candidate` so that they expire at `until`. Only the candidate itself may do this, because
+   * no other replica can know that no lease depends on the votes.
    */
   withdraw(candidate: string, until: number): void {
     if (candidate === this.#leader) this.#until = Math.max(until, this.#othersUntil);
   }
 
-  /** Whether no vote for another candidate is still valid. */
+  /**
+   * Whether this replica may vote for `candidate`, which requires that all its votes for other candidates have expired.
+   */
   isFreeFor(candidate: string): boolean {
     const isFree = this.clock.now().earliest > (this.#leader === candidate ? this.#othersUntil : this.#until);
     this.host.sometimes('log: an earlier lease vote blocks the last leader', !isFree && this.#leader === candidate);

@@ -1,4 +1,4 @@
-// Assertions on what a replica receives from others.
+// Assertions that check the messages a replica receives from its peers.
 import type { LogReplica } from './log-replica.ts';
 import {
   type AcceptedEntry,
@@ -51,7 +51,9 @@ export function verifyVote(log: LogReplica, candidate: string, followedAt: Reado
   );
 }
 
-/** Zab's primary order: the ballots of a log never go back behind a barrier. */
+/**
+ * Asserts Zab's primary order: a new leader must not adopt an entry whose ballot is lower than a preceding `Barrier`.
+ */
 export function verifyTakeover(
   log: LogReplica,
   reported: readonly AcceptedEntry[],

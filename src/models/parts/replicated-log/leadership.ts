@@ -20,21 +20,26 @@ import { waitUntilAfter } from '../true-time.ts';
 import { verifyTakeover } from './invariants.ts';
 import type { LogReplica } from './log-replica.ts';
 
-/** Maximum delay between two attempts at a slot, in heartbeats. */
+/** The maximum delay before the leader resends a proposal, in heartbeat intervals. */
 const MAX_BACK_OFF = 4;
 
-/** A replica's role as leader, under one ballot: proposes commands, sends heartbeats and extends its lease. */
+/** One term as leader, under a single ballot. The leader proposes commands, sends heartbeats and extends its lease. */
 export class Leadership {
   readonly ballot: Ballot;
   readonly #log: LogReplica;
   readonly #configuration: Configuration;
   /** The other voters. The local replica votes without messages. */
   readonly #followers: readonly string[];
-  /** Commands for the next slots that may have been chosen under an earlier leader. */
+  /**
+   * Commands that may have been chosen under an earlier leader. This leader must propose them again, in the same slots.
+   */
   readonly #inherited: readonly unknown[];
   readonly #proposed = new Map<number, unknown>();
   readonly #chosen = new Set<number>();
-  /** Whether the last command is a reconfiguration. If so, there is no lease, since it wouldn't bind the new voters. */
+  /**
+   * Whether this term is ending with a reconfiguration. If so, the leader holds no lease, because the new voters would
+   * not be bound by it.
+   */
   #isEnding: boolean;
   #nextSlot: number;
   #leaseFrom: number;
@@ -56,9 +61,10 @@ export class Leadership {
   }
 
   /**
-   * The commands that a new leader must propose again. Slots after a reconfiguration belong to other voters. The same may
-   * hold for slots after the last entry that no barrier rules out: this leader may have missed a reconfiguration that a
-   * rival can still get chosen.
+   * Returns the commands that a new leader must propose again.
+   * The list stops at a reconfiguration, because later slots belong to the new voters. Trailing entries that a
+   * `Barrier` rules out are dropped rather than replaced with no-ops. Their slots may also belong to new voters, if
+   * this leader missed a reconfiguration that a rival can still get chosen.
    */
   protected inheritedCommands(reported: readonly AcceptedEntry[]): readonly unknown[] {
     const { host, chosenUpTo, barrier } = this.#log;
@@ -98,25 +104,25 @@ export class Leadership {
     host.spawn(`heartbeats of ${options.group}`, this.#beat());
   }
 
-  /** Whether this is still the leadership of its replica. */
+  /** Whether this term is still active, meaning that the replica has not stepped down since the election. */
   get isCurrent(): boolean {
     return this.#log.leadership === this;
   }
 
   /**
-   * Whether its barrier is chosen. Until then, a later leader can still choose older commands: with timestamps that this one
-   * would close, or a reconfiguration that gives its next slots to other voters.
+   * Whether this leader's `Barrier` has been chosen. Until then, a later leader could still revive older commands. Such
+   * a command might have a timestamp that this leader would close, or might hand the next slots to other voters.
    */
   get #hasTakenOver(): boolean {
     return this.#log.barrier === this.ballot;
   }
 
-  /** Whether the lease has certainly not expired, by true time. */
+  /** Whether the lease is definitely still valid, allowing for clock uncertainty. */
   holdsLease(): boolean {
     return this.isCurrent && !this.#isEnding && this.#log.clock.now().latest < this.#leaseUntil;
   }
 
-  /** Releases the rest of the lease. */
+  /** Gives up the lease before it expires. */
   releaseLease(): void {
     if (this.#isEnding) return;
     const until = Math.min(this.#leaseUntil, this.#log.clock.now().latest);
@@ -125,14 +131,17 @@ export class Leadership {
   }
 
   /**
-   * Proposes a command in the next slot. Returns true once it is chosen and applied here; false if the outcome is
-   * unknown.
+   * Proposes a command in the next slot. Returns true once the command is chosen and applied locally, or false if the
+   * outcome is unknown.
    */
   *propose(command: unknown): Task<boolean> {
     return this.#hasTakenOver && !this.#isEnding && (yield* this.#append(command));
   }
 
-  /** Hands the group to other voters, once the released lease is over by every clock. Returns as `propose` does. */
+  /**
+   * Hands the group over to new voters. The leader first releases its lease, and waits until every clock agrees that
+   * the lease has ended. The result means the same as for `propose`.
+   */
   *reconfigure(nextVoters: readonly string[]): Task<boolean> {
     if (!this.holdsLease()) return false;
     const { host, clock } = this.#log;
@@ -178,7 +187,8 @@ export class Leadership {
   }
 
   /**
-   * Re-proposes every command that may have been chosen under an earlier leader, then a no-op. After that it may serve.
+   * Re-proposes every command that may have been chosen under an earlier leader, then proposes a `Barrier`. The leader
+   * may serve requests once the barrier is chosen.
    */
   *#takeOver(): Task<void> {
     const first = this.#nextSlot;
@@ -198,7 +208,7 @@ export class Leadership {
     this.#log.owner.elected();
   }
 
-  /** Sends the command with increasing timeouts, until a majority accepted it or the leadership ends. */
+  /** Resends the command with increasing timeouts until a majority accepts it or this leader steps down. */
   *#replicate(slot: number, command: unknown): Task<void> {
     const { host, options, majority } = this.#log;
     let timeout = options.heartbeatMicros;
@@ -251,7 +261,7 @@ export class Leadership {
     }
   }
 
-  /** Whether all its proposals are chosen, and no work is due soon. */
+  /** Whether all of this leader's proposals are chosen and no background work is due soon. */
   get #isIdle(): boolean {
     const { host, options, chosenUpTo } = this.#log;
     if (options.nextWorkAt === undefined || !this.#hasTakenOver || chosenUpTo < this.#nextSlot) return false;
@@ -275,7 +285,8 @@ export class Leadership {
     const pending = this.#askFollowers(heartbeat);
     const votes = yield* host.collect(pending, majority - 1, 2 * options.heartbeatMicros, isOk, heartbeat.kind);
     this.#checkBallots(votes.rejected);
-    // The slowest voter may have promised a higher ballot. It then accepts nothing until there is a new election.
+    // Check late replies too. A slow voter may have promised a higher ballot, and would then reject every proposal
+    // until the next election.
     for (const [, answer] of pending) if (!answer.isDone) answer.onResolved((reply) => this.#checkBallots([{ reply }]));
     if (!this.isCurrent) return;
     if (!votes.isReached) return this.resignIfUnanswered();
@@ -294,7 +305,10 @@ export class Leadership {
     this.#log.stepDown();
   }
 
-  /** Extends the lease in steps of a third, because each extension is recorded in the history. */
+  /**
+   * Extends the lease. Every extension is recorded in the history, so extensions of less than a third of the lease
+   * duration are skipped.
+   */
   #extendLease(until: number): void {
     const { clock, options } = this.#log;
     if (until - this.#leaseUntil < options.leaseMicros / 3) return;
@@ -326,7 +340,7 @@ function isOk(reply: AcceptReply | PrepareReply): boolean {
   return reply.isOk;
 }
 
-/** The pre-vote: whether a majority would follow a new leader. */
+/** Runs a pre-vote, and returns whether a majority would follow a new leader. */
 export function* hasSupport({ host, options, configuration, majority }: LogReplica): Task<boolean> {
   const preVote: PreVote = { kind: 'pre-vote', group: options.group };
   const others = configuration.voters.filter((voter) => voter !== host.name);
@@ -335,9 +349,10 @@ export function* hasSupport({ host, options, configuration, majority }: LogRepli
 }
 
 /**
- * Campaigns for leadership: phase 1 of Paxos. Undefined without a majority, or if others have
- * truncated entries that are missing here, because a leader must know every chosen entry. This replica's own promise is
- * durable before the ballot is sent to others, so that no later incarnation uses the same ballot.
+ * Runs for leader (Paxos phase 1). Returns undefined if no majority agrees. The election also fails if a voter has
+ * truncated entries that this replica lacks, because a leader must know every chosen entry.
+ * The candidate syncs its own promise to disk before it contacts the voters, so it never reuses a ballot after a
+ * restart.
  */
 export function* campaign(log: LogReplica, highestSeen: Ballot): Task<Leadership | undefined> {
   const { host, clock, majority, acceptor, configuration } = log;

@@ -5,7 +5,7 @@ import type { Acceptor } from './acceptor.ts';
 import type { AcceptReply, Ballot, Configuration, Heartbeat, LogMessage } from './messages.ts';
 import type { LogOptions, LogOwner } from './options.ts';
 
-/** The part of a `ReplicatedLog` that its campaigns and its leadership use. */
+/** The subset of `ReplicatedLog` that `campaign` and `Leadership` need. */
 export interface LogReplica {
   readonly host: Host<LogMessage>;
   readonly options: LogOptions;
@@ -15,7 +15,9 @@ export interface LogReplica {
   readonly progress: Condition;
   readonly quiescence: Quiescence;
   readonly barrier: Ballot;
-  /** The current leadership, for comparisons by identity. */
+  /**
+   * The active `Leadership`, if this replica is the leader. Typed as `object` because it is only compared by identity.
+   */
   readonly leadership: object | undefined;
   readonly configuration: Configuration;
   readonly majority: number;

@@ -5,15 +5,15 @@ export const MAX_REPLICAS = 64;
 /** A ballot number: ordered by round, and within a round by replica, so that no two replicas share one. */
 export type Ballot = number;
 
-/** Below every ballot. */
+/** A placeholder that is lower than every real ballot. */
 export const NO_BALLOT: Ballot = 0;
 
-/** The lowest ballot above `seen` of the replica with this number (0 … 63). */
+/** Returns the ballot that belongs to `replica` (0 to 63) in the round after `seen`. */
 export function ballotAbove(seen: Ballot, replica: number): Ballot {
   return (Math.floor(seen / MAX_REPLICAS) + 1) * MAX_REPLICAS + replica;
 }
 
-/** The number of the replica that may use a ballot. */
+/** Returns the index of the replica that owns a ballot. */
 export function replicaOf(ballot: Ballot): number {
   return ballot % MAX_REPLICAS;
 }
@@ -25,7 +25,10 @@ export interface AcceptedEntry {
   readonly command: unknown;
 }
 
-/** The command with the highest ballot, which a new proposer must adopt: it may have been chosen. Null if there is none. */
+/**
+ * Returns the command with the highest ballot, or null if there are no entries. A new proposer must adopt this command,
+ * because it may already have been chosen.
+ */
 export function highestAccepted(entries: readonly AcceptedEntry[]): unknown {
   let highest: AcceptedEntry = { slot: -1, ballot: NO_BALLOT, command: null };
   for (const entry of entries) if (entry.ballot > highest.ballot) highest = entry;
@@ -33,31 +36,34 @@ export function highestAccepted(entries: readonly AcceptedEntry[]): unknown {
 }
 
 /**
- * Pre-vote (Ongaro's Raft thesis, section 9.6): requests support without a new ballot, so that a rejoining replica does
- * not depose the leader.
+ * Asks whether a voter would support an election (Ongaro's Raft thesis, section 9.6). No new ballot is issued, so a
+ * replica that rejoins the group does not depose the leader.
  */
 export interface PreVote extends Message<'pre-vote', boolean> {
   readonly group: string;
 }
 
-/** Phase 1 for all slots from `fromSlot` on. */
+/** The Paxos phase 1 request. It covers `fromSlot` and all later slots. */
 export interface Prepare extends Message<'prepare', PrepareReply> {
   readonly group: string;
   readonly ballot: Ballot;
   readonly fromSlot: number;
 }
 
-/** `promised` is the higher ballot that refused this one; 0 if only a lease vote prevents it. */
+/**
+ * In a rejection, `promised` is the higher ballot that the acceptor has promised, or 0 if the acceptor is still bound
+ * by a lease vote.
+ */
 export type PrepareReply =
   | {
       readonly isOk: true;
       readonly accepted: readonly AcceptedEntry[];
-      /** Slots below it are chosen, and this replica has replaced them by a snapshot. */
+      /** All slots below this number are chosen, and the acceptor has replaced them with a snapshot. */
       readonly truncatedBelow: number;
     }
   | { readonly isOk: false; readonly promised: Ballot };
 
-/** Phase 2 for one slot. All slots below `chosenUpTo` are chosen. */
+/** The Paxos phase 2 request for one slot. It also announces that all slots below `chosenUpTo` are chosen. */
 export interface Accept extends Message<'accept', AcceptReply> {
   readonly group: string;
   readonly ballot: Ballot;
@@ -71,7 +77,10 @@ export interface Heartbeat extends Message<'heartbeat', AcceptReply> {
   readonly group: string;
   readonly ballot: Ballot;
   readonly chosenUpTo: number;
-  /** Closed timestamp: valid for a follower that has applied all slots below `closedBeforeSlot`. Null if none is closed. */
+  /**
+   * The leader will propose nothing more at or below this timestamp. A follower may rely on that once it has applied
+   * all slots below `closedBeforeSlot`. Null if the heartbeat closes no timestamp.
+   */
   readonly closedTimestamp: number | null;
   readonly closedBeforeSlot: number;
   /** Set if the leader is idle, and sends no more heartbeats until there is work. */
@@ -87,33 +96,36 @@ export interface Fetch extends Message<'fetch', FetchReply> {
 }
 
 /**
- * Chosen commands in order, starting at the requested slot, or at the snapshot's slot if the requested one is
- * truncated.
+ * The chosen commands in order, starting at the requested slot. If that slot was truncated, the reply contains a
+ * snapshot and the commands that follow it.
  */
 export interface FetchReply {
   readonly snapshot: LogSnapshot | null;
   readonly commands: readonly unknown[];
 }
 
-/** The state after all commands in slots below `slot`. */
+/** The state after applying every command before `slot`. */
 export interface LogSnapshot {
   readonly slot: number;
   readonly state: unknown;
-  /** Absent while the group has its first voters. */
+  /** The current voters. Absent if the group has never been reconfigured. */
   readonly configuration?: Configuration | undefined;
   /** Ballot of the last chosen `Barrier`. */
   readonly barrier?: Ballot | undefined;
 }
 
-/** The replicas whose majority chooses commands, from a slot on. */
+/** The replicas that vote on commands in `fromSlot` and later slots. */
 export interface Configuration {
   readonly voters: readonly string[];
-  /** The ballot that proposed it. New voters campaign above it, since the old ones refuse anything lower. */
+  /**
+   * The ballot under which this configuration was proposed. New voters must campaign with a higher ballot, because the
+   * old voters reject lower ballots.
+   */
   readonly ballot: Ballot;
   readonly fromSlot: number;
 }
 
-/** The log's own command: all later slots have other voters. */
+/** An internal log command that hands all later slots to a new set of voters. */
 export interface Reconfiguration {
   readonly nextVoters: readonly string[];
   readonly ballot: Ballot;
@@ -124,9 +136,9 @@ export function isReconfiguration(command: unknown): command is Reconfiguration 
 }
 
 /**
- * The no-op with which a leader begins. It found all later slots empty, so whatever was accepted there under a lower
- * ballot was never chosen. It must not be chosen later either, because the leader has served reads and granted locks
- * without it (Zab's primary order).
+ * A no-op that marks the start of a leader's term. The leader found all later slots empty, so any entry accepted there
+ * under a lower ballot was never chosen. The barrier ensures that such an entry is never chosen afterwards either,
+ * because the leader serves reads and grants locks without knowing about it (Zab's primary order).
  */
 export interface Barrier {
   readonly barrier: Ballot;
@@ -136,7 +148,9 @@ export function isBarrier(command: unknown): command is Barrier {
   return typeof command === 'object' && command !== null && 'barrier' in command;
 }
 
-/** Notifies the voters of a configuration that it has begun, and that the sender has a snapshot for them. */
+/**
+ * Tells the new voters that their configuration has taken effect, and that they can fetch a snapshot from the sender.
+ */
 export interface Reconfigured extends Message<'reconfigured'> {
   readonly group: string;
   readonly fromSlot: number;

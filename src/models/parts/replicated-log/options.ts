@@ -1,18 +1,21 @@
-/** The state machine above the log. */
+/** The state machine that is built on the log. */
 export interface LogOwner {
   /** Applies a chosen command: once for each slot, in order, on every replica. Null is a no-op that fills a gap. */
   apply(slot: number, command: unknown): void;
-  /** Called when this replica leads and has applied every command that was chosen before. */
+  /** Called when this replica has become the leader and has applied every previously chosen command. */
   elected(): void;
-  /** Called when it no longer leads. */
+  /** Called when this replica stops being the leader. */
   deposed(): void;
   /** The state after the last applied command, as plain data. */
   takeSnapshot?(): unknown;
-  /** Replaces the state by a snapshot of this or another replica. */
+  /** Replaces the state with a snapshot, which may come from the local disk or from another replica. */
   installSnapshot?(state: unknown): void;
-  /** Closes a timestamp: the leader proposes nothing more at or below it. For owners whose followers serve reads. */
+  /**
+   * Returns a closed timestamp: a promise that the leader will propose nothing more at or below that time. Implement
+   * this method if followers serve reads.
+   */
   closeTimestamp?(): number;
-  /** Called when the leader has closed this timestamp and everything proposed before is applied here. */
+  /** Called once the leader has closed `timestamp` and this replica has applied every command proposed before then. */
   timestampClosed?(timestamp: number): void;
 }
 
@@ -21,21 +24,25 @@ export interface LogOptions {
   readonly group: string;
   /** All replicas, including this one, in the same order everywhere. */
   readonly members: readonly string[];
-  /** For a group whose replicas move: the members that vote at first. The others are sent no commands. Needs snapshots. */
+  /**
+   * The initial voters, for a group whose replicas can move between servers. Other members receive no commands until
+   * they become voters. Requires snapshot support.
+   */
   readonly firstVoters?: readonly string[] | undefined;
   readonly leaseMicros: number;
   readonly heartbeatMicros: number;
   readonly electionMicros: number;
   /**
-   * Time without answers from a majority after which a leader resigns (check quorum: Raft, KIP-595). Otherwise, a
-   * leader that can send but not receive would prevent the election of another one.
+   * A leader resigns if it has not heard from a majority for this long ("check quorum" in Raft and KIP-595). Otherwise,
+   * a leader that can send but not receive would block the election of a replacement.
    */
   readonly resignMicros?: number;
-  /** Number of commands after which a snapshot replaces them. Default: the log is never truncated. */
+  /** The log is compacted into a snapshot after this many commands. By default, the log is never truncated. */
   readonly snapshotEvery?: number;
   /**
-   * Lets the group quiesce while it is idle. Returns the time from which the applied commands cause work even without a
-   * request, or Infinity. The owner must call `quiescence.wake()` for each request, on any replica.
+   * Set this to let the group stop its heartbeats while idle. Returns when the state machine next has background work,
+   * or Infinity if none is scheduled. The state machine must call `quiescence.wake()` for every request, even on a
+   * follower.
    */
   readonly nextWorkAt?: () => number;
 }

@@ -25,8 +25,8 @@ import { type IntervalClock, waitUntilAfter } from '../true-time.ts';
 import type { LogOptions, LogOwner } from './options.ts';
 
 /**
- * One replica of a Multi-Paxos log with a leader that holds a timed lease: acceptor, learner and, when elected, leader.
- * Chandra, Griesemer, Redstone, "Paxos Made Live" (PODC 2007).
+ * One replica of a Multi-Paxos log whose leader holds a timed lease. Every replica is an acceptor and a learner, and
+ * can be elected leader. See Chandra, Griesemer, Redstone, "Paxos Made Live" (PODC 2007).
  */
 export class ReplicatedLog {
   readonly host: Host<LogMessage>;
@@ -37,26 +37,34 @@ export class ReplicatedLog {
   /** Notified when commands are applied or leadership changes. */
   readonly progress: Condition;
   readonly quiescence: Quiescence;
-  /** Ballot of the last chosen `Barrier`. It outlasts a reconfiguration, as do the entries that it rules out. */
+  /**
+   * The ballot of the last chosen `Barrier`. It is kept across reconfigurations, because the stale entries that the
+   * barrier rules out are kept too.
+   */
   barrier: Ballot = NO_BALLOT;
   /** Chosen commands from slot `#truncatedBelow` on, without gaps. */
   #chosen: unknown[] = [];
   #truncatedBelow = 0;
   #configuration: Configuration;
-  /** Groups in different regions may share their name, but not their members. */
+  /**
+   * A unique name for the group. It includes the members, because groups in different regions may have the same name.
+   */
   readonly #name: string;
   readonly #deposed: Condition;
   readonly #votes: LeaseVotes;
   #leadership: Leadership | undefined = undefined;
   #leaderHint: string | undefined = undefined;
-  /** The ballot that last deposed this replica. Its next one must be higher, or the same voter refuses it again. */
+  /**
+   * The ballot that last forced this replica to step down. The next campaign must use a higher ballot, or the same
+   * voter would reject it again.
+   */
   #highestSeen: Ballot = NO_BALLOT;
   #heardAt: number;
-  /** For an assertion: when this replica last acknowledged each leader. */
+  /** When this replica last acknowledged each leader. Used only in an assertion. */
   readonly #followedAt = new Map<string, number>();
   #isFetching = false;
   #isCampaigning = false;
-  /** The timestamp takes effect once all slots below `slot` are applied. */
+  /** A closed timestamp from the leader, which takes effect once this replica has applied all slots below `slot`. */
   #pendingClosed: { readonly timestamp: number; readonly slot: number; readonly ballot: Ballot } | undefined =
     undefined;
 
@@ -85,12 +93,12 @@ export class ReplicatedLog {
     if (this.acceptor.snapshot !== undefined) this.install(this.acceptor.snapshot);
   }
 
-  /** The current leadership, while this replica leads. */
+  /** The state of this replica's term as leader, or undefined if this replica is not the leader. */
   get leadership(): Leadership | undefined {
     return this.#leadership;
   }
 
-  /** Whether this replica leads and its lease is certainly valid. */
+  /** Whether this replica is the leader and its lease is definitely still valid. */
   get holdsLease(): boolean {
     return this.#leadership?.holdsLease() === true;
   }
@@ -100,7 +108,7 @@ export class ReplicatedLog {
     return this.#leadership === undefined ? this.#leaderHint : this.host.name;
   }
 
-  /** The configuration of the next slot. */
+  /** The voter configuration that applies to the next slot. */
   get configuration(): Configuration {
     return this.#configuration;
   }
@@ -113,17 +121,20 @@ export class ReplicatedLog {
     return (this.#configuration.voters.length >> 1) + 1;
   }
 
-  /** End of this replica's last lease vote. */
+  /** The time at which this replica's latest lease vote expires. */
   get votedUntil(): number {
     return this.#votes.until;
   }
 
-  /** All slots below it are chosen and applied here. */
+  /** The next slot to apply. All earlier slots are chosen, and this replica has applied them. */
   get chosenUpTo(): number {
     return this.#truncatedBelow + this.#chosen.length;
   }
 
-  /** Whether it lacks commands that another replica has truncated. A leader must know every chosen command. */
+  /**
+   * Whether this replica lacks commands that another replica has already truncated. If so, it must catch up before it
+   * can lead, because a leader must know every chosen command.
+   */
   isBehind(truncatedBelow: number): boolean {
     return this.chosenUpTo < truncatedBelow;
   }
@@ -147,12 +158,15 @@ export class ReplicatedLog {
     }
   }
 
-  /** Appends a command to the log. Returns true once it is chosen and applied here; false if the outcome is unknown. */
+  /**
+   * Appends a command to the log. Returns true once the command is chosen and applied locally, or false if the outcome
+   * is unknown.
+   */
   *propose(command: unknown): Task<boolean> {
     return this.#leadership !== undefined && (yield* this.#leadership.propose(command));
   }
 
-  /** Applies the command of the next slot, which must be chosen. */
+  /** Applies `command` in the next slot. The caller must know that the command was chosen. */
   choose(command: unknown): void {
     const slot = this.chosenUpTo;
     this.host.always(
@@ -170,8 +184,8 @@ export class ReplicatedLog {
   }
 
   /**
-   * Ends the leadership with its configuration: the promises of the old voters say nothing about the new ones (Lamport,
-   * Malkhi, Zhou, "Reconfiguring a State Machine", 2010). New voters begin with a snapshot.
+   * Switches to a new set of voters, who start from a snapshot. The leader steps down and campaigns again, because the
+   * old voters' promises do not bind the new voters (Lamport, Malkhi, Zhou, "Reconfiguring a State Machine", 2010).
    */
   #reconfigure({ nextVoters, ballot }: Reconfiguration): void {
     this.#configuration = { voters: nextVoters, ballot, fromSlot: this.chosenUpTo };
@@ -189,7 +203,10 @@ export class ReplicatedLog {
     if (fromSlot > 0) for (const voter of voters) this.host.send(voter, message);
   }
 
-  /** For a member that does not vote, and so gets no heartbeats: its owner has heard from the leader. */
+  /**
+   * Records who the leader is. Non-voting members receive no heartbeats, so their state machine calls this method when
+   * it hears from the leader.
+   */
   noteLeader(leader: string): void {
     this.#leaderHint = leader;
     this.#heardAt = this.host.now();
@@ -215,8 +232,9 @@ export class ReplicatedLog {
   }
 
   /**
-   * Steps down because a voter has promised a higher ballot. While the lease holds, that ballot cannot have won: it is
-   * left over from a lost campaign, and the group would have no leader until the next election timeout.
+   * Steps down because a voter has promised a higher ballot. If this replica's lease is still valid, that ballot must
+   * come from a failed campaign. The replica then campaigns again right away, so that the group is not left without a
+   * leader until the next election timeout.
    */
   yieldTo(ballot: Ballot): void {
     const isUnrivalled = this.holdsLease;
@@ -230,7 +248,7 @@ export class ReplicatedLog {
     yield* this.#campaign();
   }
 
-  /** Ends this replica's leadership after it saw a higher ballot. */
+  /** Gives up the leader role, for example after seeing a higher ballot. */
   stepDown(): void {
     if (this.#leadership === undefined) return;
     this.host.reachable('log: leader deposed');
@@ -266,7 +284,7 @@ export class ReplicatedLog {
     this.#learn(message.ballot, message.chosenUpTo, request.from);
   }
 
-  /** Votes on a heartbeat, which may be that of this replica's own leadership. */
+  /** Handles a heartbeat and returns this replica's vote. The leader also calls this method for its own heartbeats. */
   answerHeartbeat(message: Heartbeat, leader: string): AcceptReply {
     const { promised } = this.acceptor;
     verifyHeartbeat(this, message);
@@ -280,7 +298,7 @@ export class ReplicatedLog {
     this.#learn(message.ballot, message.chosenUpTo, leader);
     this.host.sometimes('log: a heartbeat has an outdated ballot', message.ballot < promised);
     if (message.ballot < promised) return { isOk: false, promised };
-    // A replica that lacks a command, or has a later one, still needs a leader.
+    // Quiesce only if this log matches the leader's. A replica with missing or undecided commands still needs a leader.
     if (
       message.quiesces &&
       this.chosenUpTo === message.chosenUpTo &&
@@ -304,8 +322,8 @@ export class ReplicatedLog {
   }
 
   /**
-   * Applies all slots below `chosenUpTo`. An entry accepted under the leader's own ballot is the chosen one; others are
-   * fetched.
+   * Applies all slots below `chosenUpTo`. A local entry is known to be the chosen command only if it was accepted under
+   * the leader's ballot. Any other slot is fetched from the leader.
    */
   #learn(ballot: Ballot, chosenUpTo: number, leader: string): void {
     if (leader === this.host.name) return this.#applyClosed();
@@ -320,9 +338,9 @@ export class ReplicatedLog {
   }
 
   /**
-   * Fetches chosen entries that are missing here, as commands or as a snapshot, and applies them. A leader ignores
-   * them: its followers assume that a slot it reports as chosen holds its own proposal, but a successor may have chosen
-   * something else.
+   * Fetches and applies the chosen entries that this replica lacks, either as commands or as a snapshot.
+   * If this replica is the leader when the reply arrives, it discards the reply. Followers assume that every slot a
+   * leader reports as chosen holds that leader's proposal, but the fetched commands may come from a newer leader.
    */
   *catchUpFrom(replica: string, ballot: Ballot): Task<void> {
     this.#isFetching = true;
@@ -365,8 +383,9 @@ export class ReplicatedLog {
   }
 
   /**
-   * Campaigns after an election timeout without a leader. The timeout differs between replicas, to avoid split votes.
-   * A former voter reminds the new ones instead: it may be the only one that knows of them.
+   * Starts an election when no leader has been heard from for an election timeout. The timeout differs between replicas
+   * to avoid split votes. A former voter announces the new configuration instead, since it may be the only replica that
+   * knows about the change.
    */
   *#watchLeader(): Task<void> {
     const { electionMicros, members } = this.options;
@@ -389,7 +408,8 @@ export class ReplicatedLog {
     const { votedUntil } = this;
     const leadership = yield* campaign(this, this.#highestSeen);
     this.#isCampaigning = false;
-    // A loser withdraws the lease vote that it gave itself. Otherwise, a split vote would block all for a lease.
+    // After losing, withdraw the lease vote that this replica gave itself. Otherwise, a split vote would block every
+    // candidate for a full lease duration.
     if (leadership === undefined) return this.#votes.withdraw(this.host.name, votedUntil);
     this.host.always(this.acceptor.promised === leadership.ballot, 'a new leader has promised its own ballot', () => ({
       promised: this.acceptor.promised,

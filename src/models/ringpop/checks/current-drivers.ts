@@ -44,7 +44,7 @@ function check(history: History, marginMicros: number): Verdict {
     return `${driver} ${cell}`;
   });
   const final = new Set(readCore(history) === undefined ? finalInvocations(history) : []);
-  // A fault may hold back a report until the heal.
+  // A fault may delay a location report until all faults end.
   const heal = history.nemesis().find(({ f }) => f === 'heal')?.time ?? 0;
   const findings = new Findings();
   const exercised = { listed: 0, expected: 0 };

@@ -14,7 +14,10 @@ import { readDeaths, readMemberChanges } from './member-changes.ts';
 type Tolerances = {
   /** A member that is unreachable for at most this time can refute its suspicion before it is declared dead. */
   readonly toleratedMicros: number;
-  /** How far back faults count, as a multiple of the tolerated time. News of a fault takes time to spread. */
+  /**
+   * How far back to look for faults, as a multiple of `toleratedMicros`. Older faults matter because gossip takes time
+   * to spread.
+   */
   readonly lookBackTolerances: number;
 };
 
@@ -34,9 +37,9 @@ export function detectorAccuracy(tolerances: Tolerances): Guarantee {
 }
 
 const NANOS_PER_MICRO = 1000;
-/** A timer may run fast by far less than this share. */
+/** A generous bound on how fast a timer may run, as a fraction of its duration. */
 const MAX_DRIFT = 0.001;
-/** Faults that delay no probe, since the detector involves neither disks nor clients. */
+/** Faults that cannot delay a probe, because the failure detector uses neither disks nor clients. */
 export const SPARING_PROBES: readonly string[] = [
   'slow-disk',
   'stalled-disk',
@@ -47,10 +50,10 @@ export const SPARING_PROBES: readonly string[] = [
 ];
 
 /**
- * Checks eventual accuracy of failure detectors (Chandra and Toueg, "Unreliable failure detectors", JACM 1996) in a
- * quantified form: a member may be declared dead only after faults that lasted, in total, longer than the time that the
- * detector tolerates. Sound but incomplete: a fault counts whichever node it hit, since a refutation spreads by
- * gossip. O(deaths × faults).
+ * Checks a quantified form of eventual accuracy (Chandra and Toueg, "Unreliable failure detectors", JACM 1996). A
+ * member may be declared dead only if recent faults lasted longer, in total, than the detector should tolerate.
+ * The check is sound but incomplete. It counts faults on any node, because any of them could delay the gossip that
+ * refutes a suspicion. O(deaths × faults).
  */
 function checkDetectorAccuracy(history: History, tolerances: Tolerances): Verdict {
   const faults = disruptionsBetween(history, -Infinity, Infinity).length;
@@ -83,7 +86,9 @@ function disruptedNanos(history: History, from: number, until: number): number {
   return total;
 }
 
-/** The plan's `suspicionMicros` must pass between the first suspicion of an incarnation, on any node, and its death. */
+/**
+ * Finds members that were declared dead less than `suspicionMicros` after any node first suspected that incarnation.
+ */
 function findPrematureDeaths(history: History): readonly Anomaly[] {
   const micros = plannedSetting(history, 'suspicionMicros');
   const suspectedAt = new Map<string, number>();

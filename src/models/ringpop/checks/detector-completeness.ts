@@ -18,7 +18,7 @@ import { SPARING_PROBES } from './detector-accuracy.ts';
 import { type MemberChange, readMemberChanges } from './member-changes.ts';
 
 type Deadlines = {
-  /** Time in which some node notices that a member has stopped or left, if the network is healthy. */
+  /** On a healthy network, some node must notice within this time that a member has stopped or left. */
   readonly noticeMicros: number;
   /** Time by which a timer or a command may be late on a running node. */
   readonly marginMicros: number;
@@ -51,13 +51,16 @@ const SPARING_THE_NETWORK = [
   'membership-change',
   ...SPARING_PROBES,
 ];
-/** A node accuses a member only if a helper answers, or if it has fewer than three. Four nodes always have one. */
+/**
+ * A node suspects a member only if one of its helpers answers, or if it has fewer than three helpers. With four running
+ * nodes, there is always a helper that answers.
+ */
 const MIN_WITNESSES = 4;
 
 /** Completeness of a failure detector (Chandra and Toueg, JACM 1996), with deadlines. O((changes + faults)²). */
 class Completeness extends Component<{ history: History; deadlines: Deadlines }> {
   readonly #cluster = Cluster.of(this.history);
-  /** By node and member. */
+  /** Membership changes, keyed by the observing node and the member. */
   readonly #changes = groupBy(this.history.view(readMemberChanges), ({ by, member }) => `${by} ${member}`);
   readonly #findings = new Findings();
 
@@ -158,7 +161,10 @@ class Completeness extends Component<{ history: History; deadlines: Deadlines }>
     return this.#entriesDuring(node, member, from, until).every((change) => change?.status === status);
   }
 
-  /** The entry at the start of an interval, or undefined if the node had none, and those that replaced it. */
+  /**
+   * Returns the node's entry for a member at the start of an interval (undefined if it had none), followed by all
+   * changes during the interval.
+   */
   #entriesDuring(node: string, member: string, from: number, until: number): readonly (MemberChange | undefined)[] {
     const changes = this.#changes.get(`${node} ${member}`) ?? [];
     const start = this.history.observations('start').findLast(({ process, time }) => process === node && time <= from);

@@ -18,7 +18,10 @@ export const FALSE_DEATHS: Tradeoff = {
   measure: measureFalseDeaths,
 };
 
-/** This and `DETECTION_TIME` follow Chen, Toueg and Aguilera, "On the Quality of Service of Failure Detectors", 2002. */
+/**
+ * How often live nodes are declared dead. This metric and `DETECTION_TIME` come from Chen, Toueg and Aguilera, "On the
+ * Quality of Service of Failure Detectors", 2002.
+ */
 export const FALSE_DEATH_RATE: Tradeoff = {
   name: 'false-death-rate',
   meaning: 'nodes wrongly declared dead, per second until the faults end',

@@ -10,7 +10,7 @@ export const MATCH_LATENCY: Tradeoff = {
   },
 };
 
-/** The distribution of the latency, as buckets of a cumulative histogram: unlike percentiles, they add up over runs. */
+/** The match latency, as cumulative histogram buckets. Unlike percentiles, buckets can be summed across runs. */
 export const SLOW_MATCHES: readonly Tradeoff[] = [100, 1000].map((limit) => ({
   name: `matches-over-${limit}-ms`,
   meaning: `riders who waited more than ${limit} ms for their driver, out of all who got one`,

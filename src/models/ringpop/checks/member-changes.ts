@@ -22,7 +22,7 @@ export function readMemberChanges(history: History): readonly MemberChange[] {
     .map((report) => ({ ...readFields(report, SHAPE), by: String(report.process), report }));
 }
 
-/** The changes by which a node considers a member dead. */
+/** Returns the changes in which a node marks a member as dead. */
 export function readDeaths(history: History): readonly MemberChange[] {
   return history.view(readMemberChanges).filter(({ status }) => status === 'faulty');
 }

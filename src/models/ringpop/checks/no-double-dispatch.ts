@@ -34,9 +34,9 @@ interface Ride {
 }
 
 /**
- * Checks that no driver has two trips at once. The trip holds the driver like a lock. Each interval is the shortest one
- * that the answers allow, so a valid order of the store's decisions exists if and only if no two intervals of a driver
- * overlap. O(n log n).
+ * Checks that no driver has two trips at once. A trip holds its driver like a lock. Each trip gets the shortest
+ * interval that the replies allow, so a valid order exists exactly when none of a driver's intervals overlap. O(n log
+ * n).
  */
 export function checkNoDoubleDispatch(history: History): Verdict {
   const rides = collectRides(history);

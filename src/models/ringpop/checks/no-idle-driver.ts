@@ -29,15 +29,15 @@ export const NO_IDLE_DRIVER: Guarantee = {
 };
 
 /**
- * The trips that a driver may have had, in the order of their first requests. Times are indices of the history; `until`
- * is the latest end of this trip and those before it.
+ * The intervals in which a driver may have been on a trip, as history indices sorted by start. `until` is the latest
+ * end among this trip and all earlier trips.
  */
 type Holds = readonly { readonly from: number; readonly until: number }[];
 
 /**
- * Checks requests for a driver in the final phase. A request may find none only if every driver who had reported from
- * that cell may have been on a trip: from the first request for it until a response shows that it has ended. O(n log n)
- * in the size of the history and the number of drivers near final requests.
+ * Checks dispatch requests in the final phase. A request may go unmatched only if every driver in the cell may have
+ * been on a trip. A trip counts from its first request until a reply shows that it has ended.
+ * O(n log n) in the size of the history and the number of drivers near final requests.
  */
 export function checkNoIdleDriver(history: History): Verdict {
   const last = new Set(readCore(history) === undefined ? finalInvocations(history, 'dispatch', 'locate') : []);
@@ -70,7 +70,10 @@ function overlaps(request: Invocation, holds: Holds = []): boolean {
   return (holds[begun - 1]?.until ?? -Infinity) > request.invoke.index;
 }
 
-/** By driver; undefined where no answer names the driver, so that it may be anyone. Trips that got no driver are left out. */
+/**
+ * Groups the trips by driver. A trip whose driver is unknown is stored under `undefined`, since it could belong to
+ * anyone. Unmatched trips are left out.
+ */
 function readHolds(history: History): ReadonlyMap<unknown, Holds> {
   const trips = history.view(readTrips);
   const seen = new Set<string>();

@@ -23,9 +23,10 @@ export const NO_LOST_TRIP: Guarantee = {
 };
 
 /**
- * Checks that decisions about trips are durable: an answer must not contradict answers that completed before it was
- * requested. Concurrent answers may name different drivers, so one earlier answer is kept for each driver. The general
- * checks of durability would miss a trip that survives with another driver. O(n log n) for a fixed number of drivers.
+ * Checks that trip decisions are durable: a reply must not contradict any reply that completed before its request
+ * began. Concurrent replies may report different drivers, so the checker keeps one earlier reply per driver.
+ * The generic durability checks would miss a trip that survives with a different driver. O(n log n) for a fixed number
+ * of drivers.
  */
 export function checkNoLostTrip(history: History): Verdict {
   const anomalies: Anomaly[] = [];

@@ -37,19 +37,19 @@ const SHAPE = '{ members: [server, …], checksum?, owners: { key: server } }';
 
 /** The ring as one node reported it. */
 interface RingReport {
-  /** Sorted. */
+  /** The names of the ring's members, sorted. */
   readonly members: readonly string[];
-  /** Of the whole member list, with the status and incarnation of each member. */
+  /** A checksum of the whole member list, including each member's status and incarnation. */
   readonly checksum: unknown;
   readonly owners: Readonly<Record<string, unknown>>;
   readonly source: Operation;
 }
 
 /**
- * Checks that all nodes have the same ring after the recovery. The ring of each node must contain every other reporting
- * node, no node that has been down since the heal, and the same owner of each key and checksum as the other rings. If
- * only a core of the cluster healed, only its nodes are checked, and owners are compared between nodes with the same
- * members; checksums are not, since gossip about the others continues. O(nodes × (nodes + keys)).
+ * Checks that all nodes have the same ring after recovery. Each ring must contain every reporting node, and no node
+ * that has been down since the faults ended. All rings must agree on key owners and on the checksum.
+ * If some nodes never recover, owners are compared only between recovered nodes with the same members. Checksums are
+ * then ignored, because gossip about the failed nodes continues. O(nodes × (nodes + keys)).
  */
 export function checkRingAgreement(history: History): Verdict {
   const rings = finalObservations(history, 'ring').map(ringOf);

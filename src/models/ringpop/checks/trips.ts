@@ -28,7 +28,7 @@ export function readTrips(history: History): ReadonlyMap<string, readonly TripRe
   return groupBy(reports, ({ trip }) => trip);
 }
 
-/** Index of the completion; of the invocation if there is none. */
+/** Returns the history index of an operation's completion, or of its invocation if it never completed. */
 export function answeredAt({ invoke, completion }: Invocation): number {
   return completion?.index ?? invoke.index;
 }

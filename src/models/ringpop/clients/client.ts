@@ -86,7 +86,7 @@ export class PhoneClient extends Component<PhoneClientContext> implements Client
     return { type: message.kind === 'trip' ? 'fail' : 'info', value, error };
   }
 
-  /** Tries the nodes in turn, and in the second half of the timeout all at once. */
+  /** Tries the nodes one at a time. Once half the timeout has passed, broadcasts the request to all nodes. */
   #request(message: CellRequest): Task<CellReply | undefined> {
     const { tryTimeoutMicros: tryMicros, requestTimeoutMicros } = this.config;
     const broadcastMicros = requestTimeoutMicros / 2;

@@ -1,8 +1,9 @@
 import { numericSettings, type Settings } from 'capcheck/unstable/simulation';
 
 /**
- * Parameters of a node and its clients, by the names in the plan's settings. The protocol period is ringpop's; the
- * timeouts are shorter, so that half a minute covers what takes a real cluster several.
+ * The parameters of a node and its clients. The field names match the plan's settings. The protocol period is the same
+ * as in ringpop, but the timeouts are shorter, so that a half-minute run covers what would take a real cluster several
+ * minutes.
  */
 export interface Config {
   readonly protocolPeriodMicros: number;
@@ -11,7 +12,7 @@ export interface Config {
   /** Number of helpers for an indirect probe. */
   readonly helpers: number;
   readonly suspicionMicros: number;
-  /** Interval at which the healer looks for lost members, with probability 3/n. */
+  /** How often the healer runs. Each time, each of the n nodes looks for lost members with probability 3/n. */
   readonly healerMicros: number;
   readonly virtualNodes: number;
   /** Timeout for a forwarded request, and number of tries. */
@@ -19,7 +20,7 @@ export interface Config {
   readonly forwardTries: number;
   /** Time without a report after which a driver is forgotten. */
   readonly forgetMicros: number;
-  /** A client's timeout for one node, and for a request over all nodes. */
+  /** A client's timeouts for a single attempt, and for the whole request including retries. */
   readonly tryTimeoutMicros: number;
   readonly requestTimeoutMicros: number;
   /** Whether the trip store commits only once its standby has the write. Default: true. */

@@ -9,12 +9,13 @@ import type { Context } from './context.ts';
 const HEALERS = 3;
 
 /**
- * Merges two rings whose nodes consider each other dead, which regular probes would never do. Merging the member lists
- * directly would make all nodes faulty, because that status wins at equal incarnations. So the first contact only
- * spreads suspicions, which the nodes refute with new incarnations; a later contact merges the lists.
+ * Reunites two rings whose nodes consider each other dead, and therefore never probe each other.
+ * Merging the member lists directly would mark every node as faulty, because that status wins at equal incarnations.
+ * The first contact therefore only spreads suspicions, which the nodes refute with new incarnations. A later contact
+ * merges the lists.
  */
 export class Healer extends Component<Context & { swim: Swim }> {
-  /** Never returns. */
+  /** Periodically tries to contact a lost member. Never returns. */
   *run(): Task<void> {
     for (;;) {
       yield* this.host.sleep(this.config.healerMicros);
@@ -55,7 +56,7 @@ export class Healer extends Component<Context & { swim: Swim }> {
   }
 }
 
-/** Suspicions for members of one ring that the other ring's list would declare faulty. */
+/** Returns a suspicion for each member of `ring` that would be marked as faulty by merging in `other`. */
 function mustRefute(ring: readonly Member[], other: readonly Member[]): readonly Member[] {
   const byName = new Map(other.map((member) => [member.name, member]));
   return ring.flatMap((member) => {

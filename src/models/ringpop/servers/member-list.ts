@@ -5,7 +5,10 @@ import type { Member, Status } from './messages.ts';
 
 const PRECEDENCE: Readonly<Record<Status, number>> = { alive: 0, suspect: 1, faulty: 2, leave: 3 };
 
-/** Whether an entry replaces another: a higher incarnation always does; at equal ones, the worse status. */
+/**
+ * Whether entry `a` replaces entry `b`. The higher incarnation wins. If the incarnations are equal, the worse status
+ * wins.
+ */
 export function overrides(a: Member, b: Member | undefined): boolean {
   if (b === undefined) return true;
   if (a.incarnation !== b.incarnation) return a.incarnation > b.incarnation;
@@ -17,7 +20,10 @@ export function isPingable({ status }: Member): boolean {
   return status === 'alive' || status === 'suspect';
 }
 
-/** A node's view of all members, and the resulting ring. In memory: a restarted node joins again. */
+/**
+ * A node's view of all members, and the hash ring built from it. The list is kept only in memory, so a restarted node
+ * must join again.
+ */
 export class MemberList {
   protected readonly host: Host;
   readonly #config: Config;
@@ -101,7 +107,7 @@ export class MemberList {
       .sort();
   }
 
-  /** Recomputes both checksums, which are cached. */
+  /** Asserts that the two cached checksums are correct, by recomputing them. */
   audit(): void {
     const members = this.ringMembers();
     this.host.always(this.checksum === checksumOf(this.all()), 'the checksum is that of the member list', () => ({
@@ -137,13 +143,17 @@ export class MemberList {
   #refutationOf(change: Member): Member | undefined {
     const { name, incarnation, status } = this.own;
     if (status === 'leave' || change.incarnation < incarnation) return undefined;
-    // An entry from before a restart, when the clock was ahead. Unless the node adopts it, the lists never agree.
+    // This entry predates a restart and was made when the clock was ahead. The node must adopt it, or the lists would
+    // never agree.
     if (change.status === 'alive') return change;
     this.host.reachable('ringpop: a node refutes its death');
     return alive(name, this.nextIncarnation());
   }
 
-  /** The clock orders incarnations across restarts, since a node stores nothing. */
+  /**
+   * Returns a new incarnation number. Nodes store nothing on disk, so the wall clock keeps incarnations in order across
+   * restarts.
+   */
   protected nextIncarnation(): number {
     return wallClockMillis(this.host);
   }

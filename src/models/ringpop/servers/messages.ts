@@ -35,7 +35,7 @@ export interface PingRequestReply {
   readonly isReached: boolean;
 }
 
-/** Requests the whole member list; answered by `readonly Member[]`. */
+/** Requests the receiver's whole member list. */
 export type Join = Message<'join', readonly Member[]>;
 
 export type SwimMessage = Ping | PingRequest | Join;
@@ -72,10 +72,7 @@ export interface Diverged {
   readonly status: 'diverged';
 }
 
-/**
- * Client → any node: assigns a nearby driver to a trip, ends or drops the trip, or looks it up. Answered by
- * `TripReply`.
- */
+/** Client → any node: assigns a nearby driver to a trip, ends or cancels the trip, or looks it up. */
 export interface TripRequest extends Message<'dispatch' | 'end-trip' | 'trip', TripReply> {
   readonly trip: string;
   /** The rider's cell; null except for `dispatch`. */

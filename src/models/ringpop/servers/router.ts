@@ -13,7 +13,7 @@ const PAUSE_MICROS = 30_000;
 export class Router extends Component<Context> {
   readonly #positions = new Positions(this);
 
-  /** Serves a request by the owner of its cell, or here. */
+  /** Forwards a request to its cell's owner, and serves it locally if that fails. */
   *route(request: CellRequest): Task<CellReply | undefined> {
     const reply = yield* this.askOwner(request);
     if (reply !== undefined) return reply;

@@ -4,7 +4,7 @@ import { isPingable, overrides } from './member-list.ts';
 import type { Join, Member, Ping, PingReply, PingRequest, PingRequestReply, SwimMessage } from './messages.ts';
 import type { Context } from './context.ts';
 
-/** Number of times that each change is piggybacked, for each power of ten of the cluster's size. */
+/** Each change is piggybacked this many times per decimal digit of the cluster size. */
 const PIGGYBACK_FACTOR = 15;
 const SEEDS = 3;
 const JOIN_TRIES = 3;
@@ -92,7 +92,7 @@ export class Swim extends Component<Context> {
     if (yield* this.ping(name)) return;
     this.members.audit();
 
-    // Probe through helpers, since only the link may be broken.
+    // Ask other nodes to probe the member, since the problem may be just the link from this node.
     const others = this.members.pingable().map((member) => member.name);
     const helpers = this.#pick(
       others.filter((other) => other !== name),
@@ -105,15 +105,18 @@ export class Swim extends Component<Context> {
     const answers = yield* this.host.quorum(helpers, message, 1, timeout, isReached);
     if (answers.isReached) return this.host.reachable('ringpop: an indirect probe saved a member');
 
-    // Accuse, unless no helper answered: then this node is probably isolated itself. In a cluster that is too small for
-    // all helpers, the member is suspected anyway.
+    // If no helper answered, this node is probably the isolated one, so don't suspect the member. This exception
+    // applies only if the cluster is large enough for a full set of helpers.
     if (answers.rejected.length === 0 && helpers.length === this.config.helpers) return;
     this.#verifyUnreached([...answers.accepted, ...answers.rejected]);
     const member = this.members.get(name);
     if (member?.status === 'alive') this.accuse(member);
   }
 
-  /** A member that missed a probe is only suspected, which gives it time to refute (section 4.2). */
+  /**
+   * Marks a member that missed a probe as suspected rather than faulty, which gives it time to refute the suspicion
+   * (section 4.2).
+   */
   protected accuse(member: Member): void {
     this.hear([{ ...member, status: 'suspect' }]);
   }
@@ -140,7 +143,7 @@ export class Swim extends Component<Context> {
     }));
     const news = this.#takeChanges(changes);
     if (news.length > 0 || checksum === this.members.checksum) return { changes: news };
-    // The lists differ, but neither node has changes to send. Each gets the whole list of the other.
+    // The lists differ, but neither node has changes to send, so exchange the full lists.
     this.host.reachable('ringpop: member lists exchanged in full');
     if (!this.#isPulling) this.host.spawn('pull members', this.#pull(from));
     return { changes: this.members.all() };

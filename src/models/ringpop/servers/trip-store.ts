@@ -4,12 +4,12 @@ import type { Config } from './config.ts';
 import type { Transact, Trip } from './messages.ts';
 
 const TRIPS = 'trips';
-/** The current trip of each driver. */
+/** The table that maps each busy driver to their current trip. */
 const BUSY = 'busy';
 
 /**
- * A replica of the trip store with a fenced leader. It alone assigns drivers, by conditional writes: regardless of the
- * ring's state, a driver on a trip is not assigned again.
+ * A replica of the trip store, which has a fenced leader. Only the store assigns drivers, and it uses conditional
+ * writes. A driver on a trip is therefore never assigned again, whatever state the ring is in.
  */
 export class TripStore extends ProcedureStore<Transact> {
   readonly #host: Host;
@@ -31,7 +31,8 @@ export class TripStore extends ProcedureStore<Transact> {
     this.#verifyTrip(rows, trip, known);
     if (procedure === 'trip') return known ?? null;
     if (known !== undefined && (procedure === 'dispatch' || known.status === 'ended')) {
-      // Like any conditional write, a repeated one needs a majority. Only lookups are served under the lease.
+      // Rewrite the row, so that a repeated request needs a majority like any other conditional write. Only lookups
+      // rely on the lease alone.
       rows.put(TRIPS, trip, known);
       return known;
     }
@@ -46,7 +47,7 @@ export class TripStore extends ProcedureStore<Transact> {
     rows.delete(BUSY, driver);
   }
 
-  /** The condition of the write that assigns a driver. */
+  /** Whether a driver may be assigned. This is the condition in the conditional write. */
   protected isFree(rows: RowStore, driver: string): boolean {
     return rows.get(BUSY, driver) === undefined;
   }

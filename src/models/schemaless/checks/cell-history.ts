@@ -35,19 +35,22 @@ export interface CellReading {
   readonly isByLeader: boolean;
 }
 
-/** Evidence of a cell's contents at some point of the history. */
+/** An observation of a cell's contents at some point in the history. */
 export interface Evidence {
   readonly cell: SeenCell;
-  /** The completion or observation that reported it. */
+  /** The history entry that reported the cell's contents. */
   readonly source: Operation;
-  /** Whether the leader of the shard reported it. */
+  /** Whether the contents came from the shard's leader. */
   readonly isByLeader: boolean;
 }
 
 const WRITE_SHAPE = '{ row, column, ref, body }';
 const READ_SHAPE = '{ row, cells: [{ column, ref, body }, …] }';
 
-/** Whether the leader of the shard gave a successful result. @throws HistoryError for an unknown source */
+/**
+ * Whether a successful result came from the shard's leader.
+ * @throws HistoryError if the result's source is unknown
+ */
 export function isFromLeader(result: Operation): boolean {
   const source = result['acceptedBy'] ?? result['answeredBy'];
   if (source === 'leader' || source === 'buffer' || source === 'follower') return source === 'leader';
@@ -73,8 +76,8 @@ export function readCellReadings(history: History): readonly CellReading[] {
 }
 
 /**
- * All evidence of cell contents, in history order: accepted writes, rejected ones that report the existing body, reads,
- * and triggers.
+ * Collects every sighting of a cell's contents, in history order. Sightings come from accepted writes, reads, triggers,
+ * and rejected writes that return the existing body.
  */
 export function readEvidence(history: History): readonly Evidence[] {
   const written = history.view(readCellWrites).flatMap(({ operation, ...cell }): Evidence[] => {

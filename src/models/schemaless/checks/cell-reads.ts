@@ -39,11 +39,11 @@ export const CONSISTENT_PREFIX: Guarantee = {
 };
 
 /**
- * Checks that reads return every cell that certainly existed before some point. Together with `immutable-cells`, this
- * makes the leader's answers linearizable, because a cell is a write-once register. `linearizable` does not apply,
- * since a buffered write takes effect after its completion. O(reads × cells of a row).
- *
- * @param dueSince gives the index in the history; a read must return the cells that existed before it
+ * Checks that reads return every cell that is known to have existed by a given point. A cell is a write-once register,
+ * so together with `immutable-cells` this shows that the leader's answers are linearizable.
+ * The generic `linearizable` does not apply, because a buffered write takes effect after it completes. O(reads × cells
+ * per row).
+ * @param dueSince returns a history index. The read must return all cells that existed before that index.
  */
 function checkReads(
   history: History,
@@ -77,7 +77,7 @@ function checkReads(
   return verdictOf(findings.all(), exercised, due === 0 ? 'no such read was required to return a cell' : undefined);
 }
 
-/** By row, the first evidence of each cell that a leader has reported, in history order. */
+/** Returns the first time that a leader reported each cell, grouped by row and in history order. */
 function readExisting(history: History): ReadonlyMap<string, readonly Evidence[]> {
   const certain = history.view(readEvidence).filter(({ isByLeader }) => isByLeader);
   const first = [...groupBy(certain, ({ cell }) => cell.name).values()].map((all) => all[0]!);

@@ -21,7 +21,7 @@ export const IMMUTABLE_CELLS: Guarantee = {
   check: checkImmutableCells,
 };
 
-/** Checks that all evidence of a cell agrees with the first. O(writes + cells seen). */
+/** Checks that a cell has the same contents every time it is seen. O(writes + cells seen). */
 export function checkImmutableCells(history: History): Verdict {
   const writes = groupBy(history.view(readCellWrites), ({ name, body }) => `${name} ${body}`);
   const first = new Map<string, Evidence>();

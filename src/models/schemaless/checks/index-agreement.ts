@@ -11,7 +11,10 @@ import { readCellReadings } from './cell-history.ts';
 
 const FOUND_CELLS = '{ driver, cells: [name, …] }';
 
-/** The index lists cells by driver, the first item of their body. Only rows that a leader returned at the end count. */
+/**
+ * The index must list cells by driver, which is the first element of a cell's body. Only rows that were read from a
+ * leader in the final phase are compared.
+ */
 export const INDEX_AGREEMENT: Guarantee = indexAgreement((history) => {
   const finals = new Set(finalInvocations(history, 'read-row'));
   const readings = history.view(readCellReadings).filter(({ read, isByLeader }) => isByLeader && finals.has(read));

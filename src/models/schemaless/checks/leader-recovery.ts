@@ -2,8 +2,9 @@ import { cite, finalInvocations, type Guarantee, resultOf, sentence, verdictOf }
 import { isFromLeader } from './cell-history.ts';
 
 /**
- * Buffers and followers answer for a missing leader, so `liveness` holds without one. `maxFallbacks` allows for single
- * slow messages, after which a worker falls back although the leader is healthy.
+ * Guarantees that every shard has a leader again after recovery. `liveness` cannot detect a missing leader, because
+ * buffers and followers answer in its place. Up to `maxFallbacks` such answers are allowed, since one slow message can
+ * make a worker bypass a healthy leader.
  */
 export function leaderRecovery({ maxFallbacks }: { readonly maxFallbacks: number }): Guarantee {
   return {

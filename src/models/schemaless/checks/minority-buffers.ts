@@ -12,7 +12,10 @@ import {
 } from 'capcheck/unstable/checkers';
 import { shardOfRow } from '../operations.ts';
 
-/** The CP side of the claim. `minorityRefuses` does not apply, since a buffered write is acknowledged on purpose. */
+/**
+ * The CP half of the claim: a minority never commits a write. The generic `minorityRefuses` does not apply, because
+ * buffered writes are acknowledged by design.
+ */
 export const MINORITY_BUFFERS: Guarantee = {
   name: 'minority-buffers',
   promise:
@@ -42,13 +45,13 @@ export const MINORITY_BUFFERS: Guarantee = {
   },
 };
 
-/** Whether the client reached no majority of any cluster that may have had the shard. */
+/** Whether the client was cut off from a majority in every cluster that may have owned the shard. */
 function isCutOff(history: History, cluster: Cluster, write: Invocation): boolean {
   const { topology } = cluster;
   const home = topology.homes[cluster.clientOf(write)]!;
   const reached = serversInReach(topology, cluster.statesDuring(write), home).map((i) => topology.servers[i]!);
   if (reached.length === topology.servers.length) return false;
-  // The names of a cluster's servers differ in the last letter.
+  // Servers in the same cluster have the same name apart from the last letter.
   const storage = topology.servers.filter(({ votes }) => votes);
   const clusters = [...groupBy(storage, ({ name }) => name.slice(0, -1)).values()];
   return possibleOwners(history, write, clusters.length).every((owner) => {
@@ -57,7 +60,10 @@ function isCutOff(history: History, cluster: Cluster, write: Invocation): boolea
   });
 }
 
-/** The first cluster of the write's shard, and each to which a move was ordered before the write ended. */
+/**
+ * Returns the clusters that may have owned the write's shard: its initial cluster, and the target of every move
+ * requested before the write ended.
+ */
 function possibleOwners(history: History, { invoke, completion }: Invocation, clusters: number): readonly number[] {
   const shard = shardOfRow(readFields(invoke, { row: 'string' }).row, plannedSetting(history, 'shards', NaN));
   // Without the number of shards, any cluster may have the row.

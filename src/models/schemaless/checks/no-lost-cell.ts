@@ -26,8 +26,8 @@ export const NO_LOST_CELL: Guarantee = {
 };
 
 /**
- * Acknowledged writes that lost against another writer of the same cell: the cost of accepting writes without the
- * leader.
+ * Measures acknowledged writes that lost to another write to the same cell. This is the cost of accepting writes
+ * without the leader.
  */
 export const OVERRULED_WRITES: Tradeoff = {
   name: 'overruled-writes',
@@ -36,7 +36,10 @@ export const OVERRULED_WRITES: Tradeoff = {
   measure: measureOverruled,
 };
 
-/** Writes to one cell count as attempts of one request, since any of them may win. O(writes + cells seen). */
+/**
+ * Checks that no acknowledged cell is lost. Any write to a cell may win, so all of them are treated as attempts at one
+ * request. O(writes + cells seen).
+ */
 export function checkLostCells(history: History): Verdict {
   const attempts = history
     .view(readCellWrites)

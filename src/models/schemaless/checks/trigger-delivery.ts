@@ -61,7 +61,7 @@ export function checkTriggerDelivery(history: History): Verdict {
     past[position] = trigger;
   }
   findRepeated(history, findings);
-  // Without a server that runs triggers, none are due.
+  // If no server runs triggers, no triggers are expected.
   const isRunning = history.observations('trigger-offsets').length > 0;
   const start = isRunning ? (finalPhaseStart(history) ?? Infinity) : Infinity;
   for (const { read, cells } of history.view(readCellReadings)) {
@@ -75,7 +75,9 @@ export function checkTriggerDelivery(history: History): Verdict {
 }
 
 function findRepeated(history: History, findings: Findings): void {
-  /** By shard, the latest saved offset; by restart and shard, the position after the latest trigger. */
+  /**
+   * Tracks two kinds of progress: each shard's latest saved offset, and its next trigger position since each restart.
+   */
   const done = new Map<string, { readonly next: number; readonly entry: Operation }>();
   const entries = [...history.observations('triggered'), ...history.observations('offset-saved')];
   for (const entry of entries.sort((a, b) => a.index - b.index)) {

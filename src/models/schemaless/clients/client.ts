@@ -24,8 +24,7 @@ interface TripServiceContext {
 }
 
 /**
- * A service that stores its trips in cells. It retries requests at other workers without further checks, because writes
- * are idempotent.
+ * A service that stores trips in cells. Writes are idempotent, so it simply retries failed requests on another worker.
  */
 export class TripService extends Component<TripServiceContext> implements Client {
   *perform(operation: PlannedOperation): Task<Completion> {
@@ -44,7 +43,7 @@ export class TripService extends Component<TripServiceContext> implements Client
       case 'exists':
         return { type: 'fail', value, error: 'cell exists', extra: { existing: reply.cell.body } };
       default:
-        // A read without an answer has changed nothing.
+        // A read has no side effects, so an unanswered read counts as `fail` rather than `info`.
         return { type: message.kind === 'read-cells' ? 'fail' : 'info', value, error: 'timeout' };
     }
   }
@@ -66,7 +65,7 @@ export class TripService extends Component<TripServiceContext> implements Client
     }
   }
 
-  /** The first definite answer; undefined after the timeout. */
+  /** Tries the workers in turn, and returns the first definite answer. Returns undefined on timeout. */
   *#ask(message: WorkerMessage, timeoutMicros: number): Task<WorkerReply | undefined> {
     const deadline = this.host.now() + timeoutMicros;
     for (let attempt = 0; this.host.now() < deadline; attempt++) {

@@ -6,9 +6,8 @@ import type { Cell } from './messages.ts';
 import type { Term } from './term.ts';
 
 /**
- * Copies of cells that belong to other clusters. Every write is buffered first, so that acknowledged writes neither get
- * lost nor have to wait while a shard's leader is down. A copy is deleted once the cell's own cluster has it on all its
- * servers.
+ * Holds copies of cells that belong to other clusters. Every write is buffered first, so it can be acknowledged safely
+ * even while its shard's leader is down. A copy is deleted once every server in the cell's own cluster has the cell.
  */
 export class WriteBuffer extends Component<Term> {
   readonly #added = new Condition(this.host, 'a cell in the buffer');

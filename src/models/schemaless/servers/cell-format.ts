@@ -12,8 +12,9 @@ export class CellFormatV1 {
 }
 
 /**
- * Version 2 stores the driver in a column of its own. This is the first half of "expand and contract": it still writes
- * the old body, since version 1 reads its records on followers and after a rollback. Only a later version may stop that.
+ * Version 2 stores the driver in a separate column. As the first half of an "expand and contract" migration, it also
+ * keeps writing the old body, which version 1 needs on followers and after a rollback. Only a later version may drop
+ * the old body.
  */
 export class CellFormatV2 extends CellFormatV1 {
   override encode(shard: number, cell: Cell): CellRecord {
@@ -23,7 +24,7 @@ export class CellFormatV2 extends CellFormatV1 {
     return { ...record, columns: { driver, details } };
   }
 
-  /** Old records are never rewritten, so it reads both formats. */
+  /** Decodes both formats, because old records are never rewritten. */
   override decode(record: CellRecord): Cell {
     const { cell, columns } = record;
     return columns === undefined ? super.decode(record) : { ...cell, body: [columns.driver, ...columns.details] };

@@ -14,7 +14,7 @@ const CURSOR = 'indexed';
 export class ClusterLog extends DurableLog<LogRecord> {
   readonly format: CellFormatV1;
   table: ShardTable;
-  /** Copies of other clusters' cells by request. */
+  /** Buffered copies of other clusters' cells, keyed by request id. */
   readonly buffered: Map<string, Cell> = new Map();
   /** The terms in the log, in order. */
   terms: readonly TermStart[] = [];
@@ -38,7 +38,10 @@ export class ClusterLog extends DurableLog<LogRecord> {
     return { term: this.terms.at(-1)?.term ?? 0, length: this.entries.length };
   }
 
-  /** Number of records whose cells are in the index. It is not synced, since indexing is idempotent. */
+  /**
+   * How many log records have been indexed. This cursor is not synced to disk, because indexing a record again is
+   * harmless.
+   */
   get indexed(): number {
     return this.#indexed;
   }
@@ -50,8 +53,8 @@ export class ClusterLog extends DurableLog<LogRecord> {
   }
 
   /**
-   * Asserts that the first `length` records can never be lost, as this server has concluded during a term. A majority
-   * guarantees that only if the last of them belongs to this term, since elections compare the terms of last records.
+   * Asserts that the first `length` records are safe to treat as committed in `term`. Being on a majority is enough
+   * only if the last record is from the current term, because elections compare the terms of the last records.
    */
   verifyCommitted(length: number, term: number): void {
     if (length <= this.#committed) return;
@@ -70,7 +73,7 @@ export class ClusterLog extends DurableLog<LogRecord> {
     this.#apply(record, this.entries.length);
   }
 
-  /** Removes the records that a leader with these terms does not have. */
+  /** Truncates this log at the point where it diverges from the leader's, given the terms in the leader's log. */
   alignWith(terms: readonly TermStart[]): void {
     const { length } = this.entries;
     const differing = this.terms.findIndex(({ term }, i) => term !== terms[i]?.term);

@@ -1,4 +1,4 @@
-/** Timeouts of a worker for a storage server, and of a client for a worker, in microseconds. */
+/** Timeouts for a worker's call to a storage server, and for a client's call to a worker. */
 export const STORAGE_TRY_MICROS = 200_000;
 export const WORKER_TRY_MICROS = 900_000;
 /** Request timeouts for ordinary clients and for those that give up early. */
@@ -11,9 +11,11 @@ export const MAX_BACK_OFF_MICROS = 300_000;
 export const REPLICATION_TRY_MICROS = 150_000;
 export const REPLICATION_RETRY_MICROS = 100_000;
 
-/** Longest pause of a leader between messages to a follower. */
+/** The longest interval between a leader's messages to a follower. */
 export const HEARTBEAT_MICROS = 350_000;
-/** A follower checks for messages from its leader at random intervals between this and twice this. */
+/**
+ * How long a follower waits to hear from its leader. Each wait is a random time between one and two times this value.
+ */
 export const SILENCE_MICROS = 450_000;
 
 /** Number of index entries that a leader writes at once. */
@@ -22,9 +24,6 @@ export const INDEX_BATCH_CELLS = 32;
 /** Interval at which buffered cells are sent to their clusters. */
 export const REPLAY_MICROS = 250_000;
 
-/**
- * Maximum time for which a leader delays the answer to a poll without new cells, and the timeout of the trigger runner
- * for it.
- */
+/** How long a leader may hold a poll while waiting for new cells, and the trigger runner's timeout for that poll. */
 export const POLL_MICROS = 1_000_000;
 export const POLL_TRY_MICROS = 1_500_000;

@@ -6,11 +6,11 @@ import type { Fence, FenceReply, LogEnd, StorageMessage, Vote, VoteReply } from 
 
 /** The durable state of a voter. */
 interface VoterState {
-  /** It accepts no records of earlier terms. */
+  /** The current term. The server rejects records from earlier terms. */
   readonly term: number;
   /**
-   * The most advanced log of the cluster after this server lost its disk, which stands in for the records that it had
-   * acknowledged. Null until that is known.
+   * After a disk loss, the end of the cluster's most advanced log. It is an upper bound on the records that this server
+   * had acknowledged, so a candidate must have reached it. Null until the server has learned this position.
    */
   readonly floor: LogEnd | null;
 }
@@ -27,16 +27,17 @@ interface ElectionContext {
 const EMPTY: LogEnd = { term: 0, length: 0 };
 
 /**
- * Failover. A follower that no longer hears its leader is promoted once so many servers have promised to reject the old
- * leader that it can't commit. They agree only if the follower has every record that they have.
+ * Elects a new leader. A follower that stops hearing from its leader is promoted once a majority has promised to reject
+ * the old leader, which then can't commit. A server votes only for a candidate whose log is at least as up to date as
+ * its own.
  */
 export class Election extends Component<ElectionContext> {
   /** The current leader, as far as this server knows. */
   leader: string | null = null;
   readonly #states = new DurableLog<VoterState>(this.host, 'terms');
-  // An empty disk after a restart may be a replaced one.
+  // If the disk is empty after a restart, it may have been replaced, so the server must rejoin before it votes.
   #state: VoterState = this.#states.entries.at(-1) ?? { term: 0, floor: this.host.restarts === 0 ? EMPTY : null };
-  /** The highest term that this server has heard of or asked for. */
+  /** The highest term that this server has seen or campaigned for. */
   #highest = this.term;
   #contacts = 0;
 
@@ -44,12 +45,15 @@ export class Election extends Component<ElectionContext> {
     return Math.max(this.#state.term, this.log.end.term);
   }
 
-  /** False from the loss of the disk until this server may vote and follow again. */
+  /** Whether this server may vote and follow a leader. False after a disk loss, until the server has rejoined. */
   get isMember(): boolean {
     return this.#state.floor !== null;
   }
 
-  /** Watches the leader. It counts timers, since clocks may jump or freeze. Never returns. */
+  /**
+   * Starts an election whenever the leader goes silent. Uses timers rather than the clock, which may jump or freeze.
+   * Never returns.
+   */
   *run(): Task<void> {
     if (this.#states.entries.length === 0) yield* this.#save(this.#state);
     if (!this.isMember) yield* this.#rejoin();
@@ -64,7 +68,7 @@ export class Election extends Component<ElectionContext> {
     }
   }
 
-  /** Whether records of this leader and term may be appended. The term is durable by then. */
+  /** Returns whether to accept records from `leader` in `term`. A new term is written to disk first. */
   *accept(leader: string, term: number): Task<boolean> {
     yield* this.advance(term);
     if (term < this.term) return false;
@@ -79,7 +83,7 @@ export class Election extends Component<ElectionContext> {
     return true;
   }
 
-  /** Moves on to a term, unless this server is already there. Returns once its term is durable. */
+  /** Advances to `term` if it is newer, and waits until the current term is durable. */
   *advance(term: number): Task<void> {
     if (term <= this.term) return yield* this.#states.settle();
     this.deposed();
@@ -88,7 +92,10 @@ export class Election extends Component<ElectionContext> {
     yield* this.#save({ ...this.#state, term });
   }
 
-  /** A server that still hears its leader refuses, so that one bad link causes no failover. */
+  /**
+   * Handles a vote request. A server that still hears from its leader refuses, so that a single bad link cannot cause a
+   * failover.
+   */
   *vote({ term, end }: Vote): Task<VoteReply> {
     const isComplete = this.#isComplete(end);
     this.host.sometimes('schemaless: a lagging follower was refused promotion', this.leader === null && !isComplete);
@@ -153,8 +160,8 @@ export class Election extends Component<ElectionContext> {
   }
 
   /**
-   * Recovers from the loss of the disk, and with it of this server's votes and acknowledgements. It ends every term in
-   * which it may have taken part, and then learns how far the logs of those terms reach.
+   * Rejoins the cluster after a disk loss, which erased this server's votes and acknowledgements. The server first ends
+   * every term in which it may have taken part, and then learns how far the other servers' logs extend.
    */
   *#rejoin(): Task<void> {
     const term = 1 + Math.max(this.#highest, ...(yield* this.#fenceAll(0)).map(({ highest }) => highest));

@@ -11,7 +11,10 @@ export function isIndexEntry({ row }: Cell): boolean {
   return row.startsWith(`${INDEX} `);
 }
 
-/** The index entry of a cell, which is a cell in the shard of the indexed value. Index entries themselves have none. */
+/**
+ * Returns a cell's index entry. The entry is itself a cell, stored in the shard of the indexed value. Returns undefined
+ * for cells without a driver, including index entries.
+ */
 export function entryOf({ row, column, ref, body, request }: Cell): Cell | undefined {
   const [driver] = (body ?? []) as readonly (string | null)[];
   if (driver === undefined || driver === null) return undefined;

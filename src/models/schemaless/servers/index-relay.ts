@@ -7,9 +7,9 @@ import type { Cell, LogRecord } from './messages.ts';
 import type { Term } from './term.ts';
 
 /**
- * Maintains a secondary index from the log. An index entry and its cell are on different shards, so no transaction
- * covers both. The relay writes entries once each cell is committed, and again after a crash or a move, which is
- * idempotent.
+ * Builds a secondary index by following the log. An index entry and its cell live on different shards, so they cannot
+ * share a transaction. The relay writes each entry after its cell commits. It may write an entry again after a crash or
+ * a move, which is harmless.
  */
 export class IndexRelay extends Component<Term> {
   /** Number of log records that are not indexed yet. */
@@ -34,7 +34,7 @@ export class IndexRelay extends Component<Term> {
     }
   }
 
-  /** With one write at a time, the index would fall behind a few dozen clients. */
+  /** Writes index entries in parallel. Writing them one at a time could not keep up with a few dozen clients. */
   *#enterAll(cells: readonly Cell[]): Task<void> {
     const writes = cells.map((cell) => this.host.spawn('index', this.replication.whileLeading(this.#enter(cell))));
     for (const write of writes) yield* this.host.wait(write, Infinity, 'an index entry to be stored');

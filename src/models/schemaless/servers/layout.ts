@@ -26,7 +26,10 @@ export interface Context {
 const HINTS = 2;
 /** Maximum number of clusters that a request tries in search of its shard. */
 const DETOURS = 3;
-/** After this time without requests to a cluster, a silent leader has probably been replaced already. */
+/**
+ * A cached leader counts as stale if its cluster has not been contacted for this long. If it then fails to answer, it
+ * has probably been replaced.
+ */
 const STALE_MICROS = 4_000_000;
 
 /**
@@ -39,8 +42,9 @@ export class ShardMap extends Component<{ host: Host<StorageMessage>; layout: La
   readonly #checkedAt: number[] = this.layout.clusters.map(() => this.host.now());
 
   /**
-   * Sends a request to a cluster's leader. Undefined if no answer came in time, or the cluster currently has no leader.
-   * After a timeout, the next request goes to another member; so does this one, if its entry was stale.
+   * Sends a request to a cluster's leader. Returns undefined on timeout, or if the cluster has no leader.
+   * After a timeout, later requests go to another member. The current request is retried only if the cached leader was
+   * stale.
    */
   *ask<K extends LeaderMessage['kind']>(
     cluster: number,
@@ -62,7 +66,7 @@ export class ShardMap extends Component<{ host: Host<StorageMessage>; layout: La
     return undefined;
   }
 
-  /** Like `ask`, for the cluster of a shard. It follows the moves of the shard. */
+  /** Like `ask`, but addresses the cluster that owns a shard, and follows redirects if the shard has moved. */
   *askShard<K extends LeaderMessage['kind']>(
     shard: number,
     message: MessageOf<LeaderMessage, K>,

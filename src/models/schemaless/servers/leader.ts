@@ -38,8 +38,8 @@ export class Leader extends Component<Term> {
   }
 
   /**
-   * Writes missing cells from a buffer. If another cell was written first, the buffered one is dropped without notice
-   * to its writer.
+   * Writes buffered cells that are still missing. If another write to the same cell came first, the buffered cell is
+   * silently dropped.
    */
   replay(cells: readonly Cell[]): Task<ReplayReply | undefined> {
     return this.replication.whileLeading(this.#replay(cells));
@@ -72,7 +72,9 @@ export class Leader extends Component<Term> {
     return { status: 'found', cells, source: 'leader' };
   }
 
-  /** Returns once this server is known to be still the leader, and all that it has read is committed. */
+  /**
+   * Waits until a majority confirms that this server is still the leader, and until the data it has read is committed.
+   */
   protected *readBarrier(): Task<void> {
     const { length } = this.log.entries;
     yield* this.replication.confirm();

@@ -8,7 +8,7 @@ export interface Cell {
   /** Versions of a column are cells with ascending ref keys. */
   readonly ref: number;
   readonly body: unknown;
-  /** Id of the request that wrote it, the same for all attempts. */
+  /** The id of the request that wrote this cell. It stays the same across retries. */
   readonly request: string;
 }
 
@@ -17,7 +17,7 @@ export function nameOfCell({ row, column, ref }: Pick<Cell, 'row' | 'column' | '
   return `${row}/${column}/${ref}`;
 }
 
-/** The cluster of a shard. The placement with the highest epoch is valid. */
+/** Records which cluster owns a shard. The placement with the highest epoch is the current one. */
 export interface Placement {
   readonly shard: number;
   readonly cluster: number;
@@ -34,9 +34,12 @@ export interface CellRecord {
 
 /** A record of a cluster's log. */
 export type LogRecord =
-  /** From this record on, the server leads the cluster. */
+  /** Marks the start of a leader's term. */
   | { readonly type: 'lead'; readonly term: number; readonly leader: string }
-  /** A copy of another cluster's cell, and the requests whose copies are no longer needed. */
+  /**
+   * `buffered` stores a copy of another cluster's cell. `replayed` lists the requests whose copies are no longer
+   * needed.
+   */
   | { readonly type: 'buffered'; readonly cell: Cell }
   | { readonly type: 'replayed'; readonly requests: readonly string[] }
   | CellRecord
@@ -56,9 +59,7 @@ export interface Frozen {
   readonly status: 'frozen';
 }
 
-/**
- * Worker → leader of a cluster other than the cell's: stores a copy until the cell's own cluster has it on all servers.
- */
+/** Worker → leader of another cluster: buffers a copy of a cell until every server in the cell's own cluster has it. */
 interface BufferCell extends Message<'buffer-cell', true | NotLeading> {
   readonly cell: Cell;
 }
@@ -89,18 +90,18 @@ export interface TermStart {
   readonly start: number;
 }
 
-/** The last term of a log, and its length. Logs are ordered by both. */
+/** A log's last term and length. Logs are compared by term first, and then by length. */
 export interface LogEnd {
   readonly term: number;
   readonly length: number;
 }
 
 /**
- * Leader → follower: log records from a position on, or none as a heartbeat. Answered by the follower's term and the
- * length of its durable log.
+ * Leader → follower: log records starting at `from`. An empty list is a heartbeat. The follower replies with its term
+ * and the length of its durable log.
  */
 export interface Replicate extends Message<'replicate', LogEnd> {
-  /** All terms of the leader's log. The last one is its own. */
+  /** All terms in the leader's log. The last entry is the leader's current term. */
   readonly terms: readonly TermStart[];
   readonly from: number;
   readonly records: readonly LogRecord[];
@@ -109,13 +110,13 @@ export interface Replicate extends Message<'replicate', LogEnd> {
   readonly indexed: number;
 }
 
-/** A follower without a leader → the other members of its cluster: requests to lead a term. */
+/** Candidate → the other members of its cluster: requests a vote for `term`. */
 export interface Vote extends Message<'vote', VoteReply> {
   readonly term: number;
   readonly end: LogEnd;
 }
 
-/** The decision of a voter, its term and its log. */
+/** A voter's decision, along with its current term and the end of its log. */
 export interface VoteReply {
   readonly isGranted: boolean;
   readonly term: number;
@@ -128,7 +129,7 @@ export interface Fence extends Message<'fence', FenceReply> {
 }
 
 export interface FenceReply {
-  /** The highest term that the server has heard of or asked for. */
+  /** The highest term that the replying server has seen or campaigned for. */
   readonly highest: number;
   readonly end: LogEnd;
 }
@@ -157,15 +158,18 @@ export interface MoveShard {
   readonly to: number;
 }
 
-/** Leader → leader: a frozen shard with all its cells in order. Answered by true once it is durable there. */
+/**
+ * Old cluster's leader → new cluster's leader: transfers a frozen shard with all its cells, in order. The receiver
+ * replies once the shard is durable.
+ */
 export interface TakeShard extends Message<'take-shard', true | NotLeading> {
   readonly placement: Placement;
   readonly cells: readonly Cell[];
 }
 
 /**
- * Trigger runner → leader: requests cells of these shards from these positions on. If there are none, the leader waits
- * for new ones.
+ * Trigger runner → leader: requests each shard's cells, starting at the given position. If there are no new cells, the
+ * leader waits for some.
  */
 export interface PollCells extends Message<'poll-cells', PollReply | NotLeading> {
   readonly from: readonly (readonly [shard: number, position: number])[];
@@ -181,7 +185,10 @@ export interface WriteCell extends Message<'write-cell', WorkerReply> {
   readonly cell: Cell;
 }
 
-/** `buffered`: accepted, but not readable before the shard's leader is back. `unavailable`: the outcome is unknown. */
+/**
+ * A worker's reply. `buffered` means that the write is accepted, but cannot be read until the shard's leader is back.
+ * `unavailable` means that the outcome is unknown.
+ */
 export type WorkerReply =
   | { readonly status: 'stored' | 'buffered' | 'moving' | 'unavailable' }
   | { readonly status: 'exists'; readonly cell: Cell }

@@ -5,16 +5,16 @@ import { HEARTBEAT_MICROS, REPLICATION_RETRY_MICROS, REPLICATION_TRY_MICROS } fr
 import type { LogRecord, Replicate, StorageMessage } from './messages.ts';
 
 interface Follower {
-  /** Durable length of its log, as it last reported. */
+  /** The durable log length that the follower last reported. */
   length: number;
-  /** The latest round of `confirm` that it has answered. */
+  /** The latest `confirm` round that the follower has answered. */
   round: number;
 }
 
 /**
- * Semi-synchronous replication during one term of a leader: a record is committed once it is on the disks of the leader
- * and enough followers for a majority; the others receive it later. Only durable records are sent, so a leader can
- * continue its term after a restart.
+ * Semi-synchronous replication for one leader term. A record is committed once it is on disk on a majority that
+ * includes the leader. The remaining followers receive it later. The leader sends only records that it has synced, so
+ * it can resume its term after a restart.
  */
 export class Replication {
   readonly log: ClusterLog;
@@ -26,7 +26,7 @@ export class Replication {
   #round = 0;
   #isOver = false;
 
-  /** @param log its last term is that of this leader */
+  /** @param log the leader's log, whose last term must be this leader's term */
   constructor(host: Host<StorageMessage>, log: ClusterLog, followers: readonly string[]) {
     this.#host = host;
     this.log = log;
@@ -37,7 +37,7 @@ export class Replication {
 
   /** @param onLaterTerm called when a follower has moved on to a later term */
   start(onLaterTerm: (term: number) => void): void {
-    // Otherwise the feeds sync the record that opens the term.
+    // The tasks that feed the followers normally sync the term's first record. With no followers, sync it here.
     if (this.#followers.size === 0) this.spawn('open the term', this.log.settle());
     for (const [name, follower] of this.#followers) this.spawn(`feed ${name}`, this.#feed(name, follower, onLaterTerm));
   }
@@ -48,7 +48,10 @@ export class Replication {
     this.log.progress.notify();
   }
 
-  /** Runs a task until it ends or the term does. In the latter case it takes no further step, and returns undefined. */
+  /**
+   * Runs a task for as long as this term lasts. If the term ends first, the task is abandoned and the result is
+   * undefined.
+   */
   *whileLeading<R>(task: Task<R>, resumed?: unknown): Task<R | undefined> {
     while (!this.#isOver) {
       const step = task.next(resumed);
@@ -58,7 +61,10 @@ export class Replication {
     return undefined;
   }
 
-  /** Like `whileLeading`, for a request that is answered from the log as the task's first step leaves it. */
+  /**
+   * Like `whileLeading`, but also asserts that the reply is based only on committed records. These are the records in
+   * the log at the moment the task first yields.
+   */
   *serve<R>(task: Task<R>): Task<R | undefined> {
     if (this.#isOver) return undefined;
     const first = task.next();
@@ -81,8 +87,9 @@ export class Replication {
   }
 
   /**
-   * Length of the log that every later leader will have. Records of earlier terms count only together with one of this
-   * term (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014, figure 8).
+   * The number of committed records, which every future leader will have. Records from earlier terms count as committed
+   * only once a record from this term is committed (Ongaro and Ousterhout, "In Search of an Understandable Consensus
+   * Algorithm", 2014, figure 8).
    */
   get committed(): number {
     const length = this.#followers.size === 0 ? this.log.durable : this.#reachedByMajority('length');
@@ -99,7 +106,7 @@ export class Replication {
     yield* this.commit();
   }
 
-  /** Returns once the log is committed up to a length. Only then may its records be visible to others. */
+  /** Waits until the first `length` records are committed. They must not be revealed before then. */
   *commit(length: number = this.log.entries.length): Task<void> {
     if (this.log.durable < length) yield* this.log.settle();
     yield* this.until(() => this.committed >= length);
@@ -113,7 +120,7 @@ export class Replication {
     yield* this.until(() => this.#reachedByMajority('round') >= round);
   }
 
-  /** Waits for a condition on the progress of replication, for the timeout, or for the end of the term. */
+  /** Waits until `isMet` returns true, the timeout passes, or the term ends. */
   *until(isMet: () => boolean, timeoutMicros: number = Infinity): Task<void> {
     if (!isMet()) yield* this.log.progress.waitFor(() => this.#isOver || isMet(), timeoutMicros);
   }

@@ -5,9 +5,9 @@ import type { Moved, MoveShard, Placement, TakeShard } from './messages.ts';
 import type { Term } from './term.ts';
 
 /**
- * Moves shards between clusters during writes. The shard is frozen, so that writes wait in buffers, then copied, and
- * released once the copy is durable. Each step is logged before the next one, so the next leader continues where
- * the last one stopped.
+ * Moves shards between clusters while clients keep writing. The shard is first frozen, so that new writes wait in
+ * buffers. It is then copied, and released once the copy is durable. Each step is logged, so a new leader can resume an
+ * interrupted move.
  */
 export class ShardMover extends Component<Term> {
   /** Continues the moves that a crash or a failover interrupted. */

@@ -45,7 +45,8 @@ export class ShardTable extends Component<{ host: Pick<Host, 'always'>; layout: 
         this.#shards[record.shard] = { ...this.shard(record.shard), movesTo: record.to };
         return;
       case 'give':
-        // The shard may have come back before the confirmation of this move did.
+        // Ignore an outdated record. The shard may have moved back to this cluster before the original move was
+        // confirmed.
         if (record.placement.epoch <= this.shard(record.placement.shard).placement.epoch) return;
         this.host.always(
           this.shard(record.placement.shard).movesTo === record.placement.cluster,

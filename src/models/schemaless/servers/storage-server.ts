@@ -23,7 +23,10 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
     },
   });
   #leader: Leader | undefined;
-  /** Whether this log is committed once it is durable. Otherwise the next leader may discard its last records. */
+  /**
+   * Whether this follower's records are known to be committed as soon as they are durable. If not, the next leader may
+   * discard the end of this log.
+   */
   #isVerified = false;
 
   start(): void {
@@ -99,7 +102,10 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
     this.host.observe('replica-state', { keys: Object.fromEntries(shards) });
   }
 
-  /** Runs a task of the current leader, if this server is one. Without a result, the reply names the known leader. */
+  /**
+   * Serves a request if this server is the leader. If it is not, or is deposed before finishing, redirects the sender
+   * to the known leader.
+   */
   #asLeader<R>(task: Task<R> | undefined): Task<R | NotLeading> {
     return this.#orRedirect(task && this.#leader?.replication.serve(task));
   }
@@ -117,7 +123,8 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
       const { length } = log.entries;
       if (from <= length) for (const record of records.slice(length - from)) log.append(record);
       log.markIndexed(indexed);
-      // The leader has these records on disk. Among three servers, they are committed as soon as this one has, too.
+      // The leader already has these records on disk. In a three-server cluster, this follower's copy completes the
+      // majority.
       const isCommitted = this.#members.length <= 3 || log.entries.length <= committed;
       this.host.sometimes(
         "schemaless: an unverified follower lacks its leader's term",

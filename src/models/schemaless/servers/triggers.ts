@@ -5,7 +5,7 @@ import type { Context } from './layout.ts';
 import type { Cell, Placement, PollCells, PollReply } from './messages.ts';
 import type { Term } from './term.ts';
 
-/** The leader's side: returns the committed cells of its shards in insertion order. */
+/** Runs on the leader and answers the trigger runner's polls with committed cells, in insertion order. */
 export class TriggerFeed extends Component<Term> {
   *poll({ from }: PollCells): Task<PollReply> {
     let reply = this.#look(from);
@@ -39,7 +39,7 @@ interface Offset {
 
 /** Maximum duration of a trigger. */
 const WORK_MICROS = 2_000;
-/** Maximum time to connect to the service that the triggers of a batch call. */
+/** The maximum time to connect to the downstream service before running a batch of triggers. */
 const CONNECT_MICROS = 100_000;
 
 /**

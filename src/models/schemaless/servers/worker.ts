@@ -28,17 +28,17 @@ export class Worker extends Component<Context> implements Program {
   *#write(cell: Cell): Task<WorkerReply> {
     const shard = this.map.layout.shardOf(cell.row);
 
-    // Buffer the cell in another cluster, so that it outlasts an outage of its own.
+    // First buffer the cell in another cluster, so that the write survives an outage of the cell's own cluster.
     if (!(yield* this.#buffer(cell, this.map.clusterOf(shard)))) return { status: 'unavailable' };
 
-    // Store it at its own leader. If that one does not answer, the buffer will deliver it.
+    // Then write the cell to its shard's leader. If the leader does not answer, the buffer will deliver the cell later.
     const reply = yield* this.map.askShard(shard, { kind: 'put-cell', cell });
     const isLeaderAway = reply === undefined || reply.status === 'frozen';
     this.host.sometimes('schemaless: a write was accepted without its leader', isLeaderAway);
     return isLeaderAway ? { status: 'buffered' } : reply;
   }
 
-  /** Stores a copy of a cell in another cluster. Tries the clusters in random rotation. */
+  /** Stores a copy of a cell in another cluster. Tries the clusters in turn, starting at a random one. */
   *#buffer(cell: Cell, own: number): Task<boolean> {
     const { clusters } = this.map.layout;
     const others = [...clusters.keys()].filter((cluster) => cluster !== own);

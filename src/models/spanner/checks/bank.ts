@@ -14,7 +14,7 @@ import {
   verdictOf,
 } from 'capcheck/unstable/checkers';
 
-/** A read is skipped if the transfers of unknown order can lead to more states. */
+/** The checker skips a read if the concurrent transfers could produce more than this many combinations of balances. */
 const MAX_STATES = 5_000;
 
 interface Transfer {
@@ -37,15 +37,16 @@ export const CONSTANT_TOTAL: Guarantee = {
     const bank = new History(history.operations.filter(({ f }) => f === 'transfer' || f === 'balances'));
     const verdict = checkBank(bank, { level: 'serializable', negativeBalances: true });
     if ('reason' in verdict) return verdict;
-    // The promise is only that reads agree, whatever their total.
+    // Drop the note about the assumed total. This guarantee only requires all reads to have the same total.
     const { assumed: _, ...rest } = verdict;
     return rest;
   },
 };
 
 /**
- * `checkBank` explains each account alone and ignores rejections, so it would miss a read that combines halves of two
- * transfers, and a transfer that is rejected after a stale read.
+ * Guarantees that balances match the committed transfers exactly. The generic `checkBank` looks at each account
+ * separately and ignores rejections. It would miss a read that sees halves of two different transfers, and a transfer
+ * that was rejected because of a stale read.
  */
 export function exactBalances({ openingBalance }: { readonly openingBalance: number }): Guarantee {
   return {
@@ -63,8 +64,9 @@ export function exactBalances({ openingBalance }: { readonly openingBalance: num
 }
 
 /**
- * Compares each read and each rejection with the transfers that were acknowledged before it began, plus any subset of
- * those that were concurrent or have an unknown outcome. O(reads × transfers × states).
+ * Checks each read and each rejected transfer against the balances that were possible at the time. These balances
+ * include every transfer acknowledged earlier, plus any subset of the transfers that were concurrent or have an unknown
+ * outcome. O(reads × transfers × states).
  */
 function check(history: History, opening: number): Verdict {
   const transfers = history.of('transfer').map((operation): Transfer => {

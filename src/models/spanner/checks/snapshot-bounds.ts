@@ -9,7 +9,10 @@ import {
   verdictOf,
 } from 'capcheck/unstable/checkers';
 
-/** @param uncertaintyMicros the maximum lag of TrueTime's earliest time, by which a snapshot may be older than requested */
+/**
+ * @param uncertaintyMicros how much staler than requested a snapshot may be, because TrueTime's `earliest` lags behind
+ *   the true time
+ */
 export function snapshotBounds({ uncertaintyMicros }: { readonly uncertaintyMicros: number }): Guarantee {
   return {
     name: 'snapshot-bounds',
@@ -25,8 +28,10 @@ export function snapshotBounds({ uncertaintyMicros }: { readonly uncertaintyMicr
 }
 
 /**
- * Needs no clock of its own: the timestamp of a commit precedes its acknowledgement. `boundedStaleness` has one bound for
- * all reads, so it would miss a server that ignores the bound of a request. O(snapshots × commits).
+ * Checks each snapshot against the timestamp or staleness that it requested. No reference clock is needed, because a
+ * commit's timestamp always precedes its acknowledgement.
+ * The generic `boundedStaleness` applies one bound to all reads, so it would miss a server that ignores a per-request
+ * bound. O(snapshots × commits).
  */
 function check(history: History, uncertaintyMicros: number): Verdict {
   const commits = history.invocations.filter(({ completion }) => completion?.['commitTimestamp'] !== undefined);

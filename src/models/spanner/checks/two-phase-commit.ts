@@ -29,7 +29,10 @@ export const TWO_PHASE_COMMIT: Guarantee = {
 
 const SHAPE = '{ group, id, step: "prepare" | "decide" | "end", reads?, writes?, timestamp? }';
 
-/** A record in the log of a group. A participant prepares, the coordinator decides, the participant ends. */
+/**
+ * One logged step of two-phase commit. A participant prepares, the coordinator decides, and the participant then ends
+ * the transaction.
+ */
 interface Step {
   readonly group: string;
   readonly id: string;
@@ -42,9 +45,10 @@ interface Step {
 }
 
 /**
- * Checks the `commit-step` records that leaders report when they take effect; a new leader may report them again. Clients see
- * a violation of these rules only if the transaction then commits, which few do after a change of leaders.
- * O(records × undecided transactions).
+ * Checks the `commit-step` observations that leaders report as they apply each step. A new leader may report a step
+ * again.
+ * Client histories rarely reveal these violations, because the affected transaction would have to commit, and few
+ * transactions survive a leader change. O(records × undecided transactions).
  */
 export function checkTwoPhaseCommit(history: History): Verdict {
   const findings = new Findings();
@@ -89,8 +93,9 @@ function compareLocks(holder: Step, { id, reads, writes, source }: Step, finding
 }
 
 /**
- * A participant serves reads below its prepare timestamp without waiting for the decision (Corbett et al., OSDI 2012,
- * section 4.1.3). Few reads fall into that gap, so the timestamps themselves are compared.
+ * Checks that the commit timestamp is not below the prepare timestamp. A participant serves reads below its prepare
+ * timestamp without waiting for the decision, so those reads could miss an earlier commit (Corbett et al., OSDI 2012,
+ * section 4.1.3). Such reads are rare, so the checker compares the timestamps directly.
  */
 function compareTimestamps(prepare: Step, { id, timestamp, source }: Step, findings: Findings): void {
   const gap = timestamp === null ? 0 : Number(prepare.timestamp) - Number(timestamp);

@@ -11,14 +11,14 @@ import { type Attempt, Session, Transaction } from './transaction.ts';
 import { type MicroOperation, onHotKey } from '../workload.ts';
 
 export const OPERATION_TIMEOUT_MICROS = 2_500_000;
-/** Time for a merge across regions, until every server knows of it. */
+/** How long a cross-region tablet merge takes, including the time for every server to learn about it. */
 const MERGE_MICROS = 1_500_000;
 const RETRY_MICROS = 20_000;
-/** Time in which a read gets past any minority of silent replicas. */
+/** The time budget for a read to fail over past unresponsive replicas, as long as they are a minority. */
 const READ_FAILOVER_MICROS = 1_800_000;
 /**
- * Applications compute between their reads and the commit. Some take long, so that tablets move and leaders change
- * meanwhile.
+ * The percentage of transactions that pause between their reads and their commit, as if the application were computing.
+ * The pause gives tablets time to move and leaders time to change mid-transaction.
  */
 export const LONG_TRANSACTIONS_PERCENT = 20;
 export const LONG_MICROS = 400_000;
@@ -56,7 +56,10 @@ export class SpannerClient implements Client {
     this.#session = new Session(host, servers, home);
   }
 
-  /** A tablet may be merged by size at any time, and refuses requests meanwhile. Final operations wait that out. */
+  /**
+   * Performs an operation. A small tablet may be merged automatically at any time, and refuses requests during the
+   * merge, so final operations retry for as long as a merge can take.
+   */
   *perform(operation: PlannedOperation): Task<Completion> {
     const deadline =
       this.#host.now() + (this.#options.splitsBySize && operation.phase === 'final' ? MERGE_MICROS : -Infinity);
@@ -109,8 +112,8 @@ export class SpannerClient implements Client {
   }
 
   /**
-   * Retries a transaction until it commits. Retries keep their priority, so that a transaction can't be wounded
-   * forever.
+   * Retries a transaction until it commits or times out. Each retry keeps the original priority, so the transaction
+   * eventually becomes the oldest and can no longer be aborted by wound-wait.
    */
   *#transact(operation: PlannedOperation, run: (transaction: Transaction) => Task<unknown>): Task<Completion> {
     const { id, value } = operation;
@@ -143,7 +146,10 @@ export class SpannerClient implements Client {
     return { type: 'fail', value, error: 'aborted repeatedly until the timeout' };
   }
 
-  /** A read-only transaction: all keys at one timestamp, without locks. `at` null means now. */
+  /**
+   * Runs a read-only transaction, which reads all keys at one timestamp without locks. If `at` is null, the replica
+   * chooses the timestamp.
+   */
   *#readAtOnce(
     operation: PlannedOperation,
     steps: readonly MicroOperation[],
@@ -167,8 +173,8 @@ export class SpannerClient implements Client {
   }
 
   /**
-   * A stale read. Most use the last timestamp that the client received: after a commit it must return the written
-   * values, after a snapshot the same values again.
+   * Performs a stale read. Most stale reads reuse the last timestamp that this client received, which makes them easy
+   * to check: they must return the values that the client wrote or read at that timestamp.
    */
   *#readStale(operation: PlannedOperation, steps: readonly MicroOperation[]): Task<Completion> {
     const isRepeated = this.#host.randomBelow(100) < REPEATED_TIMESTAMPS_PERCENT;
@@ -193,8 +199,8 @@ export class SpannerClient implements Client {
   }
 
   /**
-   * Splits a tablet at a key, merges the tablet that starts there into the one below, or moves a replica of the key's
-   * tablet. Names of new groups are unique.
+   * Performs an admin operation at a key: splits the key's tablet, merges it into the preceding tablet, or moves one of
+   * its replicas. A new group is named after the operation id, so its name is unique.
    */
   *#reshard({ f, id, value }: PlannedOperation): Task<Completion> {
     const { at, from } = value as { readonly at: string; readonly from?: string };
@@ -218,7 +224,10 @@ function isRefusal(result: unknown): result is { readonly refusal: string } {
   return typeof result === 'object' && result !== null && 'refusal' in result;
 }
 
-/** Returns `result`, by default the steps with the values that they read; undefined if a read was refused. */
+/**
+ * Runs the steps in a transaction. Returns `result` if given, and otherwise the steps with their read values filled in.
+ * Returns undefined if a read was refused.
+ */
 function* runSteps(transaction: Transaction, steps: readonly MicroOperation[], result?: unknown): Task<unknown> {
   const done: MicroOperation[] = [];
   for (const [step, key, value] of steps) {

@@ -12,7 +12,7 @@ import type {
 } from '../servers/messages.ts';
 import { ABORTED, type Write } from '../servers/tablet.ts';
 
-/** Outcome of an attempt to commit. `aborted` is certain. */
+/** The outcome of a commit attempt. `aborted` means that the transaction definitely did not commit. */
 export type Attempt =
   | { readonly type: 'committed'; readonly timestamp: number }
   | { readonly type: 'aborted'; readonly why: string }
@@ -102,7 +102,7 @@ function written(before: unknown, { kind, value }: Write): unknown {
 const CALL_TIMEOUT_MICROS = 450_000;
 const PAUSE_MICROS = 15_000;
 
-/** A client's routing: remembers the last known leader of each group. */
+/** Routes a client's requests, and caches the last known leader of each group. */
 export class Session {
   readonly #host: Host<SpannerMessage>;
   readonly #servers: readonly string[];
@@ -114,7 +114,10 @@ export class Session {
     this.#servers = [home, ...servers.filter((server) => server !== home)];
   }
 
-  /** Sends a request to the leader of `about` (a key or a group). Undefined if none answered before the deadline. */
+  /**
+   * Sends a request to the leader responsible for `about`, which is a key or a group name. Returns undefined if no
+   * leader answers before the deadline.
+   */
   *ask<K extends LeaderRequest['kind']>(
     about: string,
     message: MessageOf<LeaderRequest, K>,
@@ -132,7 +135,10 @@ export class Session {
     return answer?.reply;
   }
 
-  /** Otherwise a transaction would wait for a dead leader once for each of its keys, and could run out of time. */
+  /**
+   * Removes an unresponsive server from the leader cache. Otherwise, a transaction would wait for the dead leader once
+   * per key, and could run out of time.
+   */
   #forget(silent: string): void {
     for (const [about, leader] of this.#leaders) if (leader === silent) this.#leaders.delete(about);
   }

@@ -1,8 +1,8 @@
 import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
- * Two leap seconds in one run: at the second one, the servers have polled their time masters since the first. The
- * system decides whether its clocks step or smear.
+ * Injects two leap seconds, far enough apart that the servers poll their time masters in between. The system's
+ * configuration decides whether its clocks step or smear.
  */
 export const LEAP_SECOND_2012: Scenario = {
   format: 'capcheck-scenario/1',

@@ -17,10 +17,13 @@ const PREPARE_TIMEOUT_MICROS = 900_000;
 const DECIDE_TIMEOUT_MICROS = 600_000;
 const NOT_LEADING: NotLeading = { status: 'not-leading', leader: null };
 
-/** The keys of one participant in a transaction. */
+/** The reads and writes of a transaction that belong to one participant group. */
 type Share = Pick<PrepareTransactionRequest, 'reads' | 'writes'>;
 
-/** Two-phase commit, at the leader of the group that coordinates a transaction (OSDI 2012, section 4.2.1). */
+/**
+ * The two-phase commit coordinator. It runs on the leader of the transaction's coordinating group (OSDI 2012, section
+ * 4.2.1).
+ */
 export class Coordinator {
   protected readonly manager: Leader;
   readonly #inProgress = new Map<string, Future<CommitReply>>();
@@ -57,7 +60,7 @@ export class Coordinator {
     return { status: 'ended', timestamp: outcome };
   }
 
-  /** Sends a request to the leader of its group. Undefined if none answers in time. */
+  /** Sends a request to the leader of `request.group`. Returns undefined if no leader answers in time. */
   *askLeaderOf<K extends GroupRequest['kind']>(
     request: MessageOf<GroupRequest, K>,
     timeoutMicros: number,
@@ -85,35 +88,39 @@ export class Coordinator {
     const others = [...shares].filter(([group]) => group !== replica.group);
     const participants = others.map(([group]) => group);
 
-    // Lock. The coordinator's own group needs no prepare record, because it logs the decision.
+    // Step 1: lock this group's keys. The coordinator's group needs no prepare record, because it logs the decision
+    // itself.
     const obstacle = yield* this.manager.lockAll(transaction, own.reads, own.writes);
     if (obstacle !== undefined) return yield* this.#abort(id, [], obstacle);
     locks.enter(transaction);
     locks.protect(id);
 
-    // Prepare. Each participant locks its keys, and gives up its right to abort.
+    // Step 2: prepare. Each participant locks its keys and gives up its right to abort.
     const prepared = yield* this.#prepareAll(request, others);
     if (prepared === undefined) return yield* this.#abort(id, participants, 'a participant refused');
     if (!this.manager.isServing) return yield* this.#abort(id, participants, 'the lease ran out');
     this.#verifyDecision(id, own, participants);
 
-    // Decide. The first outcome in the log is final.
+    // Step 3: decide. If an abort races with this commit, whichever reaches the log first wins.
     const timestamp = this.manager.nextTimestamp(prepared);
     if (!(yield* this.logDecision(id, timestamp, own.writes))) return NOT_LEADING;
     if (replica.tablet.outcomes.get(id) === ABORTED)
       return yield* this.#abort(id, participants, 'aborted by a status inquiry');
 
-    // Commit wait. Any transaction that starts afterwards gets a higher timestamp.
+    // Step 4: wait until the commit timestamp has passed, so that any later transaction gets a higher timestamp.
     yield* replica.commitWait(timestamp);
 
-    // Reveal. A participant that misses the outcome will ask for it.
+    // Step 5: announce the outcome. A participant that misses the message will ask the coordinator later.
     locks.release(id);
     this.#notifyParticipants(participants, id, timestamp);
     this.#verifyPassed(timestamp);
     return { status: 'committed', timestamp };
   }
 
-  /** Phase one at all participants. Returns their prepare timestamps, or undefined if one did not prepare. */
+  /**
+   * Asks all participants to prepare. Returns their prepare timestamps, or undefined if any participant fails to
+   * prepare.
+   */
   *#prepareAll(
     { transaction }: CommitRequest,
     others: readonly (readonly [string, Share])[],
@@ -163,7 +170,9 @@ export class Coordinator {
     }
   }
 
-  /** The keys of a transaction by group. Undefined if this server does not know the group of some key. */
+  /**
+   * Splits a transaction's reads and writes by group. Returns undefined if this server cannot locate one of the keys.
+   */
   #shares({ reads, writes }: CommitRequest): Map<string, Share> | undefined {
     const { environment } = this.manager.replica;
     const groups = new Map<string, Share>();

@@ -2,7 +2,7 @@ import { sameValue } from 'capcheck/unstable/checkers';
 import type { Host } from 'capcheck/unstable/simulation';
 import { type Command, contains, type Handover, type Tablet, type TabletState } from './tablet.ts';
 
-/** Asserts that the parts of a tablet's state agree. O(keys + prepared transactions). */
+/** Asserts that a tablet's state is internally consistent. O(keys + prepared transactions). */
 export function verifyState(host: Host, tablet: Tablet): void {
   const { range, floor, store, prepared, outcomes } = tablet;
   host.always(range.high === '' || range.low < range.high, 'the range of a tablet is not empty', () => ({
@@ -28,7 +28,7 @@ export function verifyState(host: Host, tablet: Tablet): void {
   );
 }
 
-/** Asserts that nothing of a tablet's earlier state has survived a snapshot. */
+/** Asserts that installing a snapshot replaced all of the tablet's previous state. */
 export function verifyInstalled(host: Host, tablet: Tablet, { isFrozen, handover, prepared }: TabletState): void {
   verifyState(host, tablet);
   const { floor, outcomes, range } = tablet;

@@ -4,16 +4,22 @@ import type { LockOwner, LockTable } from './lock-table.ts';
 import type { LockedRead, SpannerMessage } from './messages.ts';
 import type { Command, Offspring, Tablet, Write } from './tablet.ts';
 
-/** Services of the server that a replica runs on. */
+/** The services that a server provides to its replicas. */
 export interface ReplicaEnvironment {
   readonly host: Host<SpannerMessage>;
   readonly clock: IntervalClock;
   readonly members: readonly string[];
-  /** The size above which a tablet is split. Without it, only an administrator splits and merges tablets. */
+  /**
+   * A tablet is split automatically when it holds more than this many versions. If unset, only an administrator splits
+   * and merges tablets.
+   */
   readonly maxVersions?: number | undefined;
   /** The group that owns a key, as far as this server knows. */
   groupOf(key: string): string | undefined;
-  /** The group that has absorbed a frozen one whose keys start at `low`, or that should absorb it. */
+  /**
+   * Returns the group that has taken over, or should take over, the keys of `group` in a merge. `low` is the start of
+   * the key range being merged.
+   */
   heirOf(group: string, low: string): string | undefined;
   /** Starts the replica of a group that was created by a split. */
   createGroup(offspring: Offspring): void;
@@ -27,16 +33,16 @@ export interface LeadingReplica {
   readonly environment: ReplicaEnvironment;
   readonly voters: readonly string[];
   readonly timestampFloor: number;
-  /** Present while the replica leads. */
+  /** The transaction manager, or undefined if this replica is not the leader. */
   readonly manager: Leader | undefined;
-  /** The same, but only while its lease is valid. */
+  /** The transaction manager, or undefined unless this replica is the leader and its lease is valid. */
   readonly serving: Leader | undefined;
   propose(command: Command): Task<boolean>;
   commitWait(timestamp: number): Task<void>;
   announcePlacement(): void;
 }
 
-/** The part of a `TransactionManager` that commits and reshardings use. */
+/** The subset of `TransactionManager` that `Coordinator` and `Resharder` need. */
 export interface Leader {
   readonly replica: LeadingReplica;
   readonly host: Host<SpannerMessage>;

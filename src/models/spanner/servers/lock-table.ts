@@ -2,13 +2,13 @@ import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 
 export type LockMode = 'shared' | 'exclusive';
 
-/** A transaction that requests locks. A smaller priority is older and wins. */
+/** A transaction that requests locks. A lower `priority` value means an older transaction, which wins conflicts. */
 export interface LockOwner {
   readonly id: string;
   readonly priority: number;
 }
 
-/** Among the locks of different transactions, only shared ones are compatible. */
+/** Whether two transactions' locks on a key conflict. They are compatible only if both are shared. */
 function conflicts(held: LockMode, wanted: LockMode): boolean {
   return held === 'exclusive' || wanted === 'exclusive';
 }
@@ -16,14 +16,15 @@ function conflicts(held: LockMode, wanted: LockMode): boolean {
 interface Holder {
   readonly priority: number;
   readonly locks: Map<string, LockMode>;
-  /** Whether it is prepared or committing, so that it can no longer be wounded. */
+  /** True once the transaction is prepared or committing. Older transactions can then no longer abort (wound) it. */
   isProtected: boolean;
   touchedAt: number;
 }
 
 /**
- * Two-phase locking with wound-wait, which prevents deadlocks: an older transaction aborts a younger one that blocks
- * it; a younger one waits for an older (Rosenkrantz, Stearns, Lewis, TODS 1978). Volatile, as in Spanner.
+ * Two-phase locking that prevents deadlocks with wound-wait: an older transaction aborts ("wounds") a younger lock
+ * holder, while a younger transaction waits for an older holder (Rosenkrantz, Stearns, Lewis, TODS 1978). As in
+ * Spanner, locks are kept only in memory.
  */
 export class LockTable {
   readonly #host: Host;
@@ -38,8 +39,9 @@ export class LockTable {
   }
 
   /**
-   * Waits for a lock. Returns false after the timeout, or if the owner has released or lost its locks: two-phase
-   * locking allows it no others. Otherwise a late request would hide that its locks were missing for a while.
+   * Waits for a lock, and returns false on timeout. Also returns false if the transaction has already released or lost
+   * its locks, as two-phase locking requires. Otherwise, a delayed request could reacquire a lock and hide the fact
+   * that it was lost.
    */
   *acquire(owner: LockOwner, key: string, mode: LockMode, timeoutMicros: number): Task<boolean> {
     const deadline = this.#host.now() + timeoutMicros;
@@ -70,7 +72,7 @@ export class LockTable {
     }
   }
 
-  /** Whether a lock that a transaction holds includes the wanted one. Otherwise it must be upgraded. */
+  /** Whether the held lock is at least as strong as the wanted lock. If not, the lock must be upgraded. */
   protected suffices(held: LockMode, wanted: LockMode): boolean {
     return held === 'exclusive' || wanted === 'shared';
   }
@@ -81,7 +83,7 @@ export class LockTable {
     this.#holders.set(id, { priority, locks: new Map(), isProtected: false, touchedAt: this.#host.now() });
   }
 
-  /** Grants a lock that a replicated record proves, without a conflict check. */
+  /** Restores a lock from a prepare record in the replicated log, without checking for conflicts. */
   restore(owner: LockOwner, key: string, mode: LockMode): void {
     this.enter(owner);
     this.#holders.get(owner.id)?.locks.set(key, mode);
@@ -116,13 +118,13 @@ export class LockTable {
     return false;
   }
 
-  /** Aborts unprotected transactions that hold locks on keys that satisfy the condition. */
+  /** Aborts every transaction that holds a lock on a matching key, unless the transaction is prepared or committing. */
   releaseUnprotected(isAffected: (key: string) => boolean): void {
     for (const [id, holder] of [...this.#holders])
       if (!holder.isProtected && [...holder.locks.keys()].some(isAffected)) this.release(id);
   }
 
-  /** Aborts unprotected transactions that were idle for this long. */
+  /** Aborts transactions that have been idle for more than `idleMicros`, unless they are prepared or committing. */
   releaseIdle(idleMicros: number): void {
     const now = this.#host.now();
     for (const [id, holder] of [...this.#holders])
@@ -138,7 +140,10 @@ export class LockTable {
     );
   }
 
-  /** Waits form no cycle if they lead only to older transactions, or to those that need no more locks here. */
+  /**
+   * Asserts that this wait cannot deadlock. A transaction may wait only for older transactions, or for transactions
+   * that need no more locks from this table.
+   */
   #verifyWait({ id, priority }: LockOwner, key: string, mode: LockMode): void {
     const blockers = [...this.#holders].filter(([other, { locks }]) => {
       const held = locks.get(key);
@@ -151,7 +156,7 @@ export class LockTable {
     );
   }
 
-  /** Wounds younger transactions that block a lock. Returns whether none is left. */
+  /** Aborts younger transactions that hold a conflicting lock. Returns true if no conflicting lock remains. */
   #woundBlockers(owner: LockOwner, key: string, mode: LockMode): boolean {
     let isClear = true;
     for (const [id, holder] of [...this.#holders]) {

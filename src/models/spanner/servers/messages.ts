@@ -36,12 +36,15 @@ export interface ReleaseRequest extends Message<'release'> {
   readonly id: string;
 }
 
-/** Reads keys at a timestamp, at any replica: `at` null means now (strong); `stalenessMicros` moves it into the past. */
+/**
+ * Reads keys at timestamp `at` from any replica. If `at` is null, the timestamp is the current time minus
+ * `stalenessMicros`, so a staleness of 0 requests a strong read.
+ */
 export interface SnapshotRequest extends Message<'snapshot', SnapshotReply> {
   readonly keys: readonly string[];
   readonly at: number | null;
   readonly stalenessMicros: number;
-  /** Set by a server that has no replica of the keys. */
+  /** Set when a server forwards the request because it has no replica of the keys. */
   readonly isForwarded?: true;
 }
 
@@ -61,39 +64,44 @@ export interface DecideRequest extends Message<'decide', DoneReply> {
   readonly timestamp: Outcome;
 }
 
-/** Participant or client → coordinator: requests the outcome of a transaction, and aborts it if it is unknown. */
+/**
+ * Participant or client → coordinator: asks for a transaction's outcome. If the coordinator has no record of the
+ * transaction, it aborts the transaction.
+ */
 export interface OutcomeRequest extends Message<'outcome', OutcomeReply> {
   readonly group: string;
   readonly id: string;
 }
 
-/** Splits a group's keys; those from `at` on go to a new group, whose name no other split has used. */
+/** Splits a group's key range. Keys from `at` upwards move to the new group `into`, whose name must be unique. */
 export interface SplitRequest extends Message<'split', DoneReply> {
   readonly group: string;
   readonly at: string;
   readonly into: string;
 }
 
-/** Moves all keys of a group, whose range starts at `at`, to the group below. */
+/** Merges the group whose key range starts at `at` into the group that owns the preceding range. */
 export interface MergeRequest extends Message<'merge', DoneReply> {
   readonly group: string;
   readonly at: string;
 }
 
-/** Frozen group → the group below: hands over all keys. */
+/** Sent during a merge: the group being dissolved hands all its keys to the group that owns the preceding range. */
 export interface AbsorbRequest extends Message<'absorb', DoneReply> {
   readonly group: string;
   readonly from: string;
   readonly handover: Handover;
 }
 
-/** Moves a group's replica from one server to one that has none. */
+/** Moves a group's replica from the server `from` to a server that has no replica of the group. */
 export interface MoveRequest extends Message<'move', DoneReply> {
   readonly group: string;
   readonly from: string;
 }
 
-/** Leader → servers without a replica: the keys and servers of its group, as of a slot of the log. */
+/**
+ * Leader → servers outside the group: announces the group's key range and replica servers, as of log position `slot`.
+ */
 export interface Placement extends Message<'placement'> {
   readonly group: string;
   readonly slot: number;
@@ -143,5 +151,5 @@ export type PrepareTransactionReply =
 export type OutcomeReply =
   { readonly status: 'ended'; readonly timestamp: Outcome } | { readonly status: 'open' } | NotLeading;
 
-/** Splits, merges, moves, decisions and hand-overs. */
+/** The reply to a split, merge, move, decide or absorb request. */
 export type DoneReply = { readonly status: 'ok' } | Refused | NotLeading;

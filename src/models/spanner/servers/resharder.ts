@@ -9,24 +9,33 @@ const DRAIN_STEP_MICROS = 20_000;
 const HANDOVER_TIMEOUT_MICROS = 500_000;
 const HANDOVER_PAUSE_MICROS = 20_000;
 const SIZE_CHECK_MICROS = 500_000;
-/** A replaced version counts toward the size for this long. Spanner keeps it for an hour by default. */
+/**
+ * How long an overwritten version still counts towards a tablet's size. Spanner keeps old versions for an hour by
+ * default.
+ */
 export const RETENTION_MICROS = 2_000_000;
-/** Begins the names of groups from splits by size. Only those are merged by size: an administrator's split points stay. */
+/**
+ * The name prefix of groups created by automatic splits. Only these groups are merged automatically, so an
+ * administrator's split points are preserved.
+ */
 const BY_SIZE = 'size:';
 
 /**
- * Splits, merges and moves tablets while transactions run. A logged command moves the keys, once no transaction holds
- * locks on them.
+ * Splits, merges and moves tablets while transactions are running. The resharder waits until the affected keys are
+ * unlocked, then moves them with a command in the replicated log.
  */
 export class Resharder extends Component<{ manager: Leader; coordinator: Coordinator }> {
-  /** Selects the keys that are about to move. They accept no new locks. */
+  /** Matches the keys that are about to move. No new locks are granted on these keys. */
   #isMoving: ((key: string) => boolean) | undefined = undefined;
 
   isMoving(key: string): boolean {
     return this.#isMoving?.(key) === true;
   }
 
-  /** A new leader finishes the merge of a frozen group, and watches the size of any other. */
+  /**
+   * Called on a new leader. A frozen tablet is in the middle of a merge, so the leader resumes the merge. Otherwise,
+   * the leader starts monitoring the tablet's size, if a limit is set.
+   */
   start(): void {
     const { tablet, environment } = this.manager.replica;
     const { host, maxVersions } = environment;
@@ -34,7 +43,10 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
     else if (maxVersions !== undefined) host.spawn('watch the size', this.#watchSize(maxVersions));
   }
 
-  /** Splits the tablet above the maximum size, and merges it at a third of that. The gap prevents oscillation. */
+  /**
+   * Splits the tablet when it grows beyond `max` versions, and merges it when it shrinks to a third of `max`. The gap
+   * between the thresholds prevents repeated splitting and merging.
+   */
   *#watchSize(max: number): Task<void> {
     const { host, replica } = this.manager;
     const { group, tablet, log, environment } = replica;
@@ -42,7 +54,8 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
       yield* host.sleep(SIZE_CHECK_MICROS);
       if (!this.manager.isServing) continue;
       const rows = tablet.store.retainedKeys(environment.clock.now().earliest - RETENTION_MICROS);
-      // The versions of a key stay together, so the lowest key can't begin the upper half.
+      // Split near the middle, but not at the lowest key. A key's versions stay together, so the lower half would be
+      // empty.
       const at = rows.slice(rows.length >> 1).find((key) => key !== rows[0]);
       if (rows.length > max && at !== undefined)
         yield* this.splitBySize(at, `${BY_SIZE}${group}/${log.chosenUpTo}/${at}`);
@@ -53,7 +66,7 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
     }
   }
 
-  /** A tablet grows while it is written, so this split, too, must wait for running transactions. */
+  /** Splits a tablet that has grown too large. Like a manual split, this must wait for running transactions. */
   protected *splitBySize(at: string, into: string): Task<void> {
     const { status } = yield* this.split({ at, into });
     this.manager.host.sometimes('spanner: a large tablet is split', status === 'ok');
@@ -79,7 +92,7 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
     return tablet.owns(at) ? { status: 'refused', why: 'keys still in use' } : { status: 'ok' };
   }
 
-  /** Moves all keys to the group below. This group owns nothing afterwards. */
+  /** Hands all of this group's keys to the group that owns the preceding key range. */
   *merge({ at }: Pick<MergeRequest, 'at'>): Task<DoneReply> {
     const { replica } = this.manager;
     const { tablet } = replica;
@@ -94,7 +107,7 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
     return yield* this.#handOver();
   }
 
-  /** Replaces the replica on a server, if it has one, by a new one on another server. */
+  /** Moves this group's replica from the server `from` to another server. Does nothing if `from` has no replica. */
   *move({ from }: MoveRequest): Task<DoneReply> {
     const { log, voters, environment } = this.manager.replica;
     if (!voters.includes(from)) return { status: 'ok' };
@@ -112,9 +125,9 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
   }
 
   /**
-   * Wounds transactions that hold locks on the keys, and waits for committing transactions and for other splits and
-   * merges. Returns true when the keys are free; false if this manager no longer serves, because its successor grants
-   * its own locks.
+   * Frees the affected keys so that they can move. Aborts transactions that hold locks on them, and waits for
+   * committing transactions and for other splits and merges.
+   * Returns false on timeout, or if this leader stops serving, because the next leader grants its own locks.
    */
   *#drain(isAffected: (key: string) => boolean): Task<boolean> {
     const { host, locks, replica } = this.manager;
@@ -131,8 +144,8 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
   }
 
   /**
-   * Without a lease it can't refuse, because a successor may still choose a command that an earlier copy of the request
-   * proposed.
+   * Returns the reply for a failed `#drain`. A leader without a lease must not send a definite refusal: an earlier copy
+   * of the request may have proposed a command that the next leader still commits.
    */
   #undrained(): DoneReply {
     return this.manager.isServing
@@ -141,8 +154,8 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
   }
 
   /**
-   * Offers the keys to the group below until one accepts them. The group may change between tries, because it can be
-   * split or merged itself.
+   * Offers this group's keys to the owner of the preceding range until they are accepted. The owner is looked up on
+   * every attempt, because it may itself be split or merged.
    */
   *#handOver(): Task<DoneReply> {
     const { replica, host } = this.manager;

@@ -10,7 +10,9 @@ export const POLL_MICROS = 3_000_000;
 export const DRIFT_PPM = 2_000;
 const FIRST_SYNC_RETRY_MICROS = 100_000;
 const SAFE_TIMEOUT_MICROS = 700_000;
-/** The most that the uncertainty of the clock may add to the requested staleness of a read. */
+/**
+ * The maximum staleness that clock uncertainty may add to a read, on top of the staleness that the client requested.
+ */
 const MAX_EXTRA_STALENESS_MICROS = 250_000;
 
 /** Configuration of the time masters. */
@@ -25,11 +27,14 @@ export interface SpanserverOptions extends Pick<ReplicaEnvironment, 'host' | 'me
   readonly groups: readonly Offspring[];
   /** Additional uncertainty of this server's clock. */
   readonly marginMicros?: number | undefined;
-  /** Returns the true time, which replaces TrueTime. */
+  /** If set, the server uses this exact clock instead of TrueTime's estimate. */
   readonly exactTime?: (() => number) | undefined;
 }
 
-/** A server: replicas of groups, the placement of the others, and a TrueTime clock. */
+/**
+ * A Spanner server. It hosts replicas of some Paxos groups, tracks where the other groups live, and runs a TrueTime
+ * clock.
+ */
 export class Spanserver extends Component<SpanserverOptions> implements Program {
   readonly #clock = new TrueTime(childContext(this, { pollMicros: POLL_MICROS, driftPpm: DRIFT_PPM }));
   readonly #replicas = new Map<string, TabletReplica>();
@@ -77,7 +82,10 @@ export class Spanserver extends Component<SpanserverOptions> implements Program 
     }
   }
 
-  /** Serves a request as the leader of its group, or returns the probable leader. */
+  /**
+   * Serves a request if this server leads the replica's group. Otherwise, redirects the sender to the last known
+   * leader.
+   */
   #serve<R>(
     request: Responder<R | NotLeading>,
     replica: TabletReplica | undefined,
@@ -121,8 +129,8 @@ export class Spanserver extends Component<SpanserverOptions> implements Program 
   }
 
   /**
-   * The replica that takes over a frozen group. Groups are merged only downwards, so that no two of them wait for each
-   * other.
+   * Returns the local replica of the group that receives `group`'s keys in a merge. A group always merges into the
+   * preceding key range, so two groups never wait for each other.
    */
   #heirOf(group: string, low: string): TabletReplica | undefined {
     const replicas = [...this.#replicas.values()];
@@ -156,7 +164,7 @@ export class Spanserver extends Component<SpanserverOptions> implements Program 
   *#snapshot({ keys, at, stalenessMicros, isForwarded }: SnapshotRequest): Task<SnapshotReply> {
     if (!this.#clock.isReady) return { status: 'refused', why: 'clock not synchronized' };
     const now = this.#clock.now();
-    // A pause during a poll of the time masters can leave `earliest` seconds behind.
+    // If the process pauses while polling the time masters, `earliest` can lag by seconds, so limit the lag.
     const recent = Math.max(now.earliest, now.latest - MAX_EXTRA_STALENESS_MICROS);
     const timestamp = at ?? (stalenessMicros === 0 ? now.latest : recent - stalenessMicros);
     const values: unknown[] = [];

@@ -11,25 +11,34 @@ const HEARTBEAT_MICROS = 150_000;
 const ELECTION_MICROS = 350_000;
 export const SNAPSHOT_EVERY = 8;
 
-/** Servers campaign in this order, the lowest first. It differs between groups, so that several servers lead. */
+/**
+ * Ranks a server for a group's elections. The lowest rank campaigns first. Ranks differ between groups, which spreads
+ * the leaders across servers.
+ */
 function preferenceOf(server: string, group: string): number {
   return hashText(`${group}/${server}`);
 }
 
-/** A server's replica of a group: the log, the tablet as its state machine, and the transactions while it leads. */
+/**
+ * One server's replica of a Paxos group. It combines the replicated log, the tablet (the log's state machine) and, on
+ * the leader, the transaction manager.
+ */
 export class TabletReplica implements LogOwner {
   readonly group: string;
   readonly tablet: Tablet;
   readonly log: ReplicatedLog;
   readonly environment: ReplicaEnvironment;
-  /** Present while this replica leads. */
+  /** The transaction manager, or undefined if this replica is not the leader. */
   manager: TransactionManager | undefined = undefined;
   readonly #safer: Condition;
   /** The leader no longer assigns timestamps at or below this one. */
   #closedTimestamp = 0;
   /** The last timestamp that this replica closed as leader. */
   #lastClosed = 0;
-  /** The last announcement of a leader while this server had no replica. */
+  /**
+   * The last placement announced by the group's leader. Used for routing when this server is not one of the group's
+   * replicas.
+   */
   #announced: (Placement & { readonly tablet: Tablet }) | undefined = undefined;
 
   constructor(environment: ReplicaEnvironment, { group, origin, voters }: Offspring) {
@@ -64,7 +73,7 @@ export class TabletReplica implements LogOwner {
     return this.#newerPlacement?.tablet ?? this.tablet;
   }
 
-  /** The latest known servers of the group's replicas. */
+  /** The servers that host the group's replicas, as far as this server knows. */
   get voters(): readonly string[] {
     return (this.#newerPlacement ?? this.log.configuration).voters;
   }
@@ -73,7 +82,10 @@ export class TabletReplica implements LogOwner {
     return (this.#announced?.slot ?? 0) > this.log.chosenUpTo ? this.#announced : undefined;
   }
 
-  /** A leader notifies the servers without a replica, so that they can route requests. */
+  /**
+   * If this replica is the leader, sends the group's placement to the servers outside the group, so that they can route
+   * requests.
+   */
   announcePlacement(): void {
     if (this.serving === undefined) return;
     const { group, voters, tablet, log, environment } = this;
@@ -98,13 +110,14 @@ export class TabletReplica implements LogOwner {
     for (const offspring of outline.offspring) this.environment.createGroup(offspring);
   }
 
-  /** The highest timestamp that must not be assigned any more. */
+  /** New timestamps must be higher than this value. */
   get timestampFloor(): number {
     return Math.max(this.tablet.floor, this.#lastClosed);
   }
 
   /**
-   * Safe time (section 4.1.3): every commit at or below it is applied here, including those of prepared transactions.
+   * The latest timestamp at which this replica can serve reads (section 4.1.3). All commits up to this time are
+   * applied, and no prepared transaction can still commit at or below it.
    */
   get safeTime(): number {
     return Math.min(this.#closedTimestamp, this.tablet.preparedFloor());
@@ -154,7 +167,7 @@ export class TabletReplica implements LogOwner {
   }
 
   /**
-   * Installs a snapshot, and creates the groups of earlier splits, because the commands that created them are no longer
+   * Installs a snapshot. Also starts any groups that were split off earlier, because their split commands are no longer
    * in the log.
    */
   installSnapshot(state: unknown): void {
@@ -165,7 +178,10 @@ export class TabletReplica implements LogOwner {
     this.#safer.notify();
   }
 
-  /** Records a step of two-phase commit, unless the transaction has ended here. A leader is the first to apply each. */
+  /**
+   * Records a two-phase commit step in the history, unless the transaction has already ended in this group. Called only
+   * on the leader, which applies each step first.
+   */
   #observeStep(command: Command, written: readonly string[]): void {
     const { group, tablet, environment } = this;
     const observe = (id: string, step: object): void => {
@@ -198,8 +214,9 @@ export class TabletReplica implements LogOwner {
   }
 
   /**
-   * Starts to serve once every timestamp in the log has passed. A participant's timestamp may be later than the end of
-   * the lease under which it was assigned, and its coordinator can no longer perform the commit wait.
+   * Waits until every timestamp in the log has passed, then starts serving. The wait is needed because a participant's
+   * timestamp can be later than the end of the previous leader's lease, and the coordinator may no longer be able to
+   * perform the commit wait.
    */
   *#startServing(): Task<void> {
     const { host, clock } = this.environment;
@@ -217,7 +234,10 @@ export class TabletReplica implements LogOwner {
     this.announcePlacement();
   }
 
-  /** Spanner's MinNextTS (section 4.2.3): all later commands get higher timestamps. */
+  /**
+   * Returns a timestamp and promises that all later commands will exceed it. Spanner calls this MinNextTS (section
+   * 4.2.3).
+   */
   closeTimestamp(): number {
     this.#lastClosed = Math.max(this.#lastClosed, this.environment.clock.now().earliest);
     return this.#lastClosed;

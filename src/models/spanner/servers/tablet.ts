@@ -22,15 +22,18 @@ export function contains({ low, high }: KeyRange, key: string): boolean {
 export interface Handover {
   readonly range: KeyRange;
   readonly versions: readonly (readonly [string, readonly Version[]])[];
-  /** The new owner may assign only timestamps above it. */
+  /** The receiving group must assign timestamps higher than this value. */
   readonly floor: number;
   /** Splits and merges that affected these keys. */
   readonly changes: readonly string[];
-  /** Transactions that have ended. A late copy of a prepare must not write a second time, wherever the keys are by then. */
+  /**
+   * The outcomes of finished transactions. They move with the keys, so that a delayed duplicate of a prepare request
+   * cannot apply its writes again in the new group.
+   */
   readonly outcomes: readonly (readonly [id: string, outcome: Outcome])[];
 }
 
-/** The servers that have the replicas of a group; undefined in a cluster in which all servers have all groups. */
+/** The servers that host a group's replicas. Undefined if every server hosts every group. */
 export type Voters = readonly string[] | undefined;
 
 /** Entries of a group's log. Timestamps are TrueTime's, in microseconds. */
@@ -85,7 +88,7 @@ export class Tablet {
   readonly store: VersionStore = new VersionStore();
   readonly prepared: Map<string, PrepareCommand> = new Map();
   readonly outcomes: Map<string, Outcome>;
-  /** Whether the group below has taken over the keys or is about to. This group no longer serves any. */
+  /** True once this group has started merging into the preceding group. A frozen tablet serves no keys. */
   isFrozen = false;
   /** The highest timestamp in the log, or in the logs of earlier owners of the keys. */
   floor: number;
@@ -105,12 +108,15 @@ export class Tablet {
     return !this.isFrozen && contains(this.range, key);
   }
 
-  /** Whether this tablet has executed the split that created the group. Group names are unique. */
+  /**
+   * Whether the split that creates `group` has already happened. Group names are unique, so the name identifies the
+   * split.
+   */
   hasSplitInto(group: string): boolean {
     return this.#changes.has(splitInto(group));
   }
 
-  /** Whether the keys of that group were merged into this one, or into a group from which this one received keys. */
+  /** Whether `group` was merged into this tablet, or into a tablet from which this tablet later received keys. */
   hasAbsorbed(group: string): boolean {
     return this.#changes.has(mergeOf(group));
   }
@@ -119,7 +125,7 @@ export class Tablet {
     return this.owns(key) && key !== this.range.low;
   }
 
-  /** Whether the key range of this group ends at that key. */
+  /** Whether this tablet is active and its key range ends just before `key`. */
   isBelow(key: string): boolean {
     return !this.isFrozen && this.range.high === key && key !== '';
   }
@@ -134,7 +140,9 @@ export class Tablet {
     return this.store.readAt(key, timestamp)?.value ?? null;
   }
 
-  /** A timestamp below the commits of all transactions prepared here. */
+  /**
+   * Returns the highest timestamp that is certain to precede the commit of every transaction prepared in this tablet.
+   */
   preparedFloor(): number {
     let floor = Infinity;
     for (const { timestamp } of this.prepared.values()) floor = Math.min(floor, timestamp - 1);
@@ -186,13 +194,13 @@ export class Tablet {
     };
   }
 
-  /** The state without values and transactions: enough to route keys to groups. */
+  /** Returns the state without values or transactions, which is all that other servers need for routing. */
   outline(): TabletState {
     const handover = { range: this.range, versions: [], floor: this.floor, changes: [...this.#changes], outcomes: [] };
     return { isFrozen: this.isFrozen, handover, prepared: [], offspring: this.#offspring };
   }
 
-  /** Replaces the state by a later one of the same group. */
+  /** Replaces this tablet's state with a newer snapshot of the same group. */
   install({ isFrozen, handover, prepared, offspring }: TabletState): void {
     this.isFrozen = isFrozen;
     this.range = handover.range;
@@ -206,7 +214,7 @@ export class Tablet {
     this.#offspring = offspring;
   }
 
-  /** The complete state, for the group that takes over the keys of this frozen one. */
+  /** Returns the state that another group needs in order to take over this tablet's keys. */
   handover(): Handover {
     return {
       range: this.range,
@@ -218,8 +226,8 @@ export class Tablet {
   }
 
   /**
-   * Records a prepare. Only the first one of a transaction is valid: a repeated one has a later timestamp, with which
-   * the safe time could exceed the first.
+   * Records a prepared transaction and ignores duplicates. A duplicate has a later timestamp, so accepting it could
+   * advance the safe time past the original prepare timestamp.
    */
   #prepare(command: PrepareCommand): void {
     const { id } = command.transaction;
@@ -244,7 +252,8 @@ export class Tablet {
   }
 
   /**
-   * Splits the tablet. A repeated request is recognised by the recorded changes, even if the keys have returned since.
+   * Splits the tablet. Each split is recorded in `#changes`, so a duplicate request is ignored even if the keys have
+   * since been merged back.
    */
   #split({ at, into, floor, voters }: Extract<Command, { type: 'split' }>): Handover | undefined {
     const isUpper = (key: string): boolean => key >= at;
@@ -260,15 +269,15 @@ export class Tablet {
   }
 
   /**
-   * Takes over the keys of the group above, once. Rejects any other group's keys, because this group may have been
-   * split or frozen meanwhile.
+   * Merges in the keys of the group that owns the next range. Ignores duplicate requests. Also ignores a range that is
+   * not adjacent, which happens if this tablet was split or frozen after the request was sent.
    */
   #absorb(from: string, { range, versions, floor, changes, outcomes }: Handover): undefined {
     if (this.hasAbsorbed(from) || !this.isBelow(range.low)) return;
     for (const change of [...changes, mergeOf(from)]) this.#changes.add(change);
     this.range = { low: this.range.low, high: range.high };
     this.store.absorb(versions);
-    // A transaction that is still prepared here ends with a separate command.
+    // Skip transactions that are still prepared in this tablet. Their own `decide` command will end them.
     for (const [id, outcome] of outcomes) if (!this.prepared.has(id)) this.outcomes.set(id, outcome);
     this.#raiseFloor(floor);
   }

@@ -51,7 +51,7 @@ export class TransactionManager implements Leader {
     this.resharder.start();
   }
 
-  /** Name of this leader's lock table for the group. */
+  /** Identifies this leader's lock table. The name includes the ballot, so it changes with every election. */
   protected get lockTable(): string {
     return `${this.replica.group}/${this.#ballot}`;
   }
@@ -61,7 +61,10 @@ export class TransactionManager implements Leader {
     return this.replica.serving === this;
   }
 
-  /** A commit or prepare timestamp: above all assigned and closed ones, and at least those of the participants. */
+  /**
+   * Assigns a commit or prepare timestamp. The result is higher than every timestamp assigned or closed so far, and at
+   * least as high as the participants' `prepared` timestamps.
+   */
   nextTimestamp(prepared: readonly number[] = []): number {
     this.host.always(this.isServing, 'only the holder of the lease assigns timestamps', () => ({
       group: this.replica.group,
@@ -71,7 +74,7 @@ export class TransactionManager implements Leader {
     return this.#lastAssigned;
   }
 
-  /** The start rule (section 4.1.2): a timestamp is not before the true time at which it is assigned. */
+  /** Implements Spanner's start rule (section 4.1.2): a new timestamp must not be earlier than the true time. */
   protected startTimestamp(): number {
     return this.replica.environment.clock.now().latest;
   }
@@ -92,8 +95,8 @@ export class TransactionManager implements Leader {
   }
 
   /**
-   * Phase one at a participant. A coordinator that restarted may know an outdated key placement, and send different
-   * keys to a group that has already prepared.
+   * Runs phase one of two-phase commit on a participant. A repeated request is refused if its keys differ from the
+   * first request's, which can happen when a restarted coordinator has outdated routing information.
    */
   *prepare(request: PrepareTransactionRequest): Task<PrepareTransactionReply> {
     const { transaction, reads, writes, coordinator } = request;
@@ -102,13 +105,13 @@ export class TransactionManager implements Leader {
     if (known !== undefined) return isShareOf(known, request) ? preparedAt(known) : OTHER_KEYS;
     if (tablet.outcomes.has(transaction.id)) return { status: 'refused', why: 'transaction already ended' };
 
-    // Lock. Once protected, the transaction cannot be wounded.
+    // Take the locks, then protect the transaction so that older transactions can no longer abort it.
     const obstacle = yield* this.lockAll(transaction, reads, writes);
     if (obstacle !== undefined) return { status: 'refused', why: obstacle };
     if (!this.isServing) return { status: 'not-leading', leader: null };
     this.locks.protect(transaction.id);
 
-    // Promise. The record lets the next leader restore the locks.
+    // Log the prepare record, so that the next leader can restore the locks.
     const timestamp = this.nextTimestamp();
     const isChosen = yield* this.replica.propose({
       type: 'prepare',
@@ -125,7 +128,7 @@ export class TransactionManager implements Leader {
     return { status: 'refused', why: 'transaction ended before it was prepared' };
   }
 
-  /** Phase two at a participant. */
+  /** Runs phase two of two-phase commit on a participant, by logging the coordinator's decision. */
   *decide({ id, timestamp }: Pick<DecideRequest, 'id' | 'timestamp'>): Task<DoneReply> {
     const prepared = this.replica.tablet.prepared.get(id);
     const isKnown = this.replica.tablet.outcomes.has(id);
@@ -146,9 +149,10 @@ export class TransactionManager implements Leader {
   }
 
   /**
-   * Checks that all reads are still locked, and locks the writes. Returns the obstacle, or undefined. Checking the
-   * locks alone is not enough: a late copy of a read may have locked its key here after others wrote to it under
-   * another leader or in another group.
+   * Checks that the transaction still holds its read locks, and acquires its write locks. Returns the reason for
+   * failure, or undefined on success.
+   * Each read must also come from this lock table. Otherwise, a delayed duplicate of the read could have locked the key
+   * here after the key was overwritten under another leader or in another group.
    */
   *lockAll(transaction: LockOwner, reads: readonly LockedRead[], writes: readonly Write[]): Task<string | undefined> {
     const readKeys = reads.map(({ key }) => key);
@@ -166,7 +170,7 @@ export class TransactionManager implements Leader {
       : 'a lock was lost';
   }
 
-  /** Whether a transaction still has its locks: an older one may have wounded it. */
+  /** Whether a transaction still holds its locks. It loses them if an older transaction aborts it. */
   protected validateLocks({ id }: LockOwner, keys: readonly string[]): boolean {
     return keys.every((key) => this.locks.holds(id, key));
   }
@@ -181,7 +185,10 @@ export class TransactionManager implements Leader {
     this.locks.protect(transaction.id);
   }
 
-  /** Aborts idle transactions, announces the placement, and asks coordinators for the outcomes of prepared ones. */
+  /**
+   * Periodically aborts idle transactions, announces the group's placement, and asks the coordinator of each prepared
+   * transaction for the outcome.
+   */
   *#cleanUp(): Task<void> {
     while (this.replica.manager === this) {
       yield* this.host.sleep(HOUSEKEEPING_MICROS);

@@ -8,7 +8,7 @@ export interface Version {
 export class VersionStore {
   readonly #versions = new Map<string, Version[]>();
 
-  /** Adds a version, possibly before newer ones. */
+  /** Inserts a version in timestamp order. It need not be the newest version. */
   write(key: string, timestamp: number, value: unknown): void {
     const versions = this.#versions.get(key) ?? [];
     let at = versions.length;
@@ -26,7 +26,7 @@ export class VersionStore {
     return this.#versions.get(key)?.at(-1);
   }
 
-  /** The key of each version that reads from a timestamp on can still need, in order. */
+  /** Returns a sorted list of keys, with one element for each version that a read at or after `since` could return. */
   retainedKeys(since: number): readonly string[] {
     const isNeeded = (_: Version, i: number, all: readonly Version[]): boolean =>
       (all[i + 1]?.timestamp ?? Infinity) > since;

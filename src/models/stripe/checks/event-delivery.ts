@@ -42,7 +42,7 @@ const SHAPE = {
   sequence: 'number',
   type: 'string',
 } as const;
-/** The events of a successful payment, by the operation that requests it. */
+/** The events that each operation must produce when it succeeds. */
 const EVENTS_OF_SUCCESS: Readonly<Record<string, readonly string[]>> = {
   charge: ['charge.created', 'charge.succeeded'],
   authorize: ['charge.created', 'charge.succeeded'],
@@ -53,14 +53,17 @@ const EVENTS_OF_SUCCESS: Readonly<Record<string, readonly string[]>> = {
 const MONEY_MOVED: readonly string[] = ['charge.succeeded', 'charge.captured', 'charge.refunded'];
 const EVENTS_OF_DECLINE = ['charge.created', 'charge.failed'];
 
-/** An event that a consumer reports to have applied. `reference` is the idempotency key of its payment. */
+/** A consumer's report that it applied an event. `reference` is the payment's idempotency key. */
 type Application = Shaped<typeof SHAPE> & { readonly report: Operation };
 
 /**
- * Checks that events match the ledger. For each payment in the last read of the ledger, every event was applied once and
- * in order. Declined cards, authorizations and voids have their events too, and no event reports a movement of money
- * that is missing from the ledger. `exactlyOnce` would miss the lost event of a payment that only the completer
- * finished, since no client saw it succeed. O(entries + events).
+ * Checks that events match the ledger, in O(entries + events):
+ * - For each payment in the last ledger read, every event was applied exactly once and in order.
+ * - Declined cards, authorizations and voids also produced their events.
+ * - No event reports a money movement that is missing from the ledger.
+ *
+ * The generic `exactlyOnce` would miss a lost event if the payment was finished in the background, because no client
+ * saw that payment succeed.
  */
 export function checkEventDelivery(history: History): Verdict {
   const applications = history.view(readApplications);
@@ -104,8 +107,8 @@ export function checkEventDelivery(history: History): Verdict {
 }
 
 /**
- * The recovery must finish stalled payments and deliver their events. The last read of the ledger comes a day later, and
- * would not notice a completer or a relay that takes hours.
+ * Checks that stalled payments are finished, and their events delivered, within the recovery time. The last ledger read
+ * happens a day later, so it would not reveal background work that takes hours.
  */
 function checkDeadline(history: History, applied: Iterable<Application>, findings: Findings): void {
   const deadline = finalPhaseStart(history);
@@ -170,8 +173,8 @@ function paymentName(charge: string, reference: string): string {
 }
 
 /**
- * Checks the events of replies that need no entry in the ledger: declined cards, authorizations and voids. Their
- * idempotency key identifies them.
+ * Checks the events for outcomes that have no ledger entry: declined cards, authorizations and voids. These events are
+ * matched by idempotency key.
  */
 function checkReplies(
   history: History,
@@ -191,7 +194,10 @@ function checkReplies(
   }
 }
 
-/** The events that a reply promises, unless the ledger does. */
+/**
+ * Returns the events that must follow a reply. Payments that move money are left out, because they are checked against
+ * the ledger.
+ */
 function eventsOf({ invoke, completion, outcome }: Invocation): readonly string[] | undefined {
   if (completion?.['error'] === DECLINED) return EVENTS_OF_DECLINE;
   return outcome === 'ok' && !MOVING.includes(invoke.f) ? EVENTS_OF_SUCCESS[invoke.f] : undefined;

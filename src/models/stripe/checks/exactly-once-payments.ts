@@ -19,7 +19,10 @@ export const EXACTLY_ONCE_REFUND: Guarantee = {
     'never if every request was rejected.',
 };
 
-/** The effect of a request is an entry in the card network's own ledger, which must exist before a success is returned. */
+/**
+ * Guarantees that each request moves money exactly once. The evidence is an entry in the card network's own ledger,
+ * which must exist before the client sees success.
+ */
 function movedOnce(f: readonly string[], type: NetworkEntry['type'], verb: Sentence): Guarantee {
   const content = ({ amount, merchant }: Fields): Fields => ({ amount, merchant });
   return exactlyOnce({

@@ -29,7 +29,10 @@ export function holdLifeCycle(terms: Terms): Guarantee {
   };
 }
 
-/** Compares the card network's entries with the requests. Holds are due only after the recovery. O(n). */
+/**
+ * Compares the card network's entries with the requests. An expired hold need not be released until the system has
+ * recovered. O(n).
+ */
 function check(history: History, terms: Terms): Verdict {
   const requests = history.view(readRequests);
   const keys = groupBy(requests, ({ key }) => key);

@@ -21,7 +21,7 @@ export function readJournals(history: History): readonly Journal[] {
   return reads.map((read) => ({ read, entries: readFields(resultOf(read), SHAPE).entries }));
 }
 
-/** The read with the most entries; the first of several. */
+/** Returns the ledger read with the most entries. In a tie, the first read wins. */
 export function longestOf(journals: readonly Journal[]): Journal | undefined {
   return journals.reduce<Journal | undefined>(
     (max, journal) => (journal.entries.length > (max?.entries.length ?? -1) ? journal : max),

@@ -44,11 +44,13 @@ export const LEDGER_AGREEMENT: Guarantee = {
 };
 
 /**
- * Checks the double-entry ledger, as clients read it, for internal consistency, against real time, and against the card
- * network's ledger. Every entry and every read of the balances adds up to zero, hence every prefix does; later reads
- * extend earlier ones; each read shows the ledger at one moment during the read; a payment that was acknowledged before
- * another began precedes it; and the last read has exactly one entry for each entry of the network reported before it.
- * O(entries × reads + entries of the network).
+ * Checks the double-entry ledger as clients read it:
+ * - Every entry, and every read of the balances, adds up to zero.
+ * - Later reads extend earlier reads, and each read shows a state that existed while the read was running.
+ * - If one payment was acknowledged before another began, they appear in that order.
+ * - The last read has exactly one entry for each money movement that the card network had reported by then.
+ *
+ * O(entries × reads + card network entries).
  */
 export function checkLedgerAgreement(history: History): Verdict {
   const journals = history.view(readJournals);
@@ -118,10 +120,10 @@ function describeEntry({ charge, reference, postings }: JournalEntry): Sentence 
   return sentence`${reference} of charge ${charge} with postings ${cite.value(postings)}`;
 }
 
-/** The account whose postings are what the card network owes. */
+/** The account that tracks how much the card network owes. */
 const NETWORK_ACCOUNT = 'card-network';
 
-/** Checks that entries here and at the card network correspond, with equal amounts. */
+/** Checks that the ledger and the card network list the same payments with the same amounts. */
 function compareWithNetwork(history: History, { read, entries }: Journal, findings: Findings): void {
   const moved = groupBy(readMovements(history), ({ reference }) => reference);
   for (const { reference, postings } of entries) {
@@ -143,7 +145,7 @@ function compareWithNetwork(history: History, { read, entries }: Journal, findin
   for (const [key, movements] of moved) {
     const { type, amount, report } = movements[0]!;
     const attempts = history.view(readPaymentKeys).get(key);
-    // An acknowledged payment was already reported as lost.
+    // Skip acknowledged payments, which have already been reported as `lost-charge`.
     const isLost = attempts?.some((attempt) => attempt.outcome === 'ok' && resultOf(attempt).index < read.invoke.index);
     if (attempts === undefined || isLost === true || report.index > read.invoke.index) continue;
     findings.add('missing-entry', () =>

@@ -13,7 +13,7 @@ import { type Journal, type JournalEntry, sumOf } from './journals.ts';
 import { type PaymentKeys, readMovements, readPaymentKeys } from './payments.ts';
 
 /**
- * A read with the numbers of ledger entries that it may have seen. Balances can match several prefixes of the ledger.
+ * A read, with the ledger lengths that are consistent with its result. The same balances can occur at several lengths.
  */
 interface Reading {
   readonly read: Invocation;
@@ -26,7 +26,7 @@ interface Limit {
   readonly next: JournalEntry | undefined;
 }
 
-/** A lower bound on the length of the ledger, valid from a position of the history on. */
+/** Evidence that the ledger has at least `length` entries from history index `from` onwards. */
 interface Known {
   readonly from: number;
   readonly length: number;
@@ -84,7 +84,7 @@ function checkReading({ read, lengths }: Reading, max: Known | undefined, limit:
     );
 }
 
-/** Lower bounds from charges: an acknowledged charge is in the ledger. */
+/** Derives lower bounds on the ledger's length from acknowledged payments, which must be in the ledger. */
 function knownByCharges(ledger: readonly JournalEntry[], keys: PaymentKeys): readonly Known[] {
   return ledger.flatMap(({ reference }, i) => {
     const success = keys.get(reference)?.filter(({ outcome }) => outcome === 'ok') ?? [];
@@ -97,8 +97,8 @@ function knownByReading({ read, lengths }: Reading): readonly Known[] {
 }
 
 /**
- * Reads of balances with the ledger prefixes that they match. Balances that may be ahead of every ledger read are
- * skipped, and so are those that do not add up to zero.
+ * Matches each balance read to the ledger prefixes that produce those balances. Skips balances that may be newer than
+ * every ledger read, and balances that do not add up to zero.
  */
 function readBalances(
   history: History,
@@ -122,7 +122,7 @@ function readBalances(
   });
 }
 
-/** Lengths of the ledger prefixes that lead to each set of balances. */
+/** Maps each set of balances to the lengths of the ledger prefixes that produce it. */
 function balancesOfPrefixes(ledger: readonly JournalEntry[]): ReadonlyMap<string, readonly number[]> {
   const balances = new Map<string, number>();
   const prefixes = new Map<string, number[]>([[textOf([]), [0]]]);
@@ -136,7 +136,7 @@ function balancesOfPrefixes(ledger: readonly JournalEntry[]): ReadonlyMap<string
   return prefixes;
 }
 
-/** Canonical text of balances. An account with balance 0 equals a missing one. */
+/** Formats balances as canonical text. Accounts with a zero balance are omitted. */
 function textOf(balances: readonly (readonly [account: string, cents: unknown])[]): string {
   return canonicalText(Object.fromEntries(balances.filter(([, cents]) => cents !== 0)));
 }

@@ -21,15 +21,15 @@ export const NO_OVER_CAPTURE: Guarantee = {
 };
 
 /**
- * Adds up the card network's entries in their order: after each one, the captures under an authorization must not
- * exceed it, and none of it may be both captured and voided or reversed. In the end, holds must agree with the
- * replies. O(entries + attempts).
+ * Replays the card network's entries in order. At every step, the captured total must not exceed the authorized amount,
+ * and a captured authorization must not also be voided or reversed. At the end, the remaining holds must be consistent
+ * with the replies that clients received. O(entries + attempts).
  */
 export function checkNoOverCapture(history: History): Verdict {
   const keys = history.view(readPaymentKeys);
   const findings = new Findings();
   const counts = { authorization: 0, capture: 0, void: 0 };
-  // A charge is captured immediately, under its own key.
+  // Skip direct charges. They are captured immediately under their own key, without an authorization.
   const entries = history
     .view(readNetworkEntries)
     .filter(({ type, order, reference }) => type !== 'refund' && !(type === 'capture' && order === reference));
@@ -40,7 +40,7 @@ export function checkNoOverCapture(history: History): Verdict {
     for (const kind of anomaliesAfter(type, totals))
       findings.add(kind, () => withEntries(sentence`The card network’s entries for ${order} are`, totals, keys));
   }
-  // A client that has given up learns of a decline by its event.
+  // A client that has timed out learns about a decline from the `charge.failed` event.
   const failed = new Set(
     history.view(readApplications).flatMap(({ type, reference }) => (type === 'charge.failed' ? [reference] : [])),
   );
@@ -65,7 +65,7 @@ export function checkNoOverCapture(history: History): Verdict {
   );
 }
 
-/** The anomalies of an authorization after an entry of this type. */
+/** Returns the anomalies that an authorization's totals show after an entry of the given type. */
 function anomaliesAfter(
   type: NetworkEntry['type'],
   { entries, authorization, capture }: OrderTotals,

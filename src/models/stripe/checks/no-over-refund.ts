@@ -21,7 +21,7 @@ export const NO_OVER_REFUND: Guarantee = {
 };
 
 /**
- * Adds up the card network's entries in their order: after each one, the refunds of a charge must not exceed its
+ * Replays the card network's entries in order, and checks at every step that a charge's refunds do not exceed its
  * captures. O(entries + attempts).
  */
 export function checkNoOverRefund(history: History): Verdict {

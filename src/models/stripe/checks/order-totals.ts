@@ -8,7 +8,7 @@ export interface OrderTotals extends Readonly<Record<EntryType, number>> {
   readonly entries: readonly NetworkEntry[];
 }
 
-/** Adds up entries in their order: yields each with the totals of its order, itself included. O(entries). */
+/** Yields each entry together with the running totals for its order, including that entry. O(entries). */
 export function* addUp(entries: readonly NetworkEntry[]): Iterable<readonly [NetworkEntry, OrderTotals]> {
   const orders = new Map<string, Record<EntryType, number> & { readonly entries: NetworkEntry[] }>();
   for (const entry of entries) {
@@ -21,7 +21,7 @@ export function* addUp(entries: readonly NetworkEntry[]): Iterable<readonly [Net
   }
 }
 
-/** Continues a sentence with all entries of an order, and has their requests as evidence. */
+/** Appends a list of an order's entries to a sentence, and attaches the corresponding requests as evidence. */
 export function withEntries(start: Sentence, { entries }: OrderTotals, keys: PaymentKeys): Sentence {
   const cited = entries.map(({ type, amount, reference, report }) => {
     const money = amount === 0 ? sentence`` : sentence` of ${cite.count(amount, 'cent')}`;

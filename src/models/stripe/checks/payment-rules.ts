@@ -33,19 +33,24 @@ export function paymentRules(terms: Terms): Guarantee {
   };
 }
 
-/** The requests that may have influenced the reply to one request: those that began before it ended. */
+/** The requests that could have influenced the request being checked, because they began before it ended. */
 interface Context {
-  /** The first request under its key. The reply may have been decided at any time since then. */
+  /**
+   * The first request with the same idempotency key. The reply may have been decided at any time since that request.
+   */
   readonly first: PaymentRequest;
-  /** Other requests under its key. */
+  /** Other requests with the same idempotency key. */
   readonly sameKey: readonly PaymentRequest[];
-  /** Charges and authorizations of its order and merchant that may have succeeded. */
+  /** Charges and authorizations for the same order and merchant that may have succeeded. */
   readonly openings: readonly PaymentRequest[];
-  /** Captures, voids and refunds of its order under other keys that may have succeeded. */
+  /** Captures, voids and refunds for the same order that used other keys and may have succeeded. */
   readonly rivals: readonly PaymentRequest[];
 }
 
-/** Checks each reply against the most favourable outcomes of the concurrent and unanswered requests. O(n × requests of an order). */
+/**
+ * Checks that each reply is justified. Concurrent and unanswered requests are assumed to have had whichever outcome
+ * best explains the reply. O(n × requests per order).
+ */
 function check(history: History, terms: Terms): Verdict {
   const requests = history.view(readRequests);
   const keys = groupBy(requests, ({ key }) => key);
@@ -141,7 +146,7 @@ function parametersOf({ f, operation }: PaymentRequest): string {
   return canonicalText([f, operation.invoke.value]);
 }
 
-/** The sum of the refunds, with the largest amount that was requested under each key. */
+/** Sums the refunds. If several requests share a key, only the largest amount counts. */
 function refundedBy(requests: readonly PaymentRequest[]): number {
   const refunds = groupBy(
     requests.filter(({ f }) => f === 'refund'),
@@ -150,7 +155,10 @@ function refundedBy(requests: readonly PaymentRequest[]): number {
   return [...refunds.values()].reduce((sum, attempts) => sum + Math.max(...attempts.map(({ amount }) => amount)), 0);
 }
 
-/** Checks that each entry has the postings of a request under its key, and the id that its order was answered with. */
+/**
+ * Checks that each ledger entry's postings match a request with that key, and that its charge id matches the id
+ * returned to the client.
+ */
 function checkBookings(
   { read, entries }: Journal,
   possible: readonly PaymentRequest[],

@@ -1,22 +1,22 @@
 import { groupBy, type History, type Invocation, oneOf, type Operation, readFields } from 'capcheck/unstable/checkers';
 
-/** Operations about money, each under an idempotency key. */
+/** The payment operations. Each carries an idempotency key. */
 export const PAYMENTS: readonly string[] = ['charge', 'authorize', 'capture', 'void', 'refund'];
 
-/** Those that move money, and so have an entry in the ledger. */
+/** The payment operations that move money, and therefore create a ledger entry. */
 export const MOVING: readonly string[] = ['charge', 'capture', 'refund'];
 
-/** The final error of a charge or authorization. */
+/** The error for a declined charge or authorization. Retrying does not change it. */
 export const DECLINED = 'card declined';
 
 /** The terms that merchants are promised. Times in microseconds. */
 export type Terms = {
   /** The fee of a charge or capture, rounded down to cents. */
   readonly feePercent: number;
-  /** Lifetime of an authorization, and of one on a prepaid card. */
+  /** How long an authorization stays valid on a regular card and on a prepaid card. */
   readonly holdMicros: number;
   readonly prepaidHoldMicros: number;
-  /** Maximum time from the expiry of an authorization to its void, without faults. */
+  /** In the absence of faults, an expired authorization is voided within this time. */
   readonly releaseMicros: number;
   /** Time after which an unanswered authorization may be declined. */
   readonly reversalMicros: number;
@@ -24,7 +24,7 @@ export type Terms = {
   readonly clockErrorMicros: number;
 };
 
-/** A request about money. Fields that its operation doesn't have are undefined. */
+/** A payment request. Fields that do not apply to the operation are undefined. */
 export interface PaymentRequest {
   readonly operation: Invocation;
   readonly f: string;
@@ -35,7 +35,7 @@ export interface PaymentRequest {
   readonly amount: number;
 }
 
-/** All requests about money, in the order of their invocations. A void has the amount 0. */
+/** Returns all payment requests in invocation order. Voids have an amount of 0. */
 export function readRequests(history: History): readonly PaymentRequest[] {
   return history.of(...PAYMENTS).map((operation) => {
     const shape = { key: 'string', merchant: 'string', order: isText, card: isText, amount: 'unknown' } as const;
@@ -82,7 +82,10 @@ export function readPaymentKeys(history: History): PaymentKeys {
   return groupBy(history.of(...PAYMENTS), ({ invoke }) => readFields(invoke, { key: 'string' }).key);
 }
 
-/** The entries of the card network's ledger. After a crash, the network may report one again under the same number. */
+/**
+ * Returns the card network's ledger entries without duplicates. After a crash, the network may report an entry again
+ * under the same number.
+ */
 export function readNetworkEntries(history: History): readonly NetworkEntry[] {
   const entries = new Map<number, NetworkEntry>();
   for (const report of history.observations('network-entry')) {

@@ -20,7 +20,10 @@ import type { ApiReply, ApiRequest, Cancel, PaymentAnswer, PaymentOrder, StripeM
 /** Operations with an idempotency key that the merchant chooses. */
 const PAYMENTS: readonly string[] = ['charge', 'authorize', 'capture', 'void', 'refund'];
 
-/** Operations that start on a schedule, simultaneously on all of a merchant's machines, and its interval. */
+/**
+ * These operations run as scheduled jobs, so they start simultaneously on all of a merchant's machines, every
+ * `JOB_MICROS`.
+ */
 const JOBS: readonly string[] = ['capture', 'void', 'refund', 'txn'];
 const JOB_MICROS = 500_000;
 
@@ -43,7 +46,7 @@ export class MerchantClient extends Component<MerchantClientContext> implements 
     const request = `${this.host.name}/${id}`;
     if (PAYMENTS.includes(f)) {
       const order = { type: f, ...(value as object) } as PaymentOrder;
-      // The merchant's number for the request is also the idempotency key.
+      // The merchant's own reference number doubles as the idempotency key.
       return this.sdk.post({ kind: 'post-payment', request, key: order.key, order }, timeoutMicros);
     }
     const message = { kind: 'post-transaction', request, merchant: this.host.name, f, value } as const;
@@ -76,7 +79,9 @@ function completionOf(value: unknown, result: SdkResult): Completion {
   }
 }
 
-/** Result of a request over all attempts. `unknown` if some attempt may have had an effect, or may still have one. */
+/**
+ * The result of a request after all retries. It is `unknown` if any attempt may have taken effect or may still do so.
+ */
 export type SdkResult =
   | Extract<ApiReply, { status: 'done' | 'declined' | 'mismatch' }>
   | { readonly status: 'refused' | 'unknown'; readonly why: string };

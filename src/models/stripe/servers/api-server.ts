@@ -25,7 +25,7 @@ interface ApiOptions {
   readonly limits: Readonly<Record<'requestsPerSecond' | 'burst' | 'concurrentRequests', number>>;
 }
 
-/** An API server. It is stateless, so any other one can complete its payments. */
+/** A stateless API server. If it crashes, any other API server can complete its payments. */
 export class ApiServer extends Component<ApiOptions> implements Program {
   readonly #database = new DatabaseSession({ host: this.host, servers: this.databases });
   readonly #buckets = new Map<string, TokenBucket>();
@@ -62,8 +62,9 @@ export class ApiServer extends Component<ApiOptions> implements Program {
   }
 
   /**
-   * Admits a request (undefined), or returns the microseconds after which to retry. There is a token bucket per merchant,
-   * and a load shedder that drops reads first (Tarjan, "Scaling your API with rate limiters", Stripe 2017).
+   * Returns undefined to admit a request, or the number of microseconds that the client should wait before retrying.
+   * Applies a token bucket per merchant, and a load shedder that drops reads first (Tarjan, "Scaling your API with rate
+   * limiters", Stripe 2017).
    */
   #admit(merchant: string, isReading: boolean, running: number): number | undefined {
     const { requestsPerSecond, burst, concurrentRequests } = this.limits;
@@ -93,7 +94,7 @@ export class ApiServer extends Component<ApiOptions> implements Program {
     return { status: 'done', value: reply.result, underLease: reply.underLease };
   }
 
-  /** The completer: completes payments of failed attempts, and voids authorizations that have expired. */
+  /** The "completer", a background task that finishes interrupted payments and voids expired authorizations. */
   *#finishStalled(): Task<void> {
     for (;;) {
       yield* this.#sweepDue.wait(Infinity);

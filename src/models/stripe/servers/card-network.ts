@@ -12,7 +12,7 @@ import type {
 } from './messages.ts';
 
 const DECLINED_CARD = 'declined';
-/** The issuer of this card executes the first request without an answer, and loses the first reversal. */
+/** A test card whose issuer executes the first request but never replies, and drops the first reversal. */
 const UNRELIABLE_CARD = 'unreliable';
 /** One in this many responses is late. */
 export const SLOW_ONE_IN = 25;
@@ -22,13 +22,13 @@ const SLOW_MICROS = 900_000;
 interface NetworkEntry {
   readonly type: 'authorization' | 'capture' | 'void' | 'refund' | 'reversal';
   readonly token: string;
-  /** On the network's clock. */
+  /** When the entry was made, by the card network's clock. */
   readonly at: number;
   readonly reference: string;
-  /** The key of the charge or authorization that an entry is about; its own for a charge. */
+  /** The key of the charge or authorization that this entry belongs to. For a charge, this equals `reference`. */
   readonly order: string;
   readonly merchant: string;
-  /** In cents. A void moves nothing. */
+  /** The amount in cents, or 0 for a void. */
   readonly amount: number;
 }
 
@@ -47,10 +47,10 @@ const ENTRY_TYPES = {
 export class CardNetwork implements Program {
   readonly #host: Host;
   readonly #ledger: AuditLog<NetworkEntry>;
-  /** Entries by token; resolved once durable. */
+  /** Maps each token to a future that resolves once the token's ledger entry is durable. */
   readonly #moved = new Map<string, Future<void>>();
   readonly #reversed = new Set<string>();
-  /** The requests for unreliable cards that have had their failure. */
+  /** Requests for the unreliable card that have already failed once, and are handled normally from now on. */
   readonly #failed = new Set<string>();
 
   constructor(host: Host) {
@@ -111,7 +111,7 @@ export class CardNetwork implements Program {
     return { status: 'accepted' };
   }
 
-  /** All requests that were accepted before now are in the statement, and durable. */
+  /** Returns a statement of the requests accepted between `since` and now. Waits until their entries are durable. */
   *#statement({ since }: GetStatement): Task<Statement> {
     const until = this.#host.now();
     yield* this.#ledger.append([]);

@@ -3,7 +3,7 @@ import type { IsolationLevel } from './transactions.ts';
 export const SECOND_MICROS = 1_000_000;
 export const HOUR_MICROS: number = 3600 * SECOND_MICROS;
 
-/** Duration of the lease for processing a key. */
+/** How long one attempt keeps an idempotency key locked. */
 export const KEY_LEASE_MICROS = 1_500_000;
 /** Bound on clock differences. Clocks may be off by 10 ms in either direction, including drift. */
 export const CLOCK_MARGIN_MICROS = 20_000;
@@ -12,32 +12,44 @@ export const CLOCK_MARGIN_MICROS = 20_000;
 export const DATABASE_TRY_MICROS = 450_000;
 export const DATABASE_TIMEOUT_MICROS = 1_200_000;
 export const NETWORK_TRY_MICROS = 300_000;
-/** The last try outlasts the latest answer of a healthy card network, and ends within the lease of the key. */
+/**
+ * Timeouts for successive calls to the card network. The last timeout is long enough for a healthy network's slowest
+ * reply, but still ends before the key's lease does.
+ */
 export const NETWORK_TRIES_MICROS: readonly number[] = [NETWORK_TRY_MICROS, SECOND_MICROS];
-/** Longest pause between those tries. */
+/** The longest pause between calls to the card network. */
 export const NETWORK_PAUSE_MICROS = 50_000;
 export const DELIVERY_TRY_MICROS = 300_000;
-/** Longest delay of a completer's sweep. It is random, because simultaneous sweeps would abort each other. */
+/**
+ * The maximum random delay before an API server sweeps for stalled payments. Simultaneous sweeps would abort each
+ * other.
+ */
 export const SWEEP_DELAY_MICROS = 100_000;
 
-/** An authorization without an answer is reversed after this time. A healthy card network answers sooner, even if late. */
+/**
+ * An unanswered authorization is reversed after this time. Even the slowest reply from a healthy card network arrives
+ * sooner.
+ */
 export const REVERSAL_MICROS = 1_200_000;
 
 /**
- * After this time, an authorization is voided. Stripe keeps most of them for seven days; this value is shorter than a
- * run.
+ * An authorization expires and is voided after this time. Stripe usually allows seven days, but the model's limit has
+ * to fit within a run.
  */
 export const AUTHORIZATION_MICROS: number = 12 * HOUR_MICROS;
-/** The same for a prepaid card. It is so short that expiry, captures and faults coincide. */
+/**
+ * The lifetime of an authorization on a prepaid card. It is kept very short, so that expiry races with captures and
+ * faults.
+ */
 export const PREPAID_AUTHORIZATION_MICROS: number = 3 * SECOND_MICROS;
 
 /**
- * Time for which the card network accepts a request under a token. Networks keep tokens for a day or more; this value
- * is shorter than the fault phase.
+ * How long the card network accepts an idempotency token. Real networks keep tokens for a day or more. The model's
+ * tokens expire within the fault phase of a run.
  */
 export const TOKEN_MICROS: number = 2 * SECOND_MICROS;
 
-/** Retention of idempotency keys, and the shorter window in which clients retry under them. */
+/** How long idempotency keys are kept. This must exceed the retry window, during which clients may reuse a key. */
 export const RETENTION_MICROS: number = 24 * HOUR_MICROS;
 export const RETRY_WINDOW_MICROS: number = 23 * HOUR_MICROS;
 export const SDK_TRY_MICROS = 900_000;
@@ -60,7 +72,7 @@ export interface Config {
   readonly isStandbySynchronous: boolean;
   readonly retentionMicros: number;
   readonly keyLeaseMicros: number;
-  /** The levels at which keys are claimed, and at which merchants' transactions run. */
+  /** The isolation levels for claiming an idempotency key and for merchants' own transactions. */
   readonly claimLevel: IsolationLevel;
   readonly bookingLevel: IsolationLevel;
 }

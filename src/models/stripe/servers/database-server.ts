@@ -8,7 +8,10 @@ import { type AuthorizationRow, AUTHORIZATIONS } from './payments.ts';
 import { levelOf, runProcedure, type Transact, type TransactReply } from './procedures.ts';
 import { TransactionManager, type TransactionResult } from './transactions.ts';
 
-/** A database server. The primary runs stored procedures, relays their events, and tells the completers of work. */
+/**
+ * A database server. The primary runs stored procedures and relays their events to the broker. It also notifies the API
+ * servers (`completers`) when there is background work, such as a stalled payment to finish.
+ */
 export class DatabaseServer extends ReplicatedRowStore implements Program {
   readonly #host: Host<Deliver | SweepDue | PrimaryBackupMessage>;
   readonly #completers: readonly string[];
@@ -56,7 +59,7 @@ export class DatabaseServer extends ReplicatedRowStore implements Program {
     this.#host.spawn('remind completers', this.remindWhileDue(remind));
   }
 
-  /** The time from which a sweep finds work. */
+  /** Returns the earliest time at which a payment stalls, a key can be deleted, or an authorization expires. */
   override nextWorkAt(): number {
     let next = Infinity;
     for (const row of this.rows.rows<KeyRow>(KEYS)) next = Math.min(next, this.dueAt(row));
@@ -64,7 +67,10 @@ export class DatabaseServer extends ReplicatedRowStore implements Program {
     return next;
   }
 
-  /** The time at which a key's payment has stalled, or the finished key is deleted. */
+  /**
+   * Returns when a key next needs attention: when its lock expires or, if the payment is finished, when its retention
+   * ends.
+   */
   protected dueAt({ answer, lockedUntil, createdAt }: KeyRow): number {
     return answer === null ? lockedUntil : createdAt + this.config.retentionMicros;
   }

@@ -11,8 +11,8 @@ export class DatabaseSession extends Component<{ host: Host<Transact>; servers: 
   readonly #leader = new LeaderSession<Transact>(this.host, this.servers);
 
   /**
-   * Runs a stored procedure in a transaction, and retries while the database aborts it. Undefined if the outcome is
-   * unknown.
+   * Runs a stored procedure in a transaction, and retries if the database aborts the transaction. Returns undefined if
+   * the outcome is unknown.
    */
   *transact<K extends keyof Procedures>(
     procedure: K,
@@ -21,7 +21,7 @@ export class DatabaseSession extends Component<{ host: Host<Transact>; servers: 
     return (yield* this.commit(procedure, argument))?.result;
   }
 
-  /** Like `transact`, but also returns the lease under which the database served it. */
+  /** Like `transact`, but also returns the lease that the database primary held at the time. */
   *commit<K extends keyof Procedures>(
     procedure: K,
     argument: Procedures[K]['argument'],

@@ -7,7 +7,7 @@ import { AUTHORIZATIONS, type ChargeRow, CHARGES, refundsOf } from './payments.t
 import { ANSWERS } from './procedures.ts';
 import type { Verifier } from './transactions.ts';
 
-/** Tables whose rows are inserted, and at most deleted. */
+/** Tables whose rows may be inserted and deleted, but never updated. */
 const IMMUTABLE: readonly string[] = [JOURNAL, OUTBOX, ANSWERS, AUTHORIZATIONS];
 
 const NEXT_POINTS: Readonly<Record<KeyRow['point'], readonly KeyRow['point'][]>> = {
@@ -81,7 +81,7 @@ function verifyKey(host: Host, rows: RowStore, before: KeyRow | undefined, after
   }));
 }
 
-/** Asserts a change of a key within one payment. */
+/** Asserts that an update to a key's row is a valid step for the payment. */
 function verifyStep(host: Host, before: KeyRow, after: KeyRow): void {
   const points = (): object => ({ key: after.key, from: before.point, to: after.point });
   host.always(NEXT_POINTS[before.point].includes(after.point), 'a payment never returns to a recovery point', points);

@@ -6,7 +6,10 @@ import type { ChargeEvent, PaymentAnswer, PaymentOrder, Statement, VoidOrder } f
 import { openingEvent, type Payment, Payments } from './payments.ts';
 import type { Transaction } from './transactions.ts';
 
-/** The row of an idempotency key: its payment, the current attempt, the end of its lease, and the last recovery point. */
+/**
+ * The database row for an idempotency key. It records the payment, which attempt holds the lock and until when, and the
+ * last recovery point.
+ */
 export interface KeyRow extends Payment {
   readonly key: string;
   /** The request that used the key first. */
@@ -29,7 +32,10 @@ export interface ClaimArgument {
   readonly request: string;
   /** Name of the new attempt. */
   readonly attempt: string;
-  /** Whether it only continues a payment. Another attempt may have finished that since, and its key may be forgotten. */
+  /**
+   * True if the attempt may only continue an existing payment. A missing key must not start a new payment, because
+   * another attempt may have finished this one and the key may since have been deleted.
+   */
   readonly isCompleting: boolean;
 }
 
@@ -56,7 +62,10 @@ const ID_PREFIXES: Readonly<Record<PaymentOrder['type'], string>> = {
 export const KEYS = 'keys';
 export const OUTBOX = 'outbox';
 
-/** Payments whose outcome was unknown, by whether they are in the card network's statement. */
+/**
+ * Counts how many payments with an unknown outcome were found in the card network's statement, and how many were
+ * missing.
+ */
 export interface Reconciliation {
   readonly found: number;
   readonly missing: number;
@@ -64,19 +73,25 @@ export interface Reconciliation {
 
 /** Result of a sweep over the keys. */
 export interface Sweep {
-  /** Unfinished payments whose attempt has failed. */
+  /** Unfinished payments whose lock has expired, so that they need a new attempt. */
   readonly stalled: readonly KeyRow[];
-  /** The same, but with tokens that expired before the card network answered. */
+  /**
+   * Stalled payments whose token expired before the card network answered. They must be checked against the network's
+   * statement.
+   */
   readonly unknown: readonly KeyRow[];
-  /** Voids of authorizations that have expired. */
+  /** A void request for each expired authorization. */
   readonly expired: readonly VoidOrder[];
-  /** Number of keys past their retention. */
+  /** The number of keys deleted because their retention period ended. */
   readonly forgotten: number;
 }
 
 /** The stored procedures on idempotency keys, within one transaction that began at `now`. */
 export class Keys extends Component<{ tx: Transaction; now: number; config: Config }> {
-  /** Atomic phase 1: claims the key for this attempt, unless it is answered, refused or locked. */
+  /**
+   * Atomic phase 1: locks the key for this attempt. Fails if the key already has an answer, was used with different
+   * parameters, or is locked by another attempt.
+   */
   *claim(argument: ClaimArgument): Task<Claim> {
     const { attempt, isCompleting } = argument;
     const found = yield* this.lookUp(argument);
@@ -87,7 +102,10 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
     return { status: 'claimed', row };
   }
 
-  /** The first use of a key. A payment that is declined at once has its answer stored like any other. */
+  /**
+   * Starts a payment for a new key. If the payment is rejected immediately, the rejection is stored as the key's
+   * answer.
+   */
   *open(argument: ClaimArgument): Task<Claim> {
     const { key, order, request, attempt } = argument;
     const payment: Payment = { id: `${ID_PREFIXES[order.type]}_${attempt}`, order, createdAt: this.now };
@@ -105,7 +123,8 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
   }
 
   /**
-   * The result that a claim would have. `claimed` if the lease of the last attempt has expired, or it is this attempt.
+   * Returns what `claim` would find, without changing anything. The status is `claimed` if the previous lock has
+   * expired or this attempt already holds it.
    */
   *lookUp(argument: ClaimArgument): Task<Claim> {
     const row = yield* this.tx.get<KeyRow>(KEYS, argument.key);
@@ -128,8 +147,9 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
   }
 
   /**
-   * Abandons an authorization that timed out. That is recorded before the reversal is sent, so that no other attempt
-   * approves what has been reversed. Returns null if another attempt has taken over the key, or the outcome is known.
+   * Abandons an authorization that timed out. The decision is recorded before the reversal is sent, so that no other
+   * attempt can approve a reversed authorization.
+   * Returns null if another attempt has taken over the key, or if the outcome is already known.
    */
   *beginReversal(argument: AttemptArgument): Task<KeyRow | null> {
     const row = yield* this.#rowOf(argument);
@@ -168,8 +188,8 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
   }
 
   /**
-   * Compares payments whose tokens have expired with the card network's statement. Those that it has are accepted. Those
-   * that it lacks can't happen any more under their tokens, so they get new ones.
+   * Looks up payments with expired tokens in the card network's statement. A listed payment is marked as accepted. An
+   * unlisted payment can no longer execute under its old token, so it is safe to retry with a new token.
    */
   *reconcile({ since, until, tokens }: Statement): Task<Reconciliation> {
     const accepted = new Set(tokens);
@@ -190,7 +210,7 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
     return { found, missing };
   }
 
-  /** Deletes keys past their retention, and finds payments to be done: unfinished ones whose attempt has failed, and voids. */
+  /** Deletes keys whose retention period has ended, and finds stalled payments and expired authorizations. */
   *sweep(): Task<Sweep> {
     const stalled: KeyRow[] = [];
     let forgotten = 0;
@@ -210,12 +230,15 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
     };
   }
 
-  /** Whether a key is past its retention. An unfinished one never is: the completer would begin its payment again. */
+  /**
+   * Whether a key's retention period has ended. Keys of unfinished payments never expire, because the background
+   * completer could otherwise start the payment again.
+   */
   #isForgotten({ answer, createdAt }: KeyRow): boolean {
     return answer !== null && this.now - createdAt >= this.config.retentionMicros;
   }
 
-  /** The row of an attempt, locked; undefined if another attempt has taken over the key. */
+  /** Locks and returns the key's row. Returns undefined if another attempt has taken over the key. */
   *#rowOf({ key, attempt }: AttemptArgument): Task<KeyRow | undefined> {
     const row = yield* this.tx.lock<KeyRow>(KEYS, key);
     return row?.attempt === attempt ? row : undefined;
@@ -225,7 +248,7 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
     return this.tx.put(KEYS, row.key, row);
   }
 
-  /** The event goes to the outbox in the same transaction, so that neither exists without the other. */
+  /** Saves the row and adds its event to the outbox in one transaction, so that neither can exist without the other. */
   protected *saveWithEvent(row: KeyRow): Task<void> {
     yield* this.save(row);
     if (row.event !== null) yield* this.tx.put(OUTBOX, row.event.event, row.event);

@@ -34,7 +34,10 @@ export class Ledger {
     }
   }
 
-  /** All payments change the same few balances, so each is locked before it is read, always in the same order. */
+  /**
+   * Locks and reads a balance. All payments update the same few balances, so they must lock them, always in the same
+   * order.
+   */
   protected readForUpdate(account: string): Task<Posting | undefined> {
     return this.tx.lock(ACCOUNTS, account);
   }

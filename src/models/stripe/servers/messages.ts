@@ -4,7 +4,7 @@ import type { Message } from 'capcheck/unstable/simulation';
 /** Charges a card, or only authorizes a charge, which holds the money until it is captured or voided. */
 export interface ChargeOrder {
   readonly type: 'charge' | 'authorize';
-  /** The merchant's number for this request, which is also sent to the card network. */
+  /** The merchant's reference number for this request. It is also sent to the card network. */
   readonly key: string;
   readonly merchant: string;
   readonly card: string;
@@ -12,7 +12,7 @@ export interface ChargeOrder {
   readonly amount: number;
 }
 
-/** Captures all or part of an authorized amount, or refunds all or part of a captured one. */
+/** Captures an authorized amount or refunds a captured amount, in full or in part. */
 export interface AmountOrder {
   readonly type: 'capture' | 'refund';
   readonly key: string;
@@ -30,19 +30,19 @@ export interface VoidOrder {
   readonly merchant: string;
 }
 
-/** A request about money, with an idempotency key. */
+/** A payment request with an idempotency key. */
 export type PaymentOrder = ChargeOrder | AmountOrder | VoidOrder;
 
-/** The stored answer of a payment, equal for every request under its key. */
+/** A payment's stored response. Every request with the same idempotency key receives this response. */
 export interface PaymentAnswer {
   readonly order: PaymentOrder;
   /** Id of the charge, capture, void or refund. */
   readonly id: string;
-  /** Why it was declined; null if it succeeded. */
+  /** Why the payment was declined, or null if it succeeded. */
   readonly error: string | null;
 }
 
-/** `charge.succeeded` also means that a charge was authorized. */
+/** The types of webhook events. A successful authorization is also reported as `charge.succeeded`. */
 export type EventType =
   'charge.created' | 'charge.succeeded' | 'charge.failed' | 'charge.captured' | 'charge.voided' | 'charge.refunded';
 
@@ -57,7 +57,7 @@ export interface ChargeEvent {
 
 /** Client → API server: a payment. */
 export interface PostPayment extends Message<'post-payment', ApiReply> {
-  /** Identifies the request over all its attempts. */
+  /** Identifies the request. The id stays the same across retries. */
   readonly request: string;
   /** The idempotency key. */
   readonly key: string;
@@ -75,8 +75,10 @@ export interface PostTransaction extends Message<'post-transaction', ApiReply> {
 }
 
 /**
- * An API server's reply. `conflict`: another attempt holds the key, either of the same request (`isOwn`) or of another.
- * `limited`: retry later. `unavailable`: the outcome is unknown.
+ * An API server's reply.
+ * - `conflict`: another attempt has locked the key. `isOwn` is true if that attempt belongs to the same request.
+ * - `limited`: the client should retry later.
+ * - `unavailable`: the outcome is unknown.
  */
 export type ApiReply =
   | { readonly status: 'done'; readonly value: unknown; readonly underLease?: UnderLease }
@@ -87,8 +89,8 @@ export type ApiReply =
   | { readonly status: 'unavailable' };
 
 /**
- * API server → card network: moves the money. A known token gets the same answer again, until it expires. From then on,
- * the network does nothing under it.
+ * API server → card network: moves the money. Repeating a token returns the original answer. Once the token expires,
+ * the network rejects every request that uses it.
  */
 export interface MoveMoney extends Message<'move-money', MoveMoneyReply> {
   readonly token: string;
@@ -101,20 +103,20 @@ export interface MoveMoneyReply {
 }
 
 /**
- * API server → card network: releases what an authorization holds, or refuses it if it is still on its way. Answered by
- * true once that is durable.
+ * API server → card network: releases the money held by an authorization. If the authorization has not arrived yet, it
+ * will be declined. The network replies once the reversal is durable.
  */
 export interface Reverse extends Message<'reverse', true> {
   readonly token: string;
   readonly order: PaymentOrder;
 }
 
-/** API server → card network: requests the tokens under which money moved since a time. */
+/** API server → card network: requests the tokens of all payments accepted since the given time. */
 export interface GetStatement extends Message<'statement', Statement> {
   readonly since: number;
 }
 
-/** The tokens of all requests that the network had accepted between two times of its clock. */
+/** The tokens of all requests that the card network accepted between `since` and `until`, by its own clock. */
 export interface Statement {
   readonly since: number;
   readonly until: number;
@@ -126,12 +128,18 @@ export interface Cancel extends Message<'cancel'> {
   readonly request: string;
 }
 
-/** Relay → broker → webhook sender → merchant; answered by true once the events are durable there. */
+/**
+ * Carries events along the chain relay → broker → webhook sender → merchant. Each receiver replies once it has stored
+ * the events durably.
+ */
 export interface Deliver extends Message<'deliver', true> {
   readonly events: readonly ChargeEvent[];
 }
 
-/** Database → API servers: a sweep would find work. It is repeated until that is done. */
+/**
+ * Database → API servers: it is time to sweep for stalled payments, old keys and expired authorizations. The message is
+ * repeated until the work is done.
+ */
 export type SweepDue = Message<'sweep-due'>;
 
 export type ApiRequest = PostPayment | PostTransaction;

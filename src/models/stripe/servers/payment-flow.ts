@@ -20,7 +20,10 @@ import type {
   StripeMessage,
 } from './messages.ts';
 
-/** This attempt ends without knowing the outcome. A retry or the completer continues the payment. */
+/**
+ * The reply when an attempt ends without knowing the outcome. A client retry or the background completer will continue
+ * the payment.
+ */
 const UNFINISHED: ApiReply = { status: 'unavailable' };
 
 interface PaymentFlowContext {
@@ -32,24 +35,27 @@ interface PaymentFlowContext {
 
 /**
  * Executes a payment in atomic phases with recovery points (Leach, "Implementing Stripe-like Idempotency Keys in
- * Postgres", 2017): claim the key; have the card network move the money, under a token that was recorded first; record
- * the network's answer; write ledger entry, events and answer. After a crash, the next attempt continues from the last
- * recovery point.
+ * Postgres", 2017):
+ * 1. Lock the idempotency key, and store a token for the card network.
+ * 2. Ask the card network to move the money, and record its answer.
+ * 3. Write the ledger entry, the event and the response.
+ *
+ * After a crash, the next attempt continues from the last recovery point.
  */
 export class PaymentFlow extends Component<PaymentFlowContext> {
   #attempts = 0;
 
-  /** Begins the payment of a key, or continues it. */
+  /** Starts the payment for an idempotency key, or resumes the payment if it has already started. */
   run(key: string, order: PaymentOrder, request: string): Task<ApiReply> {
     return this.#attempt({ key, order, request, isCompleting: false });
   }
 
-  /** Continues a stalled payment. Does nothing if its key has been finished and forgotten since. */
+  /** Resumes a stalled payment. Does nothing if the payment has since finished and its key has been deleted. */
   complete({ key, order, request }: KeyRow): Task<ApiReply> {
     return this.#attempt({ key, order, request, isCompleting: true });
   }
 
-  /** Resolves payments whose tokens have expired: the card network's statement has those that it executed. */
+  /** Resolves payments whose tokens have expired, by fetching the card network's statement of executed payments. */
   *reconcile(payments: readonly KeyRow[]): Task<void> {
     const since = Math.min(...payments.map(({ issuedAt }) => issuedAt)) - CLOCK_MARGIN_MICROS;
     const statement = yield* this.host.call(CARD_NETWORK, { kind: 'statement', since }, NETWORK_TRY_MICROS);
@@ -59,7 +65,7 @@ export class PaymentFlow extends Component<PaymentFlowContext> {
     this.host.sometimes('stripe: unknown payment missing from the statement', (result?.missing ?? 0) > 0);
   }
 
-  /** Phase 1: claims the key. Only the attempt that holds it goes on. */
+  /** Runs one attempt, starting with phase 1: locking the key. The attempt continues only if it gets the lock. */
   *#attempt({ key, order, request, isCompleting }: Omit<ClaimArgument, 'attempt'>): Task<ApiReply> {
     const attempt = `${this.host.name}.${this.host.restarts}.${++this.#attempts}`;
     const claim = yield* this.database.transact('claim-key', { key, order, request, attempt, isCompleting });
@@ -75,7 +81,7 @@ export class PaymentFlow extends Component<PaymentFlowContext> {
   *#resume(row: KeyRow): Task<ApiReply> {
     const { key, attempt } = row;
     if (row.point === 'started') {
-      // The foreign call. It cannot be rolled back, but its stored token makes it safe to repeat.
+      // Call the card network. This external call cannot be rolled back, but the stored token makes it safe to repeat.
       const isReversible = row.order.type === 'authorize' && this.takesReversals;
       const answer = yield* this.moveMoney(row, isReversible);
       if (answer === undefined && isReversible) {
@@ -101,7 +107,9 @@ export class PaymentFlow extends Component<PaymentFlowContext> {
     return (yield* this.database.transact('finish-key', { key, attempt })) ?? null;
   }
 
-  /** A timeout reversal, as in ISO 8583. Returns whether it is done; if not, the next attempt sends it again. */
+  /**
+   * Sends a timeout reversal, as in ISO 8583, and returns whether it succeeded. If not, the next attempt resends it.
+   */
   protected *reverse({ key, attempt, token, order }: KeyRow): Task<boolean> {
     const message: Reverse = { kind: 'reverse', token, order };
     if ((yield* this.host.call(CARD_NETWORK, message, NETWORK_TRY_MICROS)) !== true) return false;

@@ -4,17 +4,17 @@ import { Ledger } from './ledger.ts';
 import type { AmountOrder, ChargeEvent, EventType, PaymentOrder, VoidOrder } from './messages.ts';
 import type { Transaction } from './transactions.ts';
 
-/** A successful charge, by the key of its order. */
+/** A successful charge, stored under its order's key. */
 export interface ChargeRow {
   readonly charge: string;
   readonly merchant: string;
-  /** Amount taken from the card: the limit of refunds. */
+  /** The amount taken from the card. Refunds must not exceed it. */
   readonly captured: number;
   /** Number of events so far. */
   readonly events: number;
 }
 
-/** An authorization that is neither captured nor voided. Beginning either deletes the row. */
+/** An open authorization. The row is deleted as soon as a capture or void begins. */
 export interface AuthorizationRow {
   readonly order: string;
   readonly merchant: string;
@@ -33,7 +33,10 @@ export interface Payment {
 export const CHARGES = 'charges';
 export const AUTHORIZATIONS = 'authorizations';
 
-/** Table of the refunds of a charge: their amounts, by id. It models an index on the charge. */
+/**
+ * Returns the name of the table that maps a charge's refund ids to their amounts. One table per charge models an index
+ * on the charge column.
+ */
 export function refundsOf({ order }: Pick<AmountOrder, 'order'>): string {
   return `refunds of ${order}`;
 }
@@ -45,7 +48,7 @@ export interface FollowUp extends Payment {
 
 const EVENTS = { capture: 'charge.captured', void: 'charge.voided', refund: 'charge.refunded' } as const;
 
-/** The rules of payments, within one transaction. */
+/** The business rules for payments. An instance works within one transaction. */
 export class Payments {
   protected readonly tx: Transaction;
 
@@ -53,7 +56,7 @@ export class Payments {
     this.tx = tx;
   }
 
-  /** Opens a payment. Returns why it must be declined, if so. */
+  /** Validates and starts a payment. Returns the reason for declining it, or null if it may proceed. */
   *open({ order, ...payment }: Payment): Task<string | null> {
     if ('card' in order) return null;
     const error = yield* this.#check({ ...payment, order });
@@ -61,7 +64,10 @@ export class Payments {
     return error;
   }
 
-  /** Two payments in progress must never capture one authorization, nor refund the same money. */
+  /**
+   * Reserves the authorization or the refund amount up front, so that concurrent payments cannot capture or refund the
+   * same money.
+   */
   protected *reserve({ id, order }: FollowUp): Task<void> {
     if (order.type === 'refund') yield* this.tx.put(refundsOf(order), id, order.amount);
     else yield* this.tx.put(AUTHORIZATIONS, order.order, null);
@@ -86,14 +92,14 @@ export class Payments {
     return refunded + order.amount > captured ? 'refund exceeds the remaining amount' : null;
   }
 
-  /** The voids of authorizations that have expired, to be executed like any other payment. */
+  /** Returns a void request for each expired authorization. These requests are executed like any other payment. */
   *expiredAuthorizations(now: number): Task<readonly VoidOrder[]> {
     const open = yield* this.tx.rows<AuthorizationRow>(AUTHORIZATIONS);
     const expired = open.filter(({ expiresAt }) => now >= expiresAt);
     return expired.map(({ order, merchant }) => ({ type: 'void', key: `expiry of ${order}`, order, merchant }));
   }
 
-  /** Completes a payment after the answer of the card network. Returns its event. */
+  /** Completes a payment once the card network has answered, and returns the event to publish. */
   *close(payment: Payment, isAccepted: boolean): Task<ChargeEvent> {
     const { id, order } = payment;
     if (!('card' in order)) return yield* this.closeFollowUp({ ...payment, order });
@@ -122,7 +128,10 @@ export class Payments {
   }
 }
 
-/** The first event of a charge. What follows a charge is announced only when it has succeeded. */
+/**
+ * Returns the `charge.created` event for a new charge. Returns null for captures, voids and refunds, which produce an
+ * event only when they succeed.
+ */
 export function openingEvent({ id, order }: Payment): ChargeEvent | null {
   return 'card' in order ? eventOf(id, order, 1, 'charge.created') : null;
 }

@@ -24,14 +24,13 @@ const SETTINGS = 'settings';
 const LISTS = 'lists';
 
 /**
- * The level that a procedure needs:
- *
- * - To claim a key: `serializable`. A refund is compared with the sum of the others, which are other rows, so neither
- *   row locks nor `repeatable read` would make two refunds conflict.
- * - To complete a payment: `read committed`, with locks. All payments change the same balances, and at a higher level
- *   each would abort concurrent ones.
- * - To delete old keys, and to compare others with the network's statement: `repeatable read`, so that a key that was
- *   claimed again in the meantime stays.
+ * Returns the isolation level for a procedure:
+ * - Claiming a key needs `serializable`. A refund is checked against the sum of all other refunds, which are separate
+ *   rows, so neither row locks nor `repeatable read` would detect the conflict.
+ * - Completing a payment uses `read committed` with locks. All payments update the same balances, so at a higher level
+ *   concurrent payments would abort each other.
+ * - Sweeping and reconciling use `repeatable read`, so that they leave a key alone if it was claimed again in the
+ *   meantime.
  */
 export function levelOf(procedure: keyof Procedures, { claimLevel, bookingLevel }: Config): IsolationLevel {
   switch (procedure) {

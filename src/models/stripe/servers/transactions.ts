@@ -19,7 +19,7 @@ class AbortedError extends Error {
   override readonly name = 'AbortedError';
 }
 
-/** `unknown`: the transaction may have been committed, or may still be. */
+/** The result of a transaction. `unknown` means that it may have committed, or may still commit. */
 export type TransactionResult<R> =
   { readonly status: 'committed'; readonly result: R } | { readonly status: 'aborted' | 'unknown' };
 
@@ -27,7 +27,7 @@ export type TransactionResult<R> =
 const PAGE_MISS_ONE_IN = 4;
 const PAGE_MICROS = 2_000;
 
-/** A row as a transaction leaves it; null for a deleted one. */
+/** A transaction's pending change to a row. `row` is null for a deletion. */
 interface Change {
   readonly table: string;
   readonly id: string;
@@ -41,23 +41,29 @@ export type Verifier = (
   changes: readonly (Change & { readonly before: unknown })[],
 ) => void;
 
-/** A row that a commit replaced, for snapshots from before that commit. Undefined where there was none. */
+/**
+ * The previous version of a row, kept for snapshots that predate the change. `row` is undefined if the row did not
+ * exist.
+ */
 interface OldVersion extends Change {
-  /** Number of the commit that replaced it. */
+  /** The sequence number of the commit that replaced this version. */
   readonly replacedBy: number;
   readonly item: string;
 }
 
-/** Reads and writes of a committed serializable transaction, kept while others run that began before its commit. */
+/**
+ * The read and write sets of a committed serializable transaction. They are kept until all overlapping transactions
+ * have ended.
+ */
 interface Footprint {
   readonly commit: number;
   readonly reads: ReadonlySet<string>;
   readonly writes: ReadonlySet<string>;
-  /** Whether it read a row that a previously committed transaction has replaced. */
+  /** Whether the transaction read a row that a concurrent transaction overwrote and committed first. */
   readonly hasMissedWrite: boolean;
 }
 
-/** The transactions of a database server while it leads. They run concurrently, with snapshots and row locks. */
+/** Runs transactions concurrently on the database primary, using snapshots and row locks. */
 export class TransactionManager extends Component<{ host: Host; store: Store; verify: Verifier }> {
   /** The holder of each row lock. */
   readonly locks: Map<string, Transaction> = new Map();
@@ -65,7 +71,7 @@ export class TransactionManager extends Component<{ host: Host; store: Store; ve
   readonly #rows: RowStore = this.store.rows;
   readonly #running = new Set<Transaction>();
   #commits = 0;
-  /** Old versions are kept for snapshots from this commit on. */
+  /** The oldest commit that a snapshot can still read from. Older row versions are discarded. */
   #horizon = 0;
   #oldVersions: OldVersion[] = [];
   #footprints: Footprint[] = [];
@@ -76,8 +82,8 @@ export class TransactionManager extends Component<{ host: Host; store: Store; ve
   }
 
   /**
-   * Runs a transaction. Its locks are released when its record is in the log, and it ends when that and everything that
-   * it may have read is on both disks.
+   * Runs a transaction. Its locks are released as soon as its record is appended to the log. The call returns once that
+   * record, and all data the transaction may have read, is durable on both the primary and the standby.
    */
   *run<R>(type: string, level: IsolationLevel, body: (tx: Transaction) => Task<R>): Task<TransactionResult<R>> {
     const transaction = new Transaction(this, level);
@@ -101,13 +107,13 @@ export class TransactionManager extends Component<{ host: Host; store: Store; ve
     }
   }
 
-  /** A row as it was after a commit. */
+  /** Returns a row as of the given commit. */
   rowAt(table: string, id: string, commit: number): unknown {
     const old = this.#firstVersionAfter(itemOf(table, id), commit);
     return old === undefined ? this.#rows.get(table, id) : old.row;
   }
 
-  /** The rows of a table as they were after a commit, with the changes of a transaction. */
+  /** Returns a table's rows as of the given commit, with a transaction's uncommitted `changes` applied on top. */
   tableAt(table: string, commit: number, changes: Iterable<Change>): readonly unknown[] {
     const own = [...changes].filter((change) => change.table === table);
     if (commit === this.#commits && own.length === 0) return this.#rows.rows(table);
@@ -138,8 +144,9 @@ export class TransactionManager extends Component<{ host: Host; store: Store; ve
   }
 
   /**
-   * Serializable snapshot isolation (Cahill, Röhm, Fekete, SIGMOD 2008): transactions without a serial order always
-   * include one that missed a write of a second, while a third missed one of its own. The last of them is aborted.
+   * Validates a transaction under serializable snapshot isolation (Cahill, Röhm, Fekete, SIGMOD 2008). Every
+   * non-serializable execution contains a chain in which T1 misses a write by T2, and T2 misses a write by T3. The
+   * transaction whose commit would complete such a chain is aborted.
    */
   #footprintOf({ snapshot, reads, writes }: Transaction): Omit<Footprint, 'commit'> {
     const besides = this.#footprints.filter(({ commit }) => commit > snapshot);
@@ -176,14 +183,17 @@ export class TransactionManager extends Component<{ host: Host; store: Store; ve
     verifySnapshots();
   }
 
-  /** Call it before a commit. Returns a function that asserts the commit's effect on concurrent snapshots. */
+  /**
+   * Records what concurrent snapshots see before a commit. Returns a function to call after the commit, which asserts
+   * that those snapshots are unchanged.
+   */
   #watchSnapshots(writer: Transaction): () => void {
     const changes = [...writer.changes.values()];
     const readers = [...this.#running].filter((other) => other !== writer && other.level !== 'read committed');
     const viewOf = ({ snapshot, reads }: Transaction): readonly unknown[] =>
       changes.flatMap(({ table, id }) => [
         this.rowAt(table, id, snapshot),
-        // Only tables that it has scanned, since this takes O(rows).
+        // Counting takes O(rows), so check only the tables that the reader has scanned.
         reads.has(table) ? this.tableAt(table, snapshot, []).length : 0,
       ]);
     const views = readers.map((reader) => [reader, viewOf(reader)] as const);
@@ -210,7 +220,7 @@ export class TransactionManager extends Component<{ host: Host; store: Store; ve
     if (transaction.locked.length > 0) this.released.notify();
   }
 
-  /** Drops what no running transaction can see any more. */
+  /** Discards the old row versions and footprints that no running transaction needs. */
   #forget(): void {
     let oldest = this.#commits;
     for (const { level, snapshot } of this.#running) {
@@ -226,9 +236,9 @@ export class TransactionManager extends Component<{ host: Host; store: Store; ve
 
 /** A transaction in progress. Each method is a statement. */
 export class Transaction {
-  /** Number of the last commit that it sees. */
+  /** The sequence number of the last commit that is visible to this transaction. */
   snapshot: number;
-  /** Rows and tables that it has read and written, for the order of serializable transactions. */
+  /** The rows and tables that this transaction has read and written. Used to detect serialization conflicts. */
   readonly reads: Set<string> = new Set();
   readonly writes: Set<string> = new Set();
   readonly changes: Map<string, Change> = new Map();
@@ -263,7 +273,7 @@ export class Transaction {
     return this.#read(table, id) as R | undefined;
   }
 
-  /** `INSERT`, `UPDATE`, or `DELETE` for null. */
+  /** `INSERT` or `UPDATE`. If `row` is null, `DELETE`. */
   *put(table: string, id: string, row: unknown): Task<void> {
     yield* this.#execute();
     const item = itemOf(table, id);
@@ -272,7 +282,10 @@ export class Transaction {
     this.changes.set(item, { table, id, row });
   }
 
-  /** A statement takes time if it reads a page from disk. At `read committed`, each has its own snapshot. */
+  /**
+   * Starts a statement, sometimes with a delay that simulates a disk read. At `read committed`, every statement takes a
+   * new snapshot.
+   */
   *#execute(): Task<void> {
     const { host } = this.#manager;
     if (host.randomBelow(PAGE_MISS_ONE_IN) === 0) yield* host.sleep(host.randomBelow(PAGE_MICROS));

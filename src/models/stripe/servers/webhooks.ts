@@ -49,7 +49,7 @@ export class EventForwarder extends Component<EventForwarderContext> implements 
   }
 }
 
-/** The merchants' webhook endpoint: applies each event once, and records that. */
+/** The merchants' webhook endpoint. It applies each event once, and records the event in the history. */
 export class MerchantEndpoint implements Program {
   readonly #host: Host<StripeMessage>;
   protected readonly applied: AuditLog<ChargeEvent>;
@@ -77,7 +77,7 @@ export class MerchantEndpoint implements Program {
   }
 }
 
-/** Adds events to the known ones, and returns those that were new. */
+/** Adds events to `seen`, and returns the events that had not been seen before. */
 function noteEvents(host: Host, seen: Set<string>, events: readonly ChargeEvent[]): readonly ChargeEvent[] {
   return events.filter(({ event, charge, sequence }) => {
     host.always(

@@ -2,7 +2,7 @@ import { Component } from 'capcheck/unstable/parts';
 import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/unstable/simulation';
 import type { Decide, DecideReply, SynodMessage } from '../servers/messages.ts';
 
-/** Longer than all attempts of a proposer together. */
+/** The client's timeout, which is long enough for all of a proposer's attempts. */
 const REQUEST_TIMEOUT_MICROS = 40_000;
 const FINAL_ATTEMPTS = 5;
 

@@ -14,7 +14,7 @@ export interface Accept extends Message<'accept', AcceptReply> {
   readonly value: unknown;
 }
 
-/** Client → server: proposes a value, or with null requests the decided one. */
+/** Client → server: proposes a value. A null value only asks for the decided value. */
 export interface Decide extends Message<'decide', DecideReply> {
   readonly decree: string;
   readonly value: unknown;

@@ -14,7 +14,7 @@ interface Context {
   readonly servers: readonly string[];
 }
 
-/** Acceptor and proposer of every decree. */
+/** A server that acts as both acceptor and proposer for every decree (a single value that Paxos decides). */
 export class SynodServer extends Component<Context> implements Program {
   readonly #proposer = new Proposer(this);
   readonly #acceptors = new Map<string, Acceptor>();
@@ -53,14 +53,14 @@ const ATTEMPTS = 4;
 const SLOT = 0;
 
 /**
- * The proposer of single-decree Paxos (Lamport, "Paxos Made Simple", 2001, section 2.2). The promise of the local
- * acceptor is durable before the ballot is sent to others, so that no later incarnation uses it again.
+ * The proposer in single-decree Paxos (Lamport, "Paxos Made Simple", 2001, section 2.2). The local acceptor syncs its
+ * promise before the ballot is sent to other servers, so a ballot is never reused after a restart.
  */
 export class Proposer extends Component<Context> {
-  /** The highest ballot for which another acceptor refused one of this proposer. */
+  /** The highest rival ballot seen in a rejection. The next attempt must use a higher ballot. */
   #outbid: Ballot = 0;
 
-  /** Proposes a value, or with null learns the decided one. */
+  /** Proposes a value and returns the decided value. If `value` is null, only finds out what was decided. */
   *decide(decree: string, acceptor: Acceptor, value: unknown): Task<DecideReply> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       if (attempt > 0) yield* this.host.sleep(1 + this.host.randomBelow(attempt * BACK_OFF_MICROS));
@@ -76,7 +76,10 @@ export class Proposer extends Component<Context> {
     return { refused: 'no majority answered' };
   }
 
-  /** Phase 1: the entries that a majority has accepted; undefined without a majority. */
+  /**
+   * Phase 1: collects promises from a majority, and returns the entries that those acceptors had accepted. Returns
+   * undefined if no majority promises.
+   */
   protected *prepare(decree: string, acceptor: Acceptor, ballot: Ballot): Task<readonly AcceptedEntry[] | undefined> {
     const own = yield* acceptor.prepare(ballot, SLOT);
     if (!own.isOk) return undefined;
@@ -87,7 +90,7 @@ export class Proposer extends Component<Context> {
     return [...own.accepted, ...votes.accepted.flatMap(({ reply }) => (reply.isOk ? reply.accepted : []))];
   }
 
-  /** Phase 2: whether a majority accepted. */
+  /** Phase 2: asks the acceptors to accept the value, and returns whether a majority did. */
   *#accept(decree: string, acceptor: Acceptor, ballot: Ballot, value: unknown): Task<boolean> {
     const own = yield* acceptor.accept(ballot, SLOT, value);
     if (!own.isOk) return false;

@@ -16,7 +16,10 @@ import {
 import { Relations } from './relations.ts';
 import { readMaxLength, readTweets, type ShownTimeline, timelineOf, type Tweeted } from './timeline-history.ts';
 
-/** The general checkers know neither follows nor a maximum length, so they would miss `unfollowed-stay`. */
+/**
+ * Final timelines must be complete. The generic checkers do not model follows or the length limit, so they would miss
+ * the `unfollowed-stay` variant.
+ */
 export const COMPLETE_TIMELINES: Guarantee = {
   name: 'complete-timelines',
   property: { name: 'convergence', of: 'timelines' },
@@ -32,9 +35,9 @@ export const COMPLETE_TIMELINES: Guarantee = {
 };
 
 /**
- * Compares each final timeline with the tweets that it must contain: every acknowledged tweet of the authors whom the
- * user certainly follows, up to the timeline's length. A tweet may have been displaced by any tweet with a higher or
- * unknown id, even a deleted one. After the tweets are sorted, a timeline costs its length for each followed author.
+ * Checks that each final timeline contains every acknowledged tweet by the authors that the user definitely follows, up
+ * to the length limit. Any tweet with a higher or unknown id, even a deleted tweet, may have pushed a tweet out.
+ * After sorting, each timeline takes O(length × followed authors).
  */
 function check(history: History): Verdict {
   const start = finalPhaseStart(history) ?? Infinity;
@@ -97,7 +100,8 @@ class FinalTimelines {
 
   #checkShown({ user, operation }: ShownTimeline, tag: string): void {
     const tweet = this.#tweets.get(tag);
-    // A server that never got the tweet can't take it away from an app that still shows it.
+    // Skip tweets that the recovered servers may never have received. A server can't tell an app to remove a tweet that
+    // it does not know.
     const author = tweet !== undefined && this.#hasReached(tweet.operation) ? tweet.author : undefined;
     if (author !== undefined && this.#relations.between(user, author) === 'stranger')
       this.findings.add(
@@ -129,7 +133,7 @@ class FinalTimelines {
   }
 }
 
-/** Unknown ids come first. */
+/** Sorts tweets by descending id. Tweets with an unknown id come first. */
 function highestFirst({ id: a }: Tweeted, { id: b }: Tweeted): number {
   if (a === b) return 0;
   return a === undefined || (b !== undefined && a > b) ? -1 : 1;

@@ -9,14 +9,16 @@ import {
 } from 'capcheck/unstable/checkers';
 import { NO_ID } from '../operations.ts';
 
-/** A renewal needs a round trip and a sync at a majority within 200 ms, so it tolerates less than a client does. */
+/**
+ * The worst conditions under which a lease renewal must still succeed. They are stricter than for client requests,
+ * because a renewal needs a round trip and a sync on a majority within 200 ms.
+ */
 const RENEWAL_TOLERANCE: Impairment = { loss: 0.1, delayMicros: 20_000, syncMicros: 100_000 };
 
 /**
- * Total availability, except that a server may refuse to issue ids once it has been unable to reach a majority for half of
- * the plan's `leaseMicros`. A server that went on without its lease could repeat the ids of another.
- *
- * @param parameters the time with a majority in which a server must renew its lease
+ * Guarantees total availability, with one exception: a server may refuse to issue ids after being cut off from a
+ * majority for half of the plan's `leaseMicros`. Without its lease, it could issue the same ids as another server.
+ * @param parameters `renewalMicros` is how soon a server must renew its lease once it can reach a majority
  */
 export function leasedAvailability(parameters: { readonly renewalMicros: number }): Guarantee {
   const promise =
@@ -26,7 +28,7 @@ export function leasedAvailability(parameters: { readonly renewalMicros: number 
     // The server must have held its lease for the second half of the request.
     const middle = (invoke.time + completion.time) / 2;
     const oldest = completion.time - (plannedSetting(history, 'leaseMicros') / 2) * 1000;
-    // The first lease is part of the deployment.
+    // Servers start with a lease, so no renewal is needed at first.
     let renewedBy = -Infinity;
     for (const state of Cluster.of(history)?.states ?? []) {
       if (!reachesMajority(state, server)) renewedBy = state.untilNanos + parameters.renewalMicros * 1000;

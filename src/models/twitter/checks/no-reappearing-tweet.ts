@@ -10,7 +10,10 @@ import {
 } from 'capcheck/unstable/checkers';
 import { readDeletions, readMaxLength, readTimelines, readTweets, type ShownTimeline } from './timeline-history.ts';
 
-/** `fresh-timelines` exempts reads during faults, so it misses `deletions-forgotten`. */
+/**
+ * A deleted tweet must not come back. `fresh-timelines` ignores reads during faults, so it misses the
+ * `deletions-forgotten` variant.
+ */
 export const NO_REAPPEARING_TWEET: Guarantee = {
   name: 'no-reappearing-tweet',
   promise: 'Once a deleted tweet has disappeared from a timeline, it never comes back on the same device.',
@@ -21,21 +24,28 @@ export const NO_REAPPEARING_TWEET: Guarantee = {
   check: checkNoReappearingTweet,
 };
 
-/** The last timeline of a device, and the deleted tweets that had disappeared from it, each with the first timeline without it. */
+/**
+ * A device's last timeline, and the deleted tweets that have disappeared from the device. `gone` maps each tweet to the
+ * first read that omitted it.
+ */
 interface Session {
   last: ShownTimeline | undefined;
   readonly gone: Map<string, Invocation>;
 }
 
 /**
- * Compares each timeline with the one that the same device had shown before. A tweet has gone if it is not there any more although there was room, and
- * its deletion had begun, unless its author was unfollowed at some time. O(tweets shown).
+ * Compares each timeline with the previous timeline on the same device. A tweet counts as gone if its deletion has
+ * begun and it is missing although there was room for it. Authors that the user ever unfollowed are exempt. O(tweets
+ * shown).
  */
 export function checkNoReappearingTweet(history: History): Verdict {
   const length = readMaxLength(history);
   const deletions = readDeletions(history);
   const written = readTweets(history);
-  /** Pairs of user and unfollowed author. After a new follow, old deletions of the author need not be known. */
+  /**
+   * The (user, author) pairs with an unfollow. A user who follows an author again need not know about earlier
+   * deletions.
+   */
   const unfollowed = new Set(
     history.of('unfollow').map(({ invoke }) => {
       const { user, author } = fieldsOf(invoke, '{ user, author }');

@@ -9,7 +9,10 @@ import {
 } from 'capcheck/unstable/checkers';
 import { readMaxLength, readTimelines, readTweets, type ShownTimeline, type Tweeted } from './timeline-history.ts';
 
-/** `exactlyOnce` knows no order by id, so it would miss `ids-as-numbers`. */
+/**
+ * Timelines must be well-formed and sorted. The generic `exactlyOnce` does not check id order, so it would miss the
+ * `ids-as-numbers` variant.
+ */
 export const ORDERLY_TIMELINES: Guarantee = {
   name: 'orderly-timelines',
   promise:
@@ -26,7 +29,9 @@ export const ORDERLY_TIMELINES: Guarantee = {
   check: checkOrderlyTimelines,
 };
 
-/** Ids fall from tweet to tweet in every timeline, whenever it was shown; tags are distinct, and were written before. O(tweets shown). */
+/**
+ * Checks that every timeline has descending ids, no duplicates, and only tweets that had been posted. O(tweets shown).
+ */
 export function checkOrderlyTimelines(history: History): Verdict {
   const written = readTweets(history);
   const timelines = readTimelines(history);

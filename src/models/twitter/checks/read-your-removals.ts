@@ -10,7 +10,10 @@ import {
 } from 'capcheck/unstable/checkers';
 import { readTweets, sessionOf, timelineOf } from './timeline-history.ts';
 
-/** The general session checker knows no write that hides other keys, so it would miss an ignored unfollow or block. */
+/**
+ * Removals must take effect at once on the user's own device. The generic session checker does not model a write that
+ * hides other keys, so it would miss an ignored unfollow or block.
+ */
 export const READ_YOUR_REMOVALS: Guarantee = {
   name: 'read-your-removals',
   promise: 'Deleting a tweet, unfollowing and blocking take effect immediately on the device that did it.',
@@ -22,10 +25,13 @@ export const READ_YOUR_REMOVALS: Guarantee = {
   check,
 };
 
-/** A device performs one operation at a time, so the order of invocations is its own. O(tweets shown). */
+/**
+ * Replays each device's operations in invocation order, which is valid because a device runs one operation at a time.
+ * O(tweets shown).
+ */
 function check(history: History): Verdict {
   const written = readTweets(history);
-  /** The removals in force on each device, by operation and its object. */
+  /** The removals in effect on each device, keyed by the operation and its target. */
   const sessions = new Map<string, Map<string, Invocation>>();
   const findings = new Findings();
   let timelines = 0;

@@ -19,7 +19,10 @@ import {
   type Tweeted,
 } from './timeline-history.ts';
 
-/** The general session checker cannot tell a tweet that `forgetful-app` lost from one that a full timeline displaced. */
+/**
+ * Guarantees that users see their own tweets. The generic session checker cannot tell a lost tweet, as in the
+ * `forgetful-app` variant, from a tweet that was pushed out of a full timeline.
+ */
 export function readYourTweets(parameters: IdBound): Guarantee {
   return {
     name: 'read-your-tweets',
@@ -34,9 +37,10 @@ export function readYourTweets(parameters: IdBound): Guarantee {
 }
 
 /**
- * Read your writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994), a device being a session: a timeline has
- * every tweet that was acknowledged on its device before, unless its deletion has begun. A full timeline needs only
- * those that are certainly newer than its last one. Linear in the tweets and in what was shown.
+ * Checks read-your-writes, treating each device as a session (Terry et al., "Session Guarantees for Weakly Consistent
+ * Replicated Data", PDIS 1994).
+ * A timeline must contain every tweet previously acknowledged on its device, unless the tweet's deletion has begun. A
+ * full timeline need only contain tweets that are definitely newer than its last entry. O(tweets + tweets shown).
  */
 function check(history: History, idBoundNanos: number): Verdict {
   const length = readMaxLength(history);
@@ -63,7 +67,7 @@ function check(history: History, idBoundNanos: number): Verdict {
     const recent = before.splice(before.findLastIndex((tweet) => tweet.operation.invoke.time <= since) + 1);
     const shown = new Set(tweets.map(([tag]) => tag));
     let missing: Tweeted | undefined;
-    // Deleted and missing tweets are not put back, so that no later timeline looks at them.
+    // Drop deleted and missing tweets from the list, so that later timelines are not checked for them.
     for (const tweet of recent.filter((it) => isKept(it, operation.completion?.index ?? Infinity))) {
       const isExpected = isAcknowledgedBefore(tweet.operation, operation);
       if (isExpected) expected++;

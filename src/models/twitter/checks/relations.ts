@@ -1,8 +1,8 @@
 import { fieldsOf, type History, type Invocation } from 'capcheck/unstable/checkers';
 
 /**
- * The relation of a user to an author once all decisions have reached every server; `unknown` if it depends on a
- * decision of unknown outcome.
+ * Whether a user follows an author once all follows, unfollows and blocks have reached every server. The relation is
+ * `unknown` if it depends on an operation with an unknown outcome.
  */
 export type Relation = 'follows' | 'stranger' | 'unknown';
 
@@ -10,14 +10,14 @@ export type Relation = 'follows' | 'stranger' | 'unknown';
 export class Relations {
   readonly #isSure: (decision: Invocation) => boolean;
   /**
-   * The relation that results from each user's decisions about each author. A decision of unknown outcome may leave the
-   * earlier one valid.
+   * The relation for each (user, author) pair. If an operation's outcome is unknown, the previous relation may still
+   * apply.
    */
   readonly #follows = new Map<string, Relation>();
   readonly #blocks = new Map<string, Relation>();
   readonly #authors = new Map<string, Set<string>>();
 
-  /** @param isSure whether a decision has certainly reached every server by then */
+  /** @param isSure whether a follow, unfollow or block has definitely reached every server */
   constructor(history: History, isSure: (decision: Invocation) => boolean) {
     this.#isSure = isSure;
     for (const decision of history.of('follow', 'unfollow', 'block')) this.#decide(decision);

@@ -67,7 +67,10 @@ export function freshTimelines(bounds: FreshnessBounds): Guarantee {
   };
 }
 
-/** The tweets of an author in the order of their invocations, the highest id up to each, and their sorted ends. */
+/**
+ * An author's tweets in invocation order. `highest` is the running maximum of their ids, and `ends` lists their
+ * completion times in ascending order.
+ */
 interface Written {
   readonly tweets: readonly Tweeted[];
   readonly highest: readonly bigint[];
@@ -75,14 +78,18 @@ interface Written {
 }
 
 /**
- * A user's relation to one author: the user's follows and unfollows, and the first block by either, which is permanent.
+ * An author as seen by one user: the user's follows and unfollows of the author, and the first block in either
+ * direction. Blocks are permanent.
  */
 interface Source extends Written {
   readonly decisions: { readonly operation: Invocation }[];
   block?: Invocation;
 }
 
-/** By user and author. Users are their own sources, without decisions. */
+/**
+ * Returns the sources of each user's timeline, keyed by user and then by author. Users are always a source for their
+ * own timeline.
+ */
 function readSources(history: History): ReadonlyMap<string, ReadonlyMap<string, Source>> {
   const written = new Map<string, Written>();
   const sources = new Map<string, Map<string, Source>>();
@@ -111,7 +118,10 @@ function sourcesOf(history: History, { user }: ShownTimeline): readonly Source[]
   return [...(history.view(readSources).get(user)?.values() ?? [])];
 }
 
-/** Whether the user followed an author throughout a read, by a decision that the read must know. */
+/**
+ * Whether the user followed the author for the whole read, through a follow that is old enough for the read to reflect
+ * it.
+ */
 function isFollowed({ decisions, block }: Source, read: Invocation, isDue: (update: Invocation) => boolean): boolean {
   if (block !== undefined && mayPrecede(block, read)) return false;
   for (let i = countPreceding(decisions, read) - 1; decisions[i]?.operation.invoke.f === 'follow'; i--)
@@ -141,8 +151,8 @@ function timelineOperations(
 }
 
 /**
- * The bound applies to the timelines that follow a fault-free interval as long as the bound. A timeline costs
- * its length for each pair of authors whom its user has followed.
+ * Builds the staleness checker's options. A timeline is checked only if no fault was active for `staleMicros` before
+ * it. Each timeline takes O(length × followed authors²).
  */
 function dueUpdates(history: History, { staleMicros, idBoundMicros }: FreshnessBounds): StalenessOptions {
   const isFaultFree = isUndisturbed(history, staleMicros * 1000);
@@ -167,7 +177,7 @@ function dueUpdates(history: History, { staleMicros, idBoundMicros }: FreshnessB
   };
 }
 
-/** The tweets for which a timeline has room, even if all that are not certainly older come first. */
+/** Returns the tweets that must fit in a timeline, even if every tweet that might be newer is placed above them. */
 function undisplaced(
   history: History,
   timeline: ShownTimeline,
@@ -193,7 +203,10 @@ function undisplaced(
   return expected;
 }
 
-/** A full timeline needs no tweet older than its last one, so the search goes back only that far, or to a miss. */
+/**
+ * Searches backwards for a tweet that a timeline is missing. A full timeline need not show tweets older than its last
+ * entry, so the search stops there.
+ */
 function newerThanLast(history: History, timeline: ShownTimeline): readonly Entry[] {
   const read = timeline.operation;
   const oldest = timeline.tweets[history.view(readMaxLength) - 1]?.[1] ?? 0n;

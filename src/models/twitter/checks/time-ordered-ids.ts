@@ -9,7 +9,9 @@ import {
 } from 'capcheck/unstable/checkers';
 import { type IdBound, readTweets, type Tweeted } from './timeline-history.ts';
 
-/** `UNIQUE_IDS` would miss ids that are unique, but out of order. */
+/**
+ * Guarantees that tweet ids are unique and roughly ordered by time. The generic `UNIQUE_IDS` does not check the order.
+ */
 export function timeOrderedIds(parameters: IdBound): Guarantee {
   return {
     name: 'time-ordered-ids',
@@ -30,8 +32,8 @@ interface Identified extends Tweeted {
 }
 
 /**
- * Checks that ids are unique and k-sorted: the id of a tweet is higher than those of all tweets that were acknowledged
- * before it began by more than the bound. O(tweets log tweets).
+ * Checks that ids are unique and roughly sorted (k-sorted). If one tweet was acknowledged more than `idBoundNanos`
+ * before another began, the later tweet must have the higher id. O(tweets log tweets).
  */
 function check(history: History, idBoundNanos: number): Verdict {
   const tweets = [...readTweets(history).values()].flatMap((tweet): readonly Identified[] => {

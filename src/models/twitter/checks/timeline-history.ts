@@ -7,7 +7,10 @@ import {
   resultOf,
 } from 'capcheck/unstable/checkers';
 
-/** An attempt to write a tweet. Its tag is unique, unlike its text, and known even if its id is not. */
+/**
+ * An attempt to post a tweet. Checkers identify it by its tag, because its text may not be unique and its id may be
+ * unknown.
+ */
 export interface Tweeted {
   readonly tag: string;
   readonly text: unknown;
@@ -65,7 +68,7 @@ function parseTweets(history: History): ReadonlyMap<string, Tweeted> {
   );
 }
 
-/** The time of a tweet's completion; later than all others if it has none. */
+/** Returns when a tweet's operation completed, or the largest possible time if it never did. */
 export function endOf({ operation }: Tweeted): number {
   return operation.completion?.time ?? Number.MAX_VALUE;
 }

@@ -14,12 +14,18 @@ import { NO_ID, UNKNOWN_TWEET } from '../operations.ts';
 import { onStar } from '../workload.ts';
 
 const TRY_MICROS = 500_000;
-/** The tries of a request at one server after another, and the time for which it then goes to all. */
+/**
+ * A request is tried this many times, on one server at a time, and then broadcast to all servers for
+ * `BROADCAST_MICROS`.
+ */
 const TRIES = 8;
 const BROADCAST_MICROS = 5_000_000;
 /** Delay before a retry after a refusal. */
 const REFUSED_MICROS = 100_000;
-/** Share of the reads that a load balancer sends to any server. A session that never moves can't show a stale one. */
+/**
+ * The percentage of reads that a load balancer sends to a random server. A session that never switched servers would
+ * never notice that one lags behind.
+ */
 const REBALANCED_PERCENT = 25;
 const NO_ANSWER = 'no server answered';
 
@@ -43,7 +49,7 @@ interface UserClientContext {
 export class UserClient extends Component<UserClientContext> implements Client {
   readonly #failover = new Failover<TwitterMessage>(this.host, this.servers);
   readonly #devices = new Map<number, Device>();
-  /** Ids of the user's tweets. A plan can't know them, so it names a tweet by its tag. */
+  /** Maps the user's tweet tags to ids. Plans refer to tweets by tag, because ids are assigned at run time. */
   readonly #ids = new Map<string, string>();
   #lastId: NewId['previous'] = null;
 
@@ -79,14 +85,14 @@ export class UserClient extends Component<UserClientContext> implements Client {
   *#tweet(app: Device, value: Value): Task<Completion> {
     const { user: author, tag, text = tag } = value;
 
-    // Get an id. A failure is definite, since nothing has been posted.
+    // Get an id first. If this fails, the tweet has definitely not been posted.
     const request: NewId = { kind: 'new-id', previous: this.#lastId };
     const id = yield* this.#ask(request, (reply) => reply !== null);
     if (typeof id !== 'string') return { type: 'fail', value, error: id === null ? NO_ID : NO_ANSWER };
     this.#lastId = { id, server: this.#failover.preferred };
     this.#ids.set(tag, id);
 
-    // Post. All retries carry that id, so they are one tweet on whichever servers they reach.
+    // Post the tweet. Every retry carries the same id, so retries on different servers do not create duplicates.
     const message: Post = { kind: 'post', author, text, tag, id };
     if ((yield* this.#ask(message)) === undefined) return { type: 'info', value, error: NO_ANSWER };
     app.wrote({ author, text, tag, id });

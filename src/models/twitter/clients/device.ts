@@ -19,7 +19,9 @@ export class Device {
     this.#length = length;
   }
 
-  /** Ids of the tweets that the app has. A server says which of them are gone. */
+  /**
+   * The ids of the tweets in the app's cache. They are sent with each read, so that the server can say which to remove.
+   */
   get cached(): readonly string[] {
     return this.tweets.map(({ id }) => id);
   }

@@ -1,6 +1,9 @@
 import type { Scenario } from 'capcheck/unstable/simulation';
 
-/** Servers restart within the repeated second, so only their disks can show that they have seen this time before. */
+/**
+ * Servers restart during the repeated leap second, so only the state on their disks can tell them that the clock has
+ * gone back.
+ */
 export const LEAP_RESTARTS_2012: Scenario = {
   format: 'capcheck-scenario/1',
   name: 'leap-restarts-2012',

@@ -1,8 +1,8 @@
 import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
- * Servers that were down for longer than their leases request new worker ids, and the ids of the servers that are cut
- * off appear free.
+ * Servers that were down for longer than their leases request new worker ids. Meanwhile, the ids held by servers on the
+ * other side of a partition appear to be free.
  */
 export const LOST_LEASE_2010: Scenario = {
   format: 'capcheck-scenario/1',

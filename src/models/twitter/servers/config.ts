@@ -9,7 +9,10 @@ export interface Config {
    * timelines.
    */
   readonly celebrityFollowers: number;
-  /** Time to copy a tweet into one timeline, or an author's tweets into one that is rebuilt. It is long, because one follower here stands for many. */
+  /**
+   * How long it takes to copy one tweet into a timeline, or one author's tweets into a timeline that is being rebuilt.
+   * The value is high because each simulated follower represents many real followers.
+   */
   readonly copyMicros: number;
   /** Duration of a worker id lease. */
   readonly leaseMicros: number;
@@ -26,5 +29,8 @@ export const LEASE_MICROS = 30_000_000;
 
 /** Time to read a timeline. */
 export const READ_MICROS = 3_000;
-/** Limit of the time to copy a batch of tweets, below the timeout of the sender. Above it, a server leaves the copies to reads. */
+/**
+ * The time budget for fan-out, which must be below the sender's timeout. Any work beyond it is deferred until followers
+ * read their timelines.
+ */
 export const COPYING_MICROS = 200_000;

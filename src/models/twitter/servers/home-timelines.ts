@@ -12,7 +12,7 @@ import type { TweetStore } from './tweet-store.ts';
 export class HomeTimelines extends Component<{ host: Host; config: Config; graph: SocialGraph; tweets: TweetStore }> {
   /** Tweet ids by user. */
   protected readonly lists: Map<string, readonly string[]> = new Map();
-  /** By user, the authors whose latest tweets the list lacks. */
+  /** For each user, the authors whose latest tweets have not yet been copied into that user's timeline. */
   readonly #postponed = new Map<string, Set<string>>();
 
   /** Users whose lists receive copies of this author's tweets. */
@@ -53,13 +53,16 @@ export class HomeTimelines extends Component<{ host: Host; config: Config; graph
     this.#postponed.delete(user);
   }
 
-  /** Number of authors whose tweets the user's next read must copy: all followed ones if there is no list, else the postponed ones. */
+  /**
+   * Returns how many authors' tweets the user's next read must copy. This is every followed author if the user has no
+   * timeline in memory, and otherwise only the authors whose fan-out was postponed.
+   */
   authorsToFetch(user: string): number {
     if (this.lists.has(user)) return this.#postponed.get(user)?.size ?? 0;
     return this.graph.authorsFor(user).filter((author) => author !== user).length;
   }
 
-  /** Completes the user's list, and answers from it. */
+  /** Brings the user's timeline up to date and returns it. */
   read(request: Read): Timeline {
     const { user } = request;
     this.#fetchPostponed(user);
@@ -86,12 +89,15 @@ export class HomeTimelines extends Component<{ host: Host; config: Config; graph
     };
   }
 
-  /** The user's list, with those tweets of the authors that were not fanned out. */
+  /** Merges the user's precomputed timeline with the authors' tweets that were not fanned out. */
   protected merge(user: string, authors: readonly string[]): readonly string[] {
     return this.cut([...(this.lists.get(user) ?? this.renew(user)), ...this.#idsOf(authors, false)]);
   }
 
-  /** Apps sort, filter and cut what they get, so they would hide these bugs. */
+  /**
+   * Asserts that a timeline is well-formed. Apps sort, filter and truncate timelines, so these bugs would not be
+   * visible to the checkers.
+   */
   #verify(user: string, tweets: readonly Tweet[]): void {
     const host = this.host;
     const authors = this.graph.authorsFor(user);

@@ -12,8 +12,8 @@ const SEQUENCE_BITS = 12n;
 const START_MILLIS = 116_443_025_343;
 const MILLI_MICROS = 1_000;
 /**
- * Duration of a tick. Ids of one tick differ only in their sequence. Snowflake's ticks last one millisecond; this model
- * has fewer tweets.
+ * The time resolution of ids. A worker's ids within one tick differ only in their sequence number. Snowflake uses one
+ * millisecond, but this model has far fewer tweets.
  */
 export const TICK_MICROS = 100_000;
 
@@ -25,15 +25,17 @@ interface IdWorkerContext {
 }
 
 /**
- * Generates ids that increase with time and need no coordination: time, worker, sequence (Snowflake, 2010). It
- * generates none while the clock is behind the last id.
+ * Generates ids that increase with time and need no coordination (Snowflake, 2010). Each id consists of a timestamp, a
+ * worker id and a sequence number. If the clock goes back, no ids are issued until it catches up.
  */
 export class IdWorker extends Component<IdWorkerContext> {
   #lastTick = this.lastId === undefined ? 0 : tickOf(this.lastId);
   #sequence = 0n;
   #last: { readonly id: bigint; readonly worker: number } | undefined;
 
-  /** Undefined while the clock is behind, or without a worker id. */
+  /**
+   * Returns a new id. Returns undefined if the clock is behind the last id, or if the server has no worker id lease.
+   */
   next(): string | undefined {
     const worker = this.lease.number;
     if (worker === undefined) return undefined;
@@ -57,13 +59,16 @@ export class IdWorker extends Component<IdWorkerContext> {
     return tick < this.#lastTick;
   }
 
-  /** Whether the guard covers an id of this worker, so that it can't be generated again. */
+  /** Whether this worker has moved past one of its earlier ids, so that it can never generate that id again. */
   hasPassed(id: string): boolean {
     return tickOf(id) <= this.#lastTick + (this.#last === undefined ? 0 : 1);
   }
 }
 
-/** The first tick after that of an id. The sequence number within the id's own tick may be lost in a restart. */
+/**
+ * Returns the tick after the id's own tick. A restarted worker resumes there, because it may have lost its sequence
+ * number.
+ */
 function tickOf(id: string): number {
   const millis = Number(BigInt(id) >> (WORKER_BITS + SEQUENCE_BITS));
   return ((millis - START_MILLIS) * MILLI_MICROS) / TICK_MICROS + 1;

@@ -16,11 +16,11 @@ export interface Follow {
   readonly user: string;
   readonly author: string;
   readonly isFollowing: boolean;
-  /** Increases with each decision of the user. */
+  /** Increases with each follow or unfollow by the user, so that the latest wins. */
   readonly version: number;
 }
 
-/** Hides the tweets of each of two users from the other. Blocks are never removed. */
+/** Hides two users' tweets from each other. Blocks are permanent. */
 export interface Block {
   readonly user: string;
   readonly blocked: string;
@@ -33,13 +33,13 @@ export type Change =
   | ({ readonly type: 'follow' } & Follow)
   | ({ readonly type: 'block' } & Block);
 
-/** App → any server: requests an id for a tweet. Answered by null if the server can't generate one now. */
+/** App → any server: requests an id for a tweet. The reply is null if the server can't generate an id right now. */
 export interface NewId extends Message<'new-id', string | null> {
   /** The last id that the app got, and the server that gave it. */
   readonly previous: { readonly id: string; readonly server: string } | null;
 }
 
-/** App → any server. The id is the same in all retries, so they create no second tweet. */
+/** App → any server: posts a tweet. Retries use the same id, so they do not create duplicates. */
 export interface Post extends Message<'post', true>, Pick<Tweet, 'author' | 'text' | 'tag' | 'id'> {}
 
 /** App → any server: any change except a tweet. */
@@ -57,11 +57,11 @@ export interface Read extends Message<'read', Timeline> {
 export interface Timeline {
   /** Newest first. */
   readonly tweets: readonly Pick<Tweet, 'author' | 'text' | 'tag' | 'id'>[];
-  /** The ids among `cached` that are hidden from the user: deleted tweets and those of blocked users. */
+  /** The ids from `cached` that the app must remove, because the tweet was deleted or its author is blocked. */
   readonly gone: readonly string[];
 }
 
-/** Server → server: accepted changes that the receiver may not have. Answered by the receiver's number of restarts. */
+/** Server → server: replicates changes that the receiver may not have. The receiver replies with its restart count. */
 export interface Feed extends Message<'feed', number> {
   readonly changes: readonly Change[];
 }
@@ -69,13 +69,13 @@ export interface Feed extends Message<'feed', number> {
 /** Server → every server: claims a worker id for the duration of a lease. */
 export interface Claim extends Message<'claim', ClaimReply> {
   readonly number: number;
-  /** The ends of the grants for the sender's current lease of this number, by server. */
+  /** For a renewal, maps each server that granted the current lease to the time at which its grant expires. */
   readonly renews: Readonly<Record<string, number>>;
 }
 
 export interface ClaimReply {
   readonly isGranted: boolean;
-  /** The end of the latest grant of the number, on the clock of the server that replies. */
+  /** When the latest grant of this worker id expires, by the replying server's clock. */
   readonly until: number;
 }
 

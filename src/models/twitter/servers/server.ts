@@ -22,7 +22,7 @@ export class TwitterServer implements Program {
   readonly #timelines: HomeTimelines;
   readonly #log: BroadcastLog<Change>;
   readonly #processor: Processor;
-  /** Unfinished fan-out: its total time, and the number of batches. */
+  /** The fan-out backlog: the total time that it will take, and the number of batches. */
   #copyingMicros = 0;
   #batches = 0;
 
@@ -73,7 +73,7 @@ export class TwitterServer implements Program {
     return this.#host.read<string>(IDS).at(-1);
   }
 
-  /** An id is durable before it is used, so that a restarted worker does not repeat it. */
+  /** Issues an id. The id is synced to disk before it is returned, so that a restarted worker never issues it again. */
   *#newId({ previous }: NewId): Task<string | null> {
     if (previous?.server === this.#host.name)
       this.#host.always(this.#ids.hasPassed(previous.id), 'a worker remembers the time of its ids', () => previous);
@@ -84,7 +84,10 @@ export class TwitterServer implements Program {
     return id;
   }
 
-  /** Fan-out on write or on read is decided here once, since the author's number of followers can change later. */
+  /**
+   * Accepts a tweet. The choice between fan-out on write and on read is stored with the tweet, because the author's
+   * follower count may change later.
+   */
   #post({ author, text, tag, id }: Post): Task<true> {
     const isFannedOut = !this.graph.isCelebrity(author, this.#config.celebrityFollowers);
     this.#host.sometimes('twitter: a tweet is merged into timelines on read', !isFannedOut);
@@ -109,7 +112,10 @@ export class TwitterServer implements Program {
     return timeline;
   }
 
-  /** Replies when all timelines are updated. Without a reply, the sender repeats the changes. */
+  /**
+   * Applies another server's changes, and replies once the timelines are updated. The sender retries until it gets a
+   * reply.
+   */
   *#follow({ changes }: Feed): Task<number> {
     for (const change of changes) this.store(change);
     yield* this.#fanOut(changes);
@@ -138,7 +144,7 @@ export class TwitterServer implements Program {
     if (users.length > 0) yield* this.copyOrPostpone(tweets, users.length * this.#config.copyMicros);
   }
 
-  /** Leaves the copies to the next reads if they would take too long. */
+  /** Fans tweets out now or, if that would take too long, defers the work until the followers next read. */
   protected *copyOrPostpone(tweets: readonly Tweet[], micros: number): Task<void> {
     const backlogMicros = this.#copyingMicros;
     this.#verifyBacklog(backlogMicros);

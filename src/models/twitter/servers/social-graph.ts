@@ -1,11 +1,14 @@
 import type { Block, Follow } from './messages.ts';
 
-/** The follows and blocks between users. The latest decision of a user wins, in whatever order decisions arrive. */
+/**
+ * The follows and blocks between users. A user's latest follow or unfollow wins, regardless of the order in which they
+ * arrive.
+ */
 export class SocialGraph {
   readonly #authors = new Map<string, Map<string, Follow>>();
   readonly #blocked = new Map<string, Set<string>>();
 
-  /** Returns false if a later decision is known. */
+  /** Records a follow or unfollow. Returns false if it is a duplicate or outdated. */
   follow(decision: Follow): boolean {
     const authors = this.#authors.get(decision.user) ?? new Map<string, Follow>();
     this.#authors.set(decision.user, authors);

@@ -12,7 +12,7 @@ export class TweetStore {
     this.#host = host;
   }
 
-  /** Adds a tweet. If the app retried at another server, the first copy that arrives stays. */
+  /** Adds a tweet. If the app's retries reached several servers, the first copy to arrive is kept. */
   add(tweet: Tweet): void {
     const held = this.tweets.get(tweet.id);
     if (held !== undefined) {

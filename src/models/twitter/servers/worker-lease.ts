@@ -9,7 +9,7 @@ const GRANTED = 'granted-numbers';
 
 interface Lease {
   readonly number: number;
-  /** On the clock of the server that recorded the lease. */
+  /** When the lease expires, by the clock of the server that recorded it. */
   readonly until: number;
 }
 
@@ -22,9 +22,9 @@ interface Grant extends Lease {
 }
 
 /**
- * A lease on a unique worker id. A majority of all servers grants it for longer than most partitions last, and it
- * survives restarts, so a server that is cut off keeps issuing ids. The first leases are part of the deployment, so
- * that this holds from the start.
+ * A lease on a unique worker id, granted by a majority of the servers. The lease survives restarts and outlasts most
+ * partitions, so an isolated server can keep issuing ids. Every server is deployed with an initial lease, so it never
+ * has to wait for its first grant.
  */
 export class WorkerLease {
   readonly #host: Host<TwitterMessage>;
@@ -60,13 +60,13 @@ export class WorkerLease {
     for (;;) {
       const before = this.lease;
       const isTaken = yield* this.#claim(number);
-      // A failed renewal is repeated soon, or a few brief faults could end the lease.
+      // Retry a failed renewal soon. Otherwise, a few brief faults could make the lease expire.
       if (this.number !== undefined) yield* this.#host.sleep(this.lease === before ? CLAIM_MICROS : this.micros >> 2);
       else if (isTaken) number = this.#host.randomBelow(++choices);
     }
   }
 
-  /** Whether another server may hold the number. */
+  /** Tries to acquire or renew a worker id. Returns true if the id appears to be taken by another server. */
   *#claim(number: number): Task<boolean> {
     const until = this.#host.now() + this.micros;
     const majority = (this.#servers.length >> 1) + 1;

@@ -12,7 +12,7 @@ import {
 } from 'capcheck/unstable/checkers';
 import { liveOf, readSessionEvents, type SessionEvent } from './session-isolation.ts';
 
-/** Allowance for the clock of a server, which is not that of the history. */
+/** The allowed difference between a server's clock and the history's timestamps. */
 const CLOCK_ERROR_MICROS = 10_000;
 
 /** @param parameters `burst` is the number of connections that a server may accept at once */
@@ -31,8 +31,8 @@ export function connectionLimits(parameters: { readonly burst: number }): Guaran
 }
 
 /**
- * In every period, a listener accepts at most `burst` connections, plus the plan's `connectionsPerSecond`. A restarted
- * listener counts from zero. O(session events × listener restarts).
+ * Checks the session limit and the connection rate. In any period, a listener may accept `burst` connections plus the
+ * plan's `connectionsPerSecond`. The count resets when the listener restarts. O(session events × listener restarts).
  */
 function check(history: History, burst: number): Verdict {
   const findings = new Findings();

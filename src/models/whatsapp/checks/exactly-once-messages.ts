@@ -65,7 +65,9 @@ interface Comparison extends EffectCounts {
   readonly failed: number;
 }
 
-/** A guarantee that reports its share of the anomalies of one comparison. */
+/**
+ * Builds a guarantee from the shared `compareDisplays` result. Each guarantee reports only its own kinds of anomaly.
+ */
 function aboutDisplays(
   name: string,
   promise: string,
@@ -82,7 +84,10 @@ function aboutDisplays(
   return { name, promise, evidence: 'black-box', anomalies, check };
 }
 
-/** Deadlines are left to `no-lost-message`, so a message is missing here only if a later one was shown. */
+/**
+ * Compares sent messages with displayed messages. A message counts as missing only if a later message was shown,
+ * because `no-lost-message` checks the deadlines.
+ */
 function compareDisplays(history: History): Comparison {
   const messages = [...history.view(readMessages).values()];
   const findings = new Findings();

@@ -18,10 +18,12 @@ export interface SentMessage {
   readonly text: unknown;
   readonly from: string;
   readonly to: string;
-  /** The id that the sending device gave it; undefined until the `send` operation completes. */
+  /** The id that the sending device assigned to the message. Undefined until the `send` operation completes. */
   readonly id: string | undefined;
   readonly operation: Invocation;
-  /** The entry from which the sender learned that a server has the message; undefined if there is none. */
+  /**
+   * The history entry in which the sender learned that a server has the message, or undefined if that never happened.
+   */
   readonly acknowledged: Operation | undefined;
 }
 
@@ -132,15 +134,15 @@ interface LastLook {
   readonly user: string;
   readonly look: Invocation;
   /**
-   * Messages that were acknowledged before this time must be visible: a full delivery window followed, without faults
-   * and with a reachable device.
+   * Messages acknowledged before this time must be visible, because they have had a full delivery window with no faults
+   * and a reachable device.
    */
   readonly dueUntilNanos: number;
 }
 
 /**
- * The last successful `look` of each user that followed a full delivery window; users without one are missing. O(looks
- * + faults + offline intervals).
+ * Returns each user's last successful `look` that followed a full delivery window. Users with no such look are omitted.
+ * O(looks + faults + offline intervals).
  */
 export function readLastLooks(history: History): ReadonlyMap<string, LastLook> {
   const heal = history.nemesis().find(({ f }) => f === 'heal');
@@ -159,12 +161,15 @@ export function readLastLooks(history: History): ReadonlyMap<string, LastLook> {
 }
 
 /**
- * The time by which a message must be displayed, in nanoseconds: a full delivery window after its acknowledgement,
- * without faults and with the recipient's device reachable throughout. Infinity if it is unknown how long that is.
+ * Returns the time, in nanoseconds, by which a message must be displayed. This is the end of the first full delivery
+ * window after the acknowledgement with no faults and a reachable device. Returns Infinity if the window's length is
+ * unknown.
  */
 export type Deadline = (recipient: string, acknowledged: Operation) => number;
 
-/** O(looks + offline intervals); a deadline takes O(offline intervals of the recipient). */
+/**
+ * Builds the `Deadline` function in O(looks + offline intervals). Each call takes O(the recipient's offline intervals).
+ */
 export function readDeadlines(history: History): Deadline {
   const healedNanos = history.nemesis().find(({ f }) => f === 'heal')?.time ?? 0;
   const outOfReach = readOutOfReach(history);

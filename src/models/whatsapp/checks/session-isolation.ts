@@ -47,8 +47,8 @@ export interface SessionEvent {
 }
 
 /**
- * Checks that a crashing session affects no other. Each crash must follow a malformed frame that the user sent on that
- * session, and no session may be ended by its supervisor. O(session events + frames).
+ * Checks that one session's crash does not affect other sessions. Every crash must follow a malformed frame on that
+ * same session, and the supervisor must never terminate a session. O(session events + frames).
  */
 export function checkSessionIsolation(history: History): Verdict {
   const garbled = readGarbled(history);
@@ -81,7 +81,10 @@ export function checkSessionIsolation(history: History): Verdict {
   );
 }
 
-/** A session ends in order: its device hangs up, unless it times out; its server closes it; its shard signs it off. */
+/**
+ * Finds sessions that ended out of order. First the device hangs up or times out, then the chat server closes the
+ * session, and finally the shard deregisters it.
+ */
 function findDropped(history: History, events: readonly SessionEvent[], findings: Findings): void {
   const last = new Map<unknown, SessionEvent>(events.map((event) => [event.session, event]));
   const add = ({ session, user, report }: SessionEvent, other: Operation, problem: Sentence): void =>
@@ -109,7 +112,8 @@ function findDropped(history: History, events: readonly SessionEvent[], findings
 }
 
 function findLeaked(history: History, findings: Findings): void {
-  // A session that cannot reach its shard keeps trying.
+  // Skip the check if some servers never recover, because a session that cannot reach its shard stays open and keeps
+  // retrying.
   if (readCore(history) !== undefined) return;
   const healedNanos = history.nemesis().find(({ f }) => f === 'heal')?.time ?? 0;
   const hangUps = new Map(history.observations('hung-up').map((at) => [fieldsOf(at, '{ session }')['session'], at]));
@@ -143,7 +147,7 @@ export function readSessionEvents(history: History): readonly SessionEvent[] {
   });
 }
 
-/** The open sessions of the server of an event, by id. */
+/** Returns the open sessions, keyed by id, on the server that reported the event. */
 export function liveOf(
   live: Map<string, Map<string, SessionEvent>>,
   { server, incarnation }: SessionEvent,

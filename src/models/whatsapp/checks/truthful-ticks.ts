@@ -112,7 +112,7 @@ function add(
 interface DueTick {
   readonly sent: SentMessage;
   readonly tick: 'delivered' | 'read';
-  /** The display or opening that requires the tick. */
+  /** The event that makes the tick due: the message was displayed, or its chat was opened. */
   readonly since: Operation;
   readonly look: Invocation;
 }

@@ -24,7 +24,7 @@ export interface SendValue {
 
 interface OpenValue {
   readonly with: string;
-  /** Longest time that the user waits to be notified of a message before opening the conversation. */
+  /** How long the user waits for a new message before opening the conversation anyway. */
   readonly awaitMicros?: number;
   /** Time for which the conversation is open. */
   readonly micros?: number;
@@ -42,7 +42,7 @@ export class Device extends Component<DeviceContext> implements Client {
   readonly #screen = new Screen(this.host);
   readonly #ticks = new Ticks(this.host);
   #written = 0;
-  /** Until then the phone saves power, and ignores push notifications. */
+  /** The phone is in power-saving mode until this time, and ignores push notifications. */
   #dozesUntil = 0;
 
   start(): void {
@@ -114,7 +114,7 @@ export class Device extends Component<DeviceContext> implements Client {
     return `${this.host.name}.${++this.#written}`;
   }
 
-  /** Sends messages. Completes with the tick of the last one; fails if no message left the device. */
+  /** Sends messages, and completes when the last message gets its first tick. Fails if no message left the device. */
   *#send(value: SendValue, timeoutMicros: number): Task<Completion> {
     const { from, to, tags } = value;
     const conversation = conversationOf(from, to);
@@ -136,14 +136,15 @@ export class Device extends Component<DeviceContext> implements Client {
     if (isUntouched) this.#outbox.withdraw(entries);
     this.host.sometimes('whatsapp: message withdrawn before it left the device', isUntouched);
     if (!isUntouched) return { type: 'info', value: sent, error: 'not acknowledged' };
-    // If the device was connected, a message before this one blocked it. Without a connection, no request was sent.
+    // If the device was connected, an earlier message blocked the outbox. Otherwise no server was contacted, so mark
+    // the operation as `unasked`.
     const extra = this.#link.server === undefined ? { unasked: true } : {};
     return { type: 'fail', value: sent, error: 'never left the device', extra };
   }
 
   /**
-   * Opens the conversation with the last message, if that is unread, or else the planned one. The user reads its unread
-   * messages, and those that arrive while it is open.
+   * Opens a conversation, and reads its unread messages and any that arrive while it is open. If the latest message is
+   * unread, opens that message's conversation instead of the planned one.
    */
   *#open(value: OpenValue): Task<Completion> {
     this.#link.used();

@@ -20,7 +20,7 @@ interface OpenLink {
 
 export interface LinkContext {
   readonly host: Host<WhatsappMessage>;
-  /** In the order of connection attempts. */
+  /** The chat servers, in the order in which the device tries them. */
   readonly servers: readonly string[];
 }
 
@@ -33,7 +33,10 @@ export class Link extends Component<LinkContext> {
   #isRadioOn = true;
   /** Whether the app maintains a connection. A sleeping app wakes up when it is used or notified. */
   #isAwake = true;
-  /** Whether the shard was told that the phone is absent. It sends no more notifications until a session is attached. */
+  /**
+   * True after the phone has missed a push notification. The shard then stops notifying, and expects the phone to
+   * connect by itself.
+   */
   #isExpected = false;
   #usedAt = this.host.now();
 
@@ -63,13 +66,16 @@ export class Link extends Component<LinkContext> {
     if (wasAsleep) this.#changed.notify();
   }
 
-  /** Closes the connection until the app is used or woken by a notification, unless its shard expects it. */
+  /**
+   * Closes the connection until the user opens the app or a notification wakes it. Does nothing while the shard is
+   * waiting for this phone to connect.
+   */
   sleep(): void {
     if (this.#isExpected) return;
     const open = this.#open;
     this.#isAwake = false;
     this.#hangUp();
-    // Whatever still comes on the closed connection is refused.
+    // Advance the connection number, so that late messages for the closed connection are refused.
     this.#connections++;
     if (open !== undefined) this.#sayBye(open);
     this.#changed.notify();
@@ -138,7 +144,7 @@ export class Link extends Component<LinkContext> {
     const reply = yield* this.host.call(server, message, CONNECT_TRY_MICROS);
     if (!this.#isRadioOn) return;
     if (reply?.status === 'connected') {
-      // The app went to sleep meanwhile.
+      // The app went to sleep while it was connecting, so close the new session.
       if (connection !== this.#connections) return this.#sayBye({ server, session: reply.session, connection });
       this.host.always(
         this.#isAwake && this.#open === undefined,
@@ -185,9 +191,9 @@ export class Link extends Component<LinkContext> {
 /** An item that the device must submit. */
 interface Outgoing {
   readonly item: Submission;
-  /** Resolved once a server has it. */
+  /** Resolves once a server has accepted the item. */
   readonly accepted: Future<true>;
-  /** Whether it may have left the device. */
+  /** True once the device has tried to send the item, so that a server may have received it. */
   isTried: boolean;
 }
 

@@ -41,7 +41,10 @@ export class Screen {
     return [...this.#threads.values()].flatMap(({ heldBack }) => [...heldBack.values()].map(({ message }) => message));
   }
 
-  /** Receives a message. Resolved once it is displayed, or immediately if it was before. */
+  /**
+   * Receives a message. The returned future resolves when the message is displayed, or immediately if it was already
+   * displayed.
+   */
   take(message: ChatMessage): Future<true> {
     const thread = this.#threadOf(message);
     const { sequence, id } = message;
@@ -59,12 +62,12 @@ export class Screen {
     return shown;
   }
 
-  /** The sender of the last message, while that is unread. */
+  /** The sender of the most recent message, or undefined if that message has been read. */
   get latestSender(): string | undefined {
     return this.#latestUnread?.from;
   }
 
-  /** Returns the unread messages of a conversation, which are read from now on. */
+  /** Returns a conversation's unread messages and marks them as read. */
   read(conversation: string): readonly ChatMessage[] {
     const unread = this.#unread.get(conversation) ?? [];
     this.#unread.delete(conversation);
@@ -106,7 +109,10 @@ export class Screen {
 const RANK = { sent: 1, delivered: 2, read: 3 } as const;
 type Tick = keyof typeof RANK;
 
-/** The ticks of the messages that a user has sent: one, two, or two blue ones. They never go back. */
+/**
+ * Tracks the ticks on a user's sent messages: one for sent, two for delivered, and two blue ticks for read. Ticks only
+ * move forward.
+ */
 export class Ticks {
   readonly #host: Host;
   readonly #tags = new Map<string, string>();

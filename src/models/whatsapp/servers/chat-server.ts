@@ -17,8 +17,8 @@ interface ChatOptions extends Config {
 }
 
 /**
- * A server to which devices connect. It has no durable state. The root of its actors supervises the listener and the
- * session supervisor, both permanent. The latter has one actor for each connection.
+ * The server that devices connect to. It has no durable state. A root supervisor runs two permanent actors: the
+ * listener and the session supervisor. The session supervisor runs one actor per connection.
  */
 export class ChatServer extends Component<ChatOptions> implements Program {
   readonly #root = new Supervisor({
@@ -71,7 +71,10 @@ export class ChatServer extends Component<ChatOptions> implements Program {
     }
   }
 
-  /** Replaces a device's older session. A late or repeated request leaves the present one alone. */
+  /**
+   * Opens a session, replacing the device's previous session. A delayed or duplicate request does not affect the
+   * current session.
+   */
   #connect({ connection }: Connect, user: string): ConnectReply {
     const known = this.sessionOfUser(user);
     if (known?.connection === connection) return { status: 'connected', session: known.id };
@@ -91,7 +94,7 @@ export class ChatServer extends Component<ChatOptions> implements Program {
     return session === undefined ? { status: 'no-session' } : yield* session.submit(item);
   }
 
-  /** Admits a connection and returns 0, or returns the microseconds after which the device may retry. */
+  /** Returns 0 to admit a connection, or the number of microseconds that the device should wait before retrying. */
   #admit(): number {
     this.host.always(this.#listener.self.isAlive, 'a listener that has crashed is restarted');
     const hasRoom = this.#open.size < this.sessionsAtOnce;
@@ -111,7 +114,10 @@ export class ChatServer extends Component<ChatOptions> implements Program {
     return [...this.#open.values()].find(({ session }) => session.user === user)?.session;
   }
 
-  /** Handles a malformed frame in a session, or instead of a hello. */
+  /**
+   * Handles a malformed frame, which crashes its session. If the frame arrived in place of a hello, the listener
+   * crashes instead.
+   */
   #garbled(id: string | null): void {
     if (id !== null) return this.#inSession(id, (session) => session.garbled());
     this.#listener.self.step(() => {

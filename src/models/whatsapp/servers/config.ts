@@ -26,7 +26,7 @@ export const DELIVERY_MISSES = 3;
 /** Maximum number of undelivered messages in flight to one device. */
 export const DELIVERY_WINDOW = 4;
 
-/** Intervals of a device's pings and of its session's registration with the shard. */
+/** How often a device pings its session, and how often the session re-registers with its shard. */
 export const PING_EVERY_MICROS = 1_200_000;
 export const ATTACH_EVERY_MICROS = 1_500_000;
 /** Grace period for a late ping before the session is closed. */
@@ -35,7 +35,7 @@ export const PING_GRACE_MICROS = 1_500_000;
 export const FIRST_BACK_OFF_MICROS = 40_000;
 export const MAX_BACK_OFF_MICROS = 700_000;
 
-/** Time without a tick after which the outcome of a send is unknown. */
+/** If no tick arrives within this time, the outcome of a send is unknown. */
 export const SEND_TIMEOUT_MICROS = 3_000_000;
 /** Timeouts of users who give up early. */
 export const IMPATIENT_TIMEOUTS_MICROS: readonly number[] = [250_000, 500_000];
@@ -49,7 +49,7 @@ export interface Config {
   readonly sessionRestart: RestartRule;
 }
 
-/** Sessions are temporary, because a server can't reopen a connection. */
+/** Sessions are `temporary` (never restarted), because only the device can reopen a connection. */
 export const CONFIG: Config = {
   isBackupSynchronous: true,
   sessionStrategy: 'one-for-one',

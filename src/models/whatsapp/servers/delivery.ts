@@ -14,7 +14,7 @@ interface Attachment {
   readonly connection: number;
 }
 
-/** A user's queue, as the delivery uses it. */
+/** The interface through which `Delivery` accesses a user's queue. */
 export interface Inbox {
   rows(): readonly Item[];
   /** Waits until everything in the tables is committed. Returns false if that is unknown. */
@@ -23,8 +23,8 @@ export interface Inbox {
 }
 
 /**
- * Delivers a user's queue to the session, a few items at a time. An item is removed once the device has it. Ends with
- * the session.
+ * Delivers a user's queued items to their session, a few at a time, until the session ends. An item is removed once the
+ * device has acknowledged it.
  */
 export class Delivery extends Component<{ host: Host<WhatsappMessage>; attachment: Attachment; inbox: Inbox }> {
   readonly #changed = new Condition(this.host, 'an item for the session');
@@ -59,14 +59,15 @@ export class Delivery extends Component<{ host: Host<WhatsappMessage>; attachmen
         continue;
       }
 
-      // Settle. An uncommitted item may be lost, and its sequence number may then be used for another message.
+      // Wait until the items are committed. An uncommitted item could be lost, and its sequence number reused for
+      // another message.
       if (!(yield* this.inbox.settle())) {
         yield* this.host.sleep(UNSETTLED_MICROS);
         continue;
       }
       if (this.#isOver) return;
 
-      // Send. Each item stays in the queue until the device has acknowledged it.
+      // Send the items. Each stays in the queue until the device acknowledges it.
       for (const item of next) {
         this.#verifyWindow(item);
         this.#inProgress.add(rowIdOf(item));
@@ -115,7 +116,10 @@ interface SessionRegistryContext {
   readonly left: (user: string) => void;
 }
 
-/** The session of each connected user. Volatile: sessions register periodically, so a new leader learns them. */
+/**
+ * Tracks each connected user's session. The registry is kept only in memory: sessions re-register periodically, so a
+ * new leader soon learns about them.
+ */
 export class SessionRegistry extends Component<SessionRegistryContext> {
   readonly #deliveries = new Map<string, Delivery>();
 
@@ -128,7 +132,8 @@ export class SessionRegistry extends Component<SessionRegistryContext> {
       if (connection === attachment.connection && session === attachment.session) return true;
       this.host.sometimes('whatsapp: session replaced by a later one', true);
       known.stop();
-      // Of two sessions of one connection, one has ended, and the order of their requests does not show which.
+      // Close the old session only if its connection is older. If both sessions have the same connection number, one
+      // has already ended, but there is no way to tell which.
       if (connection < attachment.connection) this.host.send(server, { kind: 'close', session });
     }
     this.host.always(known?.isOver !== false, 'a user has one delivery at a time', () => ({ user }));
@@ -179,9 +184,15 @@ interface NotifierContext {
   readonly isNeeded: (user: string) => boolean;
 }
 
-/** Notifies users while messages are queued for them, until they connect or their phones turn out to be absent. */
+/**
+ * Sends push notifications to users who have queued messages, until they connect or their phone turns out to be
+ * offline.
+ */
 export class Notifier extends Component<NotifierContext> {
-  /** The users who are being notified, and whether there has been a new reason since their last notification. */
+  /**
+   * The users who are being notified. The value is true if `notify` was called again since the last notification was
+   * sent.
+   */
   readonly #hasNews = new Map<string, boolean>();
   /** The users who are no longer notified, because their phones will connect by themselves. */
   readonly absent: Set<string> = new Set();
@@ -203,7 +214,8 @@ export class Notifier extends Component<NotifierContext> {
       this.host.sometimes('whatsapp: user notified', true);
       this.#hasNews.set(user, false);
       const reply = yield* this.host.call(PUSH_GATEWAY, message, NOTIFY_EVERY_MICROS);
-      // A new reason may be that the phone has come back and left again, after this answer.
+      // Ignore an `absent` reply if `notify` was called in the meantime. The phone may have reconnected and left again
+      // since it replied.
       if (reply === 'absent' && this.#hasNews.get(user) === false) this.absent.add(user);
       else if (reply !== undefined) yield* this.host.sleep(NOTIFY_EVERY_MICROS);
     } while (this.isNeeded(user) && !this.absent.has(user));

@@ -6,12 +6,15 @@ interface StateV1 {
   readonly misses: number;
 }
 
-/** Version 2 also has a window, which halves at each of them, and grows with each acknowledgement. */
+/** Version 2 adds a window size, which halves with each unanswered delivery and grows with each acknowledgement. */
 interface StateV2 extends StateV1 {
   readonly window: number;
 }
 
-/** Limits the items in flight to one device. Its two versions are swapped while the device stays connected. */
+/**
+ * Limits the items in flight to one device. The code has two versions, which are hot-swapped while the device stays
+ * connected.
+ */
 export class FlowControl {
   readonly #host: Host;
   #state: StateV1 | StateV2;
@@ -35,7 +38,7 @@ export class FlowControl {
     this.#state = this.#host.version === 1 ? { misses } : { misses, window };
   }
 
-  /** Converts the state that the other version left, in either direction. */
+  /** Converts the state to the running version's format after an upgrade or a rollback. */
   codeChange(): void {
     this.#state = stateFor(this.#host.version, this.#state.misses);
   }

@@ -18,7 +18,10 @@ export class Mailboxes extends Component<{ host: Host; shard: string; directory:
     return rows.rows<Item>(outboxOf(shard));
   }
 
-  /** Queues an item of a user of this shard. A message gets the next sequence number of its conversation. */
+  /**
+   * Queues an item sent by one of this shard's users. A message gets its sender's next sequence number in the
+   * conversation.
+   */
   accept(rows: RowStore, submission: Submission): void {
     this.host.always(this.#isOwn(submission.from), 'a shard accepts items only from its own users', () => ({
       from: submission.from,
@@ -38,7 +41,8 @@ export class Mailboxes extends Component<{ host: Host; shard: string; directory:
       const taken = rows.get<number>(TAKEN, row) ?? 0;
       if (item.sequence <= taken) return false;
       this.host.always(item.sequence === taken + 1, 'forwarded messages arrive without gaps', () => ({ item, taken }));
-      // After a loss of data, the device would hold this message back, and have it redelivered forever.
+      // A gap means that data was lost. Drop the message, or the device would wait for the missing one and this message
+      // would be redelivered forever.
       if (item.sequence > taken + 1) return false;
       rows.put(TAKEN, row, item.sequence);
     }
@@ -46,7 +50,7 @@ export class Mailboxes extends Component<{ host: Host; shard: string; directory:
     return true;
   }
 
-  /** Removes an item that the recipient's device has, and queues a delivery receipt for a message. */
+  /** Removes an item that the recipient's device has acknowledged. For a message, also queues a delivery receipt. */
   acknowledge(rows: RowStore, item: Item): void {
     const row = rowIdOf(item);
     if (rows.get(inboxOf(item.to), row) === undefined) return;
@@ -73,7 +77,7 @@ export class Mailboxes extends Component<{ host: Host; shard: string; directory:
   }
 }
 
-/** The user whose inbox a table is; undefined for other tables. */
+/** Returns the user who owns an inbox table, or undefined if the table is not an inbox. */
 export function ownerOf(table: string): string | undefined {
   return table.startsWith('inbox ') ? table.slice('inbox '.length) : undefined;
 }

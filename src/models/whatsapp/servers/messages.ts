@@ -30,7 +30,7 @@ export type Item = ChatMessage | Receipt;
 /** A message or receipt as the device sends it: without a sequence number. */
 export type Submission = Omit<ChatMessage, 'sequence'> | Receipt;
 
-/** Identifies an item among duplicates. */
+/** Returns an id that is the same for all duplicates of an item. */
 export function rowIdOf(item: Item): string {
   if (item.type === 'receipt') return `${item.state}/${item.from}/${item.ids[0] ?? ''}`;
   return `${item.conversation}/${item.from}/${item.sequence}`;
@@ -66,12 +66,12 @@ export interface Submit extends Message<'submit', SubmitReply> {
   readonly item: Submission;
 }
 
-/** `unavailable`: the outcome is unknown. */
+/** The reply to `Submit`. `unavailable` means that the outcome is unknown. */
 export interface SubmitReply {
   readonly status: 'accepted' | 'unavailable' | 'no-session';
 }
 
-/** Session → device: an item for its user; answered by true once the device has it. */
+/** Session → device: delivers an item. The reply is true once the device has the item. */
 export interface Show extends Message<'show', boolean> {
   readonly connection: number;
   readonly item: Item;
@@ -99,7 +99,10 @@ export interface Accept extends Message<'accept', StoreReply> {
 
 export type StoreReply = { readonly status: 'stored' | 'unknown' } | NotLeading;
 
-/** Shard → session: an item for the device; answered by whether the device has it and whether the session exists. */
+/**
+ * Shard → session: an item to pass on to the device. The reply says whether the device acknowledged it, or whether the
+ * session is gone.
+ */
 export interface Deliver extends Message<'deliver', DeliverReply> {
   readonly session: string;
   readonly item: Item;
@@ -130,7 +133,10 @@ export interface Notify extends Message<'notify', WakeReply> {
 /** Push gateway → device: wakes the app. */
 export type Wake = Message<'wake', WakeReply>;
 
-/** `absent` is the mobile network's answer for a phone whose radio is off. It wakes the app when the phone is back. */
+/**
+ * The mobile network replies `absent` if the phone's radio is off. The app is then woken when the phone comes back
+ * online.
+ */
 type WakeReply = 'awake' | 'absent';
 
 type DeviceMessage = Connect | Ping | Bye | Submit | Garbled;

@@ -4,8 +4,9 @@ import type { Notify, WhatsappMessage } from './messages.ts';
 import { type Actor, type Child, Supervisor } from './supervisor.ts';
 
 /**
- * The push gateway, which wakes sleeping apps. Each wake-up is an actor that crashes and is restarted if the phone does
- * not answer. After too many crashes, all wake-ups are dropped, because the shards notify again.
+ * The push gateway, which wakes sleeping apps. Each wake-up runs as an actor, which crashes and restarts if the phone
+ * does not answer. After too many crashes, all wake-ups are dropped. This is safe because the shards repeat their
+ * notifications.
  */
 export class PushGateway implements Program {
   readonly #host: Host<WhatsappMessage>;

@@ -23,7 +23,10 @@ import {
   type WhatsappMessage,
 } from './messages.ts';
 
-/** A server of a shard of users. The primary queues their items, and delivers or forwards them. */
+/**
+ * One replica of a user shard. The primary queues messages and receipts, and either delivers them or forwards them to
+ * another shard.
+ */
 export class ShardServer extends ReplicatedRowStore implements Program {
   protected readonly host: Host<WhatsappMessage>;
   protected readonly shard: string;
@@ -102,7 +105,8 @@ export class ShardServer extends ReplicatedRowStore implements Program {
     if (!this.log.isOpen) return;
     const { rows } = this;
     for (const user of this.directory.usersOf(this.shard)) {
-      // A quiescent primary may not know that it has a successor, which has delivered these items.
+      // Skip this queue: an idle primary may not know that it has been replaced, and its successor may have delivered
+      // these items.
       if (!this.isServing && this.#notifier.absent.has(user)) continue;
       const server = this.registry.attachmentOf(user)?.server ?? 'no server';
       reportQueue(this.host, `for ${user}, who is connected to ${server}`, this.#mailboxes.waitingFor(rows, user));
@@ -146,8 +150,8 @@ export class ShardServer extends ReplicatedRowStore implements Program {
   }
 
   /**
-   * Does not require a valid lease: one that has lapsed can be renewed, and then nothing would start the notifier
-   * again.
+   * Whether a disconnected user has queued items. This deliberately ignores the lease. An expired lease can be renewed,
+   * and nothing would restart the notifier afterwards.
    */
   #isAwaited(user: string): boolean {
     if (!this.isPrimary() || this.registry.attachmentOf(user) !== undefined) return false;

@@ -67,7 +67,7 @@ export type RestartRule = 'permanent' | 'transient' | 'temporary';
 export interface SupervisorOptions {
   readonly host: Host;
   readonly name: string;
-  /** Whether a crash restarts the actor alone, or all of them. */
+  /** Whether a crash restarts only the crashed actor or all of the supervisor's actors. */
   readonly strategy: 'one-for-one' | 'one-for-all';
   /** Number of restarts within `periodMicros` after which the supervisor gives up. */
   readonly intensity: number;
