@@ -5,7 +5,7 @@ import { WebSocket } from 'undici';
 import { expect, test } from 'vitest';
 import type { JsonTestResults } from 'vitest/reporters';
 import type { CaseFile } from '../../src/search/cases/case-file.ts';
-import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
+import { type Finished, runBuiltCli, withoutProgress } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const FIXTURES = resolve('test/fixtures/services');
@@ -38,7 +38,7 @@ const GENERATE = "generate: () => http.post('http://api:3000/ids')";
 test('a test that does not work without faults is reported once, as bad input', async () => {
   const cwd = project("generate: () => http.post('http://api:4000/ids')");
   const { code, err } = await runBuiltCli(['run', 'test.ts'], { cwd });
-  expect(err).toMatch(
+  expect(withoutProgress(err)).toMatch(
     /^capcheck: .* without faults:\n  generate never succeeded; .* ECONNREFUSED .*\n  note: .* api listens on port 3000\.\n$/,
   );
   expect(code).toBe(254);

@@ -50,3 +50,8 @@ export function runBuiltCli(
     });
   });
 }
+
+/** Removes lines such as `starting db (3 s)`, which the command prints only when the machine is slow. */
+export function withoutProgress(err: string): string {
+  return err.replaceAll(/^.* \(\d+ s\)\n/gm, '');
+}
