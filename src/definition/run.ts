@@ -10,7 +10,7 @@ import type { TracedRun } from '../simulation/trace.ts';
 import type { Breakpoint } from './breakpoint.ts';
 import type { Plan } from './plan.ts';
 
-/** How a run ended early. A `message` is complete: it names the host, and ends with its last output. */
+/** Why a run ended early. Each `message` is ready to print, and includes the host's name and its last output. */
 export type Ending =
   /** Aborted through `RunOptions.signal`. */
   | { readonly type: 'stopped' }
@@ -97,8 +97,7 @@ export interface SimulateOptions {
 }
 
 /**
- * Options for any run. Those not in `SimulateOptions` are passed only to runs that are saved.
- *
+ * Options for any runner. The options declared here, unlike the inherited ones, are only passed to runs that are saved.
  * @experimental
  */
 export interface RunOptions extends SimulateOptions {
@@ -110,6 +109,9 @@ export interface RunOptions extends SimulateOptions {
   readonly onOperation?: (operation: Operation) => void;
   /** Call this when a phase begins, such as `starting db`. `nanos` is a time on the history's clock. */
   readonly onProgress?: (message: string, nanos?: number) => void;
-  /** Checks a finished run, for a runner that saves more evidence of failures. */
+  /**
+   * Tells whether a finished run violated a guarantee. A runner can use this to save extra evidence for failed runs
+   * only.
+   */
   readonly isViolated?: (output: RunOutput) => boolean;
 }

@@ -31,7 +31,10 @@ export function canonicalText(value: unknown, depth = 0): string {
   return `{${fields}}`;
 }
 
-/** Histories built in code may contain class instances. Their state may be private, so fields aren't enough. */
+/**
+ * The canonical text of a class instance, which histories built in code may contain. Listing its fields would not be
+ * enough, since its state may be private.
+ */
 function textOfInstance(value: object, depth: number): string {
   const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
   const inner = (item: unknown): string => canonicalText(item, depth + 1);
@@ -118,7 +121,7 @@ export function narrow(value: bigint): bigint | number {
 export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
-  // Each realm has an `Object.prototype` of its own.
+  // Also accept objects from another realm, which has a different `Object.prototype`.
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
@@ -139,9 +142,12 @@ function canonicalScalar(value: unknown): unknown {
   return value ?? null;
 }
 
-/** A `Map` key under which equal JSON values are equal: most primitives as they are, all else as canonical text. */
+/**
+ * Returns a `Map` key that is identical for equal JSON values. Most primitives are their own key, and other values use
+ * their canonical text.
+ */
 export function identityOf(value: unknown): unknown {
-  // A string such as `[1]` must differ from the text of the list.
+  // Quote strings that look like JSON, so that the string `"[1]"` and the list `[1]` get different keys.
   const needsText = typeof value === 'string' ? /^["#[{]/.test(value) : typeof value === 'object' && value !== null;
   return needsText ? canonicalText(value) : value;
 }

@@ -15,17 +15,17 @@ export interface AssumedTimeUnit {
   readonly isConventional: boolean;
 }
 
-/** The seconds since 1970 at which a history may have been recorded: from 2012 to 2040. */
+/** The range of plausible recording dates, 2012 to 2040, in seconds since 1970. */
 const MIN_DATE = 1_325_376_000;
 const MAX_DATE = 2_208_988_800;
 
 /**
- * The largest typical gap between events, in seconds, for which a unit is plausible. Nanoseconds since boot can look
- * like a date in another unit, but the gaps would then be at least a thousand times too long.
+ * A unit is plausible only if it makes the typical gap between events at most this many seconds. Nanoseconds since boot
+ * can look like a date in another unit, but the gaps would then be at least a thousand times too long.
  */
 const MAX_GAP: Readonly<Record<TimeUnit, number>> = { ns: Infinity, us: 0.9, ms: 5, s: 60 };
 
-/** The same limit for fractional seconds, which could be confused with fractional milliseconds. */
+/** Fractional times are assumed to be seconds if their typical gap is at most this, and milliseconds otherwise. */
 const MAX_FRACTIONAL_GAP = 0.9;
 
 /** If the typical gap between events is smaller than this, the unit is probably not nanoseconds. */
@@ -62,7 +62,10 @@ export function inferTimeUnit(times: readonly unknown[]): AssumedTimeUnit | unde
   return { unit, isConventional: unit === 'ns' && isNearStart(first) && gap >= MIN_GAP_NANOS };
 }
 
-/** The lower quartile of the gaps between distinct times, which pauses do not affect; Infinity if there is no gap. */
+/**
+ * The typical gap between distinct times, or Infinity if there is none. Uses the lower quartile, so that long pauses
+ * don't skew the result.
+ */
 function typicalGap(times: readonly number[]): number {
   const sorted = Float64Array.from(new Set(times)).sort();
   const gaps = sorted.subarray(1).map((time, i) => time - sorted[i]!);
@@ -79,7 +82,7 @@ export function parseTime(time: unknown, unit: TimeUnit): Instant | undefined {
   if (number === undefined) return typeof time === 'string' ? parseDate(time) : undefined;
   if (typeof number === 'bigint' || Number.isInteger(number))
     return unit === 'ns' ? number : BigInt(number) * BigInt(NANOS[unit]);
-  // A double holds only six decimals of a date in seconds.
+  // Round to six decimal places, which is all the precision that a double has for a date in seconds.
   const whole = Math.floor(number);
   const millionths = BigInt(whole) * 1_000_000n + BigInt(Math.round((number - whole) * 1e6));
   return (millionths * BigInt(NANOS[unit])) / 1_000_000n;

@@ -16,7 +16,10 @@ const CODED_TEXTS: readonly RegExp[] = [
   /^\d+ ([A-Z_]+): (.*)/s,
 ];
 
-/** SDKs wrap their errors a few times at most. The limit also ends a cycle of causes. */
+/**
+ * How deep to look into nested errors. SDKs wrap an error only a few times, and the limit also guards against cyclic
+ * causes.
+ */
 const MAX_DEPTH = 4;
 
 /**
@@ -44,11 +47,13 @@ export function errorLabels(error: unknown, depth = 0): readonly string[] {
 }
 
 function textLabels(text: string, depth: number): readonly string[] {
-  // Jepsen's history.txt prints the texts of a list without quotes, so that the list can't always be parsed.
+  // Extract the leading keyword by pattern. Jepsen's history.txt prints the strings in a list without quotes, so the
+  // list can't always be parsed.
   const keyword = /^\[?:([^\s\]]+)/.exec(text)?.[1];
   if (keyword !== undefined) return [keyword];
   const [, first = text, rest] = /^(.+?):\s+(.*)/s.exec(text) ?? [];
-  // A longer prefix is context, as in `lookup db1: not found`, and a number after a prefix is a detail such as a key.
+  // Strip only one-word prefixes, since a longer prefix adds context, as in `lookup db1: not found`. A bare number
+  // after the prefix is a detail, such as a key, rather than an error code.
   const isPrefixed = rest !== undefined && /^[\w.]+$/.test(first) && !/^\d+$/.test(rest);
   const inner = [...CODED_TEXTS.flatMap((coded) => coded.exec(text)?.slice(1) ?? []), ...(isPrefixed ? [rest] : [])];
   const labels = depth < MAX_DEPTH ? inner.flatMap((part) => (part === text ? [] : textLabels(part, depth + 1))) : [];

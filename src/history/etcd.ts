@@ -19,16 +19,16 @@ interface KeyState {
   readonly version: number;
 }
 
-/** Compares the version of a key or, if that is 0, its revision. */
+/** A transaction's condition on one key. It tests the key's version, or its revision if `version` is 0. */
 interface Condition extends KeyState {
   readonly key: unknown;
 }
 
-/** The conditions of a transaction with a response. */
+/** The conditions of a transaction that received a response. */
 interface Comparison {
   readonly conditions: readonly Condition[];
   readonly succeeded: boolean;
-  /** The revision of the store that they were compared with. */
+  /** The store revision at which the conditions were evaluated. */
   readonly revision: number;
   readonly steps: MicroOperation[];
 }
@@ -49,9 +49,9 @@ interface Revocation {
 }
 
 /**
- * Translates requests into transactions: the reads, ranges, puts and deletes of the branch that was taken. A
- * transaction that compared a revision successfully has read what the key held at that revision; one whose comparison
- * failed has found something else. A version is modelled as a separate counter for its key.
+ * Translates etcd requests into transactions, made up of the reads, ranges, puts and deletes in the branch that was
+ * taken. A successful revision comparison becomes a read of the key's value at that revision, and a failed comparison
+ * becomes a read of any other value. Each key's version is modelled as a separate counter.
  */
 export class EtcdTransactions {
   /** Values by key and revision, as writes and reads show them. */
@@ -141,7 +141,8 @@ export class EtcdTransactions {
     const f = succeeded ? 'r' : 'not';
     if (version > 0) return [[f, versionKey(key), version]];
     const held = revision === 0 ? null : this.#values.get(nameOf(revision, key));
-    // Another write of the same value would have had another revision.
+    // A failed comparison proves nothing about the value if several requests wrote it, since the key may hold the same
+    // value at a different revision.
     const isAmbiguous = !succeeded && held !== null && (this.#writers.get(nameOf(held, key)) ?? 0) > 1;
     return held === undefined || isAmbiguous ? [] : [[f, key, held]];
   }
@@ -177,7 +178,7 @@ export class EtcdTransactions {
   }
 }
 
-/** Not a string, so that no range includes it. */
+/** The key of a key's version counter. It is a list rather than a string, so that no range query includes it. */
 function versionKey(key: unknown): unknown {
   return ['version', key];
 }
@@ -224,7 +225,10 @@ function stepsOf(request: Fields, response: Fields): MicroOperation[] {
   });
 }
 
-/** A limit ends a range after the last returned key; an end of one zero byte means no end. */
+/**
+ * Converts a range request to a step. If the request hit its limit, the range ends just after the last returned key. In
+ * etcd, an end of `\0` means unbounded.
+ */
 function rangeOf(range: Fields, response: Fields | null | undefined): MicroOperation {
   const start = keyIn(range, 'Start');
   const end = range['End'];
@@ -236,7 +240,7 @@ function rangeOf(range: Fields, response: Fields | null | undefined): MicroOpera
   return ['range', start, end === '\0' ? null : String(end) < String(start) ? start : end, rows];
 }
 
-/** Long values are stored by their hash. */
+/** A row's value, or its hash if the value was too long for the report to store. */
 function valueOf(row: Fields): unknown {
   const { Value: value = '', Hash: hash = 0 } = objectIn(row, 'Value');
   return hash === 0 ? value : hash;
@@ -253,7 +257,7 @@ function objectIn(fields: Fields, field: string): Fields {
   throw new HistoryError(`${show(found)} is not valid in an etcd report; expected an object`, { field });
 }
 
-/** Go writes an empty list as null. */
+/** Reads a list field. Null counts as empty, because Go encodes nil slices that way. */
 function listIn(fields: Fields | null | undefined, field: string): readonly Fields[] {
   const found = fields?.[field] ?? [];
   if (Array.isArray(found) && found.every(isPlainObject)) return found;

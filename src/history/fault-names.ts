@@ -5,7 +5,10 @@ export interface FaultName {
   readonly isStart: boolean;
   /** The name without a verb such as `start-`: `partition`, `kill-pd`. */
   readonly kind: string;
-  /** For example, `partition` for `isolate-leader`. Defaults to the kind. Undefined if the name ends any fault. */
+  /**
+   * The general type of fault, such as `partition` for `isolate-leader`. Defaults to the kind. Undefined for a generic
+   * name that can end any fault.
+   */
   readonly family: string | undefined;
   /** The other words of the name, such as `pd` in `kill-pd`; empty if there are none. */
   readonly subject: string;
@@ -23,7 +26,9 @@ const FAMILIES: readonly (readonly [family: string, starts: RegExp, ends?: RegEx
 
 const START_VERB = /^(start|begin|inject|on)$/;
 const END_VERB = /^(stop|end|heal|recover|reset|off)$/;
-/** With these nouns, `stop` begins the fault and `start` ends it. */
+/**
+ * Nouns that refer to a process. They reverse the usual verbs: `stop-node` begins a fault, and `start-node` ends it.
+ */
 const PROCESS = /^(nodes?|servers?|all|process|db|master|tserver|primary|leader)$/;
 const ANY_TARGET = /^(nodes?|servers?|process|db|all|net|network|faults?)$/;
 /** Entries that change nothing: Jepsen's `check-clock-offsets`, and the markers of capcheck's own runs. */
@@ -62,7 +67,8 @@ export function readFaultNames(names: Iterable<string>): ReadonlyMap<string, Fau
     // If there is no fault for it to end, a restart counts as a fault itself.
     if (first === 'restart') return meanings.some(({ isStart, family }) => isStart && family === 'kill');
     if (!name.isStart || START_VERB.test(first) || FAMILIES.some(([, starts]) => starts.test(first))) return true;
-    // A name that only mentions a fault, such as `proxy-latency`, may be an event with its own duration.
+    // A name that merely mentions a fault, such as `proxy-latency`, may be a self-contained event. Treat it as a start
+    // only if another name ends it.
     return meanings.some((end) => !end.isStart && isEndOf(name, end, meanings));
   };
   return new Map([...read].filter(isPlausible));

@@ -52,14 +52,17 @@ export function show(value: unknown): string {
   return text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}…` : text;
 }
 
-/** JavaScript notation, but large integers have no suffix n, as in the file. */
+/**
+ * Formats a value in JavaScript notation, except that bigints have no `n` suffix, so that they look as they do in the
+ * file.
+ */
 function textOf(value: unknown, depth: number): string {
   if (typeof value === 'string') return `'${JSON.stringify(value).slice(1, -1).replaceAll('\\"', '"')}'`;
   if (typeof value === 'function') return '[Function]';
   if (typeof value !== 'object' || value === null || value instanceof Error) return String(value);
   const isList = Array.isArray(value);
   if (depth > MAX_DEPTH) return isList ? '[Array]' : '[Object]';
-  // Each item takes at least one character, so later ones would not be shown.
+  // Format only the first `SHOWN_LENGTH` items. Each takes at least one character, so the rest would be cut off anyway.
   const items = isList
     ? value.slice(0, SHOWN_LENGTH).map((item) => textOf(item, depth + 1))
     : Object.entries(value)

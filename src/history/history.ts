@@ -153,7 +153,7 @@ export class Processes {
     const small = typeof process === 'number' ? this.#first[process] : undefined;
     if (small !== undefined && small > 0) return small - 1;
     const id = this.#findId(process);
-    // An assignment beyond the end of the typed array has no effect.
+    // No bounds check is needed, because writing past the end of a typed array does nothing.
     if (typeof process === 'number') this.#first[process] = id + 1;
     return id;
   }

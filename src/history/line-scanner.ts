@@ -22,7 +22,10 @@ const DIGIT_LIMIT = 15;
 /** Returned in place of a position if the bytes do not match. */
 export const NO_MATCH = -1;
 
-/** A value in the bytes of a line. For an integer `integer` holds it; else it is the text from `start` to `end`. */
+/**
+ * A value found in a line. An integer is stored in `integer`. For a string or an array, `start` and `end` locate its
+ * bytes.
+ */
 export interface ScannedValue {
   kind: 'null' | 'integer' | 'string' | 'array';
   integer: number;
@@ -46,10 +49,11 @@ const FIELD_NAMES = Object.keys(FIELD);
 const REQUIRED_FIELDS = FIELD.f | FIELD.type | FIELD.value | FIELD.process;
 
 /**
- * Reads a typical line of a format byte by byte and without objects. It rejects every other line, valid or not, and
- * leaves it to the format's parser. Values are null, an integer, a string without escapes, or an array; formats differ
- * in how they write the fields, null, and what is between the items of an array. Each method reads from a position and
- * returns the position after the match, or NO_MATCH.
+ * A fast path that scans typical lines byte by byte, without allocating objects. Any other line, valid or not, is left
+ * to the format's full parser. Supported values are null, integers, strings without escapes, and arrays. Subclasses
+ * supply the format's notation for fields, null and array separators.
+ *
+ * Each read method takes a position, and returns the position after the match or NO_MATCH.
  */
 export abstract class LineScanner {
   /** -1 if the line has no index. The same goes for `time`. */
@@ -60,7 +64,7 @@ export abstract class LineScanner {
   type: number = INVOKE;
   fStart = 0;
   fEnd = 0;
-  /** Whether `[key, value]` is split; a line with any other value then does not match. */
+  /** Whether each value is a `[key, value]` pair to be split. If set, lines with any other value do not match. */
   readonly pairs: boolean;
   readonly key: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
   readonly value: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
@@ -235,7 +239,9 @@ export abstract class LineScanner {
     return end;
   }
 
-  /** Only counts brackets: the text in between is not checked, and must be parsed. */
+  /**
+   * Finds the end of an array by counting brackets. The content is not validated, so the caller must still parse it.
+   */
   #findArrayEnd(position: number): number {
     const { bytes } = this;
     let at = position;

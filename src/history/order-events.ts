@@ -14,11 +14,11 @@ interface PairedEvent extends TimedEvent {
 }
 
 /**
- * Sorts events by time. Equal times, which are common with a coarse clock, imply no order. So an operation that
- * begins at the time at which another one ends overlaps it, as in Porcupine.
- *
- * @param events in the order of the file
- * @param isClientIrrelevant whether operations of one client may overlap; each then gets an idle process
+ * Sorts events by time. Equal times are common with a coarse clock and imply no order, so an operation that begins
+ * exactly when another ends is treated as overlapping it, as in Porcupine.
+ * @param events the events, in file order
+ * @param isClientIrrelevant whether one client's operations may overlap. If so, overlapping operations are given
+ *   separate processes.
  */
 export function orderEvents(events: readonly TimedEvent[], isClientIrrelevant: boolean): readonly TimedEvent[] {
   const latest = new Map<unknown, TimedEvent>();
@@ -41,9 +41,11 @@ function isCall({ record }: TimedEvent): boolean {
 }
 
 /**
- * Orders the events of one instant: calls, then clients that return and call again, then returns. With two such
- * clients, any order of lines would put a return of one before a call of the other, so, if allowed, the operations of
- * all clients but the first (by name) are made to overlap.
+ * Orders events with the same timestamp so that as many operations as possible overlap. Calls come first and returns
+ * last. A client that returns and then calls again goes in between.
+ *
+ * If two clients do that, any order would put one client's return before the other's call. With `mayOverlap`, only the
+ * first of these clients (by name) keeps its order, and the other clients' operations overlap.
  */
 function callsFirst(tied: readonly PairedEvent[], mayOverlap: boolean): readonly PairedEvent[] {
   const clients = [...groupBy(tied, ({ record }) => record['process']).values()];
@@ -59,7 +61,10 @@ function callsFirst(tied: readonly PairedEvent[], mayOverlap: boolean): readonly
   return [...others.filter(isCall), ...between, ...others.filter((event) => !isCall(event))];
 }
 
-/** Gives a client as many processes as it has pending operations. The field `client` keeps its name. */
+/**
+ * Moves a client's overlapping operations to separate processes, since a process can have only one pending operation.
+ * The original name is kept in the `client` field.
+ */
 function onFreeProcesses(events: readonly PairedEvent[]): readonly TimedEvent[] {
   const clients = new Map<unknown, (TimedEvent | null)[]>();
   const places = events.map((event) => {

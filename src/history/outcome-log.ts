@@ -5,7 +5,10 @@ import type { History, Outcome } from './history.ts';
 import type { Operation } from './operation.generated.ts';
 import { codeOfType, FAIL, INFO, INVOKE, OK } from './operation.ts';
 
-/** A client operation without its values. The entries of the nemesis divide a history into phases, numbered from 0. */
+/**
+ * A summary of a client operation, without its values. Phases are the stretches of history between nemesis entries,
+ * numbered from 0.
+ */
 export interface Attempt {
   readonly f: string;
   /** Index and process of the invocation. */
@@ -47,8 +50,8 @@ interface PhaseTally {
 }
 
 /**
- * The outcomes of a history's operations, and the entries of its nemesis. It stays small while a large file is read:
- * before the first entry, and after the first success of a kind of operation in a phase, operations are only counted.
+ * Collects the outcomes of a history's operations, and its nemesis entries. To stay small for large files, it merely
+ * counts the operations that come before the first nemesis entry, or after the first success of their kind in a phase.
  */
 export class OutcomeLog {
   readonly entries: Operation[] = [];
@@ -60,7 +63,7 @@ export class OutcomeLog {
   hasTimes = false;
   endNanos = 0;
   readonly #attempts: Attempt[] = [];
-  /** By process number, so it may be sparse. */
+  /** Each process's pending operation, keyed by process number. The numbers may be sparse. */
   readonly #pending: Record<number, Pending> = {};
   readonly #tallies = new Map<string, PhaseTally>();
   readonly #outageNanos: number | undefined;

@@ -25,10 +25,10 @@ const NO_ERROR: readonly unknown[] = [undefined, null, '', 'OK'];
 const DEFINITE_ERRORS: readonly unknown[] = ['ErrVersion', 'ErrNoKey'];
 
 /**
- * Interprets the `Version` and `Err` fields of the key-value models of MIT 6.5840. An input with a version makes the
- * record an operation of the spec `versioned-key-value`. Its put has a name of its own, so that no spec can take it for
- * an unconditional one. Errors other than `ErrVersion` and `ErrNoKey`, such as `ErrMaybe`, are unknown outcomes.
- *
+ * Interprets the `Version` and `Err` fields of MIT 6.5840's key-value models. A record whose input has a version
+ * becomes a `versioned-key-value` operation. Its put is renamed to `put-if-version`, so that no spec can mistake it for
+ * an unconditional put. Errors other than `ErrVersion` and `ErrNoKey`, such as `ErrMaybe`, mean that the outcome is
+ * unknown.
  * @param record a Porcupine operation whose fields are already renamed
  */
 export function interpretKeyValue(record: Fields): Fields {
@@ -48,7 +48,7 @@ export function interpretKeyValue(record: Fields): Fields {
   if (error === 'ErrNoKey') return { ...get, result: [0, null] };
   if (!NO_ERROR.includes(error) || !isPlainObject(output)) return { ...get, ...failure, type: 'info', result: null };
   const version = fieldOf(output, 'Version');
-  // Go has no null string.
+  // Go strings can't be null, so a missing key is reported as an empty string at version 0.
   return { ...get, result: [version, version === 0 && value === '' ? null : value] };
 }
 

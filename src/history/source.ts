@@ -70,7 +70,7 @@ function chunksOf(source: Source): AsyncIterable<Buffer | string> {
   if (clients.length > 0) return readFiles(clients);
   if (!source.endsWith('.gz')) return readFile(source);
   const file = createReadStream(source, { highWaterMark: CHUNK_BYTES });
-  // The consumer of the stream receives errors.
+  // The callback can ignore errors, because they also reach whoever reads the returned stream.
   return pipeline(file, createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined);
 }
 
@@ -79,7 +79,8 @@ async function* readFile(path: string): AsyncGenerator<Buffer> {
   const file = await open(path);
   try {
     const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
-    // On macOS, all descriptors of /dev/stdin share one offset, so a second reader would not start at the beginning.
+    // Read regular files at explicit positions. On macOS, all descriptors for /dev/stdin share one offset, so a second
+    // reader would not start at the beginning.
     const isSeekable = (await file.stat()).isFile();
     for (let position = 0; ;) {
       const { bytesRead } = await file.read(buffer, 0, CHUNK_BYTES, isSeekable ? position : null);

@@ -8,7 +8,7 @@ export interface WaitingTask {
   readonly operation: number | null;
   readonly waitsFor: string;
   readonly sinceMicros: number;
-  /** Time of its timeout, in microseconds of the run; null if it has none. */
+  /** When the wait times out, in microseconds since the start of the run. Null if it has no timeout. */
   readonly untilMicros: number | null;
   /** Nodes that have not answered yet, and the number of answers that are still needed. */
   readonly nodes: readonly string[];

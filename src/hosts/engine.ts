@@ -12,7 +12,7 @@ export type EngineName = 'wasi' | 'supervisor' | 'real-time';
 /** Runs processes of one program under the caller's clock. All calls are synchronous. */
 export interface Engine {
   readonly name: EngineName;
-  /** Whether equal options and equal steps give equal outputs. */
+  /** Whether the engine is deterministic: the same options and steps always produce the same output. */
   readonly isExact: boolean;
   /** The process runs no code before its first step. */
   start(options: StartOptions): ProgramProcess;

@@ -2,20 +2,32 @@ import type { Random } from '../workloads/random.ts';
 import type { FaultField } from './draw-fault.ts';
 import type { Fault } from './faults/catalogue.ts';
 
-/** Most crash bugs don't involve files, but most power-loss bugs do. */
+/**
+ * The percentage of faults that wait for a file operation. Most crash bugs don't involve files, but most power-loss
+ * bugs do.
+ */
 const AIMED_PERCENT = { crash: 33, 'power-loss': 75 } as const;
-/** A commit has a few file operations, and a checkpoint or a recovery has dozens. */
+/**
+ * Upper bounds on how many file operations a fault waits for, one of which is chosen at random. A commit takes a few
+ * operations, while a checkpoint or a recovery takes dozens.
+ */
 const MAX_COUNTS: readonly number[] = [4, 8, 8, 32];
-/** A program that stops at its first error reaches a later sync only if the earlier syncs succeed. */
+/**
+ * The percentage of sync errors that fail just one sync. If every sync failed, a program that stops at its first error
+ * would never reach its later syncs.
+ */
 const LONE_SYNC_PERCENT = 60;
 const MAX_LONE_SYNC = 5;
-/** The bursts of operations that precede a fault begin within this time. */
+/**
+ * The earliest that a fault starts waiting, relative to its planned time. This covers the bursts of operations that
+ * precede a fault.
+ */
 const MAX_LEAD_MICROS = 256_000;
 const MIN_OUTAGE_MICROS = 50_000;
 
 /** A second power loss does nothing while the host is still down, so move it into the following recovery. */
 function intoRecovery(random: Random, fault: Fault, all: readonly Fault[], field: FaultField): Fault {
-  // Sequential faults target recoveries in their own way.
+  // Skip systems whose faults run one at a time. `combineFaults` already aims their faults at recoveries.
   if (fault.kind !== 'power-loss' || field.turns !== undefined) return fault;
   const endOf = ({ atMicros, durationMicros }: Fault): number => atMicros + durationMicros;
   const earlier = all.find(

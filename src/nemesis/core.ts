@@ -7,8 +7,9 @@ import type { Effect } from './targets.ts';
 import type { Grudge } from './partition-shapes.ts';
 
 /**
- * The permanent faults for servers outside the core. Each stops a server from serving entirely: a merely slow server
- * could remain leader, since nothing would replace it, and the core could then miss the claim's deadlines.
+ * The kinds of permanent faults for servers outside the core (the servers that heal). Each kind must take a server
+ * completely out of service. A server that was merely slow could stay leader forever, and make the core miss the
+ * claim's deadlines.
  */
 const LASTING = ['crash', 'pause', 'partition'] as const satisfies readonly FaultKind[];
 const FIRST_ID = 900_000;
@@ -59,9 +60,8 @@ export function drawLastingFaults(
 }
 
 /**
- * The part of a fault that persists when only the core heals: servers outside the core that are down or paused stay so,
- * and so do all cuts that aren't between two core servers. Undefined if nothing persists.
- *
+ * Returns the part of a fault that persists when only the core heals, or undefined if nothing does. Servers outside the
+ * core stay down or paused, and a link stays cut unless both of its ends are in the core.
  * @param resolved the targets or links that the fault resolved to when it began
  */
 export function outsideCore(fault: Fault, resolved: Effect['resolved'], core: ReadonlySet<string>): Fault | undefined {

@@ -9,18 +9,24 @@ import type { Preset } from './preset.ts';
 import { drawTargets, type Targets } from './targets.ts';
 import type { Upgrade } from './upgrade.ts';
 
-/** The settings of a system whose faults take turns. */
+/** Settings for a system whose faults take turns, running one at a time with a pause in between. */
 export interface Turns {
   /** Duration of a fault, in microseconds. */
   readonly faultMicros: number;
-  /** Whether a run lasts longer than its phases say, if a scenario or one fault of each kind needs that. */
+  /**
+   * Whether a run may exceed its planned duration in order to finish a scenario, or to inject one fault of each kind.
+   */
   readonly mayExtendRun: boolean;
-  /** Whether some turns are combined, so that a fault hits during another one or the recovery from it. */
+  /**
+   * Whether consecutive faults may be combined, so that the second hits during the first or during the recovery from
+   * it.
+   */
   readonly mayOverlap?: boolean;
   /** The servers among which the runner can find a leader. */
   readonly leaders: readonly string[];
   /**
-   * Set if the run is one of many short runs. Its first fault begins at this time, and faults hit the leader at random.
+   * The time of the first fault. Set only if the run is one of many short runs, in which case faults also target the
+   * leader at random instead of alternately.
    */
   readonly firstMicros?: number;
 }
@@ -51,7 +57,7 @@ export interface FaultField {
   readonly upgrade?: Upgrade | undefined;
   /** Names that a script may use for groups of servers. If `CLIENTS` is among them, clients have links of their own. */
   readonly roles?: Readonly<Record<string, readonly string[]>> | undefined;
-  /** The servers among which `primaries` are found, if faults may not be able to hit all of them. */
+  /** The servers that can be primaries. Set if faults may be unable to hit some of them. */
   readonly primaries?: readonly string[] | undefined;
   /** Why faults of a kind cannot act on a server, even if a script names it; undefined if they can. */
   readonly whyImmune?: ((kind: FaultKind, server: string) => string | undefined) | undefined;

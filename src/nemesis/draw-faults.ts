@@ -40,14 +40,18 @@ function withinLimits(generator: FaultGenerator): Draw<Timeline> {
   return (random, preset, field) => {
     const kinds = [...preset.kinds, ...preset.rareKinds.filter((kind) => isEnabled(random, kind, field))];
     const drawn = generator.draw(random, withPossibleFaults({ ...preset, kinds }, field), field);
-    // Sequential faults respect the limits by construction, and may extend the run.
+    // Faults that run one at a time are not filtered. They already respect the limits, and may deliberately run past
+    // the planned end.
     const allowed = field.turns === undefined ? keepAllowed(drawn, field) : drawn;
     const faults = limitRestarts(random.stream('restarts'), allowed, field.maxRestarts);
     return { faults: field.simulatesFiles === true ? aimAtFiles(random.stream('files'), faults, field) : faults };
   };
 }
 
-/** Whether a rare kind is enabled in this run. Sequential faults don't pile up, so they enable all kinds. */
+/**
+ * Whether a rare fault kind is enabled in this run. If faults run one at a time they cannot pile up, so every kind is
+ * enabled.
+ */
 function isEnabled(random: Random, kind: FaultKind, { turns, upgrade }: FaultField): boolean {
   const percent = kind === 'rolling-upgrade' && upgrade !== undefined ? UPGRADE_PERCENT : RARE_PERCENT;
   return turns !== undefined || random.stream(`rare ${kind}`).percent(percent);

@@ -5,7 +5,7 @@ import type { Fault } from './faults/catalogue.ts';
 import type { Preset } from './preset.ts';
 
 const MILLION = 1_000_000;
-/** Longer than usual failure detection, and over before the heal. */
+/** An outage must outlast typical failure detection, but end before the heal. */
 const OUTAGE_MICROS = 500_000;
 const SCOPES: Pick<Preset, 'scopes' | 'shapes'> = { scopes: ['all'], shapes: ['halves'] };
 

@@ -30,8 +30,9 @@ export interface OutsideFault {
 /** Limits on a test's random faults. A scenario may exceed them. */
 export interface TestFaultLimits {
   /**
-   * Whether a fault may begin during another fault or its recovery. Defaults to true, unless a test without a cluster
-   * runs live or sets `faultMillis`, or a cluster must stay available under faults.
+   * Whether a fault may begin during another fault or its recovery. Defaults to false for a cluster that must stay
+   * available under faults, and for a test without a cluster that runs live or sets `faultMillis`. Otherwise defaults
+   * to true.
    */
   readonly overlap?: boolean;
   /** How many hosts per role may lose power in one run, across all fault kinds. Default: all. */

@@ -1,6 +1,8 @@
-// Separate from the names, so that the table of options does not load every fault.
+// Kept apart from fault-names.ts, so that the CLI's option table can import it without loading every fault.
 
-/** Joins the names of a list into the name of its preset, which becomes part of file names. */
+/**
+ * The separator in the preset name for a list of faults, as in `partition+crash`. It must be safe to use in file names.
+ */
 export const FAULT_SEPARATOR = '+';
 
 /** Normalizes a fault list separated by commas, spaces or `+` into a name such as `partition+crash`. */

@@ -8,19 +8,21 @@ import type { Simulation } from '../simulation/simulation.ts';
 const WAIT = purposeOf('wait for a file operation');
 
 interface Wait {
-  /** Counts from 1. */
+  /** The file operation to crash at, where 1 is the next one. */
   readonly count: number;
-  /** Waits for the next sync. A power loss there can leave any state that an earlier one could, and more. */
+  /**
+   * After `count` operations, keep waiting until the next sync. A power loss at the sync can produce every disk state
+   * that an earlier power loss could, and more.
+   */
   readonly untilSync?: boolean;
   readonly timeoutMicros: number;
   readonly key: number;
 }
 
 /**
- * Calls `crash` at the given file operation of some nodes from now, or else after a timeout. The
- * operation may have ended the running process, so `crash` must stop these nodes.
- *
- * @returns a function that ends the wait as its timeout does
+ * Calls `crash` when `nodes` have made `count` more file operations, or after a timeout. `crash` must stop these nodes,
+ * because the file operation may already have ended the running process.
+ * @returns a function that ends the wait early and calls `crash`
  */
 export function atFileOperation(
   { kernel }: Simulation,

@@ -1,7 +1,10 @@
 import type { Random } from '../workloads/random.ts';
 import { definitionOf, type Fault } from './faults/catalogue.ts';
 
-/** Removes random faults that restart servers, until `max` are left or each of their kinds occurs only once. */
+/**
+ * Drops randomly chosen faults that restart servers until at most `max` remain, but always keeps one fault of each
+ * kind.
+ */
 export function limitRestarts(random: Random, faults: readonly Fault[], max?: number): readonly Fault[] {
   if (max === undefined) return faults;
   const restarts = random.shuffle(faults.filter(isRestart));

@@ -19,11 +19,11 @@ const aimOf = (fault: Fault): unknown => (fault.kind === 'partition' ? fault.sha
 
 /** A fault that began, but didn't have its intended effect. */
 export interface Miss {
-  /** Its id in the plan. */
+  /** The fault's id in the plan. */
   readonly fault: number;
-  /** Why it changed nothing. */
+  /** Why the fault had no effect. */
   readonly reason: string | undefined;
-  /** Whether it was aimed at the primaries when no server was one. It then hits the first server. */
+  /** Whether the fault targeted the primaries when there were none, and hit the first server instead. */
   readonly lackedPrimary: boolean;
 }
 
@@ -90,7 +90,7 @@ export class Nemesis {
     this.#waits.set(fault, atFileOperation(this.#simulation, nodes, wait, begin));
   }
 
-  /** @param resolved the same fault, with the targets that it has waited for */
+  /** @param resolved the fault with its targets pinned to the nodes whose file operations it waited for */
   #begin(fault: Fault, resolved = fault): void {
     const lackedPrimary = aimOf(fault) === 'primaries' && !this.#simulation.nodes.some(isPrimary);
     const effect = behaviorOf(fault.kind, this.#custom).begin(this.#simulation, resolved);

@@ -21,5 +21,5 @@ export type PartitionShape = (typeof PARTITION_SHAPES)[number];
 /** For each server, the servers from which it receives nothing (Jepsen's grudge). */
 export type Grudge = Readonly<Record<string, readonly string[]>>;
 
-/** In a grudge, this name stands for all clients, if they have links of their own. */
+/** The name that stands for all clients in a grudge, in systems where clients have their own network links. */
 export const CLIENTS = 'clients';

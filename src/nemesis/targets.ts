@@ -12,8 +12,8 @@ export interface Effect {
   /** Set if the fault found nothing to act on. It is read at the end of the run. */
   readonly whyMissed?: string | undefined;
   /**
-   * For faults that last as long as their targets need. Called at the planned end, and must call `end` to heal the
-   * fault once it is over. The run's heal doesn't wait for that.
+   * Lets a fault outlast its planned end if its targets need more time. Called at the planned end, it must call `end`
+   * once the fault is really over. When the whole run heals, the fault ends without waiting.
    */
   finish?(end: () => void): void;
   heal(): void;

@@ -1,5 +1,5 @@
-// The fault model of a test. Nobody knows how long real servers take to repair a copy, so a limit on hosts holds for the
-// whole run. Shrinking, which moves and merges faults, then cannot exceed it either.
+// Enforces a test's fault limits. There is no telling how long real servers take to repair a replica, so a limit on
+// affected hosts applies to the whole run. This also keeps shrinking within the limit when it moves or merges faults.
 import type { Random } from '../workloads/random.ts';
 import type { FaultField } from './draw-fault.ts';
 import type { TestFaultLimits } from './fault-model.ts';
@@ -17,7 +17,8 @@ export function minorityOf(hosts: readonly string[]): number {
 export function narrowTargets(random: Random, preset: Preset, field: FaultField, limits: TestFaultLimits): FaultField {
   const { powerLossHosts = Infinity, damagedHosts } = limits;
   const roles = Object.values(field.roles ?? {}).map((hosts) => random.shuffle(hosts));
-  // A failover turns off a host that is not known in advance. If that uses up the limit, runs take turns.
+  // A failover cuts the power of a host that is not known in advance. If only one host may lose power, each run gets
+  // either a failover or the other power faults.
   const competes = powerLossHosts === 1 && preset.kinds.some((kind) => CUT_POWER.includes(kind));
   const failsOver = preset.kinds.includes('fail-over') && (!competes || random.percent(50));
   // A role too small to have a minority can't repair damage, so it is damaged only on request.
@@ -29,7 +30,7 @@ export function narrowTargets(random: Random, preset: Preset, field: FaultField,
     );
   return {
     ...field,
-    // The hosts are fixed, so turns may damage them repeatedly.
+    // Only the chosen hosts can be damaged, so it is safe for sequential faults to damage them any number of times.
     ...(field.turns && { faultModel: { ...field.faultModel, disksLost: Infinity } }),
     ...(powerLossHosts < Infinity && { primaries: field.primaries ?? roles.flat() }),
     targetsOf(kind) {

@@ -71,8 +71,8 @@ export function processTerminal(): Terminal {
 const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 
 /**
- * Escapes control characters, so that text from files cannot manipulate the terminal. In a JSON document, the escapes
- * have the same meaning. Only words marked by `paint` are coloured.
+ * Escapes control characters as `\uXXXX`, so that text from files cannot manipulate the terminal. JSON output keeps its
+ * meaning. Only words marked by `paint` are coloured.
  */
 export function withoutControls(text: string): string {
   return renderPaint(text, (plain) => plain.replace(CONTROL, escapeCharacter));
@@ -99,7 +99,10 @@ export const EXIT_INTERRUPTED = 130;
 /** No violation, but some runs are missing, so the result is unknown. */
 export const EXIT_INCOMPLETE = 2;
 
-/** 0 holds, 1 violated, 2 unknown or vacuous, like Jepsen's tools. A pass of a test that expects a violation is also 2. */
+/**
+ * Maps a verdict to an exit code, as Jepsen's tools do: 0 for holds, 1 for violated, and 2 for unknown or vacuous. A
+ * test that passes when it was expected to fail also exits with 2.
+ */
 export function exitCodeOf(verdict: VerdictKind, isUnexpected = false): number {
   if (verdict === 'holds' && !isUnexpected) return 0;
   return verdict === 'violated' ? 1 : 2;

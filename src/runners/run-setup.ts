@@ -17,7 +17,9 @@ export async function runSetup(test: ServiceTest, { seed, topology }: Plan): Pro
   return contract.setupResultOf(await settle(SETUP_TIMEOUT_MILLIS, call()));
 }
 
-/** The outcome of an action; undefined after the timeout. The action itself continues. */
+/**
+ * Waits for a promise to settle, or returns undefined after the timeout. A timeout does not cancel the underlying work.
+ */
 export async function settle<T>(timeoutMillis: number, promise: Promise<T>): Promise<Outcome<T>> {
   const settled = await within(timeoutMillis, Promise.allSettled([promise])).catch(() => undefined);
   return settled?.[0];

@@ -6,7 +6,7 @@ import type { Task } from '../simulation/task.ts';
 import type { Completion, PlannedOperation } from '../workloads/planned-operation.ts';
 import { type ProbeOptions, RecoveryProbes } from './recovery-probes.ts';
 
-/** Performs an operation without recording it. The client's first pick is `host`. */
+/** Performs an operation without recording it. If `host` is given, the client's first `pick` returns it. */
 type Perform = (operation: PlannedOperation, host: string | undefined) => Task<Completion>;
 
 /** Called with each client completion, and the first host that the operation picked. */

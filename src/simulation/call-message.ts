@@ -16,5 +16,5 @@ export interface CallMessage {
   stall(): () => void;
 }
 
-/** Returns whether it has lost or stalled the message. */
+/** Called before each call message is delivered. Returns true if the listener dropped or stalled the message. */
 export type CallListener = (message: CallMessage) => boolean;

@@ -1,6 +1,9 @@
 const MILLION = 1_000_000;
 
-/** Reading of every clock at the start of a run: not 0, so that it differs from the simulation's own time. */
+/**
+ * The reading of every clock at the start of a run. It is nonzero so that clock readings can't be confused with
+ * simulation time.
+ */
 export const CLOCK_START_MICROS = 1_000_000_000;
 
 /** The date at which runs of real code start: 1 January 2030, UTC, in microseconds since 1970. */
@@ -30,7 +33,7 @@ export class Clock {
     return this.#freezes > 0 ? this.#frozenShownMicros : this.#running(trueMicros);
   }
 
-  /** The count of the oscillator at a true time. It drifts, but neither jumps nor freezes. */
+  /** The monotonic clock's reading at a true time. The monotonic clock drifts, but never jumps or freezes. */
   readMonotonic(trueMicros: number): number {
     return this.#running(trueMicros) - this.#shiftedMicros;
   }
@@ -40,7 +43,7 @@ export class Clock {
     return this.#anchorShownMicros + elapsed + Math.trunc((elapsed * this.#driftPpm) / MILLION);
   }
 
-  /** The true time in which this clock counts `micros`. Rounded up, so that no timer fires early. */
+  /** How much true time passes while this clock advances by `micros`. Rounded up, so that no timer fires early. */
   trueDuration(micros: number): number {
     return this.#driftPpm === 0 ? micros : Math.ceil((micros * MILLION) / (MILLION + this.#driftPpm));
   }
@@ -57,7 +60,7 @@ export class Clock {
     this.#driftPpm += ppm;
   }
 
-  /** Keeps the reading when the true time is set back by this duration. */
+  /** Compensates for the true time being set back by `micros`, so that the clock's reading does not change. */
   rebase(micros: number): void {
     this.#anchorTrueMicros -= micros;
   }
@@ -73,7 +76,10 @@ export class Clock {
     this.#understatedPpm += ppm;
   }
 
-  /** The uncertainty that the clock reports when `micros` is the true one: less if a fault makes it under-report. */
+  /**
+   * The uncertainty that the clock reports, given a true uncertainty of `micros`. A fault can make the reported value
+   * too small.
+   */
   reportedUncertainty(micros: number): number {
     if (this.#understatedPpm === 0) return micros;
     return Math.ceil((micros * (MILLION - Math.min(MILLION, this.#understatedPpm))) / MILLION);

@@ -31,8 +31,8 @@ const DELAY_MICROS: Readonly<Partial<Record<DeviationKind, number>>> = { 'delay-
 const OF_MESSAGES: readonly DeviationKind[] = ['lose', 'delay-3ms', 'delay-10ms'];
 
 /**
- * Applies planned deviations to the events of a run, and lists the further deviations that were possible, for the
- * exhaustive search. A power loss drops all unsynced writes, and the server restarts at once.
+ * Applies the planned deviations to a run's events, and collects the deviations that the exhaustive search could try
+ * next. A power-loss deviation drops all unsynced writes and restarts the server immediately.
  */
 export class Deviations {
   /** Deviations that were possible after the last planned one, within the time window. */
@@ -95,7 +95,8 @@ export class Deviations {
     const number = this.#event;
     if (canBeTurned) for (const kind of OF_MESSAGES) this.choices.push({ event: number, kind });
     if (event.node?.role !== 'server') return;
-    // A power loss just before a task resumes keeps exactly what its sync made durable; later there may be new writes.
+    // Also offer a power loss just before a task resumes. At that point the disk has exactly what the task's sync made
+    // durable, and the task has not made any new writes.
     if (event.kind === EventKind.Resume) this.choices.push({ event: number, kind: 'power-loss-before' });
     this.choices.push({ event: number, kind: 'power-loss-after' });
   }

@@ -29,7 +29,10 @@ export class Future<T> {
     this.#schedule(value);
   }
 
-  /** Like `resolve`, but for the end of an event: if one task waits, it resumes within the current event. */
+  /**
+   * Like `resolve`, but must be the last thing that the current event does. If exactly one task is waiting, it resumes
+   * immediately instead of in a new event.
+   */
   resolveLast(value: T): void {
     if (this.isDone) return;
     this.isDone = true;
@@ -99,7 +102,7 @@ export class FutureWait<T> extends Wait<T | undefined> {
   }
 }
 
-/** A wait for a duration on the node's own oscillator. */
+/** Waits for a duration, as measured by the node's own clock. */
 export class SleepWait extends Wait<void> {
   readonly #kernel: Scheduler;
   readonly #micros: number;

@@ -3,8 +3,8 @@ import { hashText, mix } from './hash.ts';
 const MILLION = 1_000_000;
 
 /**
- * Random decisions keyed by identity: the same (seed, label, purpose) always gives the same number, whatever was drawn
- * before. So a change of a plan doesn't change unrelated parts of its run. Integer arithmetic only.
+ * Stateless randomness: the same seed, label and purpose always produce the same number, regardless of earlier calls.
+ * Changing one part of a plan therefore leaves unrelated parts of the run unchanged. Uses only integer arithmetic.
  */
 export class KeyedRandom {
   #seed: number;
@@ -46,14 +46,15 @@ export function purposeOf(name: string): number {
 }
 
 /**
- * −ln(1 − u) × 1024 at the midpoints of 256 equal steps of u. `Math.log` may differ between engines in its last digits,
- * so the logarithm is a series of additions, multiplications and divisions, which IEEE 754 fixes exactly.
+ * A table of −ln(1 − u) × 1024, at the midpoints of 256 equal steps of u. The last digits of `Math.log` may differ
+ * between JavaScript engines, so the logarithm is computed with basic arithmetic, whose results IEEE 754 specifies
+ * exactly.
  */
 export const EXPONENTIAL_QUANTILES: Int32Array = Int32Array.from({ length: 256 }, (_, step) =>
   Math.round(1024 * -naturalLogarithm((255.5 - step) / 256)),
 );
 
-/** ln(x) for 0 < x ≤ 1: halves x into [1/2, 1], then uses the series of artanh. */
+/** Computes ln(x) for 0 < x ≤ 1, by doubling x until it is in [1/2, 1] and then summing the artanh series. */
 function naturalLogarithm(x: number): number {
   let halvings = 0;
   let mantissa = x;

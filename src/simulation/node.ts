@@ -44,8 +44,8 @@ export interface Program {
    */
   orderMembership?(isMember: boolean): boolean;
   /**
-   * Orders the node to transfer a leadership to another server, as an operator does. `choice` selects which one, and to
-   * whom. Returns false if the node cannot decide that.
+   * Orders the node to hand one of its leader roles to another server, as an operator would. `choice` selects the role
+   * and the recipient. Returns false if this node cannot make that decision.
    */
   transferLeadership?(choice: number): boolean;
   /** For a client: whether it has planned operations left. The run ends soon after the last one. */
@@ -56,14 +56,14 @@ export interface Program {
 
 export class Node {
   readonly id: number;
-  /** Hash of its name, which keys random decisions. */
+  /** A hash of the node's name, used as a key for random decisions. */
   readonly label: number;
   readonly name: string;
   readonly place: Place;
   readonly role: Role;
   readonly clock: Clock;
   readonly disk: Disk;
-  /** Number of the incarnation. Events scheduled for an earlier one are dropped. */
+  /** The node's incarnation number. Events that were scheduled for an earlier incarnation are dropped. */
   epoch = 0;
   program: Program | undefined = undefined;
   /** Set for the hosts of services, which communicate over TCP. */
@@ -71,16 +71,25 @@ export class Node {
   /** Numbers of active crashes and pauses. The node runs when both are 0. */
   activeCrashes = 0;
   activePauses = 0;
-  /** Whether a disk write has failed: the process is about to die, and nothing it still does has an effect outside. */
+  /**
+   * Set once a disk write has failed. The process is about to die, and nothing that it does in the meantime is visible
+   * outside it.
+   */
   isFailing = false;
-  /** Number of active pauses and slowdowns: one field, since the kernel checks it at each event. */
+  /**
+   * The combined number of active pauses and slowdowns. The kernel checks this at every event, so a single field is
+   * faster than two.
+   */
   delayingFaults = 0;
   /** Processor time of each event, and the time until which the processor is busy. */
   slowMicros = 0;
   busyUntilMicros = 0;
   /** Number of active `hot-key` faults on this client. */
   hotKeyFaults = 0;
-  /** The installed version of the program, and the running one, which follows at a start or a hot swap. */
+  /**
+   * The program's installed version and its running version. A restart or a hot swap updates the running version to the
+   * installed one.
+   */
   version = 1;
   runningVersion = 1;
   readonly tasks: TaskList<Node> = new TaskList();

@@ -24,17 +24,26 @@ export interface Segment {
   /** From the client to the server. */
   readonly route: Route;
   readonly isFromServer: boolean;
-  /** Position among the segments of its direction, from 0. A retransmission repeats it. -1 for an `rst` that overtakes data. */
+  /**
+   * The segment's zero-based position in its direction of the connection. A retransmission keeps its number, and an
+   * `rst` that overtakes data has -1.
+   */
   readonly sequence: number;
-  /** For an `rst` sent by a program: the number of earlier segments. It overtakes them only if they are late. */
+  /**
+   * For an `rst` that a program sent, the number of segments sent before it. The `rst` overtakes those segments only if
+   * they are delayed.
+   */
   readonly follows?: number;
   /** The payload, one character per byte (latin1). */
   readonly data: string;
-  /** Set if the next segment has the rest of the same writes. */
+  /** Set if the written data continues in the next segment. */
   readonly isContinued?: true;
-  /** If the connection breaks partway through these writes: the number of bytes that are lost. */
+  /** The number of bytes that are lost, if the connection breaks partway through the written data. */
   readonly lostBytes?: number;
-  /** If the host finds sources: the line of the user's code that wrote the payload, as `file:line:column`. */
+  /**
+   * The location in the user's code that wrote the payload, as `file:line:column`. Set only if the host tracks source
+   * locations.
+   */
   readonly source?: string;
 }
 
@@ -43,7 +52,7 @@ export interface OperatingSystem {
   receive(from: string, packet: Packet): void;
   /** The program was killed. */
   kill(): void;
-  /** The machine is off until its program starts again. Precedes `kill`. */
+  /** Turns the machine off until its program restarts. Called before `kill`. */
   losePower(): void;
   /** The time between SIGTERM and a kill; undefined if the program is not made of processes that get signals. */
   readonly graceMicros: number | undefined;
@@ -55,9 +64,12 @@ export interface OperatingSystem {
 
 /** The faults that a store can inflict on its clients. Each method returns a function that ends the fault. */
 export interface StoreSessions {
-  /** Terminates a share of the open sessions now, and then a session at this share of the requests. */
+  /**
+   * Terminates each open session with probability `perMillion`. Until the fault ends, each request then terminates a
+   * session with the same probability.
+   */
   terminate(perMillion: number): () => void;
-  /** Makes the open sessions read-only, and closes them at the end. */
+  /** Makes the open sessions read-only, and closes them when the fault ends. */
   demote(): () => void;
 }
 
@@ -65,13 +77,16 @@ export interface StoreSessions {
 export const SESSION_TERMINATED = 'fault terminated-session: applied';
 export const SESSION_DEMOTED = 'fault read-only: applied';
 
-/** Acts on real servers through the hooks of their roles, which takes time. */
+/** Administers real servers by calling their roles' hooks. These actions take time to complete. */
 export interface Operator {
-  /** The server that takes the place of a primary while there is none. */
+  /** The server to hit when a fault targets the primary but there is none. */
   readonly standIn: string;
-  /** Asks the servers for their leader. Calls `done` when `isPrimary` of their programs has the answer. */
+  /** Asks the servers who their leader is, and calls `done` once each program's `isPrimary` reflects the answer. */
   findLeader(done: () => void): void;
-  /** False if faults must not overlap and a custom fault has overrun its time. The result then includes a note. */
+  /**
+   * Whether another fault may begin. Returns false if faults must not overlap and a custom fault is still running past
+   * its planned end, in which case the run's result gets a note.
+   */
   admitsFault(): boolean;
   /** Begins a fault that the test defines. Returns a function that asks it to end. */
   beginFault(id: number, kind: `custom-${string}`, servers: readonly string[]): () => void;

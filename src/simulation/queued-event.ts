@@ -22,13 +22,19 @@ export class QueuedEvent {
   readonly from: Node | undefined;
   /** For a message or reply: its call. For a resumed task: the result of its wait. */
   readonly value: unknown;
-  /** For a task: the wait that ended. For a message of a process to itself: the incarnation. */
+  /**
+   * For a task event, the number of the wait that ended. For a message that a process sent to itself, the process's
+   * incarnation.
+   */
   readonly waitNumber: number;
-  /** For a message: the incarnation that has it in memory while its process is paused or busy; -1 while in flight. */
+  /**
+   * For a message that reached a paused or busy process, the incarnation that is holding it in memory. -1 while the
+   * message is in flight.
+   */
   receivedBy = -1;
   /** For a message: whether its connection was reset while it was in flight. */
   isReset = false;
-  /** Whether a slowed processor has spent its time on the event. */
+  /** Whether the event has already been delayed by its processing time on a slowed node. */
   isProcessed = false;
 
   constructor(

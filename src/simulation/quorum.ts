@@ -15,7 +15,7 @@ export interface QuorumResult<R> {
   readonly rejected: readonly QuorumReply<R>[];
 }
 
-/** A wait for `need` accepted replies. It ends early when they have become impossible, or at the timeout. */
+/** Waits for `need` accepted replies. Gives up at the timeout, or as soon as too many replies have been rejected. */
 export class QuorumWait<R> extends Wait<QuorumResult<R>> {
   readonly #kernel: Scheduler;
   readonly #requests: readonly (readonly [string, Future<R>])[];

@@ -29,8 +29,8 @@ export type MessageOf<P extends Message, K extends P['kind']> = P & { readonly k
 export type ReplyTo<P extends Message, K extends P['kind'] = P['kind']> = { [Kind in P['kind']]: ReplyIn<P, Kind> }[K];
 
 /**
- * A received message of protocol `P`. After `const { kind, message } = request`, a test of `kind` narrows both the
- * message and the reply that the request accepts.
+ * A received message of protocol `P`. After `const { kind, message } = request`, checking `kind` narrows the types of
+ * both the message and its reply.
  */
 export type Request<P extends Message = Message> = P extends unknown ? Incoming<P> : never;
 

@@ -2,7 +2,7 @@ const NOT_QUEUED = -1;
 
 /** An action that the kernel calls later, unless it is cancelled. A cancelled timer leaves no mark in the digest. */
 export class Timer {
-  /** Slot of its event in the queue. */
+  /** The slot of the timer's event in the kernel's queue. */
   slot: number = NOT_QUEUED;
   readonly action: () => void;
   readonly #queue: { remove(slot: number): unknown };

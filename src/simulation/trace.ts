@@ -12,11 +12,11 @@ export interface TracedMessage {
   /** For a message of a service or a program: its content in readable form, and the source line that sent it. */
   readonly text?: string;
   readonly source?: string;
-  /** Index of the invocation that caused it, directly or indirectly; -1 for none. */
+  /** The index of the client invocation that directly or indirectly caused the message, or -1 if there is none. */
   readonly operation: number;
   /** Set if `operation` is a guess, based on what was in progress on the sender at the time. */
   readonly isGuessed?: true;
-  /** The requests that it completes, if their protocol is known. */
+  /** The requests whose last bytes are in this message, if the protocol is known. */
   readonly calls?: readonly TracedCall[];
   /** Number of copies that the network made; 0 for a message that was lost at once. */
   readonly copies: number;
@@ -33,7 +33,7 @@ export interface TracedCall {
   readonly kind: string;
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** As the server sent it. */
+  /** The reply as the server sent it. */
   readonly reply?: { readonly text: string; readonly isError?: boolean } | undefined;
   readonly isReplyLost?: boolean;
 }
@@ -46,7 +46,7 @@ export interface TracedAnnotation {
   readonly name: string;
   /** See `TracedMessage.operation`. */
   readonly operation: number;
-  /** Kind of the message that caused it; empty for none. */
+  /** The kind of the message that led to the annotation, or an empty string if there is none. */
   readonly cause: string;
   /** The node's clock minus the true time, in microseconds. */
   readonly clockOffsetMicros: number;
@@ -71,13 +71,16 @@ interface Origin {
 }
 
 /**
- * The messages and annotations of a run, each with the client operation that caused it. Slow, so it is kept on replays
- * only. It doesn't influence the run.
+ * Records a run's messages and annotations, each with the client operation that caused it. Tracing is slow, so it is
+ * only enabled for replays. It doesn't affect the run.
  */
 export class Trace {
   readonly messages: TracedMessage[] = [];
   readonly annotations: TracedAnnotation[] = [];
-  /** The messages of models as they were sent, which reports do not keep. A request and its reply have the same `call`. */
+  /**
+   * The original bodies of a model's messages, which are left out of reports. A request and its reply share the same
+   * `call`.
+   */
   readonly payloads: Map<TracedMessage, { readonly body: unknown; readonly call: object | undefined }> = new Map();
   readonly #byArrival = new Map<QueuedEvent, TracedMessage>();
   readonly #origins = new WeakMap<TaskRunner | Timer, Origin>();
@@ -132,7 +135,7 @@ export class Trace {
     return message;
   }
 
-  /** Assigns the arrival of a copy to its message. */
+  /** Links a delivery event to the traced message that it delivers. */
   follow(arrival: QueuedEvent, message: TracedMessage): void {
     this.#byArrival.set(arrival, message);
   }

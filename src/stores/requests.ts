@@ -6,7 +6,9 @@ const WAIT_MILLIS = 50_000;
 /** Uses the global timer, so that in a simulated process it uses that process's clock. */
 export const sleep = (millis: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, millis));
 
-/** Awaits a single request without retries, and turns an error that proves that it had no effect into `Refused`. */
+/**
+ * Awaits a request that is never retried. If its error proves that the request had no effect, throws `Refused` instead.
+ */
 export async function classified<T>(request: Promise<T>): Promise<T> {
   try {
     return await request;

@@ -1,4 +1,4 @@
-// Ranks a finding by its evidence. The names of tables play no part.
+// Rates the severity of a finding from its evidence alone, without guessing what a table's name means.
 import { isEffect } from '../../history/effects.ts';
 import type { Diagnosis } from './classify.ts';
 import { type Difference, inData, isInTimestamp, rowOf } from './differences.ts';
@@ -39,7 +39,10 @@ function writeDifferentData({ experiment }: Trial, specification: Specification)
   return specification.compareData(one, other).some(({ column }) => column !== undefined);
 }
 
-/** A timestamp, a new row that no query reads and no reply names, or one that the other request would have deleted with its parent. */
+/**
+ * Whether a difference is minor: a timestamp, a new row that no query reads and no reply mentions, or a new row that
+ * the other request would have deleted along with its parent row.
+ */
 function isMinor(difference: Difference, { trial }: Comparison, specification: Specification): boolean {
   const { table, damage, actual } = difference;
   if (isInTimestamp(difference)) return true;

@@ -12,7 +12,10 @@ const NUMBER = /^-?\d+(\.\d+)?(e[+-]?\d+)?$/;
 export interface Token {
   readonly text: string;
   readonly index: number;
-  /** The key among a column's constants. Numbers include the preceding word, so that id 3 doesn't match "page 3". */
+  /**
+   * The key for looking up this token in a column's constants. A number's key includes the preceding word, so that id 3
+   * doesn't match "page 3".
+   */
   readonly name: string;
 }
 

@@ -29,7 +29,7 @@ export function requestsOf(history: History): readonly Invocation[] {
   );
 }
 
-/** Whether a value is a list of steps that are all among `readSteps`. */
+/** Whether `value` is a list of transaction steps that only read. `readSteps` lists the names of the read steps. */
 export function hasOnlyReads(value: unknown, readSteps: readonly unknown[] = []): boolean {
   return Array.isArray(value) && value.every((step: unknown) => Array.isArray(step) && readSteps.includes(step[0]));
 }

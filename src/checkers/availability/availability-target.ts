@@ -6,9 +6,9 @@ import { verdictOf } from '../core/verdict.ts';
 import { isAnswered, requestsOf } from './answers.ts';
 
 /**
- * At least a fraction of the requests is answered, in a system whose clients use only their local server (Maelstrom's
- * `--availability`). A request does not count if that server was down or paused, or if the run ended first.
- *
+ * Guarantees that a minimum fraction of requests is answered, like Maelstrom's `--availability`. Assumes that each
+ * client uses only its local server. A request is ignored if that server was down or paused, or if the run ended before
+ * the request completed.
  * @param minFraction from 0 to 1
  */
 export function availabilityTarget(minFraction: number): Guarantee {

@@ -87,7 +87,7 @@ function checkRead(
   }));
 }
 
-/** Number of rows that were acknowledged before a position. `acknowledged` is sorted by that position. */
+/** Counts the rows that were acknowledged before `position`. `acknowledged` must be sorted by `completedAt`. */
 function countBefore(acknowledged: readonly Row[], position: number): number {
   let low = 0;
   let high = acknowledged.length;
@@ -103,7 +103,10 @@ function citeRead({ completion }: RowRead): Sentence {
   return cite.operation(completion, 'read');
 }
 
-/** A row and its only write. Positions refer to the history; `Infinity` if there is no known end. */
+/**
+ * A row and the single write that created it. `invokedAt` and `completedAt` are positions in the history, and
+ * `completedAt` is `Infinity` if the write's outcome is unknown.
+ */
 interface Row {
   readonly value: unknown;
   readonly invoke: Operation;

@@ -8,7 +8,7 @@ import { withStandardNames } from '../core/operations/standard-names.ts';
 import { microsOf, pairOf, resultOf } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 
-/** For operations with Jepsen's names: `txn`, `read` and `write`. */
+/** The no-lost-commit guarantee for histories that use Jepsen's operation names: `txn`, `read` and `write`. */
 export const NO_LOST_COMMIT: Guarantee = {
   name: 'no-lost-commit',
   promise: 'A transaction that was acknowledged as committed is never lost, in whole or in part.',
@@ -209,8 +209,8 @@ interface Write {
 const NOTHING = canonicalText(null);
 
 /**
- * Finds last reads of registers that return a value older than an acknowledged write: the initial value, or one whose
- * write completed before the acknowledged one began. Values are unique.
+ * Finds registers whose last read missed an acknowledged write. The read missed the write if it returned the initial
+ * value, or a value whose own write completed before the missed write began. Assumes that written values are unique.
  */
 function findLostWrites(history: History): CommitSearch {
   const writes = groupBy(readWrites(history), ({ key }) => key);

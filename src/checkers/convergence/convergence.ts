@@ -102,8 +102,8 @@ export function checkConvergence(history: History, options: ConvergenceOptions =
 }
 
 /**
- * The copies that servers report for the keys they own. Unless `allowMissing` is set, a server that lacks a key gets an
- * empty copy if every server with that key lists it as an owner.
+ * Collects each server's copies of the keys that it owns. If a server lacks a key, but every server that has the key
+ * lists it as an owner, an empty copy is added for it so that the gap is reported. `allowMissing` turns that off.
  */
 function replicaCopies(history: History, options: ReplicaOptions): readonly Copy[] {
   const { observation, entries, allowMissing = false } = options;

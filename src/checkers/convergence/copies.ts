@@ -7,10 +7,10 @@ import { isInvocation } from '../core/evidence.ts';
 import { Findings } from '../core/findings.ts';
 import type { Anomaly } from '../core/verdict.ts';
 
-/** The final value of a key in one place. */
+/** The final value of a key, according to one read or one server. */
 export interface Copy {
   readonly key: unknown;
-  /** Undefined if the key is missing there. */
+  /** Undefined if the source does not have the key. */
   readonly value: unknown;
   /** The read that returned the value, the observation that reports it, or the name of a server that reported nothing. */
   readonly source: Invocation | Operation | string;
@@ -24,7 +24,7 @@ export interface Comparison {
   readonly normalize?: (value: unknown) => unknown;
   /** The kind of anomaly. Default: `diverged-replicas` for observations, `diverged-reads` for reads. */
   readonly kind?: string | ((first: Copy, other: Copy) => string);
-  /** The witness. The default names the key, both sources and both values. */
+  /** Describes two copies that differ. The default sentence mentions the key, both sources and both values. */
   readonly describe?: (first: Copy, other: Copy) => Sentence;
 }
 

@@ -4,11 +4,13 @@ import { clipped } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { type Copy, sourceOf } from './copies.ts';
 
-/** Longer values are shown only where they differ. */
+/** Values longer than this many characters are cut down to the part that differs. */
 const MAX_LENGTH = 60;
 const CONTEXT = 12;
 
-/** Describes two reads of a value of any size that differ, in JSON, so that the difference is visible. */
+/**
+ * Describes two reads that disagree. Values are shown as JSON, and large values are cut down to their first difference.
+ */
 export function describeDifference(first: Copy, other: Copy): Sentence {
   const [path, a, b] = narrow('', first.value, other.value);
   const subject = first.key === null ? sentence`The value` : sentence`Key ${cite.key(first.key)}`;
@@ -16,7 +18,7 @@ export function describeDifference(first: Copy, other: Copy): Sentence {
   return sentence`${subject} did not converge${place}: ${sourceOf(first)} returned ${a}, but ${sourceOf(other)} returned ${b}.`;
 }
 
-/** The path of the first difference, such as `.items[3]`, and the two texts there. */
+/** Returns the path to the first difference, such as `.items[3]`, and the text of each value at that path. */
 function narrow(path: string, a: unknown, b: unknown): readonly [path: string, a: string, b: string] {
   const [textA = '', textB = ''] = [a, b].map((value) => (value === undefined ? 'nothing' : stringifyJson(value)));
   if (Math.max(textA.length, textB.length) <= MAX_LENGTH) return [path, textA, textB];

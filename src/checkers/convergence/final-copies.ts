@@ -30,7 +30,10 @@ export const NO_FINAL_READS: FinalReads = { copies: [], assumed: [], hints: [] }
 interface Writes {
   readonly key: unknown;
   readonly starts: number[];
-  /** The running maximum of the writes' ends. A write with an unknown outcome ends when its client gives up. */
+  /**
+   * `ends[i]` is the latest completion among writes 0 to `i`. A write with an unknown outcome counts as completed when
+   * its client gives up.
+   */
   readonly ends: Operation[];
 }
 
@@ -118,7 +121,10 @@ function coverageOf(
   return { compared: compared.size, untested };
 }
 
-/** Undefined if the history does not state which reads are final. */
+/**
+ * Returns a predicate for final reads, based on the history's final phase or its `final?` marks. Returns undefined if
+ * the history has neither.
+ */
 function statedFinal(history: History): IsFinal | undefined {
   const phase = finalPhaseStart(history);
   // A key that is written in the final phase has had no time to converge, so none of its reads count.

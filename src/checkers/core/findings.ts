@@ -9,8 +9,9 @@ export class Findings {
   readonly #counts = new Map<string, number>();
 
   /**
-   * Counts an anomaly. `witness` is called only while fewer than `KEPT` witnesses of the kind are kept. A witness with
-   * the same message as a kept one is dropped: a transaction that read a list twice yields it twice.
+   * Counts an anomaly, and calls `witness` to describe it unless `KEPT` witnesses of that kind are already stored.
+   * Witnesses with identical messages are stored only once. They occur when a transaction reads the same list twice,
+   * for example.
    */
   add(kind: string, witness: () => Omit<Anomaly, 'kind'>): void {
     this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);

@@ -5,14 +5,20 @@ import type { LinearizabilityOptions } from '../linearizability/check-linearizab
 import type { SpecName } from '../linearizability/specs/catalog.ts';
 import type { Verdict } from './verdict.ts';
 
-/** A file that a guarantee reads itself, in the form that needs the least memory. */
+/**
+ * A history file that has not been loaded yet, so that a guarantee can read it in whichever form needs the least
+ * memory.
+ */
 export interface HistoryFile {
-  /** Whether it can be read more than once, unlike a pipe. */
+  /** True for a regular file, which can be read more than once. False for a pipe. */
   readonly isRegular: boolean;
   history(): Promise<History>;
   /** @param independent splits the values `[key, value]` */
   columns(independent: boolean): Promise<Columns>;
   operations(visit: (operation: Operation) => void): Promise<{ readonly hasRealTime: boolean }>;
-  /** Checks linearizability on several threads. Functions cannot be sent to them, so the spec must be a name. */
+  /**
+   * Checks linearizability on worker threads. The spec must be given by name, because functions cannot be sent to a
+   * worker.
+   */
   checkInParts(columns: Columns, options: LinearizabilityOptions & { readonly spec: SpecName }): Promise<Verdict>;
 }

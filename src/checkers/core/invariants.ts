@@ -25,7 +25,7 @@ export function shownKind(guarantee: string, kind: string): string {
   return guarantee === INVARIANTS.name ? BROKEN_INVARIANT : kind;
 }
 
-/** The guarantees to check in a history: the claimed ones, and `INVARIANTS` if one was broken. */
+/** Returns the claimed guarantees, plus `INVARIANTS` if the history records a broken invariant. */
 export function withInvariants(claimed: readonly Guarantee[], { operations }: History): readonly Guarantee[] {
   return operations.some(isBrokenInvariant) && !claimed.includes(INVARIANTS) ? [...claimed, INVARIANTS] : claimed;
 }

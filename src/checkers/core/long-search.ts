@@ -13,7 +13,10 @@ export function onLongSearch(listen: (() => void) | undefined): void {
   stepsLeft = listen === undefined ? Infinity : LONG_STEPS;
 }
 
-/** Every search that may take exponential time reports its steps here while it runs. No verdict depends on this. */
+/**
+ * Counts search steps towards the threshold of `onLongSearch`. Every search that may take exponential time calls this
+ * function as it runs. The count never affects a verdict.
+ */
 export function noteSearchSteps(steps: number): void {
   if (listener === undefined) return;
   stepsLeft -= steps;

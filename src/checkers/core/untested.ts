@@ -25,7 +25,10 @@ export function withFirstRequired(guarantees: readonly Guarantee[]): readonly Gu
   return guarantees.map((guarantee, i) => (i === 0 ? required(guarantee) : guarantee));
 }
 
-/** Joins both lists. If all primary guarantees are vacuous, so are the secondary ones, or the run would pass. */
+/**
+ * Concatenates the primary and secondary guarantees. When all primary guarantees are vacuous, the secondary guarantees
+ * become vacuous too, so that they cannot make an untested run pass.
+ */
 export function withSecondary(primary: readonly Guarantee[], secondary: readonly Guarantee[]): readonly Guarantee[] {
   const whyUntested = (history: History): string | undefined =>
     primary.length > 0 && primary.every((guarantee) => history.view(guarantee.check).verdict === 'vacuous')

@@ -34,7 +34,7 @@ export interface Anomaly extends Sentence {
   readonly occurrences?: readonly number[];
   /** The cycle of transactions: each edge says why one must precede the next. */
   readonly cycle?: readonly CycleEdge[];
-  /** Inferred write orders that the cycle depends on; each may use the ones before it. */
+  /** The inferred write orders that the cycle depends on. Each inference may rely on earlier entries in the list. */
   readonly forced?: readonly ForcedEdge[];
 }
 
@@ -78,9 +78,9 @@ export interface LevelFindings {
 export type VerdictKind = 'holds' | 'violated' | 'unknown' | 'vacuous';
 
 /**
- * The fields, effects, tables and callback results that a check read. Each maps to `true` if it exists in the run, or
- * else to a message saying that it is missing. If one is missing from every run, the guarantee is vacuous, even if it
- * held in the runs that did not read it.
+ * The fields, effects, tables and callback results that a check read. Each name maps to `true` if it exists in the run,
+ * or else to a message saying that it is missing. A name that is never found in any run makes the guarantee vacuous
+ * overall, even if the guarantee held in runs that did not read that name.
  */
 export type Reads = Readonly<Record<string, true | string>>;
 

@@ -1,7 +1,10 @@
 /** The integers from one to another, inclusive. */
 type Range = readonly [from: bigint, to: bigint];
 
-/** Subset sums are exponential in the worst case. Small amounts, as tests use them, need only a few ranges. */
+/**
+ * Caps the number of ranges, which grows exponentially in the worst case. Tests use small amounts, which need only a
+ * few ranges.
+ */
 const MAX_RANGES = 4_096;
 
 /**

@@ -17,7 +17,7 @@ export const ECHO: Guarantee = {
     const echoes = history.of('echo').filter(({ outcome }) => outcome === 'ok');
     for (const echo of echoes) {
       const { value } = resultOf(echo);
-      // Maelstrom's histories have the whole body of the reply.
+      // Histories recorded by Maelstrom contain the whole reply body, so extract its `echo` field.
       const echoed = isPlainObject(value) && 'in_reply_to' in value ? value['echo'] : value;
       if (!sameValue(echoed, echo.invoke.value))
         findings.add('wrong-echo', () => sentence`${echo} returned ${cite.literal(echoed)}.`);

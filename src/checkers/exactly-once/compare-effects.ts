@@ -20,9 +20,15 @@ export type EffectCounts = {
   duplicates: number;
   /** The number of times that a request was required to be present. */
   expected: number;
-  /** Acknowledged requests that were never seen and never due, or that a delivery of unknown outcome may have taken. */
+  /**
+   * Acknowledged requests that were never seen but cannot be called lost, either because they were not yet due or
+   * because a delivery with an unknown outcome may have consumed them.
+   */
   unchecked: number;
-  /** Effects that were seen after another effect of their lane, so that their order was checked. */
+  /**
+   * The number of effects whose order could be checked, because an earlier effect was seen in the same lane (see
+   * `Request.lane`).
+   */
   ordered: number;
 };
 
@@ -34,7 +40,7 @@ export function compareEffects(effects: Effects, findings: Findings): EffectCoun
   return new Comparison(effects, findings).run();
 }
 
-/** For each lane, the effect that must come last among those seen. */
+/** Maps each lane (a group of requests that must stay in order) to the effect of the newest request seen so far. */
 type Latest = Map<unknown, Seen>;
 
 class Comparison {
@@ -70,7 +76,10 @@ class Comparison {
     return { ...counts, ...this.#counts };
   }
 
-  /** If no attempt was acknowledged, the first read that lists the effect determines its scope. */
+  /**
+   * Determines the scope of each retried request that was never acknowledged. Any of its attempts may have taken
+   * effect, so the first read that lists the effect decides.
+   */
   #listedScopes(): ReadonlyMap<Request, unknown> {
     const scopes = new Map<Request, unknown>();
     if (![...this.#requests.values()].some(isUndecided)) return scopes;
@@ -85,7 +94,7 @@ class Comparison {
 
   #checkReads(reads: readonly Sighting[]): void {
     const text = new EffectSentences('reads', this.#effects.words);
-    // In the order of completion, every read that precedes another is scanned before it.
+    // Sort by completion, so that each read is scanned after all the reads that finished before it began.
     for (const read of reads.toSorted((a, b) => endOf(a.by) - endOf(b.by))) {
       const sequence = [read];
       this.#scan(sequence, text, read);
@@ -125,7 +134,9 @@ class Comparison {
     else this.#counts.expected -= missing.length;
   }
 
-  /** The deliveries to each scope in the order of their starts, including scopes that were requested and got nothing. */
+  /**
+   * Groups the deliveries by scope, sorted by start. A scope that has requests but no deliveries gets an empty stream.
+   */
   #streamsOf(deliveries: readonly Sighting[]): readonly (readonly [scope: unknown, stream: readonly Sighting[]])[] {
     const sorted = deliveries.toSorted((a, b) => startOf(a.by) - startOf(b.by));
     const streams = groupBy(sorted, ({ scope }) => identityOf(scope));
@@ -144,8 +155,9 @@ class Comparison {
   }
 
   /**
-   * Checks each effect of a sequence of sightings, sorted by their starts. Concurrent sightings have no order, so an
-   * effect is compared with the earlier ones of its own sighting and with sightings that completed before that began.
+   * Checks every effect in `sightings`, which must be sorted by start. Concurrent sightings are unordered, so an
+   * effect's order is checked only against earlier effects in its own sighting, and against sightings that completed
+   * before its own began.
    */
   #scan(sightings: readonly Sighting[], text: EffectSentences, read?: Sighting): Latest {
     const { order } = this.#effects;
@@ -196,7 +208,10 @@ class Comparison {
     return completed;
   }
 
-  /** Checks that a request explains the effect at a position of its sighting. Returns whether it is in its scope. */
+  /**
+   * Checks that one of the request's attempts could have caused the effect at `position` in the sighting. Returns
+   * whether the effect appeared in the right scope.
+   */
   #checkEffect(seen: Seen, position: number, text: EffectSentences): boolean {
     const { request, sighting } = seen;
     const { attempts, first, candidates } = request;
@@ -231,7 +246,10 @@ class Comparison {
     return isInScope;
   }
 
-  /** A final error also rules out every other attempt with the same value. */
+  /**
+   * Reports an effect whose request was refused with one of the `finalErrors`. A final error means that no attempt with
+   * the same value may take effect.
+   */
   #checkRefusals(seen: Seen, matches: (attempt: Attempt) => boolean, text: EffectSentences): void {
     const { attempts } = seen.request;
     const { finalErrors = [] } = this.#effects;
@@ -248,7 +266,9 @@ class Comparison {
       this.#add('failed', () => text.refused(seen, refusals[0]!));
   }
 
-  /** Several attempts may explain the effect, but all reads must show the same one, unless duplicates are allowed. */
+  /**
+   * Checks that all reads agree on which attempt of a retried request took effect. Skipped if duplicates are allowed.
+   */
   #checkSameListing(seen: Seen, content: unknown, text: EffectSentences): void {
     const { attempts, listedBy, listedContent } = seen.request;
     if (this.#effects.kinds.duplicate === undefined) return;
@@ -276,7 +296,7 @@ class Comparison {
   }
 }
 
-/** Whether the outcomes leave open which of several attempts defines the effect. */
+/** Whether a request was retried but never acknowledged, so that it is unknown which attempt took effect. */
 function isUndecided({ acknowledged, attempts }: Request): boolean {
   return acknowledged === undefined && attempts.length > 1;
 }
@@ -291,7 +311,7 @@ function keepLatest(latest: Latest, seen: Seen): void {
   if (from > (latest.get(lane)?.request.from ?? -1)) latest.set(lane, seen);
 }
 
-/** An effect among `latest` that the request must precede. */
+/** Returns an effect that was already seen although it must come after this request, if there is one. */
 function successorOf({ lane, until }: Request, latest: ReadonlyMap<unknown, Seen>): Seen | undefined {
   const seen = latest.get(lane);
   return seen !== undefined && seen.request.from > until ? seen : undefined;

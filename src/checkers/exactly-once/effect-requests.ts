@@ -3,22 +3,32 @@ import { identityOf, isPlainObject, sameValue } from '../../history/canonical.ts
 import type { Operation } from '../../history/operation.generated.ts';
 import type { Attempt, Effects, Sighting } from './effects.ts';
 
-/** All attempts with one id. */
+/** A logical request, made up of all the attempts that share an id. */
 export interface Request {
   readonly id: unknown;
   readonly attempts: readonly Attempt[];
   /** The first attempt that did not fail; the first one, if all failed. */
   readonly first: Attempt;
-  /** The attempts that may define the effect: those that succeeded, else those that did not fail, else all. */
+  /**
+   * The attempts that may have caused the effect: the successful attempts if there are any, otherwise the attempts that
+   * did not fail, and otherwise all attempts.
+   */
   readonly candidates: readonly Attempt[];
   /** The earliest acknowledgement. */
   readonly acknowledged: { readonly attempt: Attempt; readonly entry: Operation } | undefined;
-  /** A request must precede another of its lane if its `until` is less than the other's `from`. */
+  /**
+   * Identifies the group within which requests are ordered, such as one sender's requests. Within a lane, `a` must take
+   * effect before `b` if `a.until < b.from`.
+   */
   readonly lane: unknown;
   readonly from: number;
   readonly until: number;
-  // Working state for a comparison. Effects recur across reads, so fields are much cheaper than a map per read.
-  /** The last sequence of sightings that had the effect, and its first sighting there. */
+  // The remaining fields are scratch state for a comparison. The same effects appear in many reads, so storing the
+  // state here is much cheaper than building a map for each read.
+  /**
+   * `foundIn` is the most recently scanned sequence of sightings that contained the effect, and `foundBy` is the
+   * effect's first sighting in that sequence.
+   */
   foundIn: readonly Sighting[] | undefined;
   foundBy: Sighting | undefined;
   /** The read that completed first among those that listed the effect, and the content that it showed. */

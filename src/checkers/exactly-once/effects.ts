@@ -12,7 +12,7 @@ export interface Attempt {
   readonly scope?: unknown;
   /** The required content of the effect, such as an amount. */
   readonly content?: unknown;
-  /** For the order `per-sender`. Default: the process. */
+  /** Identifies the sender when `order` is `per-sender`. Default: the operation's process. */
   readonly sender?: unknown;
   /**
    * The entry after which the effect is guaranteed. Default: the completion, if it is `ok`. With `null` the effect may
@@ -24,11 +24,11 @@ export interface Attempt {
 /** The effects that one successful client operation or one observation reports, in their order. */
 export interface Sighting {
   readonly by: Invocation | Operation;
-  /** The scope that was read or delivered to. Without a scope, all. */
+  /** The scope that was read or delivered to. If omitted, the sighting covers all scopes. */
   readonly scope?: unknown;
   /** For each effect, the id of its request. */
   readonly ids: readonly unknown[];
-  /** For each effect, its content. Without it, contents are not compared. */
+  /** The content of each effect. If omitted, contents are not compared. */
   readonly contents?: readonly unknown[];
   /** For each effect, the scope stated in the effect itself, if any. */
   readonly scopes?: readonly unknown[];
@@ -53,15 +53,17 @@ export interface EffectWords {
 
 /** Requests, the evidence of their effects, and the rules that relate them. */
 export interface Effects {
-  /** In the order of their invocations. */
+  /** All attempts, in invocation order. */
   readonly attempts: readonly Attempt[];
   /** Each read lists all effects so far, so the same effect appears in many reads. */
   readonly reads?: readonly Sighting[];
   /** Each delivery reports new effects, so delivering an id to the same scope twice is a duplicate. */
   readonly deliveries?: readonly Sighting[];
   /**
-   * The delivery deadline of an acknowledged request: before its acknowledgement (`immediately`), in the history
-   * (`end`, the default), or in the history if a complete delivery began after the acknowledgement (`drained`).
+   * When an acknowledged request must be delivered:
+   * - `immediately`: before it is acknowledged
+   * - `end` (the default): by the end of the history
+   * - `drained`: by the end of the history, provided that a draining delivery began after the acknowledgement
    */
   readonly due?: 'immediately' | 'end' | 'drained';
   /** The number of effects that deliveries of unknown outcome may have consumed. Default: 0. */
@@ -74,12 +76,12 @@ export interface Effects {
   readonly order?: 'real-time' | 'per-sender';
   /** Errors which mean that no attempt with the same value may take effect, either earlier or later. */
   readonly finalErrors?: readonly string[];
-  /** The anomalies to report, each with the kind that it gets. */
+  /** Maps each anomaly to the kind that it is reported as. Anomalies that are not listed are not reported. */
   readonly kinds: Readonly<Partial<Record<EffectAnomaly, string>>>;
   readonly words?: EffectWords;
   /**
-   * Whether the history may continue. Then a missing delivery is not lost, and any attempt that has not failed may
-   * still define its effect. Default: false.
+   * Whether the history is still being recorded. If so, a missing delivery does not count as lost, and any attempt that
+   * has not failed may still turn out to be the cause of an effect. Default: false.
    */
   readonly isPrefix?: boolean;
 }

@@ -17,10 +17,13 @@ import { attemptsOf, sightingOf } from './read-effects.ts';
 /** A comparison takes time linear in the retained state, so wait until this fraction of entries is new. */
 const NEWS_PER_COMPARISON = 1 / 8;
 
-/** The counts that sum over sightings. */
+/** The counters that are summed over all sightings, and so need correcting when reads are reduced. */
 const SUMS = ['effects', 'duplicates', 'expected'] as const;
 
-/** Collects requests and sightings for `compareEffects`, and reduces checked reads to the effects that were new in them. */
+/**
+ * Collects requests and sightings for `compareEffects`. To save memory, a read that has been checked is reduced: only
+ * the effects that it was the first to list are kept.
+ */
 export class ExactlyOnceCheck implements IncrementalCheck {
   readonly #options: ExactlyOnceOptions;
   readonly #kinds: Effects['kinds'];
@@ -30,12 +33,17 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   readonly #attempts: Attempt[] = [];
   readonly #deliveries: Sighting[] = [];
   readonly #deliveryIds = new Set<unknown>();
-  /** The reduced reads, and the others in the order of their completions. */
+  /**
+   * `#reduced` holds the reads that `#reduceReads` has trimmed. `#reads` holds the other reads, in completion order.
+   */
   readonly #reduced: Sighting[] = [];
   #reads: Sighting[] = [];
-  /** For the text of each effect, with scope and content, the start of the first completed read that listed it. */
+  /**
+   * Maps each effect (its scope, id and content as canonical text) to the start index of the first completed read that
+   * listed it.
+   */
   readonly #listed = new Map<string, number>();
-  /** The counts that the reduction has removed. */
+  /** How much each counter dropped when reads were reduced. These amounts are added back to the reported counts. */
   readonly #removed = { effects: 0, duplicates: 0, expected: 0 };
   /** The deliveries without a known outcome. */
   #inDoubt = 0;
@@ -43,9 +51,14 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   readonly #present = new Set<EffectSource>();
   /** The number of completions and effects since the last comparison. */
   #news = 0;
-  /** The first scope of each request, if reads can be complete before the end. */
+  /**
+   * The scope of each request's first attempt. Tracked only if a read may count as complete before the history ends.
+   */
   readonly #scopes = new Map<unknown, unknown>();
-  /** Whether a request was retried in another scope. The reads that must list it then depend on later outcomes. */
+  /**
+   * Whether any request was retried in a different scope. If so, it is not known which reads must list that request
+   * until later outcomes arrive.
+   */
   #hasMovedRequest = false;
 
   constructor(options: ExactlyOnceOptions, kinds: Effects['kinds'], maxInDoubt: number) {
@@ -162,7 +175,8 @@ export class ExactlyOnceCheck implements IncrementalCheck {
       ...read,
       isComplete: last.has(read) || (read.isComplete === true && !(isPrefix && this.#hasMovedRequest)),
     }));
-    // A failure can change the position of a request, and an open delivery can turn out to be the first of an item.
+    // The order may still change while the history is incomplete: an attempt that fails later can move its request, and
+    // a pending delivery can turn out to be an item's first delivery.
     const isOrderFinal = !isPrefix || (order === 'real-time' && !(atLeastOnce && deliveries !== undefined));
     const counts = compareEffects(
       {
@@ -190,8 +204,9 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   }
 
   /**
-   * Reduces all reads but the last of each scope. A later event can only show that an effect should not have been
-   * listed, and its first listing is enough for that. Returns whether any read was reduced.
+   * Trims each read to the effects that it was the first to list, except for the last read of each scope. That is safe
+   * because a later event can only reveal that an effect should never have been listed, which the first listing is
+   * enough to prove. Returns whether any read was trimmed.
    */
   #reduceReads(): boolean {
     const last = this.#lastReads();

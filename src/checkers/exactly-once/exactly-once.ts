@@ -15,12 +15,11 @@ const ANOMALIES: Readonly<Record<EffectAnomaly, string>> = {
 };
 
 /**
- * The guarantee that every acknowledged request takes effect exactly once, that a request of unknown outcome takes
- * effect at most once, and that nothing else does. See docs/reference/exactly-once.md.
+ * Guarantees that every acknowledged request takes effect exactly once, that a request with an unknown outcome takes
+ * effect at most once, and that nothing else takes effect. See docs/reference/exactly-once.md.
  *
- * `check` is vacuous if no effect was seen or no request was ever due. It throws a HistoryError if a value lacks what
- * an accessor selects.
- *
+ * The verdict is vacuous if no effect was seen or no request was ever due. `check` throws a HistoryError if an accessor
+ * finds nothing in a value.
  * @throws TypeError for options that would leave something unchecked
  *
  * @example

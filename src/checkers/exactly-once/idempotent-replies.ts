@@ -74,7 +74,11 @@ function startCheck({ f, key, finalErrors = [] }: IdempotencyOptions): Increment
   };
 }
 
-/** @param keys the attempts under each key. No further attempt or completion can undo an anomaly among them. */
+/**
+ * Compares the attempts that share an idempotency key. Later history entries cannot undo an anomaly found here, so this
+ * is safe to call on an incomplete history.
+ * @param keys the attempts, grouped by key
+ */
 function compareAttempts(keys: Iterable<readonly Invocation[]>, finalErrors: readonly string[]): Verdict {
   const findings = new Findings();
   const exercised = { repeatedKeys: 0, repliesCompared: 0, mismatchesRefused: 0 };
@@ -123,7 +127,7 @@ function compareReply(success: Invocation, findings: Findings): void {
   });
 }
 
-/** The fields in which a reply differs from another; the whole reply if that leaves nothing. */
+/** Cites the fields of `success`'s reply that differ from `other`'s reply, or the whole reply if there are none. */
 function difference(success: Invocation, other: Invocation): Sentence {
   const reply = resultOf(success).value;
   const compared = resultOf(other).value;

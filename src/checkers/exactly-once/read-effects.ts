@@ -9,7 +9,10 @@ import { access } from './accessor.ts';
 import type { Attempt, Sighting } from './effects.ts';
 import type { EffectSource, ExactlyOnceOptions, SightingSource } from './options.ts';
 
-/** @throws HistoryError if the value lacks what an accessor selects */
+/**
+ * Extracts the attempts that a client operation made.
+ * @throws HistoryError if an accessor finds nothing in the value
+ */
 export function attemptsOf(operation: Invocation, source: ExactlyOnceOptions['requests']): readonly Attempt[] {
   const { invoke } = operation;
   const optional = (option: 'scope' | 'sender' | 'content', value: unknown): unknown =>
@@ -25,8 +28,10 @@ export function attemptsOf(operation: Invocation, source: ExactlyOnceOptions['re
 }
 
 /**
- * @param complete the option that says which sightings are complete; `last` depends on later ones and is not applied
- * @throws HistoryError if the value lacks what an accessor selects
+ * Extracts the effects that a read or delivery reported.
+ * @param complete selects the sightings that count as complete. The caller must handle `last`, which depends on later
+ *   sightings.
+ * @throws HistoryError if an accessor finds nothing in the value
  */
 export function sightingOf(
   by: Invocation | Operation,

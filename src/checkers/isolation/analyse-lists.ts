@@ -75,14 +75,14 @@ export function analyseListAppend(transactions: Transactions, readsAreDirty = fa
     if (base === 'serializable')
       return { verdict, serialOrder: () => orderTransactions(dependencies, order === 'session').filter(isPresent) };
     if (base !== 'snapshot-isolation' && base !== 'parallel-snapshot-isolation') return { verdict };
-    // A serial order of the transactions also orders unread appends, and is found without a search.
+    // A serializable history needs no search, because its serial order also orders the appends that nobody read.
     const isSerializable = levels.decide('serializable', order, budget.steps).verdict === 'holds';
     return isSerializable ? { verdict } : decideUnread(base, order, budget);
   }
 
   /**
-   * Searches for an order of the unread appends. These levels forbid concurrent writers of a key, so such an order must
-   * exist.
+   * Searches for a valid order of the appends that nobody read. The snapshot isolation levels forbid concurrent writes
+   * to a key, so they hold only if these appends can be ordered.
    */
   function decideUnread(base: SearchedBase, order: RespectedOrder, budget: LevelBudget): LevelDecision {
     const contested = contestedNodes(search!, unread, dependencies.nodeCount);
@@ -93,7 +93,10 @@ export function analyseListAppend(transactions: Transactions, readsAreDirty = fa
   }
 }
 
-/** The nodes in components with several unread appends to one key. Component order settles all other appends. */
+/**
+ * Returns the nodes of each strongly connected component that has several unread appends to the same key. Only these
+ * need a search, because the order of the components determines the order of all other appends.
+ */
 function contestedNodes(search: CycleSearch, unread: readonly (readonly number[])[], nodeCount: number): Int32Array {
   const { nodeOf } = search.part;
   const { of } = search.components(0xff);
@@ -117,7 +120,10 @@ function markNodes(nodeCount: number, nodes: Int32Array | undefined): Uint8Array
   return kept;
 }
 
-/** Adds the transactions that were read from, because their own constraints matter as well. */
+/**
+ * Extends `kept` with the transactions that the kept transactions read from, since those writers also constrain the
+ * order.
+ */
 function withSources({ transactions, readsFrom }: Dependencies, kept: Uint8Array): Uint8Array {
   const { opTransaction } = transactions;
   const wider = kept.slice();

@@ -12,8 +12,8 @@ import type { CyclicPart } from './cyclic-part.ts';
 import { FAN, PROCESS, REALTIME, RW, WR, WR_BENEATH, WW } from './dependencies.ts';
 
 /**
- * The order that a level respects in addition to the data: none, session order, or real time (which includes session
- * order).
+ * The order that an isolation level must respect in addition to data dependencies: none, session order, or real-time
+ * order (which includes session order).
  */
 export type RespectedOrder = 'none' | 'session' | 'realtime';
 
@@ -27,7 +27,7 @@ export interface Cycle {
 export type BaseKind = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
 export type CycleKind = BaseKind | `${BaseKind}-process` | `${BaseKind}-realtime`;
 
-/** Ordered by number of anti-dependencies. The first ones are forbidden by the most levels. */
+/** The kinds of cycles, from the fewest anti-dependencies to the most. Earlier kinds are forbidden by more levels. */
 export const baseKinds: readonly BaseKind[] = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'];
 
 /** Number of cycles of each kind that are reported, shortest first. */
@@ -48,9 +48,9 @@ export function reported({ shortest, earliest }: CyclesOfKind): readonly Cycle[]
 }
 
 /**
- * Finds, counts and classifies cycles. For each edge of some label within a component (ww for G0, wr for G1c, rw for
- * the others), breadth-first search finds a shortest path back, unless an earlier cycle contains the edge. Cycles over
- * the same transactions count once.
+ * Finds, counts and classifies dependency cycles. Each search starts from the edges of one type (ww for G0, wr for G1c,
+ * and rw otherwise), and looks breadth-first for the shortest path back to the edge's source. Edges on a cycle that was
+ * already found are skipped, and cycles through the same transactions count once.
  */
 export class CycleSearch {
   readonly found: Map<CycleKind, CyclesOfKind> = new Map();
@@ -61,8 +61,8 @@ export class CycleSearch {
   readonly #seen = new Map<CycleKind, Set<number>>();
   readonly #components = new Map<number, Components>();
   /**
-   * For each edge, the last search that found a cycle through it. A search starts only from edges that its cycles do
-   * not cover yet.
+   * For each edge, the id of the last search that found a cycle through it. A search uses these ids to skip edges that
+   * are already on one of its cycles.
    */
   readonly #covered: Int32Array;
   /** Edges with a cycle that needs neither session nor real-time order. */
@@ -80,7 +80,8 @@ export class CycleSearch {
   searchAll(budget: StepBudget): void {
     this.#budget = budget;
     const orders = [0, PROCESS, REALTIME];
-    // Real-time order includes session order, so a search without result there rules out all three.
+    // Real-time order is the strictest of the three orders. If it produces no cycle in the star graph, the other two
+    // cannot either.
     const hasStarCycles = this.#star(REALTIME).components.cyclicCount > 0;
     for (const order of orders) {
       if (budget.stepsLeft <= 0 || this.isAcyclic(WW | WR | RW | FAN | order)) continue;
@@ -194,7 +195,7 @@ export class CycleSearch {
   }
 }
 
-/** The steps for deriving a subgraph and finding its components. */
+/** The cost, in budget steps, of building a subgraph and finding its strongly connected components. */
 export function passCost({ nodeCount, targets }: Graph): number {
   return 2 * (nodeCount + targets.length);
 }
@@ -218,8 +219,8 @@ function hashOfSet(numbers: readonly number[]): number {
 }
 
 /**
- * The cycle that edges of the cyclic part form. Helper nodes are omitted, because each continues the edge that led to
- * it.
+ * Converts edges of the cyclic part to a cycle of transactions. Helper nodes are dropped, since a path through them
+ * represents a single edge between two transactions.
  */
 export function cycleOf(part: CyclicPart, edges: readonly number[], transactionCount: number): Cycle {
   return cycleAlong(walkAlong(part, edges, transactionCount));
@@ -319,13 +320,12 @@ interface StarGraph {
 }
 
 /**
- * Transforms a graph so that its cycles are those of the given one without adjacent anti-dependencies. A history
- * satisfies snapshot isolation exactly if (D ; rw?) is acyclic, where D are the other dependencies (Cerone and Gotsman,
- * Analysing Snapshot Isolation, PODC 2016).
- *
- * @param dependencies labels that count as D
- * @param visible labels of D after which an anti-dependency may follow: all of them for snapshot isolation, all but ww
- * for prefix
+ * Builds a graph that has only those cycles of `given` in which no two anti-dependencies are adjacent. A history
+ * satisfies snapshot isolation if and only if (D ; rw?) is acyclic, where D is the union of the other dependencies
+ * (Cerone and Gotsman, Analysing Snapshot Isolation, PODC 2016).
+ * @param dependencies the edge labels that make up D
+ * @param visible the labels in D that an anti-dependency may follow: all of them for snapshot isolation, and all except
+ *   ww for prefix consistency
  */
 export function buildStarGraph(given: Graph, dependencies: number, visible: number): StarGraph {
   const { nodeCount, offsets, targets, labels } = given;

@@ -2,7 +2,7 @@ import type { History } from '../../history/history.ts';
 import { cite } from '../../history/text/sentence.ts';
 import type { CycleEdge } from '../core/verdict.ts';
 
-/** Colours of edges by type; grey for orders that are not in the data. */
+/** Edge colours by type. Edges that are not data dependencies are grey. */
 const COLOURS: Readonly<Record<CycleEdge['type'], string>> = {
   ww: 'firebrick',
   wr: 'darkgreen',

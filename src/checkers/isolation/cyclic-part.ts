@@ -7,9 +7,7 @@ import { addRealtimeEdges, addSessionEdges, compact, type Dependencies, inComple
  */
 export interface CyclicPart {
   readonly graph: Graph;
-  /**
-   * The number of each node in the dependency graph. Numbers from the number of transactions upwards are helper nodes.
-   */
+  /** Maps each node to its id in the full dependency graph. Ids at or above the transaction count are helper nodes. */
   readonly nodeOf: Int32Array;
 }
 
@@ -18,8 +16,9 @@ type CyclicPartOrOrder =
   { readonly order: Int32Array; readonly part: undefined } | { readonly order: undefined; readonly part: CyclicPart };
 
 /**
- * Looks for an order first, because most histories have one. Otherwise one search for components is enough: real-time
- * edges include the session edges. O(nodes + edges).
+ * Returns a valid transaction order if one exists, and otherwise the cyclic part of the graph. The order is tried first
+ * because most histories have one. Session edges can be left out of the component search, since real-time order implies
+ * session order. O(nodes + edges).
  */
 export function findCyclicPart(dependencies: Dependencies): CyclicPartOrOrder {
   const order = orderInTime(dependencies);
@@ -34,7 +33,10 @@ export function findCyclicPart(dependencies: Dependencies): CyclicPartOrOrder {
   return { order: undefined, part };
 }
 
-/** Orders transactions by their dependencies, and by sessions if `sessions` is set. Such an order must exist. */
+/**
+ * Sorts transactions topologically by their dependencies, and by session order if `sessions` is set. The graph must be
+ * acyclic.
+ */
 export function orderTransactions(dependencies: Dependencies, sessions: boolean): Int32Array {
   const { edges, nodeCount, transactions } = dependencies;
   const dataEdges = edges.size;

@@ -2,7 +2,10 @@ import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { Condition, Increment } from './key-value/values.ts';
 import { listOf, READ, type Transactions } from './transactions.ts';
 
-/** The index that cites a transaction: its completion's, or its invocation's if the outcome is unknown. */
+/**
+ * The history index by which messages refer to a transaction. This is the index of its completion, or of its invocation
+ * if the outcome is unknown.
+ */
 export function citedIndex({ outcome, invokeIndex, completeIndex }: Transactions, transaction: number): number {
   return outcome[transaction] === 'info' ? invokeIndex[transaction]! : completeIndex[transaction]!;
 }
@@ -73,7 +76,10 @@ export function describeWrite(transactions: Transactions, write: number): Senten
     : sentence`${writer}'s write of ${cite.literal(value)} to ${key}`;
 }
 
-/** The time between two entries, after a space. Empty if the history has no times, or they contradict its order. */
+/**
+ * Formats the time between two entries, with a leading space. Returns an empty sentence if the history has no
+ * timestamps, or if the timestamps contradict the order of the entries.
+ */
 export function describeGap(from: Moment, to: Moment): Sentence {
   const micros = (to.time - from.time) / 1000;
   const isRecorded = from.time !== from.index || to.time !== to.index;

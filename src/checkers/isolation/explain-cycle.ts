@@ -49,7 +49,8 @@ export function describeCycle(transactions: Transactions, kind: string, links: r
         ];
   const last = sentence`but ${claims.pop()!}: a contradiction`;
   const others = count > 1 ? sentence` (one of ${cite.count(count, `${kind} cycle`)} found)` : sentence``;
-  // The headline is then about the loss, so the message must lead from there to the cycle.
+  // If a lost write explains the cycle, the headline describes that loss. Start the message with the loss too, so that
+  // the reader sees how it relates to the cycle.
   const lost = lossIn(links);
   const cause =
     lost === undefined

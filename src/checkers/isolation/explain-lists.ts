@@ -25,7 +25,7 @@ export function explainListDependency(
     );
     const { first, second } = pairs.reduce((best, pair) => (pair.distance < best.distance ? pair : best));
     if (label === WR) {
-      // A list in another order than the longest one ends with the element.
+      // `position` applies only to prefixes of the longest read. In any other list, the appended element comes last.
       const focus = isPrefix(transactions.lists, second, longestRead[opKey[first]!]!) ? position[first] : undefined;
       return { first, second, because: sentence`${read(second, focus)}, which includes ${element(first)}` };
     }
@@ -49,7 +49,10 @@ export function explainListDependency(
 interface ListPair {
   readonly first: number;
   readonly second: number;
-  /** Distance in the version order. Edges connect neighbours. */
+  /**
+   * How far apart the two operations are in the version order. Graph edges connect adjacent versions, so the closest
+   * pair explains an edge best.
+   */
   readonly distance: number;
 }
 

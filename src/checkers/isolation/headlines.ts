@@ -32,7 +32,10 @@ export function lossIn(cycle: readonly Link[]): Link | undefined {
     : cycle.find(({ loss }) => loss !== undefined);
 }
 
-/** Transactions that all update one key, one of them without having seen another's update. */
+/**
+ * The headline for a lost update: all transactions in the cycle update the same key, and one of them missed another's
+ * update.
+ */
 function asLostUpdate(transactions: Transactions, links: readonly Link[]): Sentence | undefined {
   const { opKey } = transactions;
   const miss = links[0]!;
@@ -42,7 +45,7 @@ function asLostUpdate(transactions: Transactions, links: readonly Link[]): Sente
   return sentence`Transaction ${nameOf(transactions, miss.from)} updated ${citeKey(transactions, opKey[miss.first]!)} based on a read that missed ${describeWrite(transactions, miss.second)} (lost update).`;
 }
 
-/** A cycle without anti-dependencies, starting at a dependency. */
+/** The headline for a cycle without anti-dependencies. `links` must start with a data dependency. */
 function asWrongOrder(transactions: Transactions, links: readonly Link[]): Sentence | undefined {
   if (links.some(({ isForced }) => isForced === true)) return undefined;
   const [link, ...rest] = links as readonly [Link, ...Link[]];
@@ -62,7 +65,10 @@ function asWrongOrder(transactions: Transactions, links: readonly Link[]): Sente
   return sentence`Transactions ${members} depend on each other's writes in a cycle (circular information flow).`;
 }
 
-/** A cycle that starts with its only anti-dependency. The other links lead from the missed writer to the reader. */
+/**
+ * The headline for a cycle with exactly one anti-dependency, which must come first in `links`. The remaining links lead
+ * from the missed writer back to the reader.
+ */
 function asMissedWrite(transactions: Transactions, links: readonly Link[]): Sentence {
   const [miss, ...path] = links as readonly [Link, Link, ...Link[]];
   const reader = nameOf(transactions, miss.from);
@@ -101,7 +107,7 @@ export function asUnrepeatableRead(transactions: Transactions, first: number, se
   return sentence`Transaction ${nameOf(transactions, opTransaction[first]!)} ${before}, but then ${after} (${isPhantom ? sentence`phantom` : sentence`non-repeatable read`}).`;
 }
 
-/** A cycle that starts with one of several anti-dependencies. */
+/** The headline for a cycle with several anti-dependencies. `links` must start with one of them. */
 function asSkew(transactions: Transactions, links: readonly Link[]): Sentence | undefined {
   const shape = links.map(({ label }) => (label === RW ? 'rw' : label === WR ? 'wr' : '-')).join(' ');
   const name = (t: number): Sentence => nameOf(transactions, t);

@@ -18,7 +18,10 @@ export interface KnownDecision {
   readonly cycle?: Cycle;
 }
 
-/** Levels that are defined by conditions on the dependency graph. The others check each transaction by what it sees. */
+/**
+ * The levels that are defined by conditions on the dependency graph. The remaining levels are checked by looking at
+ * which writes each transaction sees.
+ */
 export type GraphLevel =
   | 'read-uncommitted'
   | 'read-committed'
@@ -103,7 +106,10 @@ export class KnownOrderLevels {
     throw new Error('a component of several nodes has no cycle');
   }
 
-  /** Checks that no anti-dependency closes a cycle with edges of the mask. These edges must be acyclic themselves. */
+  /**
+   * Checks that no cycle consists of one anti-dependency plus edges in `mask`. The edges in `mask` must not form a
+   * cycle on their own.
+   */
   #noSingle(mask: number, budget: StepBudget): KnownDecision {
     const { targets, labels } = this.#graph;
     const { of: within } = this.#search.components(mask | RW | FAN);

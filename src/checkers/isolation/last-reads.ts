@@ -18,7 +18,10 @@ export function describeMissingAtEnd(transactions: Transactions): Sentence | und
   }
   const isList = transactions.workload === 'list-append';
   const latestWrite = new Int32Array(keys.length).fill(-1);
-  /** For a register, the position until which the value of the last read may have been written; -1 if it never was. */
+  /**
+   * For each register, the latest history position at which the value of its last read may have been written, or -1 if
+   * nobody wrote that value.
+   */
   const sourceEnd = new Float64Array(keys.length).fill(-1);
   for (let op = 0; op < opKind.length; op++) {
     const key = opKey[op]!;

@@ -14,13 +14,13 @@ import {
 import type { LostAppends } from './lost-writes.ts';
 
 /**
- * The verdict on one level. `explain` builds the anomalies that refute it, if possible without kinds that a satisfied
- * level rules out. `serialOrder` is an order of the transactions that proves it.
+ * The verdict on one isolation level. If the level holds, `serialOrder` returns a transaction order that proves it. If
+ * it is violated, `explain` builds the anomalies, preferring kinds that are not ruled out by a level that holds.
  */
 export type LevelDecision =
   | { readonly verdict: 'holds'; readonly serialOrder?: () => Int32Array }
   | { readonly verdict: 'violated'; readonly explain: Explain }
-  /** Default: the steps were exhausted. */
+  /** `exhausted` says which budget ran out. Default: `steps`. */
   | { readonly verdict: 'unknown'; readonly exhausted?: 'steps' | 'memory' };
 
 export type Explain = (isRuledOut: IsRuledOut, budget: LevelBudget) => readonly [Anomaly, ...Anomaly[]];
@@ -47,7 +47,7 @@ export function withinSteps<T>(budget: LevelBudget, limit: number, work: (part: 
 export interface Analysis {
   /** Anomalies that are not cycles. */
   readonly findings: Findings;
-  /** Lists only. */
+  /** Finds lost appends. Set only for list-append histories. */
   readonly lost?: LostAppends;
   /** Cycles by kind; empty until `searchCycles` is called. */
   readonly cycles: ReadonlyMap<CycleKind, CyclesOfKind>;
@@ -67,12 +67,18 @@ export interface Analysis {
 
 const MIN_STEPS = 500_000;
 
-/** Places a history in the lattice of levels, with as few decisions as possible. */
+/**
+ * Works out which isolation levels a history satisfies. Verdicts are inferred from stronger or weaker levels where
+ * possible, so that few levels need a check of their own.
+ */
 export class LevelPlacement {
   readonly #analysis: Analysis;
   readonly #levels: readonly IsolationLevel[];
   readonly #verdicts = new Map<IsolationLevel, LevelDecision['verdict']>();
-  /** Decisions of the analysis. Verdicts that follow from other levels or from findings have none. */
+  /**
+   * The decision for each level that was actually checked. A level has no entry if its verdict was inferred from
+   * another level or from a known anomaly.
+   */
   readonly #decisions = new Map<IsolationLevel, LevelDecision>();
 
   /** @param hasRealTime false excludes the levels that respect real time, for histories that do not record it */
@@ -95,9 +101,9 @@ export class LevelPlacement {
   }
 
   /**
-   * Decides stronger and weaker levels until one of them implies the verdict on a level whose own search gave up.
-   *
-   * @param maxSteps the limit for each level
+   * A fallback for when the search for `level` gave up. Checks stronger and weaker levels until one of their verdicts
+   * implies the verdict on `level`.
+   * @param maxSteps the step limit for each level
    */
   settle(level: IsolationLevel, budget: LevelBudget, maxSteps: number): LevelDecision['verdict'] {
     for (const other of this.#levels) {
@@ -115,7 +121,8 @@ export class LevelPlacement {
    * @param maxSteps the limit for each level
    */
   decideAll(budget: LevelBudget, maxSteps: number): void {
-    // One strong level that holds decides most others. If those are too hard, the weak ones are cheap.
+    // Start with the strongest levels, because one that holds settles most of the others. In case they are too hard,
+    // keep part of the budget for the weak levels, which are cheap to check.
     withinSteps(budget, budget.steps.stepsLeft * 0.6, (part) => {
       for (const level of this.#levels) this.#decideInPassing(level, part, maxSteps);
     });
@@ -189,7 +196,10 @@ export class LevelPlacement {
     return [...findings.counts.keys(), ...cycles.keys()].some((kind) => forbids(level, kind));
   }
 
-  /** Leaves some steps for other levels. Skips a level if too few remain, rather than marking it as tried. */
+  /**
+   * Decides a level using only part of the budget, so that other levels get a turn. If too few steps remain, the level
+   * is skipped without being marked as tried.
+   */
   #decideInPassing(level: IsolationLevel, budget: LevelBudget, maxSteps: number): void {
     const { stepsLeft } = budget.steps;
     if (!this.#isOpen(level) || (stepsLeft < MIN_STEPS && !this.#hasForbiddenAnomaly(level))) return;

@@ -17,7 +17,7 @@ export type BaseLevel =
 interface LevelRule {
   readonly base: BaseLevel;
   readonly order: RespectedOrder;
-  /** The strongest levels that it directly implies; others follow transitively. */
+  /** The next weaker levels that this level implies. All other implications follow by transitivity. */
   readonly implies: readonly IsolationLevel[];
 }
 
@@ -115,7 +115,7 @@ const RULES: Readonly<Record<IsolationLevel, LevelRule>> = {
   'read-uncommitted': level('read-uncommitted', 'none'),
 };
 
-/** All levels that can be decided, each before those that it implies. */
+/** All levels that the checker supports. Each level comes before the weaker levels that it implies. */
 export const isolationLevels: readonly IsolationLevel[] = Object.keys(RULES) as IsolationLevel[];
 
 /** Known levels that this checker can't decide. */
@@ -268,7 +268,9 @@ export function forbiddenCycles(level: IsolationLevel): readonly string[] {
   return SUFFIXES[orderOf(level)].flatMap((suffix) => bases.map((base) => `${base}${suffix}`));
 }
 
-/** A workload for a single anomaly. It can refute the levels that forbid the anomaly, but prove none. */
+/**
+ * A workload that looks for one specific anomaly. It can show that a level is violated, but never that a level holds.
+ */
 export interface WorkloadLevels {
   readonly workload: string;
   /** The weakest levels that forbid the anomaly. */

@@ -6,7 +6,9 @@ import type { Transactions } from './transactions.ts';
 
 /** The evidence for a ww, wr or rw edge. */
 export interface Reason {
-  /** The micro-operations of the earlier and of the later transaction, on the same key. */
+  /**
+   * The two conflicting micro-operations on one key: `first` from the earlier transaction, and `second` from the later.
+   */
   readonly first: number;
   readonly second: number;
   readonly because: Sentence;
@@ -19,7 +21,9 @@ export interface Reason {
 /** Finds the evidence for a ww, wr or rw edge; each workload does it differently. `key` -1 stands for any key. */
 export type ExplainDependency = (from: number, to: number, label: number, key: number) => Reason;
 
-/** An edge between two transactions with its evidence. Session and real-time edges have the micro-operations -1. */
+/**
+ * An edge between two transactions, with its evidence. For session and real-time edges, `first` and `second` are -1.
+ */
 export interface Link extends Reason {
   readonly from: number;
   readonly to: number;
@@ -58,7 +62,10 @@ const TYPES: Readonly<Record<number, CycleEdge['type']>> = {
   [REALTIME]: 'realtime',
 };
 
-/** A link in terms of the history. Any label that is not a dependency stands for an order that the level requires. */
+/**
+ * Converts a link to a `CycleEdge`, which uses history indices and the original keys and values. A label without an
+ * entry in `TYPES` means an order that the isolation level requires.
+ */
 export function edgeOf(transactions: Transactions, { from, to, label, first, second, because }: Link): CycleEdge {
   const type = TYPES[label] ?? 'order';
   const edge = { from: citedIndex(transactions, from), to: citedIndex(transactions, to), type, because };

@@ -180,7 +180,9 @@ class ListReads {
     return count;
   }
 
-  /** Reports a read that contradicts the micro-operations on its key from `first` on. */
+  /**
+   * Reports a read that contradicts its transaction's earlier micro-operations on the same key, starting at `first`.
+   */
   #contradiction(first: number, read: number): void {
     const transactions = this.#transactions;
     this.#findings.add('internal', () => {
@@ -211,7 +213,10 @@ class ListReads {
     this.#findings.add('G1b', () => describeIntermediate(transactions, op, last, later));
   }
 
-  /** @param i position of the repetition in the list */
+  /**
+   * Reports a list that contains an element more than once.
+   * @param i the position of the repeated element
+   */
   #duplicate(read: number, i: number): void {
     this.#findings.add(
       'duplicate-elements',

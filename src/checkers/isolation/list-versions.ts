@@ -151,7 +151,8 @@ export function listDependencies(
     readsFrom[op] = source;
     const endsInOwn = source !== last && marks[op] === AFTER_OWN_APPEND;
     if (source !== INITIAL) edges.add(opTransaction[source]!, transaction, endsInOwn ? WR_BENEATH : WR);
-    // Whatever follows the reader's own append has a ww edge from it, which is stronger than rw.
+    // No rw edge is needed if the list ends with the reader's own append. The next writer already gets a ww edge from
+    // the reader, which is stronger.
     if (endsInOwn) continue;
     const next = neighbours.atOrAfter(key, seen);
     if (next !== -1) edges.add(transaction, opTransaction[next]!, RW);

@@ -4,7 +4,10 @@ import { agrees } from './key-value/values.ts';
 import { type ListVersions, UNREAD } from './list-versions.ts';
 import { elementOf, isPrefix, listOf, READ, shows, type Transactions, WRITE } from './transactions.ts';
 
-/** The read of a key's final list, and the append in it that began last. Each is -1 if there is none. */
+/**
+ * A key's final list: the read that returned it, and the most recently invoked append that it contains. Either field is
+ * -1 if there is none.
+ */
 interface FinalList {
   readonly read: number;
   readonly append: number;
@@ -33,7 +36,7 @@ export class LostAppends {
     return lost;
   }
 
-  /** Undefined if the append is not lost. */
+  /** Describes how an append was lost. Returns undefined if it was not lost. */
   describe(append: number): Sentence | undefined {
     if (!this.#isLost(append)) return undefined;
     const transactions = this.#transactions;
@@ -66,7 +69,8 @@ export class LostAppends {
     const { lists, opTransaction, outcome } = this.#transactions;
     const last = (this.#lastReads ??= findLastReads(this.#transactions))[key]!;
     const longest = this.#versions.longestRead[key]!;
-    // A last read that is only stale proves nothing about the newer elements.
+    // If the last read is a prefix of the longest read, it may just be stale and proves no loss. Use the longest read
+    // instead.
     const read = last === -1 || isPrefix(lists, last, longest) ? longest : last;
     let final: FinalList = { read, append: -1 };
     for (let i = 0; read !== -1 && i < lists.length[read]!; i++) {

@@ -58,12 +58,12 @@ export function describeAborted(transactions: Transactions, read: number, write:
   return sentence`${introduceStep(transactions, read, focus)}, which includes a write from a failed transaction: ${introduceStep(transactions, write)}`;
 }
 
-/** A read of a write that its own transaction made afterwards. */
+/** Describes a read that returned a value which its own transaction wrote only later. */
 export function describeFuture(transactions: Transactions, read: number, write: number, focus?: number): Sentence {
   return sentence`${introduceStep(transactions, read, focus)} before it ${describeStep(transactions, write)}`;
 }
 
-/** A read of a write that is not its transaction's last one to the key. */
+/** Describes a read of an intermediate value, which the writing transaction later overwrote. */
 export function describeIntermediate(transactions: Transactions, read: number, write: number, later: number): Sentence {
   return sentence`${introduceStep(transactions, read)}, an intermediate state: ${introduceStep(transactions, write)} and then ${describeStep(transactions, later)}`;
 }

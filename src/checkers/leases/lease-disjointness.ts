@@ -27,11 +27,13 @@ interface LeadershipInterval {
 }
 
 /**
- * Checks that a group has at most one leader at a time: the lease intervals of different holders (a server under a
- * ballot) never overlap (Corbett et al., Spanner, OSDI 2012, section 4.1.1). A released lease ends at its release.
- * Answers that name their lease and their time (`underLease`) must name a claimed one, and precede its end.
- * Servers whose clocks agree only in their rates add a reading `now` to each claim, which is then compared by the time of
- * the history. O(n log n).
+ * Checks that a group has at most one leader at a time, meaning that the leases of different holders never overlap
+ * (Corbett et al., Spanner, OSDI 2012, section 4.1.1). A holder is a server with a particular ballot, and releasing a
+ * lease ends it early. A reply that cites a lease in `underLease` must cite one that was claimed and had not yet ended.
+ * O(n log n).
+ *
+ * If the servers' clocks run at the same rate but are not synchronised, each claim must include the server's clock
+ * reading as `now`, so that its times can be converted to the history's clock.
  */
 export function checkLeaseDisjointness(history: History): Verdict {
   const claims = history.view(readLeaseClaims);
@@ -77,8 +79,8 @@ function mergeClaims(claims: readonly LeaseClaim[]): ReadonlyMap<string, readonl
 }
 
 /**
- * Reports overlapping intervals of different holders. Sweeps by start time, with the latest ends of two different
- * holders.
+ * Reports overlapping intervals of different holders. Sweeps by start time, tracking the interval that ends last, and
+ * the interval that ends last among all other holders.
  */
 function findOverlaps(group: string, sorted: readonly LeadershipInterval[]): readonly Anomaly[] {
   const anomalies: Anomaly[] = [];

@@ -16,9 +16,9 @@ export interface CallTable {
   readonly length: number;
   /** Index in the spec's `operations`. */
   readonly f: Uint8Array;
-  /** Number of the invocation's value. */
+  /** The id of each invocation's value (see `ValueNumbers`). */
   readonly argument: Int32Array;
-  /** Number of the `ok` completion's value, or UNKNOWN. */
+  /** The id of each `ok` completion's value, or UNKNOWN. */
   readonly result: Int32Array;
   /** Position of the invocation. */
   readonly call: Int32Array;
@@ -26,7 +26,7 @@ export interface CallTable {
   readonly ret: Int32Array;
 }
 
-/** The rows from `start` to before `end`, sharing memory. */
+/** Returns a view of the rows from `start` (inclusive) to `end` (exclusive), without copying them. */
 export function sliceCalls(calls: CallTable, start: number, end: number): CallTable {
   return {
     length: end - start,
@@ -99,7 +99,7 @@ export class PointOrder {
     this.#points[this.count++] = point;
   }
 
-  /** Places all calls of this order in another one, too. */
+  /** Adds every call placed so far to `other`. */
   copyTo(other: PointOrder): void {
     for (let i = 0; i < this.count; i++) other.place(this.#rows[i]!, this.#points[i]!);
   }
@@ -114,12 +114,15 @@ export function pointOf(position: number): number {
   return 2 * position;
 }
 
-/** The instant in a gap. */
+/** The instant between the event at position `gap` and the next event. */
 export function pointInGap(gap: number): number {
   return 2 * gap + 1;
 }
 
-/** Visits invocations and returns in time order until a visit returns a result, and returns that. */
+/**
+ * Visits invocations and returns in time order. Stops at the first callback result that is not undefined, and returns
+ * it.
+ */
 export function sweepEvents<Found>(
   calls: CallTable,
   onCall: (row: number) => Found | undefined,
@@ -142,8 +145,8 @@ export function sweepEvents<Found>(
 }
 
 /**
- * Checks whether a sequence of calls respects real time. Returns the first two rows that contradict it: the later one in the
- * sequence returned before the earlier one was invoked.
+ * Finds the first pair of rows `[a, b]` that breaks real-time order: `a` comes first in `sequence`, but `b` returned
+ * before `a` was invoked. Returns undefined if the sequence respects real time.
  */
 export function contradictionIn(calls: CallTable, sequence: ArrayLike<number>): readonly [number, number] | undefined {
   let latest = NONE;
@@ -155,14 +158,14 @@ export function contradictionIn(calls: CallTable, sequence: ArrayLike<number>): 
   return undefined;
 }
 
-/** No value, row or other number. */
+/** Sentinel for a missing value id, row or other index. */
 export const NONE = -1;
 
 const MAX_SCANS = 16;
 
 /**
- * Numbers the values of a history, including values inside pairs, such as those of a `cas`. Equal values have equal
- * numbers.
+ * Assigns a numeric id to each distinct value in a history, including the values inside pairs, such as the arguments of
+ * a `cas`.
  */
 export class ValueNumbers {
   readonly values: readonly unknown[];
@@ -185,10 +188,11 @@ export class ValueNumbers {
     return this.#table === undefined ? this.values[id] : this.#table.values[id];
   }
 
-  /** The number of a value. A value that is not in the history gets a new number. */
+  /** Returns a value's id, assigning a new id if the value is not in the history. */
   idOf(value: unknown): number {
     if (this.#table === undefined) {
-      // A table of all values is expensive, and often only the initial value is needed.
+      // Use a linear scan for the first few lookups. Building the lookup table is expensive, and often only the initial
+      // value is looked up.
       const isScalar = typeof value !== 'object' || value === null;
       const found = isScalar ? this.#scanned.get(value) : undefined;
       if (found !== undefined) return found;
@@ -236,10 +240,13 @@ const EMPTY = -1;
 /** Use a plain array if the integer range is at most this many times the expected count. */
 const MAX_OTHERS = 4;
 
-/** Renumbers the integers of one part of a history from 0, so that arrays indexed by them stay small. */
+/**
+ * Maps the global ids that one part of a history uses to consecutive local ids from 0, so that arrays indexed by id
+ * stay small.
+ */
 export class LocalNumbers {
   count = 0;
-  /** Numbers indexed by integer, if the part contains most of the history's integers. */
+  /** Local ids, indexed directly by global id. Used instead of the hash table when the global ids are dense enough. */
   #all: Int32Array | undefined;
   readonly #keys: Int32Array;
   readonly #numbers: Int32Array;
@@ -258,7 +265,7 @@ export class LocalNumbers {
     this.#globals = new Int32Array(capacity);
   }
 
-  /** The number of a non-negative integer. */
+  /** Returns the local id for a non-negative global id, assigning one if needed. */
   of(global: number): number {
     if (this.#all !== undefined) return this.#ofAll(this.#all, global);
     const limit = this.#keys.length - 1;

@@ -1,4 +1,7 @@
-/** Proof that a history is linearizable: a linearization of each object. Linearizability is local, so these suffice. */
+/**
+ * Proof that a history is linearizable, consisting of one linearization per object. That is enough, because a history
+ * is linearizable if each of its objects is.
+ */
 export interface LinearizationCertificate {
   readonly kind: 'linearization';
   readonly orders: readonly ObjectOrder[];
@@ -6,13 +9,13 @@ export interface LinearizationCertificate {
 
 /** A linearization: an order of the calls on one object that its spec allows and that respects real time. */
 export interface ObjectOrder {
-  /** Absent in a history of one object. */
+  /** The object's key. Omitted if the history has only one object. */
   readonly key?: unknown;
   /** Invocation indices. Includes checked rejections, and excludes unknown-outcome calls that never took effect. */
   readonly operations: readonly number[];
 }
 
-/** Proof that a history is not linearizable: a minimal counterexample for each object that is not. */
+/** Proof that a history is not linearizable, consisting of a minimal counterexample for each failing object. */
 export interface CoreCertificate {
   readonly kind: 'core';
   readonly cores: readonly [Core, ...Core[]];
@@ -25,9 +28,9 @@ export interface CoreCertificate {
 export interface Core {
   readonly key?: unknown;
   /**
-   * Set if the counterexample starts at a completed call that overwrites the state: that call's invocation index. Calls
-   * that returned before it and reads that overlap it are removed, and overlapping updates lose their completions. The
-   * other fields refer to this trimmed history.
+   * The invocation index of the completed overwrite at which the counterexample starts, if it starts at one. The
+   * history is then trimmed: calls that returned before the overwrite and reads that overlap it are removed, and
+   * overlapping updates lose their completions. The other fields refer to the trimmed history.
    */
   readonly overwrite?: number;
   /**
@@ -64,7 +67,10 @@ export interface Configuration {
   readonly done: readonly number[];
 }
 
-/** A call of a counterexample. Its result may be hidden, and its completion later than in the history. */
+/**
+ * One call in a counterexample. Minimisation may have hidden its result or moved its completion later than in the
+ * history.
+ */
 export interface CoreOperation {
   /** Index of the invocation. */
   readonly index: number;
@@ -73,7 +79,10 @@ export interface CoreOperation {
   /** `undefined` while the outcome is unknown. */
   readonly result: unknown;
   readonly known: boolean;
-  /** Positions of invocation and completion in the history; without a completion it may take effect at any later time. */
+  /**
+   * The history positions of the invocation (`call`) and the completion (`ret`). A call without a completion may take
+   * effect at any time after its invocation.
+   */
   readonly call: number;
   readonly ret: number | undefined;
   /** Whether the call may be omitted, because it may have been overwritten unobserved before `begin`. */

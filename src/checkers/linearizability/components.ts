@@ -11,8 +11,8 @@ export interface Component {
 }
 
 /**
- * Splits the calls on an object into components without a common part of the state, by the spec's `footprint`. Each
- * component can be checked as a separate object.
+ * Splits an object's calls into components that touch disjoint parts of the state, according to the spec's `footprint`.
+ * Each component can then be checked as a separate object.
  */
 export function componentsOf(partition: Partition, spec: Spec, values: ValueNumbers): readonly Component[] {
   const { key, calls } = partition;
@@ -39,8 +39,8 @@ export function componentsOf(partition: Partition, spec: Spec, values: ValueNumb
 }
 
 /**
- * Merges the linearizations of all components of an object. Each call takes effect at the latest invocation in its component's
- * order so far, which is before its own return.
+ * Merges the linearizations of an object's components into one. Each call is placed at the latest invocation time seen
+ * so far in its component's order. That time is always before the call's own return, so the result respects real time.
  */
 export function mergeOrders(
   calls: CallTable,
@@ -62,7 +62,10 @@ export function mergeOrders(
     .map((i) => rows[i]!);
 }
 
-/** Keys of the parts that a call reads or writes. Calls without any share one component. */
+/**
+ * Returns a key for each part of the state that a call reads or writes. Calls that touch no state get the empty key, so
+ * they share one component.
+ */
 function footprintOf(calls: CallTable, row: number, spec: Spec, values: ValueNumbers): readonly string[] {
   const known = calls.result[row] !== UNKNOWN;
   const parts = spec.footprint!({

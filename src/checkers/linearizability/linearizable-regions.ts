@@ -31,10 +31,9 @@ export function linearizableRegions(operations: KeyOperations): Guarantee {
 }
 
 /**
- * Each region has a full copy of the data, and replicates its writes to the others. There is a register
- * for each key and region. Reads, writes and `cas` access the register of the client's region, which is the quorum
- * that serves it. A write from another region arrives at most once, at any time after its invocation, so it is modelled
- * as a write of unknown outcome.
+ * Converts a multi-region history to one register per key and region. Each region has a full copy of the data, and a
+ * client's reads, writes and `cas` calls use its own region (the quorum that serves it). A write replicates to each
+ * other region at most once, at any time after its invocation, so it appears there as a write with an unknown outcome.
  */
 function registersOf(history: History, operations: KeyOperations): History {
   const topology = readTopology(history);

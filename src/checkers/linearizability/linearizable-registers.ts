@@ -28,8 +28,8 @@ export interface RegisterNames {
 }
 
 /**
- * Linearizability of read/write registers, each key separately. Unlike {@link linearizable}, it takes the system's own
- * names, and is vacuous unless a read overlapped a write.
+ * Guarantees that each key is a linearizable read/write register. Unlike {@link linearizable}, this guarantee accepts
+ * the system's own operation names, and is vacuous unless a read overlapped a write.
  *
  * @example
  * ```ts

@@ -9,7 +9,7 @@ import type { Spec } from './spec.ts';
 /** A subset of a history's objects, as a separate history for one thread. */
 export interface Part {
   readonly columns: Columns;
-  /** Position in the whole history of each position in the part. */
+  /** Maps each position in the part to its position in the whole history. */
   readonly rows: Int32Array;
 }
 
@@ -20,7 +20,7 @@ export interface Partition {
   readonly calls: CallTable;
 }
 
-/** A history by object, and the number of its operations by outcome. */
+/** A history's calls grouped by object, with a count of each outcome. */
 interface Partitions {
   readonly partitions: readonly Partition[];
   readonly ok: number;
@@ -32,10 +32,8 @@ interface Partitions {
 
 /**
  * Splits a history by key.
- *
- * @param spec operations that it does not know are an error, unless `only` excludes them
- * @param only names of the operations to check
- * @throws HistoryError for an operation that the spec does not know, or values that do not fit it
+ * @param only the names of the operations to check. Other operations are skipped, and the spec need not know them.
+ * @throws HistoryError for an operation that the spec does not know, or a value that it does not accept
  */
 export function partitionCalls(columns: Columns, spec: Spec, only: readonly string[] | undefined): Partitions {
   const codes = columns.fNames.map((name) => {
@@ -81,10 +79,13 @@ export function partitionCalls(columns: Columns, spec: Spec, only: readonly stri
   return { partitions, ok, fail, info, unchecked: validate(columns, partitions, spec) };
 }
 
-/** For each key, starting at -1, the first row of its calls in a table of all calls. Failed calls leave gaps. */
+/**
+ * Computes the row at which each key's calls start in the shared call table. Index 0 is for calls without a key. Rows
+ * are also reserved for failed calls, and stay unused.
+ */
 function startsOf(columns: Columns, codes: readonly number[]): Int32Array {
   const starts = new Int32Array(columns.keys.length + 2);
-  // Without keys, there is one object with at most one call for each operation.
+  // A history without keys has a single object, so skip the counting and reserve one row per entry.
   if (columns.keys.length === 0) return starts.fill(columns.length, 1);
   for (let position = 0; position < columns.length; position++)
     if (columns.type[position] === INVOKE && columns.process[position]! >= 0 && codes[columns.f[position]!]! >= 0)
@@ -134,13 +135,11 @@ function invalidAt(columns: Columns, position: number, problem: string, { name }
 }
 
 /**
- * Replaces each operation that repeats another one (`Spec.repeating`) by the calls that it consists of: a `drain` with
- * the result `[1, 2]` becomes a `dequeue` of 1, one of 2, and one that found nothing. If no event lies between its
- * invocation and its completion, the calls are sequential. Otherwise each lasts as long as the drain, because their
- * times are unknown.
- *
- * @returns undefined if the history has no such operation
- * @throws HistoryError if it has an argument, or its result is not a list
+ * Expands each repeating operation (see `Spec.repeating`) into single calls. For example, a `drain` that returned `[1,
+ * 2]` becomes three `dequeue` calls that return 1, 2 and nothing. The calls are sequential if no other event happened
+ * during the drain. Otherwise their timing is unknown, so each call spans the whole drain.
+ * @returns undefined if the history has no repeating operation
+ * @throws HistoryError if a repeating operation has an argument, or its result is not a list
  */
 export function withoutDrains(columns: Columns, spec: Spec): Part | undefined {
   const { repeating } = spec;
@@ -160,7 +159,10 @@ export function withoutDrains(columns: Columns, spec: Spec): Part | undefined {
     builder.pushRow(index[row]!, number, kind, builder.fs.idOf(name), builder.values.idOf(given), object);
     rows.push(row);
   };
-  /** For each pending drain, the clients of the calls that replace it. They complete together with it. */
+  /**
+   * For each pending drain, the synthetic clients that make its single calls. Those calls all complete when the drain
+   * does.
+   */
   const open = new Map<number, readonly number[]>();
   const max = type.reduce((sum, kind) => sum + (kind === INVOKE ? 1 : 0), 0);
   for (let row = 0; row < length; row++) {
@@ -181,7 +183,7 @@ export function withoutDrains(columns: Columns, spec: Spec): Part | undefined {
       const items = outcome === OK ? listOf(columns, end) : [];
       const invalid = findInvalidValue(spec, name, given, outcome === OK ? items : undefined);
       if (invalid !== undefined && outcome !== FAIL) throw invalidAt(columns, row, invalid.problem, spec);
-      // With an unknown result, it may have taken any number of items.
+      // A drain with an unknown outcome may have taken any number of items.
       const count = outcome === OK ? items.length + 1 : outcome === INFO ? max : 0;
       if (outcome === OK && end === row + 1) {
         for (const item of [...items, null]) {
@@ -214,7 +216,7 @@ function listOf({ values, value }: Columns, row: number): readonly unknown[] {
   });
 }
 
-/** Replaces the values that a history may omit: the owner of a call, and a result that is an empty list. */
+/** Fills in the values that a history may omit: a call's owner, and an empty list as a result. */
 export function withDefaults(columns: Columns, spec: Spec): Columns {
   return withEmptyLists(withOwners(columns, spec), spec);
 }

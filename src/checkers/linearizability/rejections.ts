@@ -33,7 +33,8 @@ const PREFIX = 'rejected ';
  */
 export function rejectionsOf(spec: Spec, initial: unknown, options: RejectionOptions): Rejections {
   if (options.rejections === false) return { conditions: {}, initial };
-  // A store that reads an absent key as 0 need not accept a cas from 0 on it.
+  // With a custom initial value such as 0, a store may read an absent key as 0 but still reject a `cas` from 0. So
+  // `precondition-failed` is only checked with the default initial value.
   const mismatch = isDefaultInitial(spec, initial) ? MAELSTROM_MISMATCH : {};
   const maelstrom = options.maelstromErrors === true ? { ...MAELSTROM_ABSENT, ...mismatch } : {};
   const conditions: Rejections['conditions'] = { ...spec.rejections, ...maelstrom, ...options.rejections };
@@ -44,8 +45,9 @@ export function rejectionsOf(spec: Spec, initial: unknown, options: RejectionOpt
 }
 
 /**
- * Extends a spec by a read-only operation `rejected F` for each operation `F`. Its result is the error, and it is possible
- * in the states that meet the error's condition. Values are no longer separate: a rejection may depend on any other value.
+ * Adds a read-only operation `rejected F` to a spec for each operation `F`. The new operation returns an error, and is
+ * possible in any state that meets the error's condition. The extended spec has no `SeparateValues`, because a
+ * rejection may depend on any value.
  */
 export function withRejectedCalls(spec: Spec, { conditions, initial }: Rejections): Spec {
   const { values: _values, valuesIn: _valuesIn, footprint: _footprint, monotone, fast, ...rest } = spec;
@@ -79,7 +81,9 @@ export function rejectedName(f: string): string {
   return PREFIX + f;
 }
 
-/** Returns a function that finds the checked error of a failed call by the labels of its error (see `errorLabels`). */
+/**
+ * Returns a function that matches a failed call's error labels (see `errorLabels`) against the configured rejections.
+ */
 export function rejectionFinder(
   spec: Spec,
   { conditions }: Rejections,
@@ -100,7 +104,9 @@ export function invokedName(f: string): string {
   return f.startsWith(PREFIX) ? f.slice(PREFIX.length) : f;
 }
 
-/** A history in which rejected calls are successful calls of {@link withRejectedCalls}. */
+/**
+ * A history whose rejected calls have been rewritten as successful `rejected F` calls (see {@link withRejectedCalls}).
+ */
 export interface ObservedRejections {
   readonly columns: Columns;
   /** The operations to check, if they were restricted. */
@@ -113,8 +119,8 @@ export interface ObservedRejections {
 }
 
 /**
- * Converts the failed calls whose error has a condition that applies to their operation. Calls of unknown outcome are
- * never converted, whatever their error.
+ * Rewrites a failed call as a successful `rejected F` call if its error has a condition that applies to the operation.
+ * Calls with an unknown outcome are never rewritten, whatever their error.
  */
 export function observeRejections(
   columns: Columns,
@@ -164,7 +170,7 @@ const MAX_LABEL_LENGTH = 60;
 /** Adds an error that no condition applies to, so that a user whose `rejections` match nothing can see why. */
 export function noteOtherError(others: Set<string>, f: string, labels: readonly string[]): void {
   if (others.size >= MAX_OTHER_ERRORS) return;
-  // Drop a label that contains another label, since it only repeats its parts.
+  // Hide any label that contains another label, since it would only repeat information.
   const shown = labels.filter((label) => !labels.some((other) => other !== label && label.includes(other)));
   const names = [...new Set(shown)].map((label) => JSON.stringify(clipped(label, MAX_LABEL_LENGTH)));
   others.add(`${f} failed with ${names.join(' / ') || 'an error that has no code, status, name or message'}`);

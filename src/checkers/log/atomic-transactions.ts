@@ -56,14 +56,15 @@ function findTorn(
   if (poll === undefined) return false;
   for (const step of sends) {
     const { partition, offset, value } = step;
-    // A record without a known offset must be present only if nothing was removed.
+    // Skip records that were polled, or that retention may have removed. A record with an unknown offset is assumed to
+    // be at offset 0.
     if (polledAt(step) < Infinity || (offset ?? 0) < log.floorOf(partition)) continue;
     const { furthest } = log.partitions.get(partition)!;
     const later = newest.get(partition);
     let passing: Invocation | undefined;
     if (offset !== undefined)
       passing = furthest !== undefined && furthest.offset >= offset ? furthest.operation : undefined;
-    // Without an offset, a record that was sent after the commit is known to have a higher offset.
+    // The missing record's offset is unknown, but any record that was sent after the commit must have a higher one.
     else if (later !== undefined && sentAt(later) > polledAt(seen)) passing = later.firstPoll?.operation;
     if (log.polledInDoubt.has(recordOf(step))) passing = undefined;
     if (passing === undefined && !log.wasReadAfter(partition, operation)) continue;

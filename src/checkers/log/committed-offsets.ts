@@ -17,9 +17,10 @@ interface Mention {
 }
 
 /**
- * For a Kafka workload in which each `poll` commits its highest offset of each partition, and the completion of each
- * `assign` has the field `committed`: the offsets that the server listed, by partition. A listing may be stale, and may
- * name the offset after the committed one. O(assignments × records of a partition).
+ * Checks the committed offsets of a Kafka workload. Each `poll` must commit the highest offset that it read from each
+ * partition, and each `assign` completion must have a `committed` field with the server's committed offset for each
+ * partition. The server's answer may be stale, and may be one past the committed offset. O(assignments × records per
+ * partition).
  */
 export const COMMITTED_OFFSETS: Guarantee = {
   name: 'committed-offsets',

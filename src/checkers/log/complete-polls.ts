@@ -7,9 +7,11 @@ import { verdictOf } from '../core/verdict.ts';
 import { stepsOf } from './steps.ts';
 
 /**
- * For a Kafka workload in which each final `poll` reads its partitions from the start until it has caught up, and lists
- * them even if they are empty. `no-lost-record` is satisfied by one consumer, so it misses a server that lacks records
- * which the others have. O(final polls × records).
+ * Checks that every consumer can read all records after recovery. `no-lost-record` passes if any one consumer reads a
+ * record, so it would not notice a single server that is missing records.
+ *
+ * Each final `poll` must read its partitions from the start until it has caught up, and must list them even if they are
+ * empty. O(final polls × records).
  */
 export const COMPLETE_POLLS: Guarantee = {
   name: 'complete-polls',

@@ -6,8 +6,9 @@ import { NO_DUPLICATE_RECORD, NO_PHANTOM_RECORD, OFFSET_AGREEMENT } from './reco
 import { RECORD_ORDER } from './record-order.ts';
 
 /**
- * The guarantees of the Kafka workload of Jepsen (jepsen/tests/kafka.clj) and Maelstrom, for its operations `send`,
- * `poll`, `txn`, `assign` and `subscribe`. They are black-box, unless a dialect takes retention from the servers.
+ * The guarantees for Jepsen's (jepsen/tests/kafka.clj) and Maelstrom's Kafka workload, whose operations are `send`,
+ * `poll`, `txn`, `assign` and `subscribe`. The checks are black-box, unless the dialect's `floorOf` reads retention
+ * limits from the servers.
  */
 export function logGuarantees(dialect: LogDialect = {}): readonly Guarantee[] {
   const all = [

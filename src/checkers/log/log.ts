@@ -20,7 +20,7 @@ export interface LogDialect {
   readonly batchedSends?: boolean;
   /** The generation of the consumer group in which an operation polled. A new one resets the consumer's position. */
   readonly generationOf?: (operation: Invocation) => unknown;
-  /** The lowest offset that retention must have kept until an index of the history. Default: 0. */
+  /** Returns the lowest offset that retention must still keep at the given history index. Default: 0. */
   readonly floorOf?: (history: History, partition: string, index: number) => number;
 }
 
@@ -42,14 +42,14 @@ const logsOf = (): Map<LogDialect, Log> => new Map();
 export class Log {
   readonly history: History;
   readonly dialect: LogDialect;
-  /** In the order of their invocations. */
+  /** The sends, polls and transactions, in invocation order. */
   readonly operations: readonly LogOperation[];
   readonly partitions: Map<string, PartitionHistory> = new Map();
   /** For each partition, the index at which its last successful final poll began. */
   readonly finalPolls: Map<string, number> = new Map();
   /**
-   * Records that an operation of unknown outcome polled. If it committed, its consumer correctly continues after them,
-   * and only a read of the whole partition returns them again.
+   * Records that were polled by an operation with an unknown outcome. If that operation committed, the consumer rightly
+   * moves past them, so only a read of the whole partition has to return them again.
    */
   readonly polledInDoubt: Map<RecordHistory, ReportedOffset> = new Map();
 

@@ -21,10 +21,14 @@ export const NO_LOST_RECORD: LogGuarantee = {
 };
 
 /**
- * A record that nobody polled is lost if a later one was polled (Jepsen: lost-write). After the last polled offset, it
- * is unseen if the partition was read in the final phase or by a poll marked `final?`. Without these, a history cannot distinguish a lost tail
- * from a slow one, since an empty poll proves nothing: the verdict is `unknown` if final polls tried to reach the tail,
- * and otherwise reports how many records it leaves unchecked. O(records).
+ * Looks for acknowledged records that nobody polled. O(records).
+ *
+ * A missing record is a `lost-write` if a later record was polled. A record beyond the last polled offset is `unseen`
+ * if its partition was read in the final phase or by a poll marked `final?`.
+ *
+ * Without a final read, lost and delayed records look the same, since an empty poll proves nothing. The verdict is then
+ * `unknown` if consumers tried to reread the partition at the end. Otherwise it reports how many records went
+ * unchecked.
  */
 function checkNoLostRecord(log: Log): Verdict {
   const findings = new Findings();

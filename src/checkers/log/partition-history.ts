@@ -39,15 +39,15 @@ export interface RecordAt {
 }
 
 /**
- * The history of one partition. Most polls return records that are already known at that offset. Such polls are only
- * counted, so that checkers iterate over records, of which there are fewer.
+ * The history of one partition. Most polls return records that are already known, and those repeats are only counted.
+ * Checkers can then iterate over the distinct records instead of over every poll.
  */
 export class PartitionHistory {
   /** Distinct records, in the order of their first mention. */
   readonly records: OpenRecord[] = [];
   /** Distinct records at each known offset. */
   readonly at: Map<number, (RecordAt & { readonly record: OpenRecord })[]> = new Map();
-  /** Number of polled records, with repetitions, and number of reported offsets. */
+  /** `polled` counts polled records, including repeats. `reports` counts the offsets that sends and polls reported. */
   polled = 0;
   reports = 0;
   /** The highest polled offset. */

@@ -13,10 +13,12 @@ interface Polled {
 }
 
 /**
- * A record can be polled only after its transaction has committed, so polls order transactions. Reports a transaction
- * that polled its own record (Jepsen: precommitted-read), and one cycle in each group of transactions that polled each
- * other's (G1c). Polls count even if the outcome of their transaction is unknown. The order of sends does not: Kafka
- * interleaves the records of concurrent transactions. Returns the number of transactions that polled a record. O(records).
+ * Finds records that were polled before their transaction committed. Reports each transaction that polled its own
+ * record (Jepsen: precommitted-read), and one cycle for each group of transactions that polled each other's records
+ * (G1c).
+ *
+ * A poll counts even if its transaction's outcome is unknown. The order of sends is ignored, because Kafka interleaves
+ * the records of concurrent transactions. Returns the number of transactions that polled a record. O(records).
  */
 export function findPrecommittedReads(log: Log, transactions: readonly LogOperation[], findings: Findings): number {
   const readers = transactions
@@ -27,7 +29,7 @@ export function findPrecommittedReads(log: Log, transactions: readonly LogOperat
     .filter(({ polls }) => polls.some(({ records }) => records.length > 0));
   const numbers = new Map<Invocation | undefined, number>(readers.map(({ operation }, i) => [operation, i]));
   const edges = new EdgeList(readers.length);
-  /** For each reader, one record of each transaction that it polled. */
+  /** For each reader, maps every transaction whose records it polled to one of those records. */
   const sources = readers.map(({ operation, polls }, reader) => {
     const polled = new Map<number, Polled>();
     for (const { partition, records } of polls)

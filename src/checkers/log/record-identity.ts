@@ -5,7 +5,10 @@ import { resultOf } from '../core/operations/values.ts';
 import { verdictOf } from '../core/verdict.ts';
 import type { LogGuarantee } from './log.ts';
 
-/** Values are unique, so none may be at two offsets of a partition (Jepsen: duplicate). O(records). */
+/**
+ * Checks that no value appears at two offsets of a partition (Jepsen: duplicate). Assumes that sent values are unique.
+ * O(records).
+ */
 export const NO_DUPLICATE_RECORD: LogGuarantee = {
   name: 'no-duplicate-record',
   property: { name: 'exactly-once', of: 'records' },

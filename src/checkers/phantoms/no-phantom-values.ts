@@ -39,7 +39,7 @@ function check(history: History, operations: KeyOperations, initial: InitialValu
       writers.set(nameOf(write), write.operation);
   }
   const findings = new Findings();
-  // A conditional write that succeeded has found the value that it expected.
+  // A successful conditional write also counts as a read of the value that it expected.
   const compared = writes.flatMap((write) =>
     write.operation.outcome === 'ok' ? [{ ...write, value: write.expected }] : [],
   );

@@ -14,7 +14,7 @@ import {
 import { countOutcomes, type OutcomeCounts } from './measure-progress.ts';
 import { describeFailures } from './progress-text.ts';
 
-/** How much must succeed. Each scope includes the earlier ones. */
+/** How strict the success requirement is. Each scope adds to the requirements of the previous scope. */
 export const SUCCESS_SCOPES = ['overall', 'under-faults', 'each-fault'] as const;
 
 /** A guarantee that can also be checked on a history that was not kept in memory. */
@@ -90,7 +90,8 @@ function checkSuccess(windows: Windows, { scope = 'overall' }: SuccessOptions): 
   if (untested.length === kinds.length)
     return verdictOf(anomalies, exercised, whyNoFault(windows) ?? 'no operation was invoked during a fault');
   const verdict = verdictOf(anomalies, exercised);
-  // Final reads, for example, run only after the last fault.
+  // Only warn about operations that never ran during a fault, since that can be intentional. Final reads, for example,
+  // run after the last fault.
   const warnings = untested.map((f) => sentence`no ${f} was invoked during a fault`);
   return warnings.length === 0 ? verdict : { ...verdict, warnings };
 }

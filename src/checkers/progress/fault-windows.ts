@@ -19,7 +19,9 @@ export interface ProgressOptions {
 /** The operations that were invoked in some consecutive phases (see `Attempt`). */
 export interface Window {
   readonly attempts: readonly Attempt[];
-  /** The last phase. An operation that completed later did not succeed within the window. */
+  /**
+   * The window's last phase. An operation that completes after this phase does not count as a success in the window.
+   */
   readonly last: number;
   readonly fromNanos: number;
   readonly toNanos: number;
@@ -29,7 +31,10 @@ export interface Window {
 export interface FaultWindows {
   readonly fault: FaultInterval;
   readonly during: Window;
-  /** From the fault's end to the next nemesis action. Undefined if it never ends, or another fault is still active. */
+  /**
+   * The window from the fault's end to the next nemesis action. Undefined if the fault never ends, or ends while
+   * another fault is active.
+   */
   readonly after: Window | undefined;
 }
 
@@ -41,7 +46,7 @@ export interface Windows {
   readonly unrecognized: readonly string[];
   /** Whether an operation succeeded, or failed with an expected error. */
   readonly isAnswered: (attempt: Attempt) => boolean;
-  /** Whether an operation is declared with rejections, so that it also fails in a healthy system. */
+  /** Whether an operation declares rejections, meaning that it can fail even in a healthy system. */
   readonly hasRejections: (f: string) => boolean;
 }
 
@@ -109,7 +114,10 @@ export function firstAnswerNanos({ attempts, last }: Window, { isAnswered }: Win
   return first === Infinity ? undefined : first;
 }
 
-/** For each operation that was invoked under a fault, the last phase of the faults that were active then. */
+/**
+ * Maps each operation that was invoked during a fault to that fault's last phase. If several faults were active, the
+ * latest-ending fault counts.
+ */
 export function underFaults({ faults }: Windows): ReadonlyMap<Attempt, number> {
   const lasts = new Map<Attempt, number>();
   for (const { during } of faults)

@@ -17,7 +17,7 @@ export interface OutcomeCounts {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /** Invoked under a fault, and succeeded only after its end. Not included in `ok`. */
+  /** Operations that were invoked during a fault but succeeded only after it ended. They are not counted in `ok`. */
   readonly late: number;
 }
 
@@ -42,14 +42,17 @@ export interface FaultProgress {
   /** One-based, in order of start time. */
   readonly number: number;
   readonly kind: string;
-  /** Indices of the entries that start and end it; `stop` is absent if it lasts until the end of the history. */
+  /**
+   * The indices of the entries that start and stop the fault. `stop` is omitted if the fault lasts until the end of the
+   * history.
+   */
   readonly start: number;
   readonly stop?: number;
-  /** Absent in a history without times. */
+  /** When the fault started and ended. Omitted if the history has no times. */
   readonly fromNanos?: number;
   readonly toNanos?: number;
   readonly during: OutcomeCounts;
-  /** Absent if the fault does not end, or another one is still active then. */
+  /** How the system recovered. Omitted if the fault never ends, or ends while another fault is active. */
   readonly recovery?: Recovery & { readonly byOperation: readonly (Recovery & { readonly f: string })[] };
 }
 

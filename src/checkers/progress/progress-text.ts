@@ -4,7 +4,7 @@ import type { FaultProgress, OperationProgress, OutcomeCounts, Progress, Recover
 
 const MAX_NAMED = 3;
 
-/** Such as `4 invoked: 1 failed, 3 of unknown outcome`. */
+/** Summarises the unsuccessful operations, as in `4 invoked: 1 failed, 3 of unknown outcome`. */
 export function describeFailures({ invoked, fail, info, late }: OutcomeCounts): string {
   const counts = [
     [fail, 'failed'],

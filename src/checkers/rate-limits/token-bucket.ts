@@ -8,15 +8,18 @@ export interface RateLimit {
   readonly clockErrorMicros?: number;
 }
 
-/** A request that reached the limiter at some point between two entries. For an observation, they are the same. */
+/**
+ * A request that reached the limiter at some point between the history entries `start` and `end`. For a server
+ * observation, `start` and `end` are the same entry.
+ */
 export interface TokenRequest {
   readonly start: Operation;
   readonly end: Operation | undefined;
-  /** Whether it certainly took a token. */
+  /** Whether the request definitely took a token. */
   readonly isAdmitted: boolean;
-  /** The most tokens that its attempts can have taken. Default: 1 if it was admitted, otherwise 0. */
+  /** The most tokens that the request's attempts could have taken. Default: 1 if it was admitted, otherwise 0. */
   readonly maxTokens?: number;
-  /** How many of `maxTokens` timed-out attempts may take after the request ends. Default: 0. */
+  /** The part of `maxTokens` that may be taken after the request ends, by attempts that timed out. Default: 0. */
   readonly lateTokens?: number;
 }
 
@@ -26,16 +29,17 @@ export interface TokenBounds<Request> {
   /** An upper bound on the tokens left for this request, given the requests admitted from `since` on. */
   readonly tokens: number;
   readonly since: Request;
-  /** Whether it was admitted although no token was left. */
+  /** Whether the request was admitted although no token was left. */
   readonly isAboveLimit: boolean;
   /** Whether the bucket had a token throughout, so that the limit cannot justify a rejection. */
   readonly isBelowLimit: boolean;
 }
 
 /**
- * Compares requests with a token bucket, and returns the bounds for each one that ended. The upper bound counts the
- * admitted requests that lie within a period. The lower bound assumes that finished requests took their tokens at their
- * end, and that pending ones already have theirs. O(requests × the longest chain of overlapping requests).
+ * Replays requests against a token bucket, and returns bounds on the tokens that were available to each completed
+ * request. The upper bound deducts only admitted requests that fall entirely within a period. The lower bound assumes
+ * that completed requests took their tokens as they ended, and that pending requests have already taken theirs.
+ * O(requests × the longest chain of overlapping requests).
  */
 export function replayTokenBucket<Request extends TokenRequest>(
   requests: readonly Request[],
@@ -73,7 +77,8 @@ export function replayTokenBucket<Request extends TokenRequest>(
     claimed -= maxTokens - lateTokens;
     left = Math.max(0, left - (maxTokens - lateTokens));
     pending.delete(request);
-    // All later requests lie within all of these periods.
+    // With nothing pending, later requests affect every open period equally, so only the period with the fewest tokens
+    // matters.
     if (pending.size === 0) periods = [tightest(periods)];
   }
   return bounds;

@@ -10,7 +10,10 @@ const SHAPE = '{ queue, pending }';
 
 interface DrainedQueuesOptions {
   readonly observation: string;
-  /** For queues that wait for a particular server: the check is vacuous if some faults never end. Default: false. */
+  /**
+   * Set this if a queue can only drain when a particular server is up. The check is then vacuous if some faults never
+   * end. Default: false.
+   */
   readonly needsAllServers?: boolean;
 }
 

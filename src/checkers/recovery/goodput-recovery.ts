@@ -17,15 +17,20 @@ export interface Objective {
   readonly recoveryMicros: number;
   /** Minimum percentage of requests with a good answer. */
   readonly percent: number;
-  /** With fewer requests after the recovery time, their success rate means little and the verdict is vacuous. Default: 6. */
+  /**
+   * The minimum number of requests after the recovery time. With fewer, the success rate means little, so the verdict
+   * is vacuous. Default: 6.
+   */
   readonly minRequests?: number;
 }
 
 /**
- * Finds metastable failures, which outlast their trigger because the system sustains them (Bronson et al., "Metastable
- * Failures in Distributed Systems", HotOS 2021). Clients continue their load after the heal. After the recovery time, the
- * required percentage of requests must be answered in time and without `isDegraded`. Requests that have been open since
- * before count as late. A violation is a slow recovery if the last requests of the run are served. O(operations).
+ * Finds metastable failures: outages that sustain themselves after their trigger has gone (Bronson et al., "Metastable
+ * Failures in Distributed Systems", HotOS 2021). O(operations).
+ *
+ * Clients keep up their load after the faults heal. Once the recovery time has passed, the required percentage of
+ * requests must be answered in time and without `isDegraded`. Older requests that are still waiting count as late. If
+ * the run's last requests are served, a violation is reported as `slow-recovery` instead of `metastable-failure`.
  */
 export function goodputRecovery({ withinMicros, recoveryMicros, percent, minRequests = 6 }: Objective): Guarantee {
   const objective = { withinMicros, recoveryMicros, percent, minRequests };
@@ -67,7 +72,8 @@ function check(history: History, objective: Required<Objective>): Verdict {
   if (heal === undefined || !hadFaults || readCore(history) !== undefined)
     return { verdict: 'vacuous', exercised, reason: 'there were no faults, or some never ended' };
   const { hadPriorities }: { hadPriorities?: unknown } = heal.value ?? {};
-  // Link priorities delay messages until the heal, regardless of other faults.
+  // If the run used link priorities, measure recovery from the heal, because they keep delaying messages after the
+  // other faults end.
   const from =
     (hadPriorities === true ? heal.time : Math.min(heal.time, lastEnd)) + objective.recoveryMicros * NANOS_PER_MICRO;
   const until = finalPhaseStart(history) ?? Infinity;
@@ -96,8 +102,8 @@ function check(history: History, objective: Required<Objective>): Verdict {
 }
 
 /**
- * Corrects for coordinated omission: a client that waits sends nothing, so it would be underrepresented. A request
- * counts once for each full response time that it took between the recovery and the final phase.
+ * Estimates how many requests were never sent because their clients were waiting (coordinated omission). Between the
+ * recovery deadline and the final phase, a slow request counts once for every `withinMicros` that it took.
  */
 function countOmitted(
   history: History,
@@ -113,8 +119,9 @@ function countOmitted(
 }
 
 /**
- * Whether the second half of each client's final requests is served, however late. If a client has no final requests,
- * its last request is used. If the whole run has none, the request that ends last is used.
+ * Whether the system was serving requests, at any latency, by the end of the run. Looks at the second half of each
+ * client's final requests, or at its last request if it has no final requests. If no client has any, looks only at the
+ * request that ended last.
  */
 function endsWell(history: History, finalIndex: number, objective: Objective): boolean {
   if (history.invocations.every(({ invoke }) => invoke.index < finalIndex)) {

@@ -3,7 +3,7 @@ import type { Window, Windows } from '../progress/fault-windows.ts';
 
 /** A period in which requests got no answer. */
 export interface Outage {
-  /** The request with which it began. */
+  /** The first unanswered request of the outage. */
   readonly first: Attempt;
   /** A request that failed or was still waiting after the limit. */
   readonly witness: Attempt;
@@ -39,7 +39,8 @@ export function findOutage(
     if (first === undefined || (unanswered.length === 1 && !isEverything)) continue;
     const deadline = first.fromNanos + maxNanos;
     const endOf = (attempt: Attempt): number => Math.min(attempt.toNanos, until);
-    // A request that began after the deadline and was then answered shows nothing about the time before it.
+    // Ignore requests that began after the deadline and were answered. They don't show that the system was down at the
+    // deadline.
     const late = unanswered.filter((one) => endOf(one) > deadline && (!isAnswered(one) || one.fromNanos <= deadline));
     const end = late.reduce((max, attempt) => Math.max(max, endOf(attempt)), deadline);
     if (late[0] !== undefined) return { first, witness: late[0], nanos: end - first.fromNanos };

@@ -14,7 +14,10 @@ export interface ProbeResult {
   readonly f: string;
   /** The host that the client picked, if it picks one. */
   readonly host?: string;
-  /** `refused`: only for reasons that the workload does not declare. `unreliable`: successes and errors kept alternating. */
+  /**
+   * `refused` means that the probe was refused for a reason that the workload does not declare. `unreliable` means that
+   * successes and errors kept alternating.
+   */
   readonly outcome: 'answered' | 'refused' | 'unreliable' | 'failed';
   /** The number of attempts without an answer. */
   readonly failures: number;

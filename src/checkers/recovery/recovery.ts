@@ -15,12 +15,12 @@ import { checkProbes } from './probes.ts';
  * ten by default.
  */
 export const FINAL_ATTEMPTS = 12;
-/** The pause between these attempts. */
+/** The pause between attempts at a final operation. */
 export const RETRY_MICROS = 500_000;
 
 /**
- * Whether a final operation was answered. Any `fail` counts if the operation declares rejections, because the user's
- * client words the error, which need not match a declared one.
+ * Whether a final operation was answered. If the operation declares any rejections, every `fail` counts as an answer,
+ * because the error text comes from the user's client and may not match the declared text.
  */
 export function isAnswer(
   outcome: Invocation['outcome'],

@@ -97,8 +97,9 @@ function checkRecovery(windows: Windows, maxMicros: number): Verdict {
 }
 
 /**
- * Finds the anomalies after one fault. While other operations succeed, a `fail` without an error proves nothing, since
- * an unmet condition is recorded the same way. Anomalies that depend on those failures are `doubtful`.
+ * Finds the recovery anomalies after one fault. If other operations are succeeding, a `fail` without an error does not
+ * prove an outage, since an unmet precondition is recorded the same way. Anomalies that rely on those failures are
+ * returned as `doubtful`.
  */
 function findLateness(
   fault: FaultWindows['fault'],

@@ -41,7 +41,7 @@ function tasksOf(recorded: Operation): readonly WaitingTask[] {
 
 /** The explanation of a blocked task. */
 export interface Explained {
-  /** Whether the wait is justified: no server of the core could end it. */
+  /** Whether the wait is justified, because the servers that healed cannot end it on their own. */
   readonly isLegitimate: boolean;
   /** The chain of waiting tasks, one sentence for each, starting at the operation. */
   readonly chain: readonly Sentence[];

@@ -36,25 +36,25 @@ export function sessionAnomalies(operations: KeyOperations = REGISTER_OPERATIONS
 }
 
 /**
- * A version of a register: a value and its writer. A version without a writer is the initial one, or an absent
- * key that any of several deletes may have left.
+ * One version of a register, with its value and its writer. `writer` is undefined for the initial value, and for an
+ * absent key that may be the result of any of several deletes.
  */
 interface Version {
   readonly key: unknown;
   readonly value: unknown;
   readonly writer: Invocation | undefined;
   readonly client: Process | undefined;
-  /** The index by which it had certainly been written; -1 for the initial version. */
+  /** The history index by which the version had definitely been written, or -1 for the initial version. */
   readonly writtenBy: number;
 }
 
-/** The completion of a read, with the first process of its client. */
+/** Identifies a read by its completion index and its client. A client is represented by its first process. */
 type Read = Pick<Operation, 'index' | 'process'>;
 
-/** The versions of one register that a client has written, or those that it has read. */
+/** Tracks the versions of one register that a client has accessed. Reads and writes use separate instances. */
 class Accesses {
   last: Version | undefined;
-  /** Each access to a version newer than all before, with its index in the history. */
+  /** The history index and version of each access that was newer than all earlier accesses. */
   readonly #newest: { readonly index: number; readonly version: Version }[] = [];
   readonly #firstAt = new Map<Version, number>();
 
@@ -74,7 +74,7 @@ class Accesses {
   }
 }
 
-/** The last write of each process that a client has read. */
+/** For each writing process, the latest of its writes that a client has read. */
 type Seen = Map<Process, Version>;
 
 /** A client's session on one register. */
@@ -100,12 +100,11 @@ const WHY_VACUOUS: Readonly<Record<SessionGuarantee, string>> = {
 };
 
 /**
- * Checks the four session guarantees for registers.
- * A client that has seen a write must also see, in every register, what the writer had written (monotonic
- * writes) or read (writes follow reads) before. A version is certainly older than another if its write was acknowledged
- * before the other's began; only such pairs are compared. An absent key is older only if all its deletes are.
- * O(n log n) for a fixed number of processes on each register.
+ * Checks the four session guarantees for registers. A client that has seen a write must also see everything that the
+ * writer had previously written (monotonic writes) or read (writes follow reads), in any register.
  *
+ * A version counts as older than another only if its write was acknowledged before the other write began. For an absent
+ * key, that must be true of every delete. O(n log n) for a fixed number of processes per register.
  * @param operations default: the operations of the register workloads
  * @returns a verdict for each guarantee
  * @throws HistoryError for an unknown operation, or if a value is written to a key twice
@@ -128,9 +127,9 @@ class SessionCheck {
   /** Keyed by the version's write, or by key and value if it has no write. */
   readonly #versions = new Map<Invocation | string, Version>();
   readonly #wrongReads = new Set<number>();
-  /** By key, then by process. */
+  /** Sessions, indexed by key and then by process. */
   readonly #sessions = new Map<string, Map<Process, Session>>();
-  /** By reader, over all registers. */
+  /** The writes that each client has seen, across all registers. */
   readonly #seen = new Map<Process, Seen>();
   readonly #findings = new Findings();
   readonly #counts = { reads: 0, writes: 0 };
@@ -201,7 +200,7 @@ class SessionCheck {
           witness(read, version, [due], sentence`it had already ${verb} the newer ${citeVersion(due)}`),
         );
     }
-    // Overlapping writes may have either order, but not both.
+    // Overlapping writes may take effect in either order, but a client must not see them in both orders.
     const { last = version } = own.read;
     const isUnordered = !isOlder(last, version) && !isOlder(version, own.read.newestBefore(read.index) ?? version);
     if (last !== version && isUnordered && own.read.hasBefore(read.index, version))
@@ -265,8 +264,8 @@ function writtenAt({ writer }: Version): number {
 }
 
 /**
- * The first process of each process's client. History readers assign a new process to a client that continues after
- * `info`.
+ * Maps each process to the first process of the same client. A client gets a new process after an `info` outcome, but
+ * its session continues.
  */
 function firstProcesses(history: History): ReadonlyMap<Process, Process> {
   const { operations, invocations } = history;
@@ -285,7 +284,10 @@ function firstProcesses(history: History): ReadonlyMap<Process, Process> {
   return first;
 }
 
-/** @param writes the version that the read missed, and the write that made it due */
+/**
+ * Describes a read that violates a session guarantee.
+ * @param writes the version that the read missed, and the write that obliged the client to see that version
+ */
 function witness(read: Read, version: Version, writes: readonly Version[], why: Sentence): Sentence {
   const origin =
     version.writer === undefined && version.value !== null ? sentence`, which no write had stored` : sentence``;

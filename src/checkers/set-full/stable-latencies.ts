@@ -4,9 +4,10 @@ import { NANOS_PER_MILLI } from '../../support/units.ts';
 import { listOf, resultOf } from '../core/operations/values.ts';
 
 /**
- * The `stable-latencies` of Jepsen's `set-full`, ascending, in whole milliseconds: for each element, the time from its
- * first acknowledgement or appearance in a read to the invocation of the last read that misses it, or 0. Elements that
- * the last read misses are not stable, and are left out. O(elements × reads).
+ * Computes the `stable-latencies` of Jepsen's `set-full` checker, in whole milliseconds, sorted ascending. An element's
+ * latency starts when it is first acknowledged or read, and ends at the invocation of the last read that misses it. The
+ * latency is 0 if no read misses the element. Elements that the final read misses never became stable and are left out.
+ * O(elements × reads).
  */
 export function stableLatencies(history: History): readonly number[] {
   const knownNanos = new Map<unknown, number>();

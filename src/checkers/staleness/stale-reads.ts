@@ -25,16 +25,16 @@ export interface VersionOptions {
   /** Default: `read`, `get`, `write`, `put`, `cas` and `delete` of a value or of `[key, value]`. */
   readonly operations?: KeyOperations;
   /**
-   * By default, written values must be unique per key, and a write is newer than those that took effect before it began.
-   * If `versioned`, each value is a version and higher is newer: a number, or a boolean (see {@link visibility}), with
-   * null below all others.
+   * Whether the values themselves are versions, where higher means newer. A version is a number or a boolean (see
+   * {@link visibility}), and null is the oldest. By default, values must instead be unique per key, and a write is
+   * newer than every write that took effect before it began.
    */
   readonly versioned?: boolean;
 }
 
 /**
- * For `versioned` checks of sets, feeds and other data without version numbers: whether a read shows the effect of a
- * write. The accessor of the write itself returns `visibility(write)`.
+ * Builds an entry that says whether a read shows the effect of `write`. Use it for `versioned` checks of data without
+ * version numbers, such as sets and feeds. The write's own accessor should return `visibility(write)`.
  *
  * @example
  * ```ts
@@ -151,8 +151,8 @@ function isDue(effect: Operation | undefined, { operation }: Access, deadline: n
 }
 
 /**
- * The lowest rank that a read may return, as a rising step function over the history: each step has the write whose
- * effect raised it. The floor is the highest rank that more than `versions` writes have reached.
+ * Computes how the lowest rank that a read may return (the floor) rises over the history. The floor is the highest rank
+ * that more than `versions` writes have reached. Each result is a new floor, with the write that raised it.
  */
 function floorsOf(writes: readonly RankedWrite[], versions: number): readonly RankedWrite[] {
   const highest: number[] = [];
@@ -186,7 +186,10 @@ function rankByVersion(history: History, operations: KeyOperations): Ranked {
   };
 }
 
-/** A write ranks by its invocation, and the value that a read returned by the index at which it had taken effect. */
+/**
+ * Ranks accesses by real time. A write's rank is its invocation index. A read's rank is the index by which the value
+ * that it returned had taken effect.
+ */
 function rankByRealTime(history: History, operations: KeyOperations, countReads: boolean): Ranked {
   const accesses = traceAccesses(history, operations);
   const effects = new Map<Invocation, Operation>();

@@ -15,7 +15,10 @@ export interface Delivery {
   readonly step: number;
 }
 
-/** An item in the log, with the delivery that put it there. The first item of a run has none. */
+/**
+ * An item in the reconstructed log, with the delivery that determined its position. `source` is undefined for the first
+ * item of a run (see `ItemOrder`).
+ */
 export interface Placement {
   readonly item: Item;
   readonly source: Delivery | undefined;
@@ -24,9 +27,9 @@ export interface Placement {
 /** A reason why the items cannot be in some order. */
 export interface Conflict {
   readonly kind: 'lost' | 'reordered' | 'gap' | 'divergent-order' | 'stalled';
-  /** A statement without its period. */
+  /** Describes the conflict in a sentence without a full stop. */
   readonly describe: () => Sentence;
-  /** Whether it rests on a final read. */
+  /** Whether the conflict depends on a final read. */
   readonly isAtEnd?: boolean;
 }
 
@@ -36,7 +39,7 @@ export function previousOf({ reader: { steps, after }, step }: Delivery): Reader
   return after;
 }
 
-/** A final fetch returned nothing, although `missed` lies ahead of the reader. */
+/** Describes a final fetch that returned nothing, although the reader had not yet reached `missed`. */
 export function describeEarlyEnd(end: Invocation, missed: Item): Conflict {
   return {
     kind: missed.readers.length > 0 ? 'stalled' : 'lost',
@@ -46,7 +49,10 @@ export function describeEarlyEnd(end: Invocation, missed: Item): Conflict {
   };
 }
 
-/** The log continues with `item`, which `source` received, but another reader received something else. */
+/**
+ * Describes two readers that disagree on the next item: `source` delivered `item`, but `other` delivered something
+ * else.
+ */
 export function describeSkip(other: Delivery, item: Item, source: Delivery | undefined): Conflict {
   const isLate = other.reader.ranks.has(item);
   if (source?.reader.ranks.has(other.item) === true) {
@@ -64,14 +70,16 @@ export function describeSkip(other: Delivery, item: Item, source: Delivery | und
   });
 }
 
-/** A reader received the item of `source` after an item that comes later. */
+/** Describes a reader (`other`) that received `source.item` only after an item that belongs later in the log. */
 export function describeDetour(other: Delivery, source: Delivery): Conflict {
   return precedes(other.item, previousOf(other) as Item)
     ? describeBackwards([other])
     : conflict('divergent-order', () => sentence`${received(source)}, but ${received(other)}`);
 }
 
-/** Consecutive deliveries that form a cycle, or lead to an item that precedes the position before the first. */
+/**
+ * Describes a chain of consecutive deliveries that forms a cycle, or that ends at an older item than it started from.
+ */
 export function describeBackwards(links: readonly Delivery[]): Conflict {
   const first = previousOf(links[0]!) as Item;
   const last = links.at(-1)!.item;
@@ -81,7 +89,7 @@ export function describeBackwards(links: readonly Delivery[]): Conflict {
     : conflict('reordered', () => sentence`${path()}, although ${known(last)} before ${first.publish} began`);
 }
 
-/** `missed` precedes the item of `source`, but is not among the items of the run up to there. */
+/** Describes an item, `missed`, that must precede `source.item` but is absent from the run that leads up to it. */
 export function describeOmission(missed: Item, source: Delivery, run: readonly Placement[]): Conflict {
   const { after, first, ranks } = source.reader;
   if (ranks.has(missed)) return reordered(source, missed);

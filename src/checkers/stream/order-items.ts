@@ -18,14 +18,16 @@ import { START } from './subscriptions.ts';
 type Cursors = Map<Reader, number>;
 
 /**
- * Builds an order of the items that agrees with real time and with all readers, or finds why there is none.
+ * Reconstructs the log by finding an item order that agrees with real time and with every reader, or explains why no
+ * such order exists.
  *
- * The log grows from its start. While a reader is at its end and has received further items, the next item is
- * determined; a _run_ lasts until no such reader is left. Only the first item of a run is a choice, and no choice that
- * leads to a complete run is wrong: moving that run to the front of any valid order of the remaining items leaves the
- * order valid. So there is no backtracking beyond one run, and the time is about linear in the fetched items.
+ * The log is built from the start. If a reader is at the current end of the log and went on to receive more items, its
+ * next item must come next. A _run_ is a stretch of items that are forced in this way, so only a run's first item
+ * involves a choice. Any choice that completes its run is safe, because moving that run to the front of a valid order
+ * of the remaining items keeps the order valid. The search therefore never backtracks more than one run, and takes
+ * roughly linear time in the number of fetched items.
  *
- * With `atLeastOnce`, an item that is in the log before a reader starts is a redelivery for that reader.
+ * With `atLeastOnce`, items that are already in the log when a reader starts count as redeliveries for that reader.
  */
 export class ItemOrder {
   /** The number of acknowledged items that a reader had to receive at their position. */
@@ -34,13 +36,19 @@ export class ItemOrder {
   readonly #readers: readonly Reader[];
   readonly #byPublish: readonly Item[];
   readonly #byProof: readonly Item[];
-  /** The readers with an unknown position, by the completion of their first fetch. */
+  /** The readers whose starting position is unknown, sorted by when their first fetch completed. */
   readonly #floating: readonly Reader[];
-  /** Everything before these indices of `#byProof` and `#floating` is placed, or has started. */
+  /**
+   * The first `#proven` items of `#byProof` are already in the log, and the first `#started` readers of `#floating`
+   * have started.
+   */
   #proven = 0;
   #started = 0;
   readonly #placed = new Set<Item>();
-  /** The readers that were reported. They no longer count, so that one bug is not reported at every later item. */
+  /**
+   * Readers that have already been reported in a conflict. They are ignored from then on, so that one bug is not
+   * reported again for every later item.
+   */
   readonly #dropped = new Set<Reader>();
   #run: Placement[] = [];
 
@@ -64,7 +72,8 @@ export class ItemOrder {
         for (const { reader } of links) this.#dropped.add(reader);
         continue;
       }
-      // The run with the oldest item usually fits, which saves listing all items that may come next.
+      // Try the run that contains the oldest item first. It usually works, which avoids listing every item that could
+      // come next.
       if (this.#tryRun(links.length === 0 ? oldest : (previousOf(links[0]!) as Item)) === undefined) continue;
       while (published < this.#byPublish.length && !precedes(oldest, this.#byPublish[published]!))
         open.push(this.#byPublish[published++]!);
@@ -88,7 +97,7 @@ export class ItemOrder {
     return conflict;
   }
 
-  /** Appends the run that begins with an item, or else at the start of the stream. */
+  /** Appends the run that begins with `first`, or the run at the start of the stream if `first` is undefined. */
   *#extend(first: Item | undefined): Generator<Conflict, undefined> {
     const cursors: Cursors = new Map();
     this.#run = [];
@@ -125,7 +134,8 @@ export class ItemOrder {
   *#append(item: Item, source: Delivery | undefined, cursors: Cursors): Generator<Conflict, void> {
     for (let missed = this.#oldest()!; precedes(missed, item); missed = this.#oldest()!) {
       yield describeOmission(missed, source!, this.#run);
-      // Its place is unknown, so the readers that have yet to start cannot be checked against it.
+      // The missed item's true position is unknown, so stop checking the readers that involve it and have not started
+      // yet.
       this.#placed.add(missed);
       for (const reader of [...missed.resumers, ...missed.readers]) if (!cursors.has(reader)) this.#dropped.add(reader);
     }
@@ -156,7 +166,7 @@ export class ItemOrder {
     for (const reader of starting) if (!cursors.has(reader)) cursors.set(reader, 0);
   }
 
-  /** The item that is not in the log yet and was first known to exist. */
+  /** Among the items that are not in the log yet, returns the one that was proven to exist earliest. */
   #oldest(): Item | undefined {
     while (this.#placed.has(this.#byProof[this.#proven]!)) this.#proven++;
     return this.#byProof[this.#proven];
@@ -170,8 +180,8 @@ export class ItemOrder {
   }
 
   /**
-   * The consecutive deliveries that lead to an item. They go backwards if they form a cycle, or begin after an item
-   * that was published later.
+   * Follows the chain of consecutive deliveries that leads to `item`. `isBackwards` is true if the chain forms a cycle,
+   * or starts from an item that was published after `item`.
    */
   #linksTo(item: Item): { readonly links: readonly Delivery[]; readonly isBackwards: boolean } {
     const links: Delivery[] = [];

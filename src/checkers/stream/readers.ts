@@ -10,25 +10,31 @@ import { START, type Subscription, subscriptionsOf } from './subscriptions.ts';
 /** An item that is in the stream. It was appended between the start of `publish` and the end of `proof`. */
 export interface Item {
   readonly value: unknown;
-  /** Its first publish that did not fail. */
+  /** The item's first publish that did not fail. */
   readonly publish: Invocation;
   readonly isAcknowledged: boolean;
   /** The earliest completed proof of the item: a successful publish, or a fetch that returned or resumed after it. */
   proof: Invocation;
-  /** The readers that received it, and those that resumed after it. */
+  /** `readers` received the item, and `resumers` resumed reading after it. */
   readonly readers: Reader[];
   readonly resumers: Reader[];
 }
 
-/** The first delivery of an item to a reader or, without an item, a final fetch that reached the end. */
+/**
+ * The first delivery of an item to a reader. A step without an item is a final fetch that reached the end of the
+ * stream.
+ */
 export interface Step {
   readonly by: Invocation;
   readonly item: Item | undefined;
 }
 
-/** A subscription without its repeated and invented items. */
+/** A subscription, with duplicate and never-published items filtered out. */
 export interface Reader {
-  /** Undefined for a position that is only known to have existed when `first` completed. */
+  /**
+   * The position that the reader started from. Undefined if all that is known is that the position existed when `first`
+   * completed.
+   */
   readonly after: Item | typeof START | undefined;
   readonly first: Invocation;
   readonly steps: readonly Step[];
@@ -98,7 +104,10 @@ export class Readers {
     return reader;
   }
 
-  /** Records that an operation showed a value to be in the stream. Undefined if no publish explains that. */
+  /**
+   * Records that the operation `proof` showed `value` to be in the stream. Returns the item, or undefined if no publish
+   * can account for the value.
+   */
   #prove(value: unknown, proof: Invocation): Item | undefined {
     const identity = identityOf(value);
     const known = this.#items.get(identity);

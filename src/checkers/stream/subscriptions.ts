@@ -11,25 +11,25 @@ export const START: unique symbol = Symbol('start');
 export interface Fetch {
   readonly by: Invocation;
   readonly items: readonly unknown[];
-  /** Whether it is a final read that returned nothing, so that the consumer had reached the end. */
+  /** Whether the fetch is a final read that returned nothing, which means that the consumer had reached the end. */
   readonly isAtEnd: boolean;
 }
 
 /** Consecutive fetches of one consumer, which must return a contiguous part of the stream. */
 export interface Subscription {
   /**
-   * `START`, or the item after which it resumed. Undefined if the position is unknown, which includes the end of the
-   * stream, since a replica may lag.
+   * `START`, or the item after which the consumer resumed. Undefined if the position is unknown. Subscribing at the end
+   * of the stream also counts as unknown, since a replica may lag.
    */
   readonly after: unknown;
-  /** At least one. */
+  /** The subscription's successful fetches. Never empty. */
   readonly fetches: readonly Fetch[];
 }
 
 /**
- * Splits the fetches of a history into subscriptions. A consumer is a process, and begins at the start of the stream.
- * A process that appears after a consumer's operation of unknown outcome may be that consumer, so its position is unknown.
- *
+ * Splits a history's fetches into subscriptions. Each process is a consumer, and normally begins at the start of the
+ * stream. However, once a consumer's operation has had an unknown outcome, any new process may be that same consumer,
+ * so its position is unknown.
  * @throws HistoryError for a fetch with an invalid position or result
  */
 export function subscriptionsOf(history: History): readonly Subscription[] {

@@ -127,8 +127,8 @@ export class RegisterReads {
   }
 
   /**
-   * Reports a missed write of unknown outcome: another key proved it committed, above everything that this read saw and
-   * below its bound.
+   * Reports a read that missed a write with an unknown outcome. The write must be visible if reads of other keys prove
+   * that it committed after everything this read saw, and before this read's bound.
    */
   #checkRequired(read: TimestampedRead, version: Version, newest: Version | undefined): void {
     const window = this.#context.unknown.seen(version.by);
@@ -138,7 +138,7 @@ export class RegisterReads {
   }
 }
 
-/** Compares reads of lists with the commits below their bound. A list contains all of them, in timestamp order. */
+/** Checks list reads. A read must return every append that committed below its bound, in timestamp order. */
 export class ListReads {
   readonly #context: ReadContext;
 

@@ -5,10 +5,16 @@ import { describeGap } from '../isolation/describe.ts';
 import type { TimestampEvent } from './sweep.ts';
 import { type Floor, indexOf, introduce, type TimestampedOperation } from './timestamped.ts';
 
-/** Tracks the highest commit timestamp among the completed operations, per session or in real time. */
+/**
+ * Tracks floors. An operation's floor is the highest commit timestamp among the operations that completed before it
+ * began. Depending on the level, that means either its own session's operations or all operations.
+ */
 export class Floors {
   readonly #order: RespectedOrder;
-  /** By process. In real time there is one floor for all, under the key undefined. */
+  /**
+   * The current floor of each process. With real-time order, all processes share one floor, stored under the key
+   * `undefined`.
+   */
   readonly #highest = new Map<unknown, Floor>();
 
   constructor(order: RespectedOrder) {
@@ -37,10 +43,10 @@ export class Floors {
 }
 
 /**
- * Finds the floor of each operation of a whole history.
- *
- * @param operations in the order of their invocations
- * @param newestSeen by the number of an operation; without it, only commits raise a floor
+ * Finds the floor of every operation in a complete history.
+ * @param operations the operations, in invocation order
+ * @param newestSeen the newest commit timestamp that each operation read, indexed by operation number. If omitted, only
+ *   commits raise a floor.
  */
 export function findFloors(
   operations: readonly TimestampedOperation[],

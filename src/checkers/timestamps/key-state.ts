@@ -11,7 +11,10 @@ export class KeyState {
   readonly versions: Version[] = [];
   /** The elements of a list, as a read must return them. */
   readonly elements: unknown[] = [];
-  /** Writes of unknown outcome that other keys proved committed, but that no read of this key has returned yet. */
+  /**
+   * Writes with an unknown outcome that no read of this key has returned yet, but that reads of other keys have proved
+   * committed.
+   */
   required: Version[] = [];
   lastRead: TimestampedOperation | undefined;
   /** The read that returned the longest list so far, and its length. */
@@ -28,8 +31,8 @@ export class KeyState {
   }
 
   /**
-   * Removes the versions of a register that no later read can return: those below the newest one with a known
-   * timestamp.
+   * Removes and returns the register versions that precede the newest acknowledged version, since no later read may
+   * return them.
    */
   dropOld(): readonly Version[] {
     const kept = this.versions.findLastIndex(({ by }) => by.outcome === 'ok');
@@ -71,7 +74,7 @@ export class UnknownCommits {
     this.#findFloor = findFloor;
   }
 
-  /** Undefined if no read has seen the operation. */
+  /** Returns the bounds on an operation's commit timestamp, or undefined if no read has seen its writes. */
   seen(operation: TimestampedOperation): CommitWindow | undefined {
     return this.#windows.get(operation);
   }

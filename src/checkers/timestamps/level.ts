@@ -8,8 +8,9 @@ export interface TimestampLevel {
   /** The order of operations that timestamps must respect. */
   readonly order: RespectedOrder;
   /**
-   * The read-only operations that must respect that order. An operation's boolean `strong` field overrides this. If
-   * undefined, all operations must respect it, regardless of their fields.
+   * The names of the read-only operations that must respect `order`. An individual operation can override its default
+   * with a boolean `strong` field. If this set is undefined, every operation must respect `order` and `strong` is
+   * ignored.
    */
   readonly strongReads?: ReadonlySet<string>;
 }

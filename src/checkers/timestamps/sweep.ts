@@ -11,7 +11,7 @@ import { type Access, indexOf, introduce, name, type TimestampedOperation, type 
 export interface TimestampEvent {
   readonly at: number;
   readonly what: 'read' | 'write' | 'both';
-  /** Whether it reads a snapshot, which includes the commits at its own timestamp. */
+  /** Whether the event reads a snapshot. A snapshot includes commits at exactly its own timestamp. */
   readonly isSnapshot: boolean;
   readonly operation: TimestampedOperation;
 }
@@ -88,7 +88,10 @@ export class Sweep {
       if (f === 'w') for (const { value } of this.#state(key).dropOld()) this.#context.writers.forget(key, value);
   }
 
-  /** @param bound exactly the commits below it have been applied */
+  /**
+   * Checks an operation's reads.
+   * @param bound the sweep has applied all commits below this timestamp, and no others
+   */
   #read(operation: TimestampedOperation, bound: number): number {
     const { accesses } = operation;
     let newest = -Infinity;

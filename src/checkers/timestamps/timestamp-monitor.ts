@@ -28,7 +28,7 @@ import {
  */
 export class TimestampMonitor {
   readonly #level: TimestampLevel;
-  /** Sorted. Events from `#next` on are above the watermark. */
+  /** Events in timestamp order. Those from index `#next` onwards are above the watermark and not yet checked. */
   readonly #events: TimestampEvent[] = [];
   #next = 0;
   readonly #writers = new Writers();
@@ -83,7 +83,7 @@ export class TimestampMonitor {
     if (watermark > this.#watermark) this.#watermark = watermark;
     const events = this.#events;
     while (this.#next < events.length && events[this.#next]!.at <= watermark) this.#take(events[this.#next++]!);
-    // Dropping events moves all others, so it waits until half of them are done.
+    // Removing checked events shifts the rest of the array, so wait until more than half can be removed at once.
     if (2 * this.#next > events.length) {
       events.splice(0, this.#next);
       this.#next = 0;

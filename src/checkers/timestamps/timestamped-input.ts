@@ -12,7 +12,10 @@ import {
 import type { TransactionKind } from '../isolation/transactions.ts';
 import { accessesOf } from './timestamped.ts';
 
-/** Validates a recorded history for the checks by timestamps, which skip whatever they cannot read. */
+/**
+ * Validates a recorded history for the timestamp checks, which would otherwise silently skip any operation that they
+ * cannot parse.
+ */
 export class TimestampedInput {
   readonly #workload: TransactionKind;
   readonly #open = new Map<number, Operation>();

@@ -9,11 +9,11 @@ import type { TimestampLevel } from './level.ts';
 export type Access = readonly [f: 'r' | 'w' | 'append', key: unknown, value: unknown];
 
 /**
- * An operation to check. An acknowledged one has a timestamp in integer microseconds. Others have none: they failed, or
- * their outcome is unknown (`info`). Acknowledged operations without a timestamp count as `info`.
+ * An operation to check. Only acknowledged operations have a timestamp, in integer microseconds. An acknowledged
+ * operation that lacks a timestamp is treated as having an unknown outcome (`info`).
  */
 export interface TimestampedOperation {
-  /** Rises in the order of the invocations. */
+  /** A sequence number that increases in invocation order. */
   readonly number: number;
   readonly invoke: Operation;
   /** The position of the invocation in the history. */
@@ -41,8 +41,8 @@ export interface Floor {
 }
 
 /**
- * The reads and writes of single-key operations and transactions. Empty for other operations, of which only timestamps
- * are checked.
+ * Extracts the reads and writes of a single-key operation or a transaction. Returns an empty list for any other
+ * operation, so only its timestamp is checked.
  */
 export function accessesOf(f: string, value: unknown): readonly Access[] {
   if (!Array.isArray(value)) return [];
@@ -131,8 +131,8 @@ export function readTimestamped({ operations, pairs }: History, level: Timestamp
 }
 
 /**
- * Converts the timestamps of one history to numbers. If the first is beyond 2^53, such as nanoseconds since 1970, each
- * is stored as its distance from the first.
+ * Converts a history's timestamps to plain numbers. If the first timestamp exceeds 2^53, as nanoseconds since 1970 do,
+ * all timestamps are stored as offsets from it to keep them exact.
  */
 export class TimestampScale {
   #origin: Integer | undefined;
@@ -195,7 +195,10 @@ function describeTimestamps({ outcome, kind, timestamp, start, scale }: Timestam
 
 /** Finds the operation that wrote a value to a key. */
 export class Writers {
-  /** Whether writers of overwritten values are dropped. If so, a writer that is not found may have existed. */
+  /**
+   * Whether the index drops the writers of overwritten values. If so, a failed lookup does not prove that the value was
+   * never written.
+   */
   readonly forgets: boolean;
   /** The number of values in the index. */
   size = 0;
@@ -203,14 +206,15 @@ export class Writers {
   #unindexed: readonly TimestampedOperation[] | undefined;
 
   /**
-   * @param operations a whole history, which is indexed on first use. Without it, the caller adds and forgets writers.
+   * @param operations a complete history, which is indexed on first use. If omitted, the caller maintains the index
+   *   with `add` and `forget`.
    */
   constructor(operations?: readonly TimestampedOperation[]) {
     this.forgets = operations === undefined;
     this.#unindexed = operations;
   }
 
-  /** If several operations of a whole history wrote the value, the first acknowledged one. */
+  /** Finds the writer of a value. If a complete history has several, returns the first one that was acknowledged. */
   find(key: unknown, value: unknown): TimestampedOperation | undefined {
     for (const operation of this.#unindexed ?? []) this.add(operation);
     this.#unindexed = undefined;

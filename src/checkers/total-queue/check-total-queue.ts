@@ -3,17 +3,18 @@ import { checkedOnline } from '../core/online/incremental-check.ts';
 import { QueueCheck } from './queue-check.ts';
 
 /**
- * The guarantee that a queue neither loses, duplicates nor invents items, in any order. The operations are `enqueue` of
- * an item, `dequeue`, which returns an item, a list of items or `null`, and `drain`, which dequeues all remaining items
- * and returns a list. Items need not be unique. A dequeue of unknown outcome may have consumed one item or batch, and
- * such a drain all items.
+ * Guarantees that a queue never loses, duplicates or invents items. Order is not checked, and items need not be unique.
  *
- * With `atLeastOnce`, duplicates are only counted, and an item must be delivered again after a dequeue of unknown
- * outcome. That is Jepsen's `total-queue`. Consumers may then also `ack` an item or a list of items, which ends their
- * redelivery, or `nack` them, which requests it. See docs/reference/workloads.md.
+ * `enqueue` adds an item. `dequeue` returns an item, a list of items or `null`. `drain` removes all remaining items and
+ * returns them as a list. If its outcome is unknown, a dequeue may have consumed one item or batch, and a drain may
+ * have consumed everything.
  *
- * `check` throws a HistoryError for a value of another shape, for a list that is both an item and a batch, and for an
- * `ack` or `nack` of an item that was not delivered, or in a queue whose items are not unique.
+ * With `atLeastOnce`, the check matches Jepsen's `total-queue`: duplicates are only counted, and an item must be
+ * redelivered after a dequeue with an unknown outcome. Consumers may then also `ack` one or more items to stop their
+ * redelivery, or `nack` them to request it. See docs/reference/workloads.md.
+ *
+ * `check` throws a HistoryError for a malformed value, or a list that is both an item and a batch. It also throws if
+ * `ack` or `nack` is used on an undelivered item, or in a queue whose items are not unique.
  */
 export function totalQueue({ atLeastOnce = false }: { readonly atLeastOnce?: boolean } = {}): Guarantee {
   return {

@@ -18,11 +18,14 @@ import { Receipts } from './receipts.ts';
 
 const HINT_ON_DUPLICATES = 'if the queue may redeliver items, check it with --at-least-once';
 
-/** Reports a wrong delivery at once. A loss shows only at the end, since a later dequeue may still return the item. */
+/**
+ * Checks a queue incrementally. Invalid deliveries are reported immediately. Losses are reported only at the end, since
+ * a later dequeue may still return the item.
+ */
 export class QueueCheck implements IncrementalCheck {
   readonly #atLeastOnce: boolean;
   readonly #items = new Map<unknown, QueueItem>();
-  /** Only with `atLeastOnce`. */
+  /** Each item's deliveries, acks and nacks. Tracked only with `atLeastOnce`. */
   readonly #receipts = new Map<QueueItem, Receipts>();
   readonly #batches = new Batches((value) => this.#items.has(identityOf(value)));
   readonly #end = new QueueEnd();
@@ -129,7 +132,7 @@ export class QueueCheck implements IncrementalCheck {
       });
     this.#hasAcks = true;
     const answered = (this.#batches.itemsOf(call.invoke) ?? [value]).flatMap((one) => {
-      // The delivery itself has been reported.
+      // Skip items whose delivery was already reported as an anomaly.
       if (this.#reported.has(identityOf(one))) return [];
       const item = this.#items.get(identityOf(one));
       const receipts = item && this.#receipts.get(item);

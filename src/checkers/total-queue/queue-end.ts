@@ -7,9 +7,12 @@ export class QueueEnd {
   hasMarks = false;
   #marked: Invocation | undefined;
   #drain: Invocation | undefined;
-  /** The empty dequeues that began after every empty dequeue that completed later. */
+  /**
+   * The empty dequeues that `last` may still pick, in completion order. A dequeue is dropped once another one both
+   * begins and completes later.
+   */
   readonly #empty: Invocation[] = [];
-  /** The invocation of the last enqueue or removal of an item. */
+  /** The invocation index of the latest operation that added or removed an item. */
   #lastMove = -1;
 
   /** Records an enqueue, or a removal that returned an item. */
@@ -32,7 +35,10 @@ export class QueueEnd {
     }
   }
 
-  /** An empty dequeue may be spurious, so without a mark it counts only if no item moves afterwards. */
+  /**
+   * Returns the last removal that showed the queue to be empty. A dequeue can come back empty by accident, so an
+   * unmarked dequeue counts only if no item is enqueued or dequeued after it.
+   */
   last(): Invocation | undefined {
     if (this.hasMarks) return this.#marked;
     const empty = this.#empty.find((dequeue) => endOf(dequeue) > this.#lastMove);

@@ -2,18 +2,18 @@ import type { Invocation } from '../../history/history.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
 
 /**
- * Matches the deliveries of one value with its enqueues, each of which adds a copy. An acknowledged copy takes the
- * first delivery that can be its own, in the order of the acknowledgements. That leaves the fewest copies missing,
- * whenever the queue is drained.
+ * Matches the deliveries of one value to its enqueues. Each enqueue adds one copy of the value to the queue. In
+ * acknowledgement order, each copy is matched to the earliest delivery that could have returned it. This greedy
+ * matching leaves the fewest copies missing, no matter when the queue is drained.
  */
 export class QueueItem {
   readonly value: unknown;
-  /** The first acknowledged enqueue to begin, and the latest one that failed. */
+  /** `acknowledged` is the successful enqueue that began first, and `failed` is the most recent failed enqueue. */
   acknowledged: Invocation | undefined;
   failed: Invocation | undefined;
   /** The number of enqueues that have begun and not failed. */
   copies = 0;
-  /** The index of the latest completion about the value. */
+  /** The history index of the latest completion that involved the value. */
   touched = -1;
   readonly #mayRepeat: boolean;
   /** Acknowledged enqueues in the order of their completions. The first `#taken` have a delivery. */
@@ -36,12 +36,12 @@ export class QueueItem {
     return this.#queued.slice(this.#taken);
   }
 
-  /** An early delivery that has a copy. */
+  /** One of the earliest valid deliveries of the value, if there is any. */
   get firstDelivery(): Invocation | undefined {
     return this.#firstMatched ?? this.#unmatched[0];
   }
 
-  /** Whether no later delivery can be valid without a new enqueue. */
+  /** Whether the value has left the queue for good, so that another delivery would require a new enqueue. */
   get isGone(): boolean {
     return this.#mayRepeat ? this.copies === 0 : this.#taken === this.#queued.length && this.#uncertain.length === 0;
   }
@@ -81,7 +81,8 @@ export class QueueItem {
     if (this.#taken === this.#queued.length)
       return this.#removeImpossible(this.#unmatched.push(delivery) - 1).length === 0;
     this.#firstMatched ??= delivery;
-    // Removing each enqueue at once would take quadratic time in a long queue of equal items.
+    // Remove matched enqueues in bulk. Shifting them off one at a time would take quadratic time in a long queue of
+    // equal items.
     if (2 * ++this.#taken >= this.#queued.length) this.#taken -= this.#queued.splice(0, this.#taken).length;
     return true;
   }

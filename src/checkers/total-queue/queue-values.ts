@@ -26,7 +26,8 @@ export class Batches {
     if (!Array.isArray(value)) return undefined;
     if (!this.#hasListItems) return value;
     const isBatch = value.every(this.#isEnqueued);
-    // If neither reading explains the list, the choice affects only the message.
+    // The list was never enqueued as an item. If it isn't a valid batch either, it is an anomaly both ways, and this
+    // guess only affects the message.
     if (!this.#isEnqueued(value)) return isBatch || value.some(this.#isEnqueued) ? value : undefined;
     if (!isBatch) return undefined;
     throw new HistoryError(

@@ -9,16 +9,18 @@ interface Lease {
   nack: Invocation | undefined;
 }
 
-/** The deliveries of a unique item, and what consumers answered. */
+/** Tracks the deliveries of a unique item, and the consumers' acks and nacks. */
 export class Receipts {
   /** The first successful `ack`. */
   ack: Invocation | undefined;
   /** The number of acks that have not failed. */
   possibleAcks = 0;
-  /** The deliveries that may be the last: no other began after their completion. */
+  /**
+   * The candidates for the item's last delivery. A delivery is dropped once another one begins after it has completed.
+   */
   #leases: readonly Lease[] = [];
 
-  /** Whether neither an ack nor a drain may have removed the item. */
+  /** Whether the item definitely still needs processing, because no ack or drain can have removed it. */
   get isUnsettled(): boolean {
     const isDrained = this.#leases.some(({ delivery }) => delivery.invoke.f === 'drain');
     return this.possibleAcks === 0 && !isDrained;
@@ -29,14 +31,18 @@ export class Receipts {
     this.#leases = [...concurrent, { delivery, nack: undefined }];
   }
 
-  /** A nack by another process has no effect, since the item may have been redelivered in the meantime. */
+  /**
+   * Records a nack against the same process's deliveries. It does not affect other processes' deliveries, since the
+   * item may have been redelivered to them in the meantime.
+   */
   reject(nack: Invocation): void {
     for (const lease of this.#leases) if (lease.delivery.invoke.process === nack.invoke.process) lease.nack ??= nack;
   }
 
   /**
-   * The reason why an unsettled item had to be in the queue when `end` found it empty. Undefined if a consumer may
-   * still have held it: only a mark states that earlier deliveries have timed out.
+   * Explains why an unacknowledged item should have been in the queue when `end` found it empty. Returns undefined if a
+   * consumer may still have been holding the item. Earlier deliveries are assumed to have timed out only if `end` is
+   * marked `final?`.
    */
   whyDue(end: Invocation): (() => Sentence) | undefined {
     const isReturned = ({ nack }: Lease): boolean => nack !== undefined && endOf(nack) < startOf(end);

@@ -36,7 +36,8 @@ class HttpConversation implements Conversation {
     const head = readHead(input, REQUEST_STARTS, REQUEST_LINE);
     if (head === undefined) return undefined;
     const size = bodyLengthOf(head) ?? 0;
-    // Wait for the start of the body in order to show it, unless the client may wait for the server before it sends any.
+    // Wait for the start of the body, so that it can be shown. Don't wait if the client may need a response before it
+    // sends the body.
     const shown = size === 'chunked' || /^expect:/im.test(head) ? 0 : Math.min(size, MAX_CALL_LENGTH);
     if (input.length < head.length + shown) return undefined;
     this.#requestBody = new HttpBody(size);
@@ -96,8 +97,8 @@ class HttpConversation implements Conversation {
 }
 
 /**
- * Returns undefined if the head is incomplete. Throws at the first bytes that are not HTTP, since their sender may
- * be waiting for an answer.
+ * Reads a message's start line and headers, or returns undefined if they are incomplete. Throws as soon as the input
+ * cannot be HTTP, because waiting for more would hang a sender that expects an answer.
  */
 function readHead(input: Buffer, starts: readonly string[], firstLine: RegExp): string | undefined {
   const text = input.toString('latin1', 0, MAX_HEAD_BYTES);

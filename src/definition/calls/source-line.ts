@@ -1,6 +1,9 @@
 import { relative, resolve } from 'node:path';
 
-/** A position in code, relative to a folder. Drops the column: transpiling keeps only lines. */
+/**
+ * Formats a source location as `file:line`, relative to `directory`. The column is dropped, because transpiling
+ * preserves only line numbers.
+ */
 export function lineOf(source: string, directory: string): string {
   return relative(directory, resolve(directory, source.replace(/(?<=:\d+):\d+$/, ''))).replaceAll('\\', '/');
 }

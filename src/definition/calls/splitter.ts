@@ -1,6 +1,6 @@
 import type { ClientPart, Conversation, Part, Protocol, ServerPart } from './protocol.ts';
 
-/** The unread bytes of one direction. */
+/** Buffers the unparsed bytes for one direction of a connection. */
 class Input {
   #buffer: Buffer = Buffer.alloc(0);
   #start = 0;
@@ -31,8 +31,8 @@ class Input {
 }
 
 /**
- * Splits the bytes of a connection into the parts of a protocol. After bytes that it cannot decode, it passes
- * everything on as it arrives.
+ * Splits a connection's byte streams into protocol messages. Once it meets bytes that it cannot decode, it passes all
+ * later data through unparsed.
  */
 export class Splitter {
   readonly client: Input = new Input();

@@ -39,7 +39,10 @@ export function isInvalidRequest(error: unknown): boolean {
 
 const CONNECT_CODES: readonly unknown[] = ['ECONNREFUSED', 'ENOTFOUND', 'UND_ERR_CONNECT_TIMEOUT'];
 
-/** The errors with which ioredis drops a request from its queue. They have no cause, and two have no class or code. */
+/**
+ * The messages that ioredis uses when it drops a queued request. They must be matched by text, because the errors have
+ * no `cause`, and two of them have no class or code either.
+ */
 const IOREDIS_DROPPED = /^(Reached the max retries per request limit|Connection is closed\.|Stream isn't writeable)/;
 
 /**
@@ -97,7 +100,10 @@ const POSTGRES_ROLLBACKS: ReadonlySet<unknown> = new Set([
   '57P03',
 ]);
 
-/** The errors that abort a DuckDB transaction. Its client reports nothing but the message. */
+/**
+ * The errors that abort a DuckDB transaction. They are matched by message, because DuckDB's client provides nothing
+ * else.
+ */
 const DUCKDB_ROLLBACKS =
   /^(TransactionContext Error: (Conflict on |Failed to commit: PRIMARY KEY or UNIQUE)|Constraint Error: Duplicate key)/;
 
@@ -186,7 +192,10 @@ export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
   },
 ];
 
-/** ioredis names the command in a field; Redis 7 names the script in the message. */
+/**
+ * Whether a Redis error came from a script. ioredis puts the command in a field of the error, and Redis 7 mentions the
+ * script in the message.
+ */
 function isFromScript({ command }: Fields, message: string): boolean {
   const name = String((command as Fields | undefined)?.['name']);
   return /^(eval|evalsha|fcall)$/i.test(name) || /@user_(script|function)/.test(message);

@@ -14,7 +14,10 @@ export type Functions = Readonly<Record<string, (value?: unknown) => unknown>>;
 /** The result of a call; undefined after a timeout. */
 export type Outcome<T = unknown> = PromiseSettledResult<T> | undefined;
 
-/** The contract between a test's `client` and the history, for one client. It is the same in simulated and live runs. */
+/**
+ * Validates one instance of a test's `client`, and converts the results of its calls to history entries. Simulated and
+ * live runs share this class, so that they behave the same.
+ */
 export class ClientContract {
   readonly #test: ServiceTest;
   /** An error in the test file. Stored here because user code may catch the error that `pick` throws. */
@@ -22,7 +25,7 @@ export class ClientContract {
   readonly #sockets: Readonly<SocketCounts>;
   #writesBeforeCall = 0;
 
-  /** @param sockets the counts of this client, which its runner keeps up to date */
+  /** @param sockets this client's socket counters, which the runner keeps up to date */
   constructor(test: ServiceTest, sockets: Readonly<SocketCounts>) {
     this.#test = test;
     this.#sockets = sockets;
@@ -79,7 +82,10 @@ export class ClientContract {
     return () => functions[name]!(structuredClone(value));
   }
 
-  /** Whether the client has `close`, and so must be created again after this outcome. */
+  /**
+   * Whether to close and recreate the client after this outcome. That happens after a timeout or an unexpected error,
+   * if the client has a `close` function.
+   */
   mustClose(functions: Functions, outcome: Outcome): boolean {
     if (typeof functions['close'] !== 'function' || this.#names().includes('close')) return false;
     return outcome === undefined || (outcome.status === 'rejected' && !isRejection(outcome.reason));
@@ -99,7 +105,8 @@ export class ClientContract {
     const error: unknown = outcome.reason;
     if (error instanceof Error && error.name === 'Refused') return { type: 'fail', value, error: error.message };
     if (error instanceof Error && error.name === 'InvalidResultError') throw this.invalid(error.message);
-    // A client that has never tried to connect works by other means, such as an embedded database or a native driver.
+    // If the client has never opened a socket, it must use something else, such as an embedded database or a native
+    // driver. The socket counters then can't show whether the request was sent.
     if (this.#sockets.connects === 0) return { type: 'info', value, error: textOf(error) };
     const isDropped = isAbandoned(error) || outcomeOf(error) === 'fail';
     // Even after its own timeout fires, a library may still send the queued request.

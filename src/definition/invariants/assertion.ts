@@ -11,7 +11,7 @@ const MAX_MESSAGE_LENGTH = 1_000;
 const MAX_INLINE_LENGTH = 70;
 const MAX_LINE_LENGTH = 160;
 const MAX_DIFF_LINES = 20;
-/** Diffing takes time quadratic in this number. */
+/** The diff gives up after this many edits, because its running time is quadratic in the number of edits. */
 const MAX_EDITS = 2_000;
 
 interface Comparison {
@@ -47,7 +47,7 @@ export function describeAssertion(error: Error): Sentence {
 /** The values found on only one side of a failed comparison, plus any id-like words in its message. */
 export function assertedValues(error: Error): readonly Scalar[] {
   const { actual, expected, generatedMessage } = comparisonOf(error);
-  // A number by itself is usually a count or a sum.
+  // Skip plain numbers, which are usually counts or sums rather than ids.
   const sides = [actual, expected].map((side) =>
     typeof side === 'number' ? [] : scalarsOf(JSON.parse(jsonOf(side) ?? 'null')),
   );
@@ -59,7 +59,7 @@ export function assertedValues(error: Error): readonly Scalar[] {
   return [...differing.map(([first]) => first!), ...scalarsOf(words)];
 }
 
-/** Empty if JSON cannot show the difference. */
+/** Diffs two values as JSON. Returns no lines if JSON cannot show the difference. */
 function diffOf(expected: unknown, actual: unknown): readonly string[] {
   const isShort = [expected, actual].every((value) => (jsonOf(value) ?? '').length <= MAX_INLINE_LENGTH);
   const [before, after] = [expected, actual].map((value) => jsonOf(value, isShort ? 0 : 2));

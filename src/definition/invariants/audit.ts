@@ -1,7 +1,10 @@
 import { isPlainObject } from '../../history/canonical.ts';
 import { Callbacks } from './callbacks.ts';
 
-/** Proxies are slow, so limit the reads. Even a pairwise check touches all its fields long before this limit. */
+/**
+ * An audit stops after this many property reads, because proxies are slow. Even a check that compares all pairs of
+ * items reads each field name long before that.
+ */
 const MAX_READS = 200_000;
 const OUT_OF_READS = new Error('the audit has ended');
 const IDENTIFIER = /^[A-Za-z_]\w*$/;
@@ -11,7 +14,7 @@ const MAX_FIELDS_SHOWN = 8;
 
 /** Values that have the same shape, such as all outputs of one operation. */
 export interface Origin {
-  /** Completes "no …", as in `output of list`. */
+  /** How messages refer to one of the values, such as `output of list`. It must make sense after the word "no". */
   readonly noun: string;
   readonly values: () => readonly unknown[];
   /** The fields of these values that have an origin of their own. */
@@ -23,15 +26,15 @@ interface FieldRead {
   readonly origin: Origin;
   readonly depth: number;
   readonly name: string;
-  /** Also true if the field is missing but that is harmless. */
+  /** True if the field exists, or if only generic code such as `JSON.stringify` looked for it. */
   readonly isFound: boolean;
 }
 
 type Trap = (target: object, key: string | symbol) => unknown;
 
 /**
- * Observes a second call of a check to find out whether its result was meaningful. The first call uses plain values,
- * because some code doesn't work with proxies.
+ * Reruns a check on proxied data to see what it reads, and so whether its result was meaningful. The verdict itself
+ * comes from an earlier call with plain values, because some code doesn't work with proxies.
  */
 export class Audit {
   readonly callbacks: Callbacks = new Callbacks();
@@ -132,7 +135,10 @@ function withoutNumbers(name: string): string {
   return name.replaceAll(/\d+/g, '#');
 }
 
-/** Undefined if some value has the field, even one that the check did not read. */
+/**
+ * Describes a field that the check read but that no value has. Returns undefined if any value has the field, including
+ * values that the check never read.
+ */
 function describeAbsence({ origin, depth, name }: FieldRead): string | undefined {
   let level = origin.values().filter(isObject);
   for (let i = 0; i < depth; i++) level = level.flatMap((value) => Object.values(value).filter(isObject));

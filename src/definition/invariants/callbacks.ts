@@ -10,16 +10,16 @@ export class Callbacks {
   lostResult: string | undefined;
   /** Whether `every` was called, but only on empty lists. */
   isEveryEmpty: boolean | undefined;
-  /** For each predicate, as in `some((x) => x < 0)`: whether any call has returned a result. */
+  /** Maps each predicate, such as `some((x) => x < 0)`, to whether it has ever returned a value. */
   readonly predicates: Map<string, boolean> = new Map();
   /** How often the check read `undefined` from its data. Returning that value from a predicate counts as a result. */
   undefinedReads = 0;
 
-  /** The callback to pass to a method of a list in place of the check's own. */
+  /** Wraps a callback that the check passed to an array method, in order to track what it returns. */
   watch(method: string, list: readonly unknown[], callback: Callback): Callback {
     if (method === 'every') this.isEveryEmpty = (this.isEveryEmpty ?? true) && list.length === 0;
     const isPredicate = PREDICATE_METHODS.has(method);
-    // Each evaluation creates new functions, so their text serves as their name.
+    // Identify callbacks by their source text, because each evaluation of the check creates new function objects.
     const name = `${method}(${String(callback)})`;
     return (...args) => {
       const before = this.undefinedReads;

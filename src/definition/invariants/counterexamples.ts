@@ -14,7 +14,10 @@ export interface Counterexample {
   readonly positions: readonly number[];
 }
 
-/** If the check still fails when a list is empty, it is looking for a missing item, so that list is left whole. */
+/**
+ * Narrows each list that the check read down to a few items that make it fail. A list is skipped if the check also
+ * fails when that list is empty, since the check is then looking for a missing item.
+ */
 export function findCounterexamples(
   sources: ReadonlyMap<string, Source>,
   resultWith: (only: Positions) => 'passed' | 'failed' | 'invalid',
@@ -30,7 +33,10 @@ export function findCounterexamples(
   });
 }
 
-/** The last item of the shortest failing prefix is needed. The others are found in the same way among those before it. */
+/**
+ * Finds up to `MAX_ITEMS` items that make the check fail together. The last item of the shortest failing prefix must be
+ * one of them, so keep it and repeat the binary search on the items before it.
+ */
 function earliestFailing(
   length: number,
   fails: (positions: readonly number[]) => boolean,

@@ -14,9 +14,9 @@ import type { Counterexample } from './counterexamples.ts';
 import type { Source } from './invariant-context.ts';
 import { findProducers } from './producers.ts';
 
-/** For longer lists, only the length is shown. */
+/** Lists with more entries than this are reported only by their length. */
 const MAX_CITED = 6;
-/** For larger items, only the relevant fields are shown. */
+/** Items with more fields than this are cut down to the relevant fields. */
 const MAX_FIELDS = 4;
 /** With source maps, stack frames from dist/ point to src/. */
 const OWN_CODE = ['dist/', 'src/'].map((folder) => fileURLToPath(packageFile(folder)));
@@ -88,7 +88,10 @@ function describeCounterexample(
   return sentence`${values} in the result of ${isInvocation(origin) ? origin : sentence`its query${cite.entries(origin)}`}`;
 }
 
-/** @param isBrief whether lists are only counted, since other entries explain the failure */
+/**
+ * Describes one source of data that the check read.
+ * @param isBrief show only the length of lists, because other entries already explain the failure
+ */
 function describeSource(
   { kind, name, entries, items }: Source,
   fields: ReadonlySet<string>,

@@ -37,11 +37,14 @@ interface Evaluation {
   readonly reading: Reading;
   readonly result: 'passed' | 'failed' | 'invalid';
   readonly error?: unknown;
-  /** Whether it returned a boolean or made an assertion. */
+  /** Whether the check returned a boolean or made an assertion. */
   readonly hasDecided?: boolean;
 }
 
-/** A check is retried with up to this many unknown outcomes treated as successes, and with all of them. */
+/**
+ * A failed check is retried with some unknown outcomes treated as successes. The retries assume up to this many
+ * successes, and also that all of them succeeded.
+ */
 const MAX_ASSUMED = 20;
 
 /**
@@ -187,7 +190,9 @@ function describeAbsentField(audit: Audit, optional: readonly string[]): string 
   return field && `It reads ${field.absence}.`;
 }
 
-/** An effect that was never recorded may be misspelled, if the run has effects that the check did not read. */
+/**
+ * If the check read an effect that was never recorded, lists the run's other effects, in case the name is misspelled.
+ */
 function describeOtherEffects({ operations }: History, { sources }: Reading): string | undefined {
   if (![...sources.values()].some(({ kind, entries }) => kind === 'effects' && entries.length === 0)) return undefined;
   const prefix = effectF('');
@@ -196,7 +201,10 @@ function describeOtherEffects({ operations }: History, { sources }: Reading): st
   return others.length === 0 ? undefined : `The run has other effects: ${others.join(', ')}.`;
 }
 
-/** Clients perform their final operations concurrently, so a final read need not show the final writes of others. */
+/**
+ * Whether the check passes once writes that completed after its final reads began are ignored. Clients run their final
+ * operations concurrently, so a final read may miss another client's final write.
+ */
 function passesBeforeFinalWrites(check: Check, history: History, view: View, { sources }: Reading): boolean {
   const reads = [...sources.values()].flatMap(({ kind, entries }) =>
     kind === 'final' ? (entries as Invocation[]) : [],

@@ -44,7 +44,7 @@ export function findProducers(
       const link = identify(values[position], fields, peers, writes);
       return link === undefined ? [] : [{ position, link, all: writes.of(link) }];
     });
-    // The item with the fewest candidates chooses first.
+    // Match the items with the fewest candidate writes first, so that other items don't take their writes.
     for (const { position, link, all } of linked.sort((a, b) => a.all.length - b.all.length)) {
       links.push(link);
       const entry = isListOfEntries(source) ? source.entries[position] : undefined;
@@ -56,7 +56,8 @@ export function findProducers(
             ? []
             : all.filter(({ invoke }) => invoke.index < entry.index).reverse();
       const [producer] = likely.filter((one) => !operations.has(one));
-      // Conflicting items conflict from their creation, but a lone item may have been corrupted by any later write.
+      // When several items conflict, the writes that created them explain the conflict. A single bad item may have been
+      // corrupted by any later write, so cite those writes too.
       for (const one of [...(producer ? [producer] : []), ...(positions.length === 1 ? ifFew(all) : [])])
         operations.add(one);
     }
@@ -85,7 +86,10 @@ function valuesOf(source: Source): readonly unknown[] {
   );
 }
 
-/** Picks the scalar in a write that best distinguishes a value from the rest of its list. */
+/**
+ * Picks the scalar in `value`, such as an id, that best distinguishes it from the rest of its list. Only scalars that
+ * also appear in a write qualify.
+ */
 function identify(
   value: unknown,
   fields: readonly string[],

@@ -63,7 +63,7 @@ function whyUntested({ hasDecided, sources, audit, answer, optional }: Pass): st
     answer?.rows.length === 0 && answer.tables !== undefined && Object.keys(answer.tables).length === 0;
   if (scansNothing && !optional.includes('rows'))
     return `has a query that scans no table and returns no row; ${allow('rows')}`;
-  // No failures, or an empty final list, is still a meaningful result, unless the check examines the items.
+  // An empty result from `failed()` or `final()` is still meaningful, unless the check tried to examine its items.
   const isEmpty = ({ kind, name, entries }: Source): boolean =>
     kind === 'final' || kind === 'failed' ? audit.emptyLists.has(nounOf(kind, name)) : entries.length === 0;
   const [first] = sources;

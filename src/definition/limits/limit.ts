@@ -2,9 +2,12 @@
 export interface Limit {
   /** A noun that completes "api uses …". */
   readonly feature: string;
-  /** A clause in lower case without a period. */
+  /** How the simulation differs, as a lower-case clause that completes "In the simulation, …". Omit the full stop. */
   readonly difference: string;
-  /** Set if the program gets an error. The note is then also part of its output, since it may fail to start. */
+  /**
+   * Set if using the feature causes an error. The note is then also added to the program's output, since the error may
+   * prevent it from starting.
+   */
   readonly fails?: true;
 }
 

@@ -138,8 +138,9 @@ function computeInitial(compute: () => unknown): object {
 }
 
 /**
- * The search also tries calls in unreachable states, so a model error is first treated as an impossible step. It is
- * reported as a test error only if passing through that step could explain the history.
+ * Checks a history against the model. The search also tries calls in states that never really occurred, so an exception
+ * in the model first just counts as an impossible step. It is reported as a test error only if getting past that step
+ * could have explained the history.
  */
 function decide(history: History, initial: unknown, operations: Transitions): Verdict {
   const errors = new Set<string>();
@@ -171,7 +172,10 @@ function decide(history: History, initial: unknown, operations: Transitions): Ve
   throw invalid(reached ?? [...errors].join('\n'));
 }
 
-/** The history declares which operations are reads, and their rejections. */
+/**
+ * Combines the user's model functions with the history's declarations, which say which operations are reads and which
+ * rejections they have.
+ */
 function modelFor(history: History, operations: Transitions): Model {
   const declarations = declarationsOf(history) ?? {};
   const fs = [...new Set([...Object.keys(declarations), ...history.invocations.map(({ invoke }) => invoke.f)])];

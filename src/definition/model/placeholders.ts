@@ -70,7 +70,10 @@ function matchPairs(pairs: readonly (readonly [unknown, unknown])[], bindings: B
   );
 }
 
-/** Tries each partner for the few items with placeholders. The others need only some perfect matching. */
+/**
+ * Matches two lists in any order. Every pairing is tried for the few items with placeholders, since each produces
+ * different bindings. For the other items, it is enough that some pairing exists.
+ */
 function* matchUnordered(
   expected: readonly unknown[],
   actual: readonly unknown[],

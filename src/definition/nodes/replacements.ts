@@ -7,7 +7,7 @@ import { ServiceError } from '../tests/service-error.ts';
 export class Replacements {
   readonly #role: string;
   readonly #from: string;
-  /** By package name or absolute path. */
+  /** The replacements, keyed by package name or absolute path. */
   readonly #entries = new Map<string, { readonly key: string; readonly substitute: string }>();
   readonly #used = new Set<string>();
 
@@ -23,7 +23,10 @@ export class Replacements {
     }
   }
 
-  /** The file to load instead of a package or absolute path, if any. The substitute itself imports the original. */
+  /**
+   * Returns the file to load instead of `module` (a package name or an absolute path), if there is one. Imports made by
+   * the substitute are not redirected, so that it can load the original.
+   */
   find(module: string, importer: string, loader: Loader): string | undefined {
     const entry = this.#entries.get(module);
     const file = entry && this.#resolve(entry.substitute, loader);

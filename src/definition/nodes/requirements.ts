@@ -7,14 +7,17 @@ export function missingRequirements(requirements: readonly Requirement[], file: 
   return [...new Set(requirements.flatMap((requirement) => describeMissing(requirement, dirname(file)) ?? []))];
 }
 
-/** Homebrew has the same names as Debian, without `-server`. */
+/**
+ * Converts an `apt-get install` command to `brew install` on macOS. Homebrew uses Debian's package names, minus the
+ * `-server` suffix.
+ */
 function onThisSystem(install: string): string {
   return process.platform === 'darwin'
     ? install.replace(/^apt-get install (\S+?)(-server)?$/, 'brew install $1')
     : install;
 }
 
-/** Undefined if it is installed. */
+/** Describes a missing requirement and how to install it. Returns undefined if it is already installed. */
 export function describeMissing(requirement: Requirement, directory?: string): string | undefined {
   if ('program' in requirement)
     return hasProgram(requirement.program, directory)

@@ -8,11 +8,12 @@ export const PLACEHOLDER: RegExp = /redacted0[\da-z]{13}/;
 const MAX_SPELLINGS = 6;
 
 /**
- * One alphanumeric word that depends only on the value, so all threads and runs agree on it. It always has a digit, so
- * that checkers take it for data and not for a name.
+ * Builds the word that replaces a secret. It depends only on the secret, so all threads and runs agree on it. It always
+ * contains a digit, so that checkers treat it as data rather than as a name.
  */
 export function placeholderOf(secret: string): string {
-  // An import would break the playground, which bundles this file for a browser but has no secrets.
+  // A static import of `node:crypto` would break the playground, which bundles this file for the browser but never
+  // calls this function.
   const { createHash } = process.getBuiltinModule('node:crypto');
   const hash = createHash('sha256').update(secret).digest().readBigUInt64BE();
   return `redacted0${hash.toString(36).padStart(13, '0')}`;
@@ -35,7 +36,8 @@ export class KnownSecrets {
     for (const spelling of spellingsOf(secret)) {
       const start = spelling.slice(0, MIN_SECRET_LENGTH);
       const bucket: Bucket = this.#buckets.get(start) ?? { secrets: new Map(), sorted: [], lengths: [] };
-      // An escaped spelling may have been added as a secret of its own. It is longer than the real one.
+      // An escaped form of a secret may also have been added as a separate secret. Prefer the shorter of the two, which
+      // is the original.
       const earlier = bucket.secrets.get(spelling);
       if (earlier !== undefined && earlier.length <= secret.length) continue;
       if (earlier === undefined) bucket.sorted.splice(positionAfter(bucket.sorted, spelling), 0, spelling);
@@ -95,7 +97,7 @@ function spellingsOf(secret: string): ReadonlySet<string> {
     secret,
     JSON.stringify(secret).slice(1, -1),
     secret.replaceAll("'", "''"),
-    // The conversion removes lone surrogates, which cannot be encoded.
+    // The round trip through a Buffer replaces lone surrogates, which would make `encodeURIComponent` throw.
     encodeURIComponent(Buffer.from(secret).toString()),
     inForm,
     secret.replaceAll(/\s+/g, ' '),

@@ -22,7 +22,7 @@ const FLAG = new RegExp(String.raw`--(\w[\w-]{0,63}) (?!-)(${BARE})`, 'dg');
 const BEARER = new RegExp(String.raw`\b(Bearer) (${BARE})`, 'dg');
 const SQL_COMPARISON = new RegExp(String.raw`${NAME} ?(?:=|<>|!=|like|in ?\() ?(?=E?'([^']*(?:''[^']*)*))`, 'dgi');
 const JSON_PAIR = new RegExp(String.raw`"([\w-]+)\\?": ?(?=${QUOTED})`, 'dg');
-/** As in PostgreSQL's message about a duplicate key. */
+/** Matches `(column)=(value)`, as in PostgreSQL's duplicate key error. */
 const SQL_KEY = /\((\w+)\)=\(([^)]*)/dg;
 const REDIS_FIELD = /[ :]([\w-]+)(?= "([^"]*)| ([^\s;]+))/dg;
 const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/"']+)@/dg;
@@ -31,7 +31,10 @@ const SQL = /\b(?:select\b.{0,600}\bfrom|insert into|update \S+ set|delete from)
 const REDIS_WRITE = /^H?M?SET(?:NX)? /;
 const INSERT = /\(([^()]+)\) ?values ?(?=\()/gi;
 const SQL_TOKEN = /'([^']*(?:''[^']*)*)'?|[(),]|[^\s'(),]+/dg;
-/** Such as `expired`, `users.token`, `TypeError`, `ECONNRESET`, `*` or `$1`. */
+/**
+ * Matches ordinary text that is unlikely to be a secret, such as `expired`, `users.token`, `TypeError`, `ECONNRESET`,
+ * `*` or `$1`.
+ */
 const PROSE = /^(?=.{0,24}$)(?:[a-z_.:*?-]*(?:[A-Z][a-z_.:-]{2,})*|[A-Z_]+|\$\d+)$/;
 
 /** The named values of a text, in no order. They may overlap. */

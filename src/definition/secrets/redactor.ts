@@ -17,9 +17,12 @@ interface Pass {
   readonly results: Map<string, string>;
 }
 
-/** Redacts secrets in any plain data: both values with a secret name, and values that it learned earlier. */
+/**
+ * Redacts secrets in plain data. A value is redacted if its name suggests a secret, or if it is already known to be
+ * one.
+ */
 export class Redactor {
-  /** The secrets that `learn` has found, each with its first name. */
+  /** Maps each secret that `learn` has found to the name under which it first appeared. */
   readonly found: Map<string, string> = new Map();
   readonly #known = new KnownSecrets();
   readonly #listed: ReadonlySet<string>;
@@ -57,7 +60,9 @@ export class Redactor {
     return this.#map(data, '', { secret, other: (text) => this.#known.replaceIn(text), results: new Map() }) as T;
   }
 
-  /** Redacts an error and its logs in place, since its class decides the exit code. */
+  /**
+   * Redacts an error and its logs. The error is modified in place to keep its class, which determines the exit code.
+   */
   redactError(error: unknown): unknown {
     if (!(error instanceof Error)) return error;
     const texts = {
@@ -114,7 +119,7 @@ export class Redactor {
     return pass.results.get(text)!;
   }
 
-  /** Undefined if the text is not JSON. */
+  /** Applies the pass to a string that contains JSON. Returns undefined if the string is not JSON. */
   #mapJson(text: string, pass: Pass): string | undefined {
     if (!/^[[{]/.test(text)) return undefined;
     let data: unknown;

@@ -1,6 +1,6 @@
 // Uses the name of a column, field or variable to decide whether its value is a secret.
 
-/** A shorter value would be found by chance in other text. */
+/** Shorter secrets are not searched for, because they would match unrelated text by chance. */
 export const MIN_SECRET_LENGTH = 8;
 
 const FORM = '(?:hash|digest|salt|base|value|confirmation|encrypted|ciphertext|\\d)?$';
@@ -9,7 +9,10 @@ const KEY = '(?:api|access|secret|private|signing|encryption|session|auth|licens
 const TOKEN = new RegExp(
   `(?:token|${KEY}|credential|authorization|bearer|cookie|jwt|salt|sessionid|sessiondata|(?:recovery|backup)code)s?${FORM}`,
 );
-/** In lower case, most names that end in `key` are harmless, such as `idempotency_key`. */
+/**
+ * Matches environment variables such as `STRIPE_KEY`. Only upper case counts, because most lower-case names that end in
+ * `key` are harmless, such as `idempotency_key`.
+ */
 const VARIABLE = /_(?:KEY|PASS|PWD)$/;
 /** Every name above contains one of these fragments. URLs match too, since their passwords have no name. */
 const PART_OF_NAME = /pass|pwd|secret|token|key|credential|auth|bearer|cookie|jwt|salt|session|code|:\/\//i;

@@ -8,7 +8,7 @@ export interface Capabilities {
   readonly isSlow: boolean;
   /** A program can be nondeterministic even though `replay` is `exact`, so each failure's first history is kept. */
   readonly mayDiverge: boolean;
-  /** It runs the nodes as real processes, as `--live` requests. */
+  /** The runner starts the nodes as real processes, as with `--live`. */
   readonly isLive: boolean;
   /** Messages travel on the kernel's network, so they can be traced, and plans can have link priorities. */
   readonly usesKernelNetwork: boolean;
@@ -26,7 +26,7 @@ export interface Capabilities {
   readonly keepsStartTimes: boolean;
   /** Each run loads the code under test again, so V8 should spend little time on optimizing it. */
   readonly reloadsCode: boolean;
-  /** `tryOut` runs the first plan of a command, and `run` returns that result in the same thread. */
+  /** `tryOut` already runs a command's first plan, and `run` reuses that result if it is called on the same thread. */
   readonly triesFirstPlan: boolean;
   /** One run performs all atomicity experiments and reproduces its own findings. Each finding gets a case. */
   readonly runsExperiments: boolean;

@@ -1,6 +1,9 @@
 import type { RecordedOptions } from '../plan.ts';
 
-/** How the user named the code under test. Printed commands repeat it, and the code version depends on it. */
+/**
+ * How the user specified the code under test. Used to print commands that load the same code, and to compute the code
+ * version.
+ */
 export interface CodeSource {
   /** The path of the user's module, as it was typed. */
   readonly module?: string;

@@ -66,7 +66,9 @@ type Test =
   | {
       /** Supplies the operations, their declarations and the first guarantees. Its final operations are marked `final?`. */
       readonly workload: SystemWorkload;
-      /** Its guarantees are added to the workload's, and its declarations replace those with the same name. */
+      /**
+       * Extends the workload. The claim's guarantees are added, and its declarations replace any with the same name.
+       */
       readonly claim?: Partial<ClaimDefinition>;
     };
 

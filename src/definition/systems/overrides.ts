@@ -1,6 +1,7 @@
 /**
- * A subclass whose methods and accessors replace those of its superclass in the runs of a variant. It is never
- * instantiated, so the correct code needs no parameter or factory for it. `super` calls the correct code.
+ * A subclass that injects a variant's bug. While the variant runs, the subclass's methods and accessors are patched
+ * into its superclass, and `super` calls the original code. The subclass is never instantiated, so the correct system
+ * needs no parameter or factory to support it.
  */
 export type Override = abstract new (...args: never[]) => object;
 
@@ -29,7 +30,7 @@ function install(override: Override, uncalled: Set<string>): () => void {
   const target = Reflect.getPrototypeOf(source)!;
   const correct = Object.getOwnPropertyDescriptors(target);
   const members = membersOf(override);
-  // `super` must not find the replacements, or they would call themselves.
+  // Point `super` at a copy of the original members. Otherwise a replacement that calls `super` would call itself.
   Reflect.setPrototypeOf(source, Object.create(Reflect.getPrototypeOf(target), correct) as object);
   for (const name of members) {
     const label = `${target.constructor.name}.${String(name)}`;
@@ -86,8 +87,9 @@ function findProblem(override: Override): string | undefined {
 }
 
 /**
- * Fields and private members exist only on instances, so this creates one without running the constructor of the
- * superclass. Private members are invisible, but adding them to an object a second time throws.
+ * Whether the override declares fields or private members. These exist only on instances, so construct one while
+ * bypassing the superclass's constructor. Reflection can't see private members, but adding them to the same object
+ * twice throws, which is why it is constructed twice.
  */
 function initializesInstances(override: Override, base: Override): boolean {
   const instance = {};

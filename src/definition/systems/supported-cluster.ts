@@ -3,7 +3,7 @@ import { UsageError } from '../../support/usage-error.ts';
 import type { Settings } from '../plan.ts';
 import type { Cluster, SettingRanges, System } from './system.ts';
 
-/** A plan has a topology or settings for which its system makes no claim. */
+/** Thrown if a plan has a topology or settings that its system does not support. */
 export class UnsupportedClusterError extends UsageError {}
 
 /** @throws UnsupportedClusterError with the reason */

@@ -56,6 +56,9 @@ export type WorkloadCalls<Calls> = {
 
 /** A guarantee that gets its types from the workload and the `setup` of its test. */
 export interface TestGuarantee<Calls, Setup = unknown> extends Guarantee {
-  /** Never callable. TypeScript checks a call that returns a function only after it has inferred the workload's type. */
+  /**
+   * This signature exists only to guide type inference, and can never be called. TypeScript defers checking a call that
+   * returns a function, so the workload's type is inferred before the guarantee is checked.
+   */
   (calls: Calls, setup: Setup, never: never): never;
 }

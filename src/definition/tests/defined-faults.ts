@@ -31,7 +31,10 @@ export function findDefinition(test: Faults, kind: string, role: string): Define
   return candidates.find(({ name }) => customKindOf(name) === kind);
 }
 
-/** The roles that a custom fault may hit at random: its own targets, or else preferably the test's targets. */
+/**
+ * The roles that a custom fault may hit at random. These are the fault's own `targets`, if it has any. Otherwise they
+ * are the test's `targets`, falling back to every role for which the fault is defined.
+ */
 export function rolesOfDefined(test: Targeted, kind: string): readonly string[] {
   const possible = Object.keys(test.nodes).filter((role) => appliesTo(test, kind, role));
   const preferred = possible.filter(

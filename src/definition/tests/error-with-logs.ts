@@ -1,7 +1,7 @@
 import type { OutputLine } from '../../history/text/output-lines.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 
-/** A test error that carries its hosts' output. The command saves the output, since it knows the destination. */
+/** A test error that carries the hosts' output, so that the CLI can save it. Only the CLI knows the output folder. */
 export class ErrorWithLogs extends InvalidTestError {
   readonly output: readonly OutputLine[];
 

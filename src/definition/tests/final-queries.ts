@@ -8,7 +8,7 @@ import { hostsOf, type TestContent } from './test.ts';
 /** The query of an invariant. */
 export interface FinalQuery {
   readonly sql: string;
-  /** A role. Default: the only one that can be queried. */
+  /** The role to query. May be omitted if only one role supports queries. */
   readonly node?: string;
 }
 

@@ -49,13 +49,16 @@ export function rolesHitBy(kind: FaultKind, test: Nodes): readonly string[] {
   return isNetworkFault(kind) ? Object.keys(nodes) : targets;
 }
 
-/** Whether sequential faults may sometimes overlap. Two at once can leave a correct cluster without a majority. */
+/**
+ * Whether faults that normally run one at a time may sometimes overlap. That is not always safe, because two faults at
+ * once can leave a correct cluster without a majority.
+ */
 export function mayOverlap(test: ServiceTest): boolean {
   const parts = [...test.workload.guarantees, ...test.guarantees, ...Object.values(test.nodes).map(({ live }) => live)];
   return test.faultLimits?.overlap ?? (hasCluster(test) && !parts.some((one) => one?.assumesSingleFaults === true));
 }
 
-/** The limits of a simulated test. Faults that don't take turns overlap by default. */
+/** The fault limits for a simulated test. Faults may overlap by default, unless the test runs them one at a time. */
 export function limitsOf(test: ServiceTest): TestFaultLimits {
   const takesTurns = test.faultMillis !== undefined || hasCluster(test);
   return { ...test.faultLimits, ...(takesTurns && { overlap: mayOverlap(test) }) };

@@ -9,8 +9,8 @@ import type { LiveSettings } from './test-definition.ts';
 const CLUSTER_SHAPES: readonly PartitionShape[] = ['random-node', 'one-way', 'halves', 'majorities-ring', 'bridge'];
 
 /**
- * The ways to partition a test. Clients reach both sides, unless their own link is cut. That link is left alone in a
- * cluster of one role, where cutting it would only waste time.
+ * Chooses the partitions that a test can have. Clients can reach both sides of a partition, unless their own link is
+ * cut. In a single-role cluster, the clients' link is never cut, since that would only waste time.
  */
 export function choosePartitions(
   test: ServiceTest,

@@ -66,8 +66,7 @@ function formatEdn(value: unknown, field: string, depth = 0): string {
 }
 
 /**
- * Formats `{"#tag": value}`, which the parser creates for tags, as EDN; `undefined` for an object that only resembles
- * it.
+ * Converts the parser's `{"#tag": value}` form back to tagged EDN. Returns `undefined` if the key is not a valid tag.
  */
 function formatTagged(key: string, value: unknown, field: string, depth: number): string | undefined {
   const tag = key.slice(1);

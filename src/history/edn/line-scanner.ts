@@ -4,7 +4,7 @@ const SPACE = 32;
 const COLON = 58;
 const ASCII_END = 128;
 
-/** 1 for each byte that ends a keyword or is not supported in one here. */
+/** A lookup table with 1 for each byte that ends a keyword, or that this scanner does not support inside a keyword. */
 const endsWord = Uint8Array.from({ length: 256 }, (_, code) =>
   code <= SPACE || code >= ASCII_END || /[,"()[\]{};]/.test(String.fromCharCode(code)) ? 1 : 0,
 );

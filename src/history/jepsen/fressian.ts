@@ -10,8 +10,8 @@ export interface Struct {
 }
 
 /**
- * Packed integers: codes from `from` on are followed by `bytes` more bytes, and the code itself contains the first
- * bits.
+ * Fressian's packed integer encodings. A code of at least `from` holds the integer's high bits, and is followed by
+ * `bytes` more bytes.
  */
 const PACKED: readonly (readonly [from: number, zero: number, bytes: number])[] = [
   [0x40, 0x50, 1],

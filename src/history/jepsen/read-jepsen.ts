@@ -33,7 +33,8 @@ export function readJepsenText(chunks: AsyncIterable<Uint8Array>, sink: RecordSi
     if (!isOperation)
       throw new HistoryError('is not an operation; expected process, type, f, value and an optional error', { line });
     const { record, message } = parseOperation(text, line);
-    // The first line of a text may happen to be valid EDN, but a lone keyword is a complete error.
+    // Any error text may continue on the next line, even if its first line happens to be valid EDN. Only a lone keyword
+    // is known to be complete.
     isInError = message !== undefined && hasError(record) && !/^:\S+$/.test(message);
     sink(record, line);
   });
@@ -59,7 +60,8 @@ export async function readJepsenLog(chunks: AsyncIterable<Uint8Array>, sink: Rec
     if (day === undefined) return sink(record, line);
     const at = Date.parse(`${day}T${clock}.${millis}Z`);
     first ??= at;
-    // Workers write a line slightly after they read the clock.
+    // Keep times from going backwards. Workers log a line slightly after reading the clock, so timestamps can be out of
+    // order.
     latest = Math.max(latest, (at - first) * NANOS_PER_MILLI);
     sink({ ...record, time: latest }, line);
   });
@@ -106,7 +108,8 @@ function hasError({ type }: ParsedOperation['record']): boolean {
 }
 
 /**
- * Parses a text that is a single form; `undefined` for any other text, because Jepsen also prints errors as plain text.
+ * Parses text that consists of exactly one EDN form. Returns `undefined` instead of throwing for anything else, because
+ * Jepsen also prints errors as plain text.
  */
 function parseWhole(text: string): unknown {
   const { parser } = parserOf(text);

@@ -12,7 +12,7 @@ export function termsText({ evidence, parameters = {} }: GuaranteeTerms): string
   return [evidence, limits.join(', ')].filter(Boolean).join('; ');
 }
 
-/** A parameter's name ends with its unit. */
+/** Formats a parameter, taking its unit from the end of its name, as in `settleMicros`. */
 function parameterText(name: string, value: number | boolean): string {
   const [, what = name, unit] = /^(.+)(Micros|Nanos|Percent)$/.exec(name) ?? [];
   if (unit === undefined) return `${counterWords(name)} ${value}`;

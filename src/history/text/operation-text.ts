@@ -47,7 +47,10 @@ export function extraFields(operation: Operation): Readonly<Record<string, unkno
   return extra.length === 0 ? undefined : Object.fromEntries(extra);
 }
 
-/** Names of fields that count something. Other numbers, such as a `status`, follow their name. */
+/**
+ * Fields that hold a count, and are printed with the number first, as in `3 attempts`. Other numeric fields are printed
+ * with the name first.
+ */
 const COUNTER = /^(?:attempts|retries|throttled)$/;
 
 /**

@@ -6,7 +6,7 @@ export interface OutputLine {
   readonly node: string;
   readonly stream: 'stdout' | 'stderr';
   readonly text: string;
-  /** Index of the invocation that caused it; -1 for none. */
+  /** The index of the client invocation that caused the output, or -1 if there is none. */
   readonly operation: number;
 }
 

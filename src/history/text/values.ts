@@ -39,7 +39,7 @@ export function found(value: unknown): string {
   return isPlain ? wordsText(value.map(String)) : shown(value);
 }
 
-/** A list of plain names. A long one ends with the number of remaining names. */
+/** Joins plain names into a list. Long lists are cut short, and end with "and N more". */
 function wordsText(list: readonly string[]): string {
   if (list.length <= MAX_WORDS) return listText(list);
   return `${list.slice(0, MAX_WORDS).join(', ')} and ${list.length - MAX_WORDS} more`;

@@ -41,7 +41,10 @@ export class Wording {
     this.#hasPairs = hasKeyedValues(entries);
   }
 
-  /** The name of the client that runs a process: from the topology, else from the file, else `client 3`. */
+  /**
+   * The name of the client that runs a process. Prefers the topology's name, then the name recorded in the history, and
+   * falls back to a name like `client 3`.
+   */
   client(process: number | string): string {
     if (typeof process === 'string') return process;
     const planned = this.#plannedClients[process % this.#plannedClients.length];
@@ -129,7 +132,10 @@ function citedPart(value: unknown, isCited: IsCited): object | undefined {
   return kept.length === 0 ? undefined : Object.fromEntries(kept);
 }
 
-/** A file checked with `--claim` can hold values of any shape. The default wording then applies, and the verdict stands. */
+/**
+ * Calls a system's `describe` function, and returns undefined if it throws a TypeError. A file checked with `--claim`
+ * can hold values of any shape, and an unexpected value should get the default wording instead of breaking the check.
+ */
 function attempt(describe: () => string | undefined): string | undefined {
   try {
     return describe();

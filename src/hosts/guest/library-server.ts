@@ -5,7 +5,7 @@ import { jsonOf } from '../../support/json-data.ts';
 
 const [url = '', port] = process.argv.slice(2);
 const exported = (await import(url)) as Readonly<Record<string, unknown>>;
-// Node finds only some of the names that CommonJS exports.
+// Include the default export's properties, because Node doesn't detect every named export of a CommonJS module.
 const functions: Readonly<Record<string, unknown>> = { ...Object(exported['default']), ...exported };
 
 type Reply = readonly [status: number, body: string | undefined];

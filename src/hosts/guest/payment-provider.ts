@@ -45,7 +45,7 @@ const DECLINED = /chargeDeclined/;
 let payments = new Map<string, Payment>();
 let requests = new Map<string, { readonly fingerprint: string; reply?: Reply }>();
 let ids = 0;
-/** The state to which atomicity tests return. Ids are never reused. */
+/** The snapshot that atomicity tests restore. The id counter is not restored, so ids are never reused. */
 let saved = { payments, requests };
 
 const invalid = (code: string | undefined, message: string, status = 400): ApiError =>
@@ -185,7 +185,7 @@ async function answer({ method = '', url = '', headers }: IncomingMessage, body:
   if (key !== undefined) requests.set(key, { fingerprint });
   await sleep(PROCESSING_MILLIS);
   const reply = execute(method, url.split('?')[0]!, Object.fromEntries(form));
-  // An invalid request has not begun to execute, so its key stays unused.
+  // An invalid request never starts executing, so it doesn't use up its idempotency key.
   if (key !== undefined && [200, 402].includes(reply.status)) requests.set(key, { fingerprint, reply });
   else if (key !== undefined) requests.delete(key);
   return reply;

@@ -31,7 +31,7 @@ export function whyNoHosts(): string | undefined {
 function whyNoShell(advice: string, isolation?: Isolation): string | undefined {
   if (process.platform !== 'linux' || process.arch !== 'x64')
     return `the supervisor needs Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
-  // An invalid limit must not look like a machine without a supervisor.
+  // Validate the step time limit outside the `try`, so that a bad value isn't reported as an unavailable supervisor.
   maxStepMillis();
   let session: Session | undefined;
   try {

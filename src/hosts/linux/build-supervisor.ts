@@ -34,7 +34,7 @@ function build(name: string, sources: readonly string[], flags: readonly string[
   const path = join(cacheFolder(), `${name}-${hash.slice(0, 16)}`);
   if (existsSync(path)) return path;
 
-  // Other threads and processes may compile at the same time.
+  // Compile to a temporary file and rename it, since other threads or processes may be compiling too.
   const partial = `${path}.${randomUUID()}`;
   compileC(
     sources.filter((source) => source.endsWith('.c')),

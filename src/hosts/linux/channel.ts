@@ -1,4 +1,4 @@
-// Blocking connections to the supervisor. The streams of a child process need the event loop, so these are plain pipes.
+// Blocking connections to the supervisor. They use raw pipes, because Node's child process streams need the event loop.
 import { execFileSync, spawn } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -55,10 +55,13 @@ export class Channel {
     }
   }
 
-  /** Nothing follows a reply, so one read usually gets it with its length. */
+  /**
+   * Reads a length-prefixed reply. No data follows a reply, so it is safe to read as much as possible at once, which
+   * usually gets all of it.
+   */
   #readBatch(): Buffer {
     const count = readSync(this.#from, received, 0, received.length, null);
-    // A pipe does not split the first bytes of a write.
+    // A pipe never splits the 4-byte length prefix, so a shorter read means that the supervisor has exited.
     if (count < 4) throw endedError();
     const missing = received.readUInt32LE() + 4 - count;
     const start = received.subarray(4, count);
@@ -79,7 +82,7 @@ function openPipes(): { read: number; write: number }[] {
     const paths = ['to', 'from'].map((name) => join(folder, name));
     execFileSync('mkfifo', paths);
     return paths.map((path) => {
-      // Opening one end of a named pipe blocks until the other is open.
+      // Hold the pipe open in read-write mode first, because opening just one end blocks until the other end is open.
       const both = openSync(path, constants.O_RDWR);
       const ends = { read: openSync(path, constants.O_RDONLY), write: openSync(path, constants.O_WRONLY) };
       closeSync(both);

@@ -11,7 +11,7 @@ export interface ProcessEntry {
   /** Position in the order of creation; 0 is the server's first process. */
   readonly index: number;
   readonly state: (typeof STATES)[number];
-  /** Whether it is new, or another process has sent it a signal since its last turn. */
+  /** Whether the process is new, or has been signalled by another process since its last turn. */
   readonly isSignalled: boolean;
   /** Monotonic time in microseconds at which its wait ends; `Infinity` if it has no timeout. */
   readonly deadline: number;
@@ -19,15 +19,18 @@ export interface ProcessEntry {
   readonly pid: number;
 }
 
-/** The simulation's side of the file that the processes of a server map into their memory: `struct table` of library.c. */
+/**
+ * Reads and writes the process table, a file that every process of a lockstep server maps into memory. The layout is
+ * `struct table` in library.c.
+ */
 export class ProcessTable {
   readonly #file: number;
-  /** Each turn reads and writes several times, so the memory for that is reused. */
+  /** A reusable buffer, since every turn accesses the table several times. */
   readonly #words = new BigInt64Array(offsetOf(MAX_PROCESSES));
   #count = 1;
 
   constructor(path: string, seed: number, rootTakesTurns: boolean) {
-    // A process of an earlier server may still have the old file mapped.
+    // Create a new file, because a process of an earlier server may still have the old file mapped.
     rmSync(path, { force: true });
     this.#file = openSync(path, 'w+');
     fchmodSync(this.#file, 0o666);
@@ -65,7 +68,7 @@ export class ProcessTable {
   /** Lets an idle process continue, and clears its signal. */
   markRunning(index: number): void {
     this.#write(offsetOf(index) + 1, [0]);
-    // Write this last, and only the byte that changes, since the process may overwrite it as soon as it sees it.
+    // Write the state last, and only the byte that changes: the process may resume and update its entry immediately.
     writeSync(this.#file, RUNNING, 0, 1, WORD * offsetOf(index));
   }
 

@@ -90,7 +90,7 @@ export class Scheduler {
     const { state, pid } = this.#awaitIdle(index);
     if (state === 'exited') return false;
     this.table.markRunning(index);
-    // This signal is ignored by default, so a late one does no harm.
+    // Wake the process. SIGWINCH is ignored by default, so it is harmless if it arrives late.
     signal(pid, 'SIGWINCH');
     return this.#awaitIdle(index).state !== 'exited';
   }
@@ -141,12 +141,12 @@ export class Scheduler {
   }
 }
 
-/** A child of this process stays a zombie until the event loop turns. */
+/** Treats zombies as dead, because Node doesn't reap an exited child until the event loop runs. */
 function isAlive(pid: number): boolean {
   return unlessExited(() => !/\) [ZX] /.test(readFileSync(`/proc/${pid}/stat`, 'latin1'))) === true;
 }
 
-/** If the process has ended, the next wait reports that. */
+/** Ignores a process that has already exited. The next wait will report the exit. */
 function signal(pid: number, name: NodeJS.Signals): void {
   unlessExited(() => process.kill(pid, name));
 }

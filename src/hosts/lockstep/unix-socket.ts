@@ -4,8 +4,8 @@ import { connect, type Socket } from 'node:net';
 const scratch = Buffer.allocUnsafe(1 << 16);
 
 /**
- * A connection to a Unix socket that works without the event loop, which does not turn during a run. Node has no public
- * API for this, but it connects such a socket before `connect` returns.
+ * A synchronous Unix socket connection, needed because the event loop is blocked during a run. Node has no public API
+ * for synchronous socket I/O, but a Unix socket's descriptor is usable as soon as `connect` returns.
  */
 export class UnixSocket {
   /** Whether the server has closed the connection. */
@@ -15,7 +15,7 @@ export class UnixSocket {
   #unsent: Buffer = Buffer.alloc(0);
 
   constructor(path: string) {
-    // Errors also reach the reads and writes below.
+    // Ignore error events, since the synchronous reads and writes report the same errors.
     this.#socket = connect(path).on('error', () => undefined);
     this.#descriptor = (this.#socket.pause() as Socket & { _handle: { fd: number } })._handle.fd;
   }
@@ -45,8 +45,8 @@ export class UnixSocket {
   }
 
   /**
-   * Closes the socket, and returns a check of whether the server can see that. It can take a moment: if another thread is
-   * starting a process, the child has a copy of the descriptor until it calls `exec`.
+   * Closes the socket, and returns a function that tells whether the server can see the close yet. There can be a
+   * delay: if another thread is spawning a process, the child holds a copy of the descriptor until it calls `exec`.
    */
   hangUp(): () => boolean {
     const entry = new RegExp(` ${fstatSync(this.#descriptor).ino}\\s`);
@@ -62,7 +62,7 @@ export class UnixSocket {
 /** Returns the number of bytes transferred: 0 if the connection is closed, undefined if the call would block. */
 function withoutBlocking(transfer: () => number): number | undefined {
   const { stackTraceLimit } = Error;
-  // Most reads would block, and their stack traces would cost more than the rest of a turn.
+  // Most reads throw EAGAIN, and capturing those stack traces would take longer than the rest of the turn.
   Error.stackTraceLimit = 0;
   try {
     return transfer();

@@ -22,7 +22,7 @@ export class Workspace {
   readonly library: string;
 
   /**
-   * @param extensions further C files of the library
+   * @param extensions extra C files to compile into the library
    * @throws ServiceError if the server cannot run in lockstep
    */
   constructor(server: Program, extensions: readonly string[] = []) {

@@ -5,7 +5,7 @@ import { ByteQueue } from './byte-queue.ts';
 import { DEFAULT_OPTIONS, type TcpOptions } from './options.ts';
 import { EndpointTimers, type ProbeAnswer, RETRANSMIT_MICROS } from './timers.ts';
 
-/** The time in which a sender learns that the receiver has room again. */
+/** How long a window update takes to reach the sender. */
 const WINDOW_UPDATE_MICROS = 100;
 /** One in this many writes is split in two. Each split costs an event. */
 const WRITES_PER_SPLIT = 8;
@@ -30,13 +30,16 @@ export interface EndpointOwner {
 }
 
 /**
- * A handler that may take part in flow control. Without these members, it reads all data at once and may write any
- * amount.
+ * A connection handler with optional flow control. By default, a handler consumes data immediately and its writes are
+ * unlimited.
  */
 export interface EndpointHandler extends ConnectionHandler {
   /** Set if data counts as unread until the handler calls `consume`. */
   readonly buffersInput?: true;
-  /** This many bytes have left the send buffer. Called outside the events of the program, which may be paused. */
+  /**
+   * Called when `count` bytes have left the send buffer. Runs outside the program's events, even while the program is
+   * paused.
+   */
   onAcknowledged?(count: number): void;
 }
 
@@ -61,7 +64,7 @@ export class Endpoint implements Connection {
   received = 0;
   /** Whether this end has forgotten the connection, and answers with `rst`. */
   isAborted = false;
-  /** All that this end has sent, by the event that wrote it. */
+  /** Everything this endpoint has sent, grouped by the event that wrote it. */
   readonly writes: { readonly micros: number; readonly data: string }[] = [];
   /** The number of `writes` before the last data from the peer. */
   answeredWrites = 0;
@@ -74,11 +77,11 @@ export class Endpoint implements Connection {
   #sentBytes = 0;
   #receivedBytes = 0;
   #consumedBytes = 0;
-  /** The total of bytes for which the peer has announced room. */
+  /** The stream offset at which the peer's advertised receive window ends. */
   #windowEnd = DEFAULT_OPTIONS.receiveBufferBytes;
   #isWindowFull = false;
   #isResetByProgram = false;
-  /** The number of segments after which a reset of the peer takes effect. */
+  /** A pending reset from the peer takes effect once this many segments have been received. */
   #resetAfter = Infinity;
   #source: string | undefined = undefined;
   #direction: 'open' | 'ending' | 'ended' = 'open';
@@ -94,7 +97,7 @@ export class Endpoint implements Connection {
     return this.address.peer;
   }
 
-  /** Whether the program may still get data on it. */
+  /** Whether the program can still receive data on this connection. */
   get isReceiving(): boolean {
     return this.handler !== undefined && !this.isAborted && !this.#hasPeerEnded;
   }
@@ -131,7 +134,7 @@ export class Endpoint implements Connection {
   /** The program has read this many bytes. */
   consume(count: number): void {
     this.#consumedBytes += count;
-    // Announcing each small gain would make the peer send tiny segments.
+    // Advertise the window only once half the buffer is free. Smaller updates would make the peer send tiny segments.
     if (2 * (this.#receivedBytes - this.#consumedBytes) <= this.options.receiveBufferBytes) this.#announceWindow();
   }
 
@@ -284,7 +287,8 @@ export class Endpoint implements Connection {
     } else if (kind === 'fin') this.deliverEnd();
     else if (kind === 'rst') this.abort('ECONNRESET');
     else if (kind !== 'data') return;
-    // A closed socket cannot take data, but one that a paused server has yet to accept can.
+    // Data sent to a closed socket causes a reset. A connection that a paused server hasn't accepted yet has no handler
+    // either, but can receive data.
     else if (this.handler === undefined && this.#direction !== 'open') this.reset();
     else {
       this.answeredWrites = this.writes.length;
@@ -305,7 +309,7 @@ export class Endpoint implements Connection {
       this.#send('data', { data: head, lostBytes: data.length - cut, ...source });
       this.#direction = 'ended';
       this.#unsent.take(Infinity);
-      // A proxy on the way may turn a reset into an ordinary end.
+      // Send either RST or FIN, since a proxy may turn a reset into a normal close.
       this.#send(below(2) === 0 ? 'rst' : 'fin');
       return this.#fail('ECONNRESET');
     }
@@ -348,7 +352,9 @@ export class Endpoint implements Connection {
     });
   }
 
-  /** Asks for the window from time to time, since a cut loses its announcement and the peer may be gone. */
+  /**
+   * Periodically probes a full window, because a partition can drop the window update and the peer may have gone away.
+   */
   #probeWindow(): void {
     if (this.#timers.isRetrying) return;
     this.#timers.retry(false, () => {

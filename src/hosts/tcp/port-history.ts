@@ -3,7 +3,10 @@ import type { SocketAddress } from '../../simulation/operating-system.ts';
 import { ANY_IPV6, isIpv6 } from './addresses.ts';
 import { type Binding, covers } from './port-table.ts';
 
-/** Where a host has listened during a run and where it has refused connections, to explain a wrong port or address. */
+/**
+ * Records where a host listened and where it refused connections during a run, to help diagnose a wrong port or
+ * address.
+ */
 export class PortHistory {
   readonly #host: string;
   readonly #listened: Binding[] = [];
@@ -30,7 +33,7 @@ export class PortHistory {
       .map(({ address, port }) => (isIpv6(address) ? `[${address}]:${port}` : `${address}:${port}`));
   }
 
-  /** A sentence for each destination that a host has connected to, but at which no boot has listened. */
+  /** Describes each refused destination on this host that it never listened on during the run. */
   describeRefusals(): readonly string[] {
     const name = this.#host;
     const ports = [...new Set(this.#listened.map(({ port }) => port))].join(', ');

@@ -10,7 +10,7 @@ export interface Binding extends SocketAddress {
   readonly isShared?: boolean;
 }
 
-/** Whether a socket with this binding gets what is sent to an address of its host. */
+/** Whether a socket with this binding receives traffic sent to `destination`, one of its host's addresses. */
 export function covers({ address, isIpv6Only }: Binding, destination: string): boolean {
   if (address === ANY_IPV6) return isIpv6Only !== true || isIpv6(destination);
   return address === ANY_IPV4 ? !isIpv6(destination) : address === destination;

@@ -6,8 +6,8 @@ import { Endpoint, type EndpointAddress, type EndpointOwner } from './endpoint.t
 export type Tap = (transport: Transport) => CallConnection;
 
 /**
- * A server's end of a connection, with the call layer between it and the program. The layer needs whole messages, so it
- * accepts any amount of data from both sides.
+ * A server endpoint whose traffic passes through the call layer, which parses and intercepts requests and replies. The
+ * layer needs whole messages, so flow control is off in both directions.
  */
 export class TappedEndpoint extends Endpoint {
   readonly #owner: EndpointOwner;
@@ -55,11 +55,11 @@ export class TappedEndpoint extends Endpoint {
   }
 
   override consume(): void {
-    // The data was consumed when the layer took it.
+    // Nothing to do: incoming data counts as consumed as soon as the call layer receives it.
   }
 
   protected override release(): void {
-    // The data was released when the layer took it.
+    // Nothing to do: outgoing data leaves the send buffer as soon as the call layer receives it.
   }
 
   protected override deliver(bytes: Buffer, source?: string): void {
@@ -71,7 +71,7 @@ export class TappedEndpoint extends Endpoint {
     this.#later(this.#inputs, () => this.#calls.endFromClient());
   }
 
-  /** The layer runs in events of its own, so that the interceptor and a program never run inside each other. */
+  /** Queues work for a separate event, so that the interceptor and the program never call each other re-entrantly. */
   #later(queue: (() => void)[], action: () => void): void {
     queue.push(action);
     if (this.#isScheduled) return;

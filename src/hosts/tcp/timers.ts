@@ -84,7 +84,7 @@ export class EndpointTimers {
   #probeAfter(micros: number, unanswered: number): void {
     this.#keepAlive = this.#stack.after(micros, () => {
       const { keepAliveMicros, probeIntervalMicros, maxProbes, userTimeoutMicros } = this.#endpoint.options;
-      // Keep-alive does not bound the wait of a connection that has data to send.
+      // Keep-alive doesn't apply while the connection has data to send.
       if (this.isRetrying) return this.#probeAfter(keepAliveMicros, 0);
       const idleMicros = this.#stack.nowMicros - this.#idleSinceMicros;
       if (idleMicros < keepAliveMicros) return this.#probeAfter(keepAliveMicros - idleMicros, 0);

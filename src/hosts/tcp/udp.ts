@@ -2,9 +2,9 @@ import type { Datagram, SocketAddress } from '../../simulation/operating-system.
 import { type Binding, PortTable } from './port-table.ts';
 
 export interface UdpSocket extends Binding {
-  /** If it is connected: the only sender from which it receives. */
+  /** For a connected socket, the only sender that it receives from. */
   peer?: SocketAddress | undefined;
-  /** Called at the arrival, outside the events of the program, which may be paused. */
+  /** Called when a datagram arrives. Runs outside the program's events, even while the program is paused. */
   receive(datagram: Datagram): void;
 }
 
@@ -12,7 +12,7 @@ export interface UdpSocket extends Binding {
 export class Udp {
   readonly ports: PortTable<UdpSocket>;
   readonly send: (datagram: Datagram) => void;
-  /** Takes all datagrams on a supervised host, whose kernel finds their sockets. */
+  /** Set on a supervised host. Receives every datagram, leaving the host's kernel to find the socket. */
   forward: ((datagram: Datagram) => void) | undefined = undefined;
 
   constructor(hostAddress: string, send: (datagram: Datagram) => void) {
@@ -23,7 +23,7 @@ export class Udp {
   receive(datagram: Datagram): void {
     if (this.forward !== undefined) return this.forward(datagram);
     const { kind, from, to } = datagram;
-    // Only a connected socket learns of a refusal.
+    // Only a connected socket receives "port unreachable" errors.
     const isEligible = ({ peer }: UdpSocket): boolean =>
       peer === undefined ? kind === 'datagram' : peer.address === from.address && peer.port === from.port;
     const sockets = this.ports.find(to, isEligible);

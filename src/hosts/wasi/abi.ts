@@ -81,7 +81,7 @@ export class Memory {
     return this.setU32(result, total);
   }
 
-  /** Growth of the memory detaches its old buffer. */
+  /** Recreates the views after the memory has grown, which detaches the old buffer. */
   #refresh(): void {
     if (this.#bytes.length > 0) return;
     this.#bytes = Buffer.from(this.#memory!.buffer);

@@ -37,7 +37,8 @@ export function buildGoPackage(path: string, target: GoTarget = 'wasip1'): strin
   const [cwd, source] = statSync(path).isDirectory() ? [path, '.'] : [dirname(path), resolve(path)];
   const key = createHash('sha256').update(resolve(path)).digest('hex').slice(0, 16);
   const cached = join(cacheFolder(), `go-${key}${extension}`);
-  // Other processes may build or read the same file. Go links again only if the copy is out of date.
+  // Build in a scratch folder, since other processes may be using the cached file. Starting from a copy of that file
+  // lets Go skip linking if it is up to date.
   const scratch = mkdtempSync(`${cached}.`);
   const output = join(scratch, `program${extension}`);
   try {

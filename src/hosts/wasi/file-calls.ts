@@ -188,7 +188,7 @@ export class FileCalls {
     const { target } = open;
     if (target instanceof Output) return this.#memory.transfer(vectors, count, result, (bytes) => target.write(bytes));
     if (!(target instanceof File)) return ERRNO.BADF;
-    // A restarted call has written its data and its result already.
+    // Skip the write if this call is being restarted while it waits for a sync: the data is already written.
     if (this.#sync === undefined) {
       this.#memory.transfer(vectors, count, result, (bytes) => {
         if (open.flags & FLAG.append) open.position = target.size;

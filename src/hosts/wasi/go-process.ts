@@ -10,7 +10,10 @@ const SYSTEM_STACK_GUARD = 24;
 /** Each preempting step picks one of these as the maximum number of preemption points between preemptions. */
 const MAX_GAPS = [8, 32];
 const NEVER = 2 ** 30;
-/** Preemption is slow, and most races need several messages at once, so only one in this many other steps uses it. */
+/**
+ * Preemption is slow, and most races need concurrent messages. So a step with at most one message enables preemption
+ * with only a 1 in 8 chance.
+ */
 const QUIET_STEP_ODDS = 8;
 const PREEMPTION = purposeOf('preemption');
 
@@ -62,12 +65,13 @@ export class GoProcess implements ProgramProcess {
   #preempt(): void {
     const host = this.#host!;
     const go = exportsOf(host);
-    // The runtime has its own calls of `sched_yield`.
+    // Ignore `sched_yield` calls that come from the Go runtime itself, not from our countdown.
     if (go.countdown.value !== 0) return;
     go.countdown.value = 1 + this.#draw(this.#maxGap);
     const goroutine = Number(go.goroutine.value);
     const { view } = host.memory;
-    // Timers send to channels on the scheduler's stack, which can't be preempted. Only that stack has a second guard.
+    // Don't preempt code on the scheduler's stack, such as a timer sending to a channel. `stackguard1` is -1 on every
+    // other stack.
     if (view.getInt32(goroutine + SYSTEM_STACK_GUARD, true) === -1)
       view.setBigInt64(goroutine + STACK_GUARD, BigInt(STACK_PREEMPT), true);
   }

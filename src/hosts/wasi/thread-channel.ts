@@ -44,7 +44,7 @@ export function send({ port, outgoing }: ChannelEnd, message: unknown): void {
 
 /** Returns undefined after the timeout. */
 export function receive({ port, incoming }: ChannelEnd, timeoutMillis: number = Infinity): unknown {
-  // A notification can be late: its message may have been received already.
+  // Loop, because a late notification may be for a message that has already been received.
   while (Atomics.load(incoming, 0) === 0)
     if (Atomics.wait(incoming, 0, 0, timeoutMillis) === 'timed-out') return undefined;
   Atomics.sub(incoming, 0, 1);

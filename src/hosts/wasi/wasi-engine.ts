@@ -15,9 +15,8 @@ export interface WasiLimits {
 }
 
 /**
- * Opens a `.wasm` file for WASI preview 1. A Go module runs on the caller's thread, with seeded preemption of
- * goroutines. Any other module runs on a worker thread for each process, which is slower and equally exact.
- *
+ * Opens a WASI preview 1 `.wasm` file. A Go module runs on the caller's thread, with seeded goroutine preemption. Other
+ * modules use one worker thread per process, which is slower but just as deterministic.
  * @throws ProgramFailure if the file is not a WASI command
  */
 export function openWasiEngine({ path, args }: ProgramSpec, limits: WasiLimits = {}): Engine {
@@ -40,7 +39,8 @@ function compilePatched(bytes: Buffer): WasmModule | undefined {
     const patched = patchGoModule(bytes);
     return patched && new wasm.Module(patched);
   } catch {
-    // The file is invalid, which compiling it will report, or only resembles a Go module.
+    // The file is either invalid or only resembles a Go module. The caller compiles it unpatched, which reports any
+    // error.
     return undefined;
   }
 }

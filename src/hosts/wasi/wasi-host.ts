@@ -23,7 +23,7 @@ export interface HostOptions {
   readonly disk: ProgramDisk;
 }
 
-/** The ways in which a process takes part in system calls. */
+/** Callbacks for the system calls that block or yield. */
 export interface HostHooks {
   /** Blocks until the next step has begun. Without it, a call that must wait returns `WAIT` to the module. */
   readonly block?: () => void;
@@ -44,7 +44,7 @@ export class WasiHost {
   readonly exports: CommandExports;
   readonly memory: Memory = new Memory();
   readonly #files: FileCalls;
-  /** The monotonic clock. Each reading advances it by a microsecond, so that a loop that watches it ends. */
+  /** The monotonic clock. Every read advances it by a microsecond, so that busy-waiting on the clock terminates. */
   #nowMicros = 0;
   #wallOffsetMicros = 0;
   #wakeMicros = Infinity;
@@ -72,9 +72,8 @@ export class WasiHost {
   }
 
   /**
-   * The last step of a process, from the exception that ended its code.
-   *
-   * @throws ProgramFailure if the engine ended it
+   * Builds a process's final step from the exception that stopped it.
+   * @throws ProgramFailure if the engine stopped the process
    */
   lastStep(error: unknown): Step {
     const step = { ...this.endStep(), wakeMicros: Infinity };
@@ -173,7 +172,10 @@ function asImport(call: SystemCalls[string] | undefined, block: HostHooks['block
   };
 }
 
-/** Programs make identifiers from these bytes, so the streams of two seeds must never overlap. */
+/**
+ * Returns a seeded source of random bytes. Programs build ids from them, so the streams for different seeds must never
+ * overlap.
+ */
 function randomBytes(seed: number): (target: Buffer) => void {
   let block = Buffer.alloc(0);
   let blockCount = 0;

@@ -4,7 +4,7 @@ import { type ClockReadings, type ProgramDisk, ProgramFailure, type ProgramProce
 import { type ChannelEnd, openChannel, receive, send, type WorkerData, type WorkerMessage } from './thread-channel.ts';
 import type { HostOptions } from './wasi-host.ts';
 
-/** A process of any WASI module, unpatched, on a thread that runs only while the caller is blocked in `step`. */
+/** Runs an unpatched WASI module on a worker thread. The worker only runs while the caller is blocked in `step`. */
 export class WorkerProcess implements ProgramProcess {
   readonly #worker: Worker;
   readonly #channel: ChannelEnd;

@@ -16,9 +16,9 @@ const STALL_HALVINGS = 6;
 const MAX_SHOWN_LENGTH = 160;
 
 /**
- * The time over which strikes are spread, as a percentage of the fault's duration. Strikes that fall after the fault's
- * end are left to other seeds. Otherwise, striking an application's many reads would keep it from reaching its writes,
- * and stalls would stop it from working at all.
+ * Each distinct call is hit once, at a random time within this percentage of the fault's duration. Above 100, some
+ * calls are spared in this run and left to other seeds. Hitting every read would keep an application from ever reaching
+ * its writes, and stalling every call would stop it altogether.
  */
 const SPREAD_PERCENT = {
   'lost-call': { write: 60, other: 200 },
@@ -76,7 +76,8 @@ export const STALLED_CALL: FaultDefinition<'stalled-call', CallFields & { micros
       };
       stalls.add(end);
       record('start');
-      // The label lacks the fault's id, so that the run stays the same when shrinking gives each stall its own fault.
+      // Leave the fault's id out of the event label, so that the run stays the same when shrinking splits the stalls
+      // into separate faults.
       kernel.scheduleAction(Math.ceil(fault.micros / (1 << halvings)), mix(RELEASE, label), end);
     });
     return {

@@ -41,7 +41,10 @@ export interface CustomFaultDefinition {
   describe?(targets: readonly string[], amounts: CustomFault['amounts']): string;
 }
 
-/** A kind that a test defines. Its functions are asynchronous, so the runner calls them. It hits one host. */
+/**
+ * A fault kind that a test defines, and that hits one host. The runner executes it, because its functions are
+ * asynchronous.
+ */
 export interface TestFault {
   readonly kind: CustomKind;
   readonly aim: 'host' | 'leader';
@@ -109,7 +112,8 @@ export function beginCustom(definition: AddedFault, simulation: Simulation, faul
   const ends = nodes.map((node) => {
     const wasRunning = node.program !== undefined;
     const end = definition.begin(node, amounts, simulation);
-    // Otherwise availability checks would blame the system for the silence of this server.
+    // A fault that stops a server must declare it, or availability checks would blame the system when the server
+    // doesn't answer.
     if (wasRunning && node.program === undefined && serverState !== 'down')
       throw new TypeError(`fault ${kind} stopped ${node.name}; add \`serverState: 'down'\` to its definition`);
     return end;

@@ -6,7 +6,7 @@ import { cutLinks, isolate } from './partition.ts';
 
 const LOSS = purposeOf('loss of a leader');
 
-/** Long enough for some commits to miss every standby. */
+/** How long the leader is isolated before it is lost. This is long enough for some commits to reach no standby. */
 export const CUT_OFF_MICROS = 700_000;
 
 export const FAIL_OVER: FaultDefinition<'fail-over', OnTargets> = {
@@ -26,7 +26,8 @@ export const FAIL_OVER: FaultDefinition<'fail-over', OnTargets> = {
       if (promote === undefined) return [];
       const reconnect = cutLinks(simulation, isolate(simulation, [node.name]));
       simulation.kernel.scheduleAction(CUT_OFF_MICROS, mix(LOSS + id, node.label), () => {
-        // After a mere crash, the host would still retransmit what the standbys have missed.
+        // Cut the power too. If only the process crashed, the host would still retransmit the data that the standbys
+        // missed.
         node.os!.losePower();
         simulation.crash(node);
         reconnect();

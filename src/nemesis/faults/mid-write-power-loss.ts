@@ -11,15 +11,18 @@ const STRIKE_DELAY = purposeOf('when to strike');
 /** Maximum number of rare writes to skip before a strike: the vulnerable write is often a later one. */
 const MAX_LET_PASS = 2;
 const STRIKE_WITHIN_MICROS = 1_500;
-/** On a host with files, the strike comes within this many operations, and this time. */
+/**
+ * On a host with simulated files, the power fails after at most this many file operations, or after `FILE_WAIT_MICROS`.
+ */
 const MAX_FILE_OPERATIONS = 8;
 const FILE_WAIT_MICROS = 20_000;
-/** A kind of record is rare if at most one in this many writes has it. */
+/** A kind of write counts as rare if it makes up at most one in this many writes. */
 const RARITY = 6;
 
 /**
- * Waits for a write of a rare kind, and cuts the power of its server before the write is certainly durable; one server
- * at a time. Random power losses hit frequent writes often enough, but hardly ever rare ones.
+ * Waits until a server makes a rare kind of write, and cuts its power before the write is sure to be durable. Only one
+ * server is down at a time. Randomly timed power losses interrupt frequent writes often enough, but almost never rare
+ * ones.
  */
 export const MID_WRITE_POWER_LOSS: FaultDefinition<
   'mid-write-power-loss',
@@ -45,7 +48,8 @@ export const MID_WRITE_POWER_LOSS: FaultDefinition<
     const listeners = nodes.map((node) => {
       const listener = (kind: string): void => {
         if ((strike !== undefined && !strike.isOver) || !isRare(kind, node, nodes)) return;
-        // Don't use the kernel's next label. That would shift the writer's later labels, and so its random decisions.
+        // Derive the event label from the fault's id. Taking the kernel's next label would shift the writer's later
+        // labels, and so change its random decisions.
         const label = mix(id, ++occasions);
         if (toLetPass-- > 0) return;
         toLetPass = drawLetPass(simulation, label);

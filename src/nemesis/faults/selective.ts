@@ -1,5 +1,6 @@
-// Faults that block some protocol steps while the rest continue, so that code which fails to wait for a blocked step
-// runs far ahead of it. Kinds are selected by name, so rare kinds are hit as often as frequent ones.
+// Faults that block selected steps of a protocol while the other steps continue. Code that forgets to wait for a
+// blocked step then runs far ahead of it. Steps are selected by the name of their kind, so rare kinds are selected as
+// often as frequent ones.
 import { hashText, mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Simulation } from '../../simulation/simulation.ts';

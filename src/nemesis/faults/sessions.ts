@@ -26,7 +26,10 @@ function inStores(
   };
 }
 
-/** Transactions last milliseconds, so a fault that struck only once would rarely hit one. */
+/**
+ * Keeps terminating sessions for the whole duration of the fault. Transactions last only milliseconds, so a single
+ * termination would rarely interrupt one.
+ */
 export const TERMINATED_SESSION: FaultDefinition<'terminated-session', { targets: 'names'; perMillion: 'perMillion' }> =
   {
     ...OF_STORES,

@@ -13,7 +13,9 @@ export function hasGracePeriod({ os }: Node): boolean {
   return os?.graceMicros !== undefined;
 }
 
-/** One graceful restart of a server. The history records a kill after the grace period as a crash. */
+/**
+ * One graceful restart of a server. If the server outlasts its grace period and is killed, the history records a crash.
+ */
 class Shutdown {
   readonly #restart: () => void;
   #isDown = false;
@@ -77,8 +79,9 @@ export const SHUTDOWN: FaultDefinition<'shutdown', OnTargets> = {
 };
 
 /**
- * A rolling upgrade of services. Each host shuts down, stays down for `micros`, and runs version 2 for its share of the
- * duration before the next one follows. At the heal of the run, the remaining hosts shut down together.
+ * Performs a rolling upgrade of services, one host at a time. Each host shuts down, stays down for `micros`, and then
+ * runs version 2 for its share of the fault's duration before the next host shuts down. If the run heals first, all
+ * remaining hosts are upgraded at once.
  */
 export function deploy(
   simulation: Simulation,

@@ -14,7 +14,10 @@ const QUORUM_CHANGE_PERCENT = 40;
 const ALL_OTHERS_PERCENT = 50;
 /** A quick restart lasts a fault's duration divided by this number. */
 const RESTARTS_PER_FAULT = 8;
-/** The shortest delay is 2,048 times less than the longest: a write takes a millisecond, and an election seconds. */
+/**
+ * Delays span 11 powers of two, a factor of 2,048, because a write takes about a millisecond while an election takes
+ * seconds.
+ */
 const DELAY_HALVINGS = 11;
 /** An offset that keeps added faults' ids distinct from the regular ids. */
 const ADDED_ID = 500_000;
@@ -31,7 +34,10 @@ interface Setting {
 /** Rearranges two consecutive faults; undefined if the pattern does not apply to them. */
 type Pattern = (first: Fault, second: Fault, setting: Setting) => readonly Fault[] | undefined;
 
-/** Combines some pairs of consecutive faults. Keeps every kind, and the pause before the next turn. */
+/**
+ * Combines some pairs of consecutive faults. Every fault kind still occurs, and the pause before the next fault is
+ * preserved.
+ */
 export function combineFaults(faults: readonly Fault[], setting: Setting): readonly Fault[] {
   const { random } = setting;
   const result: Fault[] = [];
@@ -53,31 +59,37 @@ function combine(first: Fault, second: Fault, setting: Setting): readonly Fault[
   return random.pick(possible.filter((faults) => faults !== undefined));
 }
 
-/** Operators promote or upgrade only healthy hosts. Swizzles and call faults have their own timing. */
+/**
+ * Whether a fault can be combined with another. Failovers and upgrades can't, because operators perform them only on
+ * healthy hosts. Swizzles and call faults can't, because they have their own timing.
+ */
 function isCombinable(fault: Fault): boolean {
   if (fault.kind === 'partition') return fault.shape !== 'swizzle';
   return definitionOf(fault.kind).isOnce !== true && !isCallFault(fault.kind);
 }
 
-/** The second fault hits other hosts during the first one. If both aim at the leader, it hits the newly elected one. */
+/**
+ * Starts the second fault on other hosts while the first is still active. If both faults target the leader, the second
+ * hits the newly elected leader.
+ */
 const overlap: Pattern = (first, second, setting) => {
   const { random, field, faultMicros } = setting;
   if (!isOutage(first) && !isOutage(second)) return undefined;
   const isAfterElection = isOutage(first) && [first, second].every(aimsAtLeader);
-  // A fault lasts for two elections.
+  // `faultMicros` is long enough for two elections, so a new leader should exist after half of it.
   const delayMicros = isAfterElection
     ? random.between(Math.ceil(faultMicros / 2), faultMicros)
     : random.below(first.durationMicros);
   const others = field.targetsOf(second.kind).filter((name) => !hostsHitBy(first).includes(name));
   const moved = { ...second, atMicros: first.atMicros + delayMicros };
   if (isAfterElection) return [first, moved];
-  // Whatever the other hosts keep only in memory is lost only if all of them restart.
+  // Sometimes crash all the other hosts at once, since that is the only way to lose data that they replicate in memory.
   if (moved.kind === 'crash' && others.length > 0 && random.percent(ALL_OTHERS_PERCENT))
     return [first, { ...moved, targets: others, durationMicros: Math.ceil(faultMicros / RESTARTS_PER_FAULT) }];
   return [first, aimAtOneOf(others, moved, setting)];
 };
 
-/** A host goes down while it is reacting to a fault that leaves it running. */
+/** Takes a host down while it is still reacting to another fault, such as a partition, that left it running. */
 const interrupt: Pattern = (first, second, setting) => {
   const [running, stopping] = isDown(first.kind) ? [second, first] : [first, second];
   if (definitionOf(running.kind).serverState !== undefined || !isDown(stopping.kind)) return undefined;
@@ -135,7 +147,7 @@ const changeQuorum: Pattern = (first, second, { random, preset, field, faultMicr
   ];
 };
 
-/** At most the time of an election, with each order of magnitude equally likely. */
+/** Picks a random delay no longer than an election, with every order of magnitude equally likely. */
 function drawDelay({ random, faultMicros }: Setting): number {
   const maxMicros = Math.ceil(faultMicros / (2 << random.below(DELAY_HALVINGS)));
   return random.between(Math.ceil(maxMicros / 2), maxMicros);
@@ -162,7 +174,7 @@ function aimAtOneOf(hosts: readonly string[], fault: Fault, { random, preset, fi
   return { ...fault, shape: 'random-node', grudge: separate([[host], others]) };
 }
 
-/** Empty if the plan does not say. */
+/** The hosts that a fault hits. Empty if the plan doesn't list them, as for a fault that targets the leader. */
 function hostsHitBy(fault: Fault): readonly string[] {
   if (fault.kind === 'partition') return fault.shape === 'random-node' ? Object.keys(fault.grudge).slice(0, 1) : [];
   return fault.targets === 'primaries' ? [] : fault.targets;

@@ -6,18 +6,21 @@ import type { Preset } from '../preset.ts';
 
 /** The possible numbers of faults in an episode. */
 const EPISODE_SIZES: readonly number[] = [1, 1, 1, 2, 2, 3];
-/** A start costs more CPU time than hundreds of operations, so let servers work for longer after each start. */
+/**
+ * Extra fault-free time after each restart. Starting a server costs more CPU time than hundreds of operations, so
+ * frequent restarts would be wasteful.
+ */
 const WORK_AFTER_START_MICROS = 2_000_000;
 const MAX_STARTUP_FAULTS = 3;
 const MAX_STARTUP_FAULT_MICROS = 1_500_000;
-/** Leaves room for a swizzle's fault ids. */
+/** The gap between fault ids. It leaves room for a swizzle, which expands into one fault per link. */
 const ID_STEP = 1_000;
 
 /**
- * Generates episodes of up to three overlapping faults. After each episode, the servers get time to start and then to
- * work. A single server works for at least half as long as the episode and its start took. Multiple servers get less,
- * since a fault hits only one of them. Every kind occurs before any is repeated.
- *
+ * Generates episodes of up to three overlapping faults. After each episode, the servers get time to restart, followed
+ * by a fault-free period. With one server, that period is at least half as long as the episode and the restart
+ * together. With more servers it is shorter, since a fault hits only one of them. Every fault kind occurs once before
+ * any is repeated.
  * @param leading the kinds that occur first
  */
 export function drawEpisodes(
@@ -61,7 +64,7 @@ export function maxStartupMicros(startMicros: number): number {
   return MAX_STARTUP_FAULTS * (startMicros + MAX_STARTUP_FAULT_MICROS);
 }
 
-/** Collects faults whose kinds take turns. */
+/** Builds a list of faults that cycles through the preset's kinds in random order. */
 class FaultSequence {
   readonly faults: Fault[] = [];
   readonly #random: Random;

@@ -1,5 +1,5 @@
-// Faults run one at a time in clusters, which need time to react to each, and in live runs. Live runs are too slow for
-// many seeds, so one run must cover all kinds and targets.
+// Schedules that run faults one at a time. They suit clusters, which need time to react to each fault, and live runs,
+// which are too slow for many seeds and so must cover every kind and target in one run.
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import type { Random } from '../../workloads/random.ts';
 import { combineFaults } from './combine-faults.ts';
@@ -38,7 +38,7 @@ export const ONCE_EACH: FaultGenerator = {
         atMicros: i * turnMicros + pauseMicros,
         durationMicros: turnMicros - pauseMicros,
       };
-      // The links of a swizzle fail and heal at times of their own.
+      // Replace swizzles, whose links fail and heal on their own schedule and could overlap the next fault.
       const shapes = preset.shapes.map((shape) => (shape === 'swizzle' ? 'primaries' : shape));
       return kind === 'partition' && shapes.length === 0
         ? []
@@ -50,7 +50,7 @@ export const ONCE_EACH: FaultGenerator = {
 function drawInTurn(random: Random, preset: Preset, field: FaultField, turns: Turns): readonly Fault[] {
   const faults = drawSingly(random, preset, field, turns);
   if (turns.mayOverlap !== true) return faults;
-  // A live run measures whether clients notice each kind, so each occurs alone first.
+  // A live run measures how each fault kind affects clients, so don't combine the first fault of any kind.
   const alone = turns.firstMicros === undefined ? preset.kinds.length : 0;
   const setting = { random: random.stream('combinations'), preset, field, faultMicros: turns.faultMicros };
   return [...faults.slice(0, alone), ...combineFaults(faults.slice(alone), setting)];
@@ -68,7 +68,8 @@ function drawSingly(random: Random, preset: Preset, field: FaultField, turns: Tu
   let atMicros = turns.firstMicros ?? gapMicros;
   for (let round = preset.kinds; round.length > 0; round = repeated)
     for (const kind of orderOf(random, round, field)) {
-      // A reset is instantaneous, and the damage of a power loss doesn't depend on the time until the restart.
+      // Keep resets and power losses short. A reset is instantaneous, and a power loss does the same damage however
+      // long the host stays down.
       const durationMicros = kind === 'reset' || kind === 'power-loss' ? Math.round(gapMicros / 4) : turns.faultMicros;
       const extendsRun = turns.mayExtendRun && round === preset.kinds;
       if (!extendsRun && atMicros + durationMicros >= field.healMicros) return faults;
@@ -79,7 +80,10 @@ function drawSingly(random: Random, preset: Preset, field: FaultField, turns: Tu
   return faults;
 }
 
-/** A random order. With many kinds, each short run starts with the next two, so that ten runs cover them all. */
+/**
+ * Shuffles the fault kinds. If there are many kinds and runs are short, each run starts with a different pair of kinds,
+ * so that ten runs cover them all.
+ */
 function orderOf(
   random: Random,
   kinds: readonly FaultKind[],

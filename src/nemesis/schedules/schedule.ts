@@ -14,7 +14,10 @@ export interface Timeline {
   readonly faults: readonly Fault[];
   /** The servers that heal, if not all do. */
   readonly core?: readonly string[];
-  /** A period without operations, which postpones the heal. The times of the faults include it. */
+  /**
+   * A period in which clients send nothing, and by which the heal is postponed. The times in `faults` already account
+   * for it.
+   */
   readonly idle?: { readonly atMicros: number; readonly durationMicros: number };
 }
 
@@ -23,14 +26,17 @@ export type Draw<Result> = (random: Random, preset: Preset, field: FaultField) =
 export interface SchedulePart {
   readonly name: ScheduleName;
   readonly description: string;
-  /** Set if it changes a run even if the preset has no faults. */
+  /** Set if this part of a schedule has an effect even when the preset has no faults. */
   readonly worksWithoutFaults?: true;
   /** Returns true if the schedule is supported, or else what it requires, such as `a model`. Default: true. */
   supports?(preset: Preset, field: FaultField): true | string;
 }
 
 export interface FaultGenerator extends SchedulePart {
-  /** Its preset has only the kinds and partition shapes that are possible in the cluster. */
+  /**
+   * Generates the faults. The preset that it receives contains only the kinds and partition shapes that are possible in
+   * the cluster.
+   */
   readonly draw: Draw<readonly Fault[]>;
 }
 

@@ -1,5 +1,5 @@
-// The generators for simulated services. Campaigns have few service runs, so each run of a generator uses different
-// fault kinds.
+// Fault generators for simulated services. A campaign can afford only a few service runs, so each generator varies its
+// fault kinds from run to run.
 import type { Random } from '../../workloads/random.ts';
 import { drawFault, type FaultField } from '../draw-fault.ts';
 import { type Fault, type FaultKind, isCallFault } from '../faults/catalogue.ts';
@@ -44,7 +44,7 @@ export const SERVICE_GENERATORS: readonly FaultGenerator[] = [
     draw(random, preset, field) {
       const third = (field.repetition ?? 0) % 3;
       const leading = preset.kinds.filter(lacksOwnGenerator).filter((_, i) => i % 3 === third);
-      // The call layer hides back pressure, so only a few mixes use it.
+      // Include call faults in only every third run, because intercepting calls hides back pressure.
       return drawMix(random, preset, field, [...leading, ...(third === 2 ? preset.kinds.filter(isCallFault) : [])]);
     },
   },

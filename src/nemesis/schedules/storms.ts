@@ -1,5 +1,5 @@
-// Independent faults rarely line up: a sync takes half a millisecond, and a run has few changes of leader. A storm
-// repeats one such coincidence for a whole run.
+// Some bugs need a fault to coincide with a brief or rare event, such as a half-millisecond sync or a leader change.
+// Independently timed faults seldom do, so a storm arranges one such coincidence over and over for a whole run.
 import type { Random } from '../../workloads/random.ts';
 import { drawFault, type FaultField, isDrawable, possibleShapes } from '../draw-fault.ts';
 import type { Fault, FaultKind } from '../faults/catalogue.ts';
@@ -58,25 +58,29 @@ class Storm {
     this.#field = field;
   }
 
-  /** Syncs fall behind on some servers, which then lose power together, dropping any data they exposed too early. */
+  /**
+   * Repeatedly delays syncs on some servers and then cuts their power together. Any data that they exposed before
+   * syncing it is lost.
+   */
   loseWrites(): this {
     const random = this.#random;
     const { healMicros } = this.#field;
     for (let at = STARTUP_MICROS + random.below(1_000_000); at < healMicros;) {
       const targets = this.#drawVictims();
-      // A stall holds a request at its first sync. The other faults let it reach the later ones.
+      // Vary the disk fault. `stalled-disk` blocks a request at its first sync, while the other two let it reach later
+      // syncs.
       const kind = random.pick(['stalled-disk', 'slow-disk', 'selective-stall'] as const);
       const maxStallMicros = kind === 'selective-stall' ? 3_500_000 : 1_500_000;
       const micros = Math.min(random.between(300_000, maxStallMicros), healMicros - at - 1);
       const delay = kind === 'slow-disk' && { micros: random.between(30_000, 250_000) };
       this.#add(kind, at, micros + 1, { targets, ...delay });
-      // A restarted process reads records that are not durable yet.
+      // Sometimes crash during the stall, so that the restarted process reads records that are not durable yet.
       if (random.percent(35)) this.#add('crash', at + (micros >> 1), 1_000, { targets });
       at += micros;
-      // If all servers restart, one that has lost records is as likely to lead as the others.
+      // Sometimes restart every server, so that a server which lost records has an equal chance of becoming leader.
       const victims = random.percent(30) ? random.shuffle(this.#field.targetsOf('power-loss')) : targets;
       for (const target of [victims.slice(0, 1), victims.slice(1)]) {
-        // A server that returns late cannot repair what the others have lost.
+        // Sometimes keep one server down for longer, so that it returns too late to repair what the others lost.
         const maxMicros = target.length === 1 && random.percent(30) ? 2_000_000 : 100_000;
         this.#add('power-loss', at, random.between(5_000, maxMicros), { targets: target });
       }
@@ -85,7 +89,10 @@ class Storm {
     return this;
   }
 
-  /** Some steps of the protocol fail for longer than clients retry. Often a leader then fails before it can repeat them. */
+  /**
+   * Drops selected kinds of messages for longer than clients keep retrying. Often the leader is then taken down before
+   * it can resend them.
+   */
   loseMessages(): this {
     const random = this.#random;
     const servers = this.#field.targetsOf('selective-loss');
@@ -99,7 +106,10 @@ class Storm {
     return this;
   }
 
-  /** In `percent` of the storms, servers are away for about as long as a failover. Most later regain their roles. */
+  /**
+   * In `percent` of the storms, repeatedly takes servers out for about as long as a failover takes. Most of them regain
+   * their roles later.
+   */
   changeRoles(percent: number): this {
     const random = this.#random;
     if (!random.percent(percent)) return this;
@@ -135,14 +145,16 @@ class Storm {
     const way = this.#random.pick([...OUTAGES.filter((kind) => isDrawable(kind, this.#field)), 'freeze'] as const);
     if (way !== 'freeze') return this.#add(way, atMicros, micros, {}, AT_ROLES);
     const [victim = '', ...others] = this.#random.shuffle(this.#field.topology.servers.map(({ name }) => name));
-    // A server that wakes up isolated hears from its clients before it learns of its successor.
+    // Pause the server, and keep it partitioned for a moment after it wakes. It then hears from its clients before it
+    // learns that it has been replaced.
     this.#add('pause', atMicros, micros, { targets: [victim] });
     this.#add('partition', atMicros, micros + 200_000, { shape: 'random-node', grudge: separate([[victim], others]) });
   }
 
   #drawVictims(): readonly string[] {
     const servers = this.#random.shuffle(this.#field.targetsOf('power-loss'));
-    // The writes of one tier need the disks of the tier before it.
+    // Often hit only one tier (voters or non-voters), because writes don't reach a later tier while an earlier tier's
+    // disks are stalled.
     const votes = this.#random.percent(50);
     const tier = servers.filter((name) =>
       this.#field.topology.servers.some((one) => one.name === name && one.votes === votes),

@@ -4,7 +4,10 @@ import type { Exaggeration } from '../../definition/systems/original.ts';
 import { ScrollTable } from './document.tsx';
 import type { SystemFacts } from './report-view.ts';
 
-/** The exaggerated settings of a model: all of them, or those that a plan may have. */
+/**
+ * Returns the settings that a model exaggerates to make rare events frequent. If `plan` is given, omits settings that
+ * don't apply to it.
+ */
 export function exaggerationsOf(system: SystemFacts | undefined, plan?: Plan): readonly Exaggeration[] {
   return (system?.original?.exaggerations ?? []).filter((one) => plan === undefined || one.appliesTo?.(plan) !== false);
 }

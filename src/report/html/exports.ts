@@ -38,7 +38,7 @@ interface Happening {
   readonly micros: number;
   readonly node: string;
   readonly text: string;
-  /** Index of the message. Its arrival merges the clock of the sender. */
+  /** The message's index, used to merge the sender's vector clock on arrival. */
   readonly message: number;
   readonly isSend: boolean;
 }
@@ -127,8 +127,8 @@ export function chromeTrace(view: CaseView): string {
 }
 
 /**
- * A message as an asynchronous event, since normal events of one thread must be nested or disjoint, which messages of a
- * link are not.
+ * Exports a message as an async event. Ordinary trace events on one thread must be nested or disjoint, but messages can
+ * overlap freely.
  */
 function messageEvents(message: TracedMessage, id: number, endMicros: number): readonly object[] {
   const { sentMicros, from, to, kind, operation, copies, arrivals } = message;

@@ -26,8 +26,8 @@ export function historyPageName(name: string): string {
 }
 
 /**
- * A name as part of a file name: unchanged if it is plain, otherwise its plain characters and a digest that makes it
- * unique.
+ * Makes a name safe to use in a file name. A name that is too long or has unsafe characters is sanitized, and gets a
+ * hash suffix to keep it unique.
  */
 function safePart(name: string): string {
   if (SAFE.test(fileNameOf(name)) && name.length <= LONGEST) return fileNameOf(name);

@@ -12,7 +12,10 @@ interface Annotation {
   readonly file?: string;
 }
 
-/** GitHub's maximum number of annotations of one level for a step. The last one summarizes the rest. */
+/**
+ * GitHub shows at most this many annotations per level in a step. If there are more, the last annotation summarizes the
+ * rest.
+ */
 const SHOWN_PER_LEVEL = 10;
 
 /**

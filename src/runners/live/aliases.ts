@@ -20,7 +20,7 @@ export async function certifyAliases(test: Test): Promise<Readonly<Record<string
     ...['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '7'],
     // LibreSSL on macOS would otherwise write explicit curve parameters, which clients reject.
     ...['-pkeyopt', 'ec_param_enc:named_curve'],
-    // Proxies put their own address into URLs.
+    // The certificate also covers 127.0.0.1, because proxied URLs use that address.
     ...['-subj', '/CN=capcheck', '-addext', `subjectAltName=${names.join()},IP:127.0.0.1`],
     ...['-out', certificate, '-keyout', `${certificate}.key`],
   ]);
@@ -40,7 +40,10 @@ export function secureContextFor(test: Test): SecureContext | undefined {
     : createSecureContext({ cert: readFileSync(path), key: readFileSync(`${path}.key`) });
 }
 
-/** The command that forwards a fake's `https` requests to port 80 inside its namespace. Call it in the driver. */
+/**
+ * Returns the command that terminates TLS for a fake and forwards to port 80 in its namespace. Must be called in the
+ * driver process.
+ */
 export function tlsFront(): Argv {
   return [process.execPath, fileURLToPath(entryFile(PROGRAMS.tlsFront)), process.env[TRUST[0]!]!];
 }

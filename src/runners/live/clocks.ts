@@ -107,8 +107,8 @@ export function writeGoOverlay(folder: string): string {
 const DYNAMIC_LOADER = /\/ld[^/\n]*\.so/;
 
 /**
- * Explains why a process's clock cannot be shifted, or returns undefined if they all can. Inspects the running
- * processes, since a host's command may be a wrapper script.
+ * Explains why the clock of one of the processes cannot be shifted, or returns undefined if every clock can. It
+ * inspects the running processes, because a host's command may be just a wrapper script.
  */
 export function whyClockIsFixed(pids: readonly number[]): string | undefined {
   const pidOf = new Map(pids.map((pid) => [unlessExited(() => readlinkSync(`/proc/${pid}/exe`)), pid]));

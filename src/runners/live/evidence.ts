@@ -17,7 +17,10 @@ export class Evidence {
   readonly #directory: string;
   readonly #operations: Operation[] = [];
   readonly #lines: StampedLine[] = [];
-  /** Never learns new secrets, since a value must look the same in every entry, including those already written. */
+  /**
+   * Unlike the log redactor, this redactor never learns new secrets. A value must look the same in every history entry,
+   * including those already written.
+   */
   readonly #historyRedactor: Redactor | undefined;
   readonly #logRedactor: Redactor | undefined;
   /** Time 0 of the history. Until it is known, lines cannot be written with their times. */
@@ -60,7 +63,8 @@ export class Evidence {
     try {
       if (this.#originNanos === undefined) this.setOrigin(monotonicNanos());
     } catch {
-      // The clients never started, and the reason matters more than the missing files.
+      // Ignore the write error. The clients never started, and the reason for that matters more than the missing log
+      // files.
     }
     const output = this.#lines.map((line) => this.#timed(line)).sort((a, b) => a.micros - b.micros);
     return { history: new History([...this.#operations]), output, ...(ending && { ending }) };

@@ -15,7 +15,10 @@ const STORE_ADDRESS = new RegExp(
   `^jdbc:|\\b(${[...STORE_PORTS.keys()].join('|')})[\\w+]*://|@(tcp|unix)\\(|\\b(dbname|database)=`,
   'i',
 );
-/** These would send requests elsewhere, or move a server to a port that the test does not expect. */
+/**
+ * Matches proxy variables, which would send requests elsewhere, and `PORT`, which would move a server to a port that
+ * the test does not expect.
+ */
 const ROUTING_VARIABLE = /^((https?|all)_proxy|port)$/i;
 
 /** Removes the variables that locate a store, so that neither commands nor hooks inherit them. */

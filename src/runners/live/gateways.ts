@@ -17,7 +17,7 @@ export class Gateways {
   constructor({ nodes }: Pick<Test, 'nodes'>, onFailure: (message: string) => void) {
     const entries = Object.entries(nodes).flatMap(([role, { live }]) => {
       if (live?.server === undefined) return [];
-      // Ctrl-C must reach only this process.
+      // Detach the gateway, so that Ctrl-C doesn't kill it before it has dropped its database.
       const child = fork(entryFile(PROGRAMS.storeGateway), {
         detached: true,
         execArgv: [],
@@ -26,7 +26,7 @@ export class Gateways {
       this.#children.push(child);
       this.#exits.push(new Promise((resolve) => child.on('exit', resolve).on('error', resolve)));
       child.on('disconnect', () => this.#isClosing || onFailure(`${role}: the gateway to its server has exited.`));
-      // Send this as a message, since other users could read the password from the command line.
+      // Send the server's details as a message. On the command line, the password would be visible to other users.
       child.send(live.server);
       return new Promise<[string, number]>((resolve) => {
         child.on('message', (report: GatewayReport) =>

@@ -25,7 +25,10 @@ import { stderrText } from './stderr-log.ts';
 import type { ProgramWorkload } from './workloads/program-workload.ts';
 
 const SECONDS_PER_DAY = 86_400;
-/** Below the shortest latency, so that without clock faults no message appears to arrive before it was sent. */
+/**
+ * Clock offsets stay below the minimum latency. Without clock faults, a message then never appears to arrive before it
+ * was sent.
+ */
 const MAX_CLOCK_OFFSET_MICROS = 200;
 const IDLE_CHECK_MICROS = MICROS_PER_SECOND;
 const START_TIME = purposeOf('start time');
@@ -150,7 +153,10 @@ export class Cluster {
     return folder;
   }
 
-  /** Reports message counts before the probes add to them. Later calls have no effect. */
+  /**
+   * Ends the load phase and starts the recovery probes. Message counts are reported first, so that they exclude the
+   * probes. Only the first call has an effect.
+   */
   #endLoad(): void {
     if (this.#isLoadOver) return;
     this.#isLoadOver = true;
@@ -165,7 +171,8 @@ export class Cluster {
   }
 
   /**
-   * Program timers never stop, so otherwise a shrunk plan without final operations would cost as much as a full one.
+   * Ends the load phase once all clients are idle. A program's timers never stop, so without this check a shrunk plan
+   * with no final operations would take as long as a full run.
    */
   #endWhenIdle(afterMicros: number): void {
     const { kernel, nodes } = this.#simulation;

@@ -130,7 +130,7 @@ function maelstromRunner(
       });
       return { ...finished, engines };
     } catch (error) {
-      // The kernel's last events would not help with a problem of the program.
+      // Unwrap errors caused by the program, since the list of recent kernel events would not help the user.
       throw error instanceof SimulationError && error.cause instanceof ModuleError ? error.cause : error;
     }
   };
@@ -140,7 +140,7 @@ function maelstromRunner(
       usesKernelNetwork: true,
       mayBlock: true,
       hasReliableClientLinks: true,
-      // Programs often compute ids from the number of nodes, or give the first one a role.
+      // Programs often derive node ids from the node count, or treat the first node specially.
       needsConsecutiveServers: true,
     },
     advice: {

@@ -22,7 +22,7 @@ export interface Misbehavior {
   readonly kind: keyof typeof ANOMALIES;
   /** A verb phrase to follow the node's name, such as `exited with code 1.` Any later lines are advice. */
   readonly problem: string;
-  /** The node's last lines. */
+  /** The last lines that the node wrote to standard error. */
   readonly stderr: readonly string[];
 }
 

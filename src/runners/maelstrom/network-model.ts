@@ -8,7 +8,10 @@ import type { ProgramOptions } from './options.ts';
 import { bodyOf, type Envelope } from './protocol/envelope.ts';
 import { isClientId } from './protocol/wire.ts';
 
-/** Models the pipes and threads that a Maelstrom message goes through. Without it, a message loop would stop time. */
+/**
+ * Every message takes at least this long, which models Maelstrom's pipes and threads. With zero latency, an endless
+ * exchange of messages would stop virtual time.
+ */
 const MIN_LATENCY_MICROS = 250;
 const MAX_TRACED_LENGTH = 400;
 const LATENCY = purposeOf('latency');

@@ -13,7 +13,7 @@ const DISTRIBUTIONS = ['constant', 'uniform', 'exponential'] as const;
 const MAX_NODES = 1_000;
 const MAX_SECONDS = 86_400;
 const MAX_MILLIS = 3_600_000;
-/** No fault begins earlier. */
+/** No fault begins sooner than this after the start of a run. */
 const MIN_INTERVAL_SECONDS = 0.2;
 
 type Defaulted = 'rate' | 'latency' | 'latencyDist' | 'nemesisInterval' | 'burst';

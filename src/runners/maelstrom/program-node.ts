@@ -24,12 +24,12 @@ const MAX_BOOT_DELAY_MICROS = 20_000;
 const INIT_TIMEOUT_SECONDS = 10;
 const UNFINISHED_LINE_SECONDS = 5;
 const MAX_LINE_LENGTH = 2 ** 24;
-/** Beyond the end of every run. Runtimes use huge timeouts to wait without limit. */
+/** A time later than the end of any run. Runtimes express "wait forever" as a huge timeout. */
 const NEVER_MICROS = 1e12;
 /** Limits one node's messages and wake-ups. Maelstrom couldn't route this many either. */
 const MAX_EVENTS_PER_SECOND = 100_000;
 
-/** The part of a run that one node uses. It outlasts the node's processes. */
+/** Everything that one node needs from its run. The same environment is reused when the node's process restarts. */
 export interface NodeEnvironment {
   readonly kernel: Kernel;
   readonly node: Node;
@@ -38,9 +38,11 @@ export interface NodeEnvironment {
   readonly epochMicros: number;
   /** The requests that each process must answer first: `init`, then the workload's setup requests. */
   readonly setup: readonly RequestBody[];
-  /** Faults may delay the answers until this time of the run. */
+  /**
+   * The time at which all faults end. Deadlines only start counting then, because faults may delay a node's answers.
+   */
   readonly healMicros: number;
-  /** Maximum time for which a client's request waits for other input. */
+  /** The longest that a client's request is held back, so that it can be delivered together with other input. */
   readonly burstMicros: number;
   folder(this: void): string;
   isKnownId(this: void, id: string): boolean;
@@ -63,7 +65,10 @@ export class ProgramNode implements Program {
   #setupTimer: Timer | undefined;
   /** Input that waits for the end of the setup. */
   #held: { readonly from: string; readonly line: string }[] = [];
-  /** The nodes whose messages are not held, since the setup may depend on their replies. */
+  /**
+   * The senders whose messages are delivered even during setup: the services, and any node that this node has
+   * contacted. The setup may depend on their replies.
+   */
   readonly #contacted = new Set<string>(SERVICE_IDS);
   #input = '';
   #inputTimer: { readonly timer: Timer; readonly atMicros: number } | undefined;
@@ -142,7 +147,10 @@ export class ProgramNode implements Program {
     };
   }
 
-  /** A process that gets one message at a time never runs two handlers at once, which would hide its races. */
+  /**
+   * Picks a random delay that lets several messages arrive together. A process that gets one message at a time never
+   * runs two handlers at once, which would hide its races.
+   */
   #drawBurstDelay(): number {
     const { burstMicros, kernel } = this.#environment;
     if (burstMicros === 0 || kernel.network.hasSteadyLatency || this.#host.randomBelow(2) === 0) return 0;
@@ -241,7 +249,10 @@ export class ProgramNode implements Program {
     );
   }
 
-  /** Counts from when the faults end, since a pause or partition can delay any program. */
+  /**
+   * Schedules `action` after `seconds`, not counting any time before the faults end, since a pause or partition can
+   * delay even a correct program.
+   */
   #deadline(seconds: number, action: () => void): Timer {
     const { kernel, healMicros } = this.#environment;
     return this.#after(Math.max(0, healMicros - kernel.nowMicros) + seconds * MICROS_PER_SECOND, action);

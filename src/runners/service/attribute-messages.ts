@@ -2,7 +2,9 @@
 // (say, a commit that releases a lock), and for commands, whose threads all share one timer.
 import type { TracedCall, TracedMessage } from '../../simulation/trace.ts';
 
-/** A described message. A reply has the calls that it answers, at least in part. */
+/**
+ * A traced message with its decoded content. For a reply, `answers` lists the calls that it fully or partly answers.
+ */
 export interface Exchange extends TracedMessage {
   readonly connection?: string | undefined;
   readonly answers?: readonly TracedCall[];
@@ -12,13 +14,16 @@ export interface Exchange extends TracedMessage {
 interface Chain {
   operation: number;
   isGuessed: boolean;
-  /** For a command's chain that hasn't led to a reply yet: the operations open on that host when it started. */
+  /**
+   * The host on which the chain started, and the operations that were in progress there at the time. Set only for a
+   * chain started by a `command()` host, until the chain leads to a reply.
+   */
   start?: { readonly host: string; readonly open: readonly number[] } | undefined;
 }
 
 interface Arrival {
   readonly chain: Chain;
-  /** The connection on which its receiver has continued the chain. */
+  /** The connection on which the receiver sent its first message after this arrival. */
   continuedOn?: string | undefined;
 }
 
@@ -45,7 +50,7 @@ export function attributeMessages(
   );
   const ofCalls = new Map<TracedCall | undefined, Chain>();
   const ofConnections = new Map<string | undefined, Chain>();
-  /** By receiver, time, and the kernel's operation. */
+  /** Message arrivals, keyed by receiver, time and the operation that the kernel assigned. */
   const arrived = new Map<string, Arrival>();
   const services = new Map<string, readonly Service[]>();
 
@@ -58,7 +63,8 @@ export function attributeMessages(
     const open = unanswered.filter(({ fromMicros }) => fromMicros <= sentMicros).map(({ operation }) => operation);
     const isOwn = (chain: Chain): boolean =>
       chain.start?.host === host && (chain.operation < 0 || open.includes(chain.operation));
-    // A second message after the same arrival may come from another thread.
+    // An arrival is assumed to trigger messages on only one connection. Messages on other connections may come from
+    // another thread.
     const cause = trigger && (trigger.continuedOn ??= connection) === connection ? trigger.chain : undefined;
     if (cause !== undefined && isOwn(cause)) return cause;
     if (cause !== undefined && open.includes(cause.operation)) return { ...cause, start: { host, open } };
@@ -72,14 +78,16 @@ export function attributeMessages(
     const trigger = arrived.get(`${from} ${sentMicros} ${operation}`);
     const request = ofCalls.get(answers?.[0]);
     if (request !== undefined && trigger?.chain.start?.host === from) conclude(trigger.chain, request);
-    // The reply to a worker's blocking call belongs to the operation that provides the work.
+    // A reply normally belongs to its request's operation, but only while that operation is still waiting. The reply to
+    // a worker's blocking call belongs to the operation that supplied the work.
     const isAwaited = (chain: Chain): boolean =>
       chain.start !== undefined || sentMicros <= (clients.get(chain.operation)?.untilMicros ?? -1);
     if (request !== undefined && isAwaited(request)) return request;
-    // Without requests in a known protocol, nothing more is known about a command.
+    // The kernel's attribution can only be improved for a command that has received requests in a known protocol.
     if (services.has(from) && (kind === 'request' || kind === 'connect')) return chainOfCommand(message, trigger);
     const earlier = kind === 'retransmission' || kind === 'response' ? ofConnections.get(connection) : undefined;
-    // A handshake has no calls, and a server may answer it after a delay.
+    // A handshake reply has no call to inherit from, and no trigger either if the server delayed it. Fall back to the
+    // connection's previous message.
     return trigger?.chain ?? (earlier?.start === undefined ? { operation, isGuessed: false } : earlier);
   };
 
@@ -106,7 +114,10 @@ export function attributeMessages(
   });
 }
 
-/** Called when a chain leads to a reply. The match is doubtful if it began with another request, or too early. */
+/**
+ * Assigns a chain to the operation whose reply it led to. The result is marked as a guess if the chain was triggered by
+ * a different request, or started before this request arrived.
+ */
 function conclude(chain: Chain, { operation, isGuessed }: Chain): void {
   const wasOpen = chain.start!.open.includes(operation);
   chain.isGuessed = isGuessed || !wasOpen || (!chain.isGuessed && chain.operation !== operation);

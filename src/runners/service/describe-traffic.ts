@@ -72,7 +72,7 @@ export function describeTraffic(
   };
   const exchanges = described.map((message, i) => ({ ...message, connection: joined[i]!.segment?.connection }));
   return attributeMessages(exchanges, isCommand).map((message) => {
-    // Pools share their connections, so opening and closing one is background traffic.
+    // Don't attribute opening or closing a connection to any operation, since pooled connections are shared.
     if (Object.values<string>(CONTROL_SEGMENTS).includes(message.kind)) return { ...message, operation: -1 };
     return message.calls === undefined ? message : { ...message, calls: message.calls.map(plain) };
   });
@@ -85,7 +85,7 @@ function describeDatagram({ kind, from, to, data, source }: Datagram, directory:
   return { text, ...(source !== undefined && { source: lineOf(source, directory) }) };
 }
 
-/** Shows writes that were split as one message, which arrives with the later of its two segments. */
+/** Merges a write that was split across two segments into one message, which arrives when the later segment does. */
 function joinSplitWrites(messages: readonly TracedMessage[]): readonly TracedMessage[] {
   const arrivalOf = ({ arrivals }: TracedMessage): number => arrivals.find(({ isLost }) => !isLost)?.micros ?? Infinity;
   return messages.flatMap((message, i) => {

@@ -8,7 +8,10 @@ import type { TcpStack } from '../../hosts/tcp/stack.ts';
 import { groupBy } from '../../support/group-by.ts';
 
 const MAX_CHARACTERS = 200;
-/** Per host and peer. A retrying client has one connection per attempt, so the list could be long. */
+/**
+ * The maximum number of requests listed for each host and peer. A retrying client opens a connection per attempt, so
+ * the full list could be long.
+ */
 const MAX_REQUESTS = 3;
 
 /** The parts of a host that are needed to describe its waits. */
@@ -51,7 +54,8 @@ function describeWait(own: Endpoint, server: Endpoint | undefined, protocol: Pro
   const lines = writes
     .sort((a, b) => a.micros - b.micros)
     .map(({ data, end }) => ({ end, texts: transcript.read(Buffer.from(data, 'latin1'), end === server) }));
-  // A handshake and unknown traffic have no calls, and a reply may have been lost.
+  // If the transcript has no unanswered call, fall back to the latest writes. That covers handshakes, unknown
+  // protocols, and replies that were sent but lost.
   const latest = lines.filter(({ end }) => end === own).slice(own.answeredWrites);
   const request = transcript.unanswered ?? latest.flatMap(({ texts }) => texts).find((text) => text !== '');
   if (request === undefined) return undefined;
@@ -59,7 +63,10 @@ function describeWait(own: Endpoint, server: Endpoint | undefined, protocol: Pro
   return `"${clipped(request, MAX_CHARACTERS)}"${remark}`;
 }
 
-/** The latest come first, since a client never cancels the requests that faults have left unanswered. */
+/**
+ * Lists the waits, newest first. Older waits are often just requests that a fault left unanswered, which clients never
+ * cancel.
+ */
 function listOf(waits: readonly string[]): string {
   const distinct = [...groupBy(waits.toReversed(), (wait) => wait)].map(([wait, { length }]) =>
     length === 1 ? wait : `${wait} on ${length} connections`,

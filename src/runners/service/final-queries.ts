@@ -7,8 +7,8 @@ import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 
 /**
- * Returns the task that each client runs after its final operations; undefined if the test's invariants have no queries. The
- * last client performs them and records their results, so that they see the effects of all operations.
+ * Returns the task that each client runs after its final operations, or undefined if no invariant has a query. Only the
+ * last client to finish runs the queries, so that they see the effects of every operation.
  */
 export function finalQueries(
   test: ServiceTest,

@@ -5,7 +5,10 @@ import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Cluster } from './cluster.ts';
 
 const POLL_MICROS = 5_000;
-/** Startup is an unbroken chain of requests, whereas a polling service pauses for longer than this. */
+/**
+ * Startup is considered over once the network has been silent for this long. A starting service sends its requests back
+ * to back, whereas a polling service pauses for longer.
+ */
 const SILENCE_MICROS = 25_000;
 /** A host that is silent and still not listening after this long is assumed to be a worker. */
 const MAX_SILENT_START_MICROS = 10_000_000;

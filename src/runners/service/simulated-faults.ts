@@ -72,7 +72,10 @@ export class SimulatedFaults {
     };
   }
 
-  /** Another host cannot stop or boot within an event of this process. */
+  /**
+   * Runs `action` in a kernel event of its own, because a host cannot be stopped or started from inside an event of the
+   * hook process.
+   */
   #act(action: () => void): Promise<void> {
     return new Promise((resolve) =>
       this.#schedule(() => {

@@ -24,7 +24,7 @@ export const SUPERVISED = 2;
 /** Index of a flag that asks the experiments of an atomicity test to end. */
 export const STOP = 3;
 
-/** Asks for a run or, without a plan, for the survey. */
+/** Asks the thread to run a plan or, if `plan` is omitted, to produce the `Survey` of how the services start. */
 export interface RunRequest {
   readonly plan?: Plan;
   readonly options: Omit<SimulateOptions, 'log'>;
@@ -36,10 +36,13 @@ export interface PlainRun extends Omit<RunOutput, 'history'> {
   readonly operations: readonly Operation[];
 }
 
-/** Any number of these precede a reply. See `RunOptions.onProgress` and `Watcher.onStep`. */
+/**
+ * A progress update. The thread may send any number of updates before its reply. See `RunOptions.onProgress` and
+ * `Watcher.onStep`.
+ */
 type ProgressReport = { readonly progress: string } | { readonly step: string };
 
-/** `exit` says how the thread ended before its reply. */
+/** A message from the thread. `exit` describes how the thread ended, if it did so without replying. */
 export type ThreadMessage = RunReply | ProgressReport | { readonly exit: string };
 
 export type RunReply = { readonly log: readonly LoggedEvent[] } & (

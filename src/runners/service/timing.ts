@@ -22,24 +22,30 @@ const STARTS_PER_RUN = 10;
 const MAX_FINAL_OPERATIONS = 50;
 /** Extra time for clients that were delayed by timeouts to finish their operations. */
 const LOAD_AFTER_HEAL_MICROS = 5_000_000;
-/** The shorter equivalent for sequential faults, since real clusters are expensive to simulate even when idle. */
+/**
+ * Replaces `LOAD_AFTER_HEAL_MICROS` when faults run one at a time. It is shorter because real clusters are expensive to
+ * simulate even when idle.
+ */
 const LOAD_AFTER_TURNS_MICROS = 1_000_000;
-/** Longer than an election takes with most stores' timeouts. */
+/** The default duration of a fault in a cluster. It is long enough for an election with most stores' timeouts. */
 const CLUSTER_FAULT_MILLIS = 5_000;
 const FIRST_TURN_MICROS = 1_000_000;
 const MIN_TURNS = 2;
 /** A run has time for one fault of each of the test's kinds, up to this many. */
 const KINDS_PER_RUN = 3;
 /**
- * Run lengths by estimated boot CPU time. The steps are coarse, so that most edits to a service don't change its plans.
- * Even longer runs would gain little, since each operation costs more as the stored data grows.
+ * Services that take more CPU time to boot get longer runs with fewer restarts. The tiers are coarse, so that most
+ * edits to a service don't change its plans. Even longer runs would gain little, since operations get slower as the
+ * stored data grows.
  */
 const LONG_RUNS = [
   { bootMicros: 6_000_000, operations: 960, maxRestarts: 1 },
   { bootMicros: 2_000_000, operations: 480, maxRestarts: 2 },
 ] as const;
 
-/** Defined if the test's faults run one at a time, either by request or because it has a real cluster. */
+/**
+ * The settings for running faults one at a time. Undefined unless the test sets `faultMillis` or has a real cluster.
+ */
 export function turnsOf(test: ServiceTest): Turns | undefined {
   const { faultMillis = hasCluster(test) ? (test.live.faultMillis ?? CLUSTER_FAULT_MILLIS) : undefined } = test;
   if (faultMillis === undefined) return undefined;
@@ -73,7 +79,8 @@ export function checkColdStart(test: ServiceTest): void {
 
 /** The phases of a run with the given time until the heal, in microseconds. */
 export function servicePhases(test: ServiceTest, faultsMicros: number = requestedMicros(test)): Phases {
-  // The recovery of supervised hosts begins only when they are ready.
+  // Supervised hosts need no allowance for their grace period, because their recovery time only starts once they are
+  // ready.
   const graces = Object.values(test.nodes).map((node) =>
     isSupervised(node) ? 0 : (node.graceMillis ?? 0) * MICROS_PER_MILLI,
   );
@@ -86,7 +93,10 @@ export function servicePhases(test: ServiceTest, faultsMicros: number = requeste
   });
 }
 
-/** Fits the duration of a run to the measured starts. After a cold start, it includes the recovery and `setup`. */
+/**
+ * Chooses a run's duration from the measured startup times. For a cold start, the duration also covers recovery and
+ * `setup`.
+ */
 export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: boolean, operations: number): Timing {
   const turns = turnsOf(test);
   if (isColdStart) checkColdStart(test);
@@ -98,7 +108,8 @@ export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: 
     return { healMicros, startMicros: first.micros };
   }
   const long = longRunFor(survey());
-  // More operations make a run denser as well as longer, since idle services use CPU time too.
+  // The duration grows only with the square root of the number of operations, because simulating idle services costs
+  // CPU time too.
   const factor = Math.sqrt(Math.max(1, Math.min(long?.operations ?? 0, operations) / TEST_OPERATIONS));
   const seconds = (factor * DEFAULT_DURATION_MICROS + STARTS_PER_RUN * restart.micros) / MICROS_PER_SECOND;
   return {

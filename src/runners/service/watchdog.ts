@@ -17,13 +17,14 @@ export function waitForReply(counters: Int32Array, replies: number, onWait?: () 
   let checkedAt = cpuMillis();
   let stuckMillis = 0;
   while (Atomics.load(counters, REPLIES) === replies) {
-    // The notification of an earlier message can arrive late.
+    // A wake-up may be a late notification for an earlier message, so check the counter again.
     if (Atomics.wait(counters, REPLIES, replies, CHECK_MILLIS) !== 'timed-out') continue;
     onWait?.();
     const used = cpuMillis() - checkedAt;
     checkedAt += used;
-    // Use real time only if the process is idle, since a busy machine can delay a thread for minutes. CPU time covers
-    // all threads, so cap it at the interval, which is the most that one thread can use.
+    // Count CPU time rather than real time, since a busy machine can delay a thread for minutes. Real time is used only
+    // if the process is idle. CPU time is summed over all threads, so cap it at the interval, which is the most that
+    // one thread can use.
     stuckMillis += used < IDLE_CPU_MILLIS ? CHECK_MILLIS : Math.min(used, CHECK_MILLIS);
     const latest = Atomics.load(counters, PROGRESS);
     if (latest !== progress || Atomics.load(counters, SUPERVISED) === 1) [progress, stuckMillis] = [latest, 0];

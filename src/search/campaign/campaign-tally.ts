@@ -16,7 +16,7 @@ export interface CanaryTally {
   readonly guarantee: string;
   readonly runs: number;
   readonly caught: number;
-  /** Its failures, grouped like those of other systems. */
+  /** The canary's failures, grouped in the same way as other systems' failures. */
   readonly groups: readonly FailureGroup[];
 }
 

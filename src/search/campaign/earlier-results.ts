@@ -28,7 +28,10 @@ export function readResultsFile(catalog: Catalog, path: string): ResultsFile {
   return ofThisCode(catalog, ResultsFile.read(path));
 }
 
-/** Returns the file. @throws UsageError, after closing it, if it has results of another code version */
+/**
+ * Checks that a results file was written by the current code version, and returns it.
+ * @throws UsageError if the version differs. The file is closed first.
+ */
 export function ofThisCode(catalog: Catalog, file: ResultsFile): ResultsFile {
   const version = codeVersion(catalog);
   if (file.head.codeVersion === version) return file;
@@ -43,9 +46,9 @@ export function ofThisCode(catalog: Catalog, file: ResultsFile): ResultsFile {
 }
 
 /**
- * Repeats one stored run of each exact system that is not a model. The code version misses some of what its runs depend
- * on, such as the environment, or the modules that a Python program imports.
- *
+ * Checks that stored results are still valid by repeating one run of each deterministic system, except for models.
+ * Comparing code versions is not enough, because runs also depend on things like the environment or the modules that a
+ * Python program imports.
  * @throws UsageError if a run differs
  */
 export async function confirmResults({ systems }: Catalog, file: ResultsFile): Promise<void> {
@@ -59,7 +62,8 @@ export async function confirmResults({ systems }: Catalog, file: ResultsFile): P
     if (!unconfirmed.delete(system)) continue;
     const repeat = async (): Promise<string> => (await execute(system, drawPlan(system, requestOf(result)))).digest;
     const digest = await repeat();
-    // A failure that differs each time says nothing about the code.
+    // If this failing run differs on every repeat, the mismatch doesn't mean that the code changed. Try another stored
+    // run.
     if (digest !== result.digest && result.original !== undefined && digest !== (await repeat()))
       unconfirmed.add(system);
     else if (digest !== result.digest)

@@ -20,7 +20,7 @@ export interface SmallScope {
 export interface Schedule {
   readonly plan: Plan;
   readonly claimResult: ClaimResult;
-  /** Index of its workload, from 0, and the number of workloads; number of its deviations. */
+  /** The zero-based index of the schedule's workload, out of `workloads` in total. */
   readonly workload: number;
   readonly workloads: number;
   readonly deviations: number;
@@ -28,7 +28,7 @@ export interface Schedule {
   readonly deviable: TimeWindow | undefined;
 }
 
-/** One seed for all schedules: the search enumerates deviations from the undisturbed run, not delays. */
+/** All schedules use the same seed, because the search varies only the deviations and not the random delays. */
 const SEED = 1;
 
 /** Thrown for a system that has no small workloads. The message estimates the number of schedules. */
@@ -45,11 +45,11 @@ export class NotSmallError extends Error {
 }
 
 /**
- * Runs every schedule of every small workload of a system: without deviation, then with each single one, each pair, and
- * so on. So the first failure has the fewest deviations. This is deviation-bounded enumeration, after delay bounding
- * (Emmi, Qadeer, Rakamarić, "Delay-bounded scheduling", POPL 2011). Each prefix runs again from the start.
- *
- * @throws NotSmallError for a system without small workloads; SimulationError when the code under test failed
+ * Runs every schedule of each of a system's small workloads: first with no deviation, then with every single deviation,
+ * then with every pair, and so on. The first failure therefore has the fewest possible deviations. Each schedule is
+ * simulated from the start. The approach follows delay bounding (Emmi, Qadeer, Rakamarić, "Delay-bounded scheduling",
+ * POPL 2011).
+ * @throws NotSmallError if the system has no small workloads, or SimulationError if the code under test fails
  */
 export function* runEverySchedule(system: System, variant: string | null, scope: SmallScope): Generator<Schedule> {
   const workloads = system.smallWorkloads?.(scope.servers, scope.operations);
@@ -117,7 +117,7 @@ export interface GuaranteeTally {
 export class ExhaustiveTally {
   schedules = 0;
   workloads = 0;
-  /** Number of schedules by their number of deviations. */
+  /** `byDeviations[n]` is the number of schedules that had `n` deviations. */
   readonly byDeviations: number[] = [];
   /** See `Schedule.deviable`. */
   deviable: TimeWindow | undefined = undefined;

@@ -22,16 +22,16 @@ interface Cluster {
 }
 
 /**
- * Groups failing runs by signature, and keeps one result for each set of fault kinds.
+ * Groups failing runs by their likely cause, and keeps one result for each set of fault kinds.
  *
- * The faults that a failure needs are unknown until each has been removed in turn. But every run that fails for one
- * cause has the faults which this cause needs. So runs with common fault kinds form one group, whose signature has
- * these common kinds. Runs without common kinds have different causes, or need no fault at all.
+ * Finding out which faults a failure needs would mean removing each fault in turn. However, all runs that fail for the
+ * same reason must contain the faults that it needs. Runs that share fault kinds are therefore grouped, and the shared
+ * kinds go in the group's signature. Runs that share none either have different causes or need no fault at all.
  */
 export class FailureGroups {
   readonly #clusters = new Map<string, Map<string, Cluster>>();
 
-  /** Adds a run. Runs must come in the order of the campaign, since the first of several equally short runs is kept. */
+  /** Adds a run. Add runs in campaign order, because the earliest run wins a tie for the shortest. */
   add(result: SeedResult): void {
     for (const violation of violationsOf(result)) {
       const { system, variant, outsideFaultModel } = result;
@@ -76,8 +76,8 @@ interface Draft {
 }
 
 /**
- * Adds each cluster to the group with the most common fault kinds, beginning with the smallest set of kinds. A failure
- * without faults absorbs all others, since it needs no fault.
+ * Merges each cluster into the group with which it shares the most fault kinds, starting with the clusters that have
+ * the fewest kinds. If a run failed without any fault, the failure needs none, so all clusters join that run's group.
  */
 function mergeByCommonFaults(clusters: readonly Cluster[]): readonly FailureGroup[] {
   const faultsOf = (cluster: Cluster): readonly FaultKind[] => cluster.fastest.faults;

@@ -5,7 +5,7 @@ import { median } from '../recall/recall.ts';
 /** Hits of one coverage mark in a campaign. */
 export interface MarkCount {
   readonly name: string;
-  /** Number of runs with a hit, and number of hits in all runs. */
+  /** `runs` counts the runs that hit the mark, and `times` counts the hits across all runs. */
   readonly runs: number;
   readonly times: number;
 }

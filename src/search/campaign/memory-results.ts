@@ -6,7 +6,7 @@ import type { ResultsHead } from './results-line.ts';
 /** The outcomes of a campaign, in a file or in memory. */
 export type Results = Pick<ResultsFile, 'head' | 'numbers' | 'count' | 'has' | 'append' | 'outcomes' | 'close'>;
 
-/** Results that last as long as the command. */
+/** Campaign results that are kept in memory and discarded when the command exits. */
 export class MemoryResults implements Results {
   readonly head: ResultsHead;
   readonly numbers: RunNumbers;

@@ -31,9 +31,8 @@ interface ByteRange {
 }
 
 /**
- * The results of a campaign, one per line. Each result is written at once with a single write. So a process that dies
- * leaves complete lines and at most one torn line at the end, which the next writer removes. If a run has several
- * results, the first one counts.
+ * A file with a campaign's results, one per line. Each result is appended as soon as it arrives, so a crash leaves at
+ * most one incomplete line at the end, which the next writer removes. If a run has several results, the first is used.
  */
 export class ResultsFile {
   readonly path: string;
@@ -238,11 +237,10 @@ function readText(file: number, { offset, bytes }: ByteRange): string {
 }
 
 /**
- * Merges several results files of the same campaign, in the order of runs. Equal results give equal files, however they
- * were divided. A run with results in several files must have the same one in all.
- *
- * @throws ResultsFileError for files of different campaigns or code versions; ConflictingResultsError for different
- * results of a run
+ * Merges several results files from the same campaign, sorted by run. The output is the same no matter how the runs
+ * were split between the files. A run that appears in several files must have the same result in each.
+ * @throws ResultsFileError if the files are from different campaigns or code versions, or ConflictingResultsError if a
+ *   run has different results
  */
 export function mergeResults(parts: readonly [ResultsFile, ...ResultsFile[]], path: string): void {
   const [{ head }] = parts;
@@ -251,7 +249,8 @@ export function mergeResults(parts: readonly [ResultsFile, ...ResultsFile[]], pa
   const partial = `${path}.${process.pid}.partial`;
   try {
     const file = openSync(partial, 'w');
-    // `writeSync` may write a part of the last line to a nearly full disk, without an error.
+    // Use `writeFileSync`, because on a nearly full disk `writeSync` may write only part of a line without reporting an
+    // error.
     writeFileSync(file, `${JSON.stringify({ ...head, shard: null })}\n`);
     for (const number of [...numbers].sort((a, b) => a - b)) writeFileSync(file, `${agreedText(parts, number)}\n`);
     closeSync(file);

@@ -15,13 +15,13 @@ export class ResultsFileError extends Error {
 interface Holder {
   readonly pid: number;
   readonly host: string;
-  /** Start time, which distinguishes it from a later process with the same pid. */
+  /** The process's start time, which tells it apart from a later process with the same pid. */
   readonly started?: string | undefined;
 }
 
 /**
- * Restricts writing to one process at a time, with a lock file beside the results file. Replaces the lock of a process
- * on this machine that no longer runs.
+ * Ensures that only one process writes a results file at a time, using a lock file next to it. A lock left behind by a
+ * dead process on the same machine is taken over.
  */
 export class ResultsLock {
   readonly #path: string;
@@ -37,7 +37,7 @@ export class ResultsLock {
     const draft = `${path}.${process.pid}`;
     try {
       writingTo(path, () => writeFileSync(draft, JSON.stringify(own)));
-      // A hard link makes the lock file appear with its full content.
+      // Create the lock by hard-linking a finished file, so that no other process can see it half written.
       while (!linkIfFree(draft, path)) removeStale(resultsPath, path);
       return new ResultsLock(path);
     } finally {
@@ -61,8 +61,8 @@ function linkIfFree(draft: string, path: string): boolean {
 }
 
 /**
- * Removes the lock of a dead process. Another process may have replaced it in the meantime, so the content is compared
- * after the rename.
+ * Removes a dead process's lock. Another process may take the lock over at the same time, so the file is first moved
+ * aside, and is put back if its content has changed.
  */
 function removeStale(resultsPath: string, path: string): void {
   const found = readIfThere(path);

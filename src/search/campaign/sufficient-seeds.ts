@@ -5,9 +5,12 @@ import { LONG_ROUND_SEEDS } from '../../nemesis/schedules/rotation.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { Setting } from '../plans/setting.ts';
 
-/** The number of seeds that covers all settings, if that is fewer than the default of any command. */
+/**
+ * Returns a reduced number of seeds if that is enough to cover the settings. Returns undefined if the command's default
+ * should apply.
+ */
 export function sufficientSeeds(systems: readonly System[], settings: readonly Setting[]): number | undefined {
-  // Most experiments are the same for all seeds.
+  // One seed is enough for atomicity tests, since most of their experiments don't depend on the seed.
   if (systems.every((system) => capabilitiesOf(system).runsExperiments)) return 1;
   const areLong = settings.every(({ system: name, preset, operations }) => {
     const system = systemNamed(systems, name);

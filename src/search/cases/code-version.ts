@@ -11,9 +11,9 @@ const HASH_LENGTH = 16;
 const hashes = new Map<CodeSource | undefined, string>();
 
 /**
- * Version of the running code, such as `0.1.0+a9a82a9502e3398a`: the package's version, and a hash of its code and of
- * the user's module with its sources. A hash of the programs under test and of the flags that change the test follows,
- * if there are any. Equal requests under equal versions have equal digests and verdicts.
+ * Identifies the running code, as in `0.1.0+a9a82a9502e3398a`. The string consists of the package version and a hash of
+ * capcheck's code and the user's sources. If there are programs under test, or flags that change the test, a second
+ * hash is appended. Under the same code version, the same request produces the same digest and verdicts.
  */
 export function codeVersion({ source }: HasSource): string {
   const { module, codeHashes = [], options = {} } = source ?? {};

@@ -9,10 +9,12 @@ import { sourcesOf } from './module-sources.ts';
 
 type Environment = NonNullable<Run['environment']>;
 
-/** Files are read once for each loaded module, as for the code version. */
+/** Caches each loaded module's description, since later changes to its files do not affect the running code. */
 const described = new WeakMap<CodeSource, Environment>();
 
-/** Undefined for a reference system, which depends only on the code version. */
+/**
+ * Describes what a run depends on. Returns undefined for a reference system, which depends only on the code version.
+ */
 export function environmentOf({ source }: HasSource, { plan, environment }: Run): Environment | undefined {
   if (source?.module === undefined && plan.runner === undefined) return undefined;
   return {

@@ -23,7 +23,10 @@ export function withFirstError(message: string, output: readonly OutputLine[]): 
   return errors.length === 0 || isQuoted ? message : `${message}\n${formatOutput(output).trimStart()}`;
 }
 
-/** Performs an action. If its error has logs, saves them in a directory, and adds their paths to the message. */
+/**
+ * Runs `action`. If it throws an error that carries logs, saves them in `directory` and adds their paths to the error
+ * message.
+ */
 export async function savingLogs<T>(directory: string, action: () => T | Promise<T>): Promise<T> {
   try {
     return await action();

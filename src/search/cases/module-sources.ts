@@ -12,8 +12,8 @@ const PATH = /['"`]([\w./-]*[./]\w[\w-]*)\/?['"`]/g;
 const PACKAGE = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/;
 
 /**
- * A module and the files that it depends on, as far as its text shows: those that it imports, and the programs, SQL
- * files and folders of migrations that it names. The manifest of an installed package stands for its code.
+ * Lists a module and the files that it depends on, by scanning its source text for imports and for paths to programs,
+ * SQL files and migration folders. An installed package is represented by its package.json alone.
  */
 export function sourcesOf(module: string): readonly string[] {
   const files = new Set([resolve(module)]);
@@ -43,7 +43,10 @@ function importResolver(): (specifier: string, from: string) => string | undefin
   };
 }
 
-/** Most strings that look like absolute paths are routes. */
+/**
+ * Returns the source files that a path-like string refers to. Absolute paths are ignored, because most of them are HTTP
+ * routes.
+ */
 function filesAt(path: string, folder: string): readonly string[] {
   const target = resolve(folder, path);
   if (path.startsWith('/') || PACKAGE.test(path)) return [];

@@ -22,10 +22,9 @@ export interface OpenedCase {
 }
 
 /**
- * Runs a recorded case again.
- *
- * @throws CaseError when the system or a checker fails on a plan that may have been edited; their own error if the plan
- * is as it was recorded; CaseError if a store is other software than in the recording
+ * Reruns a recorded case. If the plan is unedited, errors from the system or a checker are passed on unchanged.
+ * @throws CaseError if the system or a checker fails on a plan that may have been edited, or if a store uses different
+ *   software than in the recording
  */
 export async function runCase(opened: Omit<OpenedCase, 'catalog'>, options: SimulateOptions = {}): Promise<CheckedRun> {
   const { path, recorded } = opened;
@@ -67,7 +66,10 @@ async function runRecordedPlan(
   }
 }
 
-/** An invalid value often throws only when a later operation encounters it. */
+/**
+ * How many parts of a plan can be blamed together. One is not enough, because an invalid value often throws only when a
+ * later operation uses it.
+ */
 const MAX_BLAMED = 3;
 
 /**
@@ -102,10 +104,10 @@ async function blame(system: System, plan: Plan): Promise<string> {
 }
 
 /**
- * Selects one of a case's failures: the one given by `--guarantee`, or else the one that the case was shrunk for, or
- * else the one that its variant causes. Uses the recorded verdicts unless the case was run again.
- *
- * @throws UsageError if the case doesn't have this failure
+ * Selects which of a case's failures to work on. In order of preference, that is the failure selected by `--guarantee`,
+ * the failure that the case was shrunk for, or the failure that its variant causes. Uses the recorded verdicts unless
+ * the case was rerun.
+ * @throws UsageError if the case doesn't have that failure
  */
 export function chooseFailure(
   opened: OpenedCase,
@@ -127,7 +129,10 @@ export function chooseFailure(
   );
 }
 
-/** Whether `explain` works for a run: it must change the kernel's decisions one at a time. */
+/**
+ * Whether `explain` supports a run. It needs an exactly replayable simulation, so that it can change one decision at a
+ * time.
+ */
 export function canExplain(
   system: System,
   { isSimulated, unreplayable }: Pick<Run, 'isSimulated' | 'unreplayable'>,

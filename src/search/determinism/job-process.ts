@@ -1,5 +1,5 @@
-// Entry point of a process of the determinism proof: reads a job from standard input, and writes a line of JSON for
-// each plan.
+// Entry point for the child processes of the determinism check. Reads a job from standard input, and writes one line of
+// JSON per plan.
 import { readFileSync } from 'node:fs';
 import { loadCatalog } from '../../runners/catalog.ts';
 import { type Job, runJob } from './run-job.ts';

@@ -41,7 +41,7 @@ export interface Pair {
   readonly verdicts: readonly JobResult['verdict'][];
 }
 
-/** Number of differing plans for which the first different event is determined. */
+/** The first differing event is located for at most this many nondeterministic plans. */
 const MAX_LOCATED = 3;
 
 /**
@@ -60,7 +60,10 @@ export async function proveDeterminism(
   return [...found].map(([index, problem]) => ({ ...problem, first: located.get(index)?.first ?? null }));
 }
 
-/** Returns the plans that differ, in order and by their index. Compares each pair at once, since logs are large. */
+/**
+ * Runs the plans in two processes, and returns those that differ, keyed by index. Each pair of results is compared as
+ * soon as it arrives, because the logs are too large to keep.
+ */
 async function runTwice(
   requests: readonly PlanRequest[],
   { modules, nodes, nodeFlags, mayDiverge = false, onPair }: ProofOptions,

@@ -48,7 +48,8 @@ export async function runJob(
 ): Promise<void> {
   const order = [...job.requests.entries()];
   const last = job.requests.at(-1);
-  // Swapping neighbors also gives each plan another predecessor, and both processes finish it at about the same time.
+  // Swap neighbouring plans instead of reversing the list. Each plan still follows a different plan than in the first
+  // process, but both processes finish it at about the same time.
   if (job.isSecond && job.mayDiverge) order.sort(([a], [b]) => (a ^ 1) - (b ^ 1));
   else if (job.isSecond && last !== undefined) {
     order.reverse();

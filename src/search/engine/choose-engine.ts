@@ -16,10 +16,9 @@ export interface EngineOptions {
 }
 
 /**
- * The address of the job queue; undefined for `local`. The default is an environment variable, since other users of the
- * machine can see a password on the command line.
- *
- * @throws EngineError for an invalid address
+ * Returns the job queue's URL, or undefined for `local`. The URL can also come from `CAPCHECK_QUEUE`, because a
+ * password on the command line is visible to the machine's other users.
+ * @throws EngineError for an invalid URL
  */
 export function chooseQueue({ queue = process.env['CAPCHECK_QUEUE'] ?? 'local' }: EngineOptions): URL | undefined {
   return queue === 'local' ? undefined : parseRedisUrl(queue);
@@ -29,7 +28,7 @@ export function chooseWorkers({ workers = availableParallelism() }: EngineOption
   return workers;
 }
 
-/** An engine on threads of this process or, for one thread or one run, in the calling thread. */
+/** Creates an engine that uses worker threads, or the calling thread if there is only one worker or one run. */
 export function localEngine(
   { systems, modules }: Catalog,
   workers: number,
@@ -37,13 +36,14 @@ export function localEngine(
   deadline?: number,
 ): LocalEngine {
   const threads = Math.min(workers, runs);
-  // After the deadline, only the first run is left, which this thread may have performed as a preflight.
+  // Don't start threads once the deadline has passed. Only the first run still happens, and this thread may already
+  // have done it as a preflight.
   return threads > 1 && !hasPassed(deadline) ? threadEngine(modules, threads, deadline) : inPlaceEngine(systems);
 }
 
 /**
- * Like `localEngine`, for a test whose preflight has performed the first run in this thread. Threads start only after its
- * result, which may end the search.
+ * Like `localEngine`, for a test whose first run already happened on this thread as a preflight. Worker threads start
+ * only after that run's result is reported, since it may end the search.
  */
 export function engineAfterPreflight(catalog: Catalog, workers: number, runs: number, deadline?: number): Engine {
   const here = inPlaceEngine(catalog.systems);
@@ -57,7 +57,7 @@ export function engineAfterPreflight(catalog: Catalog, workers: number, runs: nu
     async perform(batch, signal) {
       if (first === undefined) return (first = here.perform(batch, signal));
       await first;
-      // Lets the caller handle that result.
+      // Yield, so that the caller can handle the first result and abort if it wants to.
       await setImmediate();
       return signal.aborted ? [] : (others ??= threadEngine(catalog.modules, threads, deadline)).perform(batch, signal);
     },

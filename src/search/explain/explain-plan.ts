@@ -165,7 +165,10 @@ function withoutPriorities({
   return [{ name: 'link priorities', without: 'no link has priority over another', plan }];
 }
 
-/** A sufficient set of faults: removes each fault that the failure doesn't need, beginning with the last. */
+/**
+ * Finds a set of faults that is enough to cause the failure, by dropping each unnecessary fault, starting with the
+ * last.
+ */
 async function enoughFaults({ plan }: Best, shows: Shows): Promise<readonly number[]> {
   let enough = plan;
   for (const fault of plan.faults.toReversed()) {
@@ -189,7 +192,7 @@ interface RunStep {
   readonly line: number | null;
 }
 
-/** Numbers of steps to test and of random futures after each. */
+/** How many points in the run to test (`steps`), and how many random continuations to try from each (`futures`). */
 export interface LikelihoodBudget {
   readonly futures: number;
   readonly steps: number;

@@ -6,7 +6,7 @@ import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { parseJson, validateFile } from '../cases/case-file.ts';
 import type { Signature } from '../shrink/signature.ts';
 
-/** A fault, and whether the anomaly needs it: the same run without it doesn't show the anomaly. */
+/** A fault, and whether the anomaly disappears when that fault is removed. */
 export interface FaultNecessity {
   readonly fault: Fault;
   readonly isNecessary: boolean;
@@ -14,7 +14,7 @@ export interface FaultNecessity {
 
 export interface OperationNecessity {
   readonly operation: PlannedOperation;
-  /** Index of its invocation in the history; null if it was not invoked. */
+  /** The history index of the operation's invocation, or null if it was never invoked. */
   readonly line: number | null;
   readonly isNecessary: boolean;
 }
@@ -93,10 +93,13 @@ export interface Explanation {
   /** Numbers of faults that shrinking removed, by kind. */
   readonly droppedFaults: Readonly<Record<string, number>>;
   readonly conditions: readonly ConditionNecessity[];
-  /** Null if there are too many to remove each in turn: shrink the case first. */
+  /**
+   * Whether each operation is necessary. Null if there are too many operations to test one by one, in which case shrink
+   * the case first.
+   */
   readonly operations: readonly OperationNecessity[] | null;
   readonly likelihood: readonly LikelihoodPoint[];
-  /** Index in `likelihood` of the point with the steepest rise before it; null if it never rises. */
+  /** The index in `likelihood` at which the probability rises most steeply, or null if it never rises. */
   readonly jump: number | null;
   readonly links: readonly CausalEvent[];
   readonly nearestPassing: NearestPassing | null;
@@ -110,9 +113,8 @@ export function explanationPath(casePath: string): string {
 }
 
 /**
- * The explanation beside a case, as an object to spread; empty if there is none.
- *
- * @throws CaseError for a file that is not an explanation in this format
+ * Reads the explanation saved next to a case. Returns `{ explanation }` for spreading, or `{}` if there is none.
+ * @throws CaseError if the file is not an explanation in the current format
  */
 export function explanationBeside(casePath: string): { readonly explanation?: Explanation } {
   const path = explanationPath(casePath);

@@ -23,7 +23,7 @@ export function findNearestPassing(
   let nearest: NearestPassing | null = null;
   for (const { plan, change } of passing) {
     const run = simulate(system, plan, { trace: true });
-    // The check redacts it like the failing run.
+    // The failing run's secrets are redacted, so use `checkRun` to redact this run too before comparing them.
     const found = compare(failing, system.secrets === undefined ? run : checkRun(system, run).run, change);
     if (nearest === null || found.sharedMessages > nearest.sharedMessages) nearest = found;
   }

@@ -17,9 +17,9 @@ const MIN_ROWS = 50_000;
 const EASY_STEPS = 2_000_000;
 
 /**
- * `checkLinearizabilityOfColumns` on several threads. If its searches are long, divides a large history of several
- * objects into a fixed number of parts with equal shares of the budgets. So the verdict doesn't depend on the number of threads.
- *
+ * A multi-threaded `checkLinearizabilityOfColumns`. A large history with several objects is split into parts if its
+ * searches turn out to be long. The number of parts is fixed and they share the budgets equally, so the verdict doesn't
+ * depend on the number of threads.
  * @throws HistoryError for an operation that the spec does not know
  */
 export async function checkInParts(columns: Columns, options: PartsOptions, workers: number): Promise<Verdict> {
@@ -28,7 +28,8 @@ export async function checkInParts(columns: Columns, options: PartsOptions, work
   if (columns.keys.length < 2 || columns.length < MIN_ROWS || isDrained)
     return verdictOn(checkColumns(columns, options), options);
   const budgeted = { ...options, ...budgetsOf(columns, options) };
-  // This also validates the history before it is split, so that errors refer to its own positions.
+  // Try a cheap check of the whole history first. This also validates it before splitting, so that errors cite the
+  // original positions.
   const easy = checkColumns(columns, { ...options, stepBudget: Math.min(budgeted.stepBudget, EASY_STEPS) });
   if (easy.undecided.length === 0) return verdictOn(easy, options);
   const parts = partsOf(columns, PARTS);
@@ -40,7 +41,7 @@ export async function checkInParts(columns: Columns, options: PartsOptions, work
   return verdictOn(joinFindings(parts, withUndecidedRetried(columns, budgeted, found)), options);
 }
 
-/** Checks the undecided parts again, one at a time with all memory, and with the steps that the others have left. */
+/** Retries the undecided parts one at a time, giving each the whole memory budget and a share of the unused steps. */
 function withUndecidedRetried(
   columns: Columns,
   options: PartsOptions & Required<BudgetOptions>,
@@ -50,7 +51,7 @@ function withUndecidedRetried(
   let open = found.filter(({ undecided }) => undecided.length > 0).length;
   if (open === 0 || found.some(({ violations }) => violations.length > 0)) return found;
   let stepsLeft = found.reduce((left, findings) => left - stepsOf(findings), options.stepBudget);
-  // The columns of the first parts may have been transferred to threads.
+  // Split the history again, because the earlier parts' buffers may have been transferred to worker threads.
   const parts = partsOf(columns, PARTS);
   return found.map((first, part) => {
     if (first.undecided.length === 0) return first;

@@ -39,7 +39,7 @@ function shortPathOf(file: string): string {
     const path = relative('.', file);
     return path.startsWith(`..${sep}`) ? file : path;
   } catch {
-    // The working directory has been deleted, which must not cost the run its verdict.
+    // The working directory was deleted. Fall back to the absolute path rather than failing the run.
     return file;
   }
 }

@@ -16,7 +16,7 @@ export interface RedactedRun {
  * so.
  */
 export function checkAndRedact(run: Run, secrets: Secrets, check: (history: History) => ClaimResult): RedactedRun {
-  // A replay needs the plan, and compares the engines and the environment.
+  // Leave the plan, engines and environment unredacted, because a replay needs their real values.
   const { plan: _, engines: __, environment: ___, history, stacks, ...rest } = run;
   const content = { rest, operations: history.operations, stacks: [...(stacks ?? [])] };
   const complete = new Redactor(secrets).learn(content);

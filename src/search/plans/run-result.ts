@@ -3,7 +3,7 @@ import type { Anomaly } from '../../checkers/core/verdict.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 
-/** The result of one checked run. The plan reproduces the run itself. */
+/** The result of checking one run. The run itself is not stored, since its plan can reproduce it. */
 export interface RunResult {
   readonly system: string;
   readonly variant: string | null;
@@ -32,7 +32,10 @@ export interface Violation {
   readonly anomaly: Anomaly;
 }
 
-/** The guarantees that a run violates, in the order of the claim; once for each cause, if their checks name causes. */
+/**
+ * Lists the guarantees that a run violates, in claim order. A guarantee whose check groups anomalies by cause is listed
+ * once per cause.
+ */
 export function violationsOf({ claimResult }: Pick<RunResult, 'claimResult'>): readonly Violation[] {
   return claimResult.guarantees.flatMap(({ name, verdict }) =>
     (verdict.verdict === 'violated' ? verdict.anomalies : [])

@@ -5,7 +5,7 @@ import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 
 type CallFault = FaultOf<'lost-call' | 'stalled-call'>;
 
-/** Leaves room for a message to come later when other parts of the plan change. */
+/** Extra time for a fault to wait for its message, which may arrive later once other parts of the plan change. */
 const MARGIN_MICROS = 1_000_000;
 
 const isAtCalls = (fault: Fault): fault is CallFault => isCallFault(fault.kind);
@@ -13,8 +13,8 @@ const namesMessage = (fault: Fault): boolean => isAtCalls(fault) && fault.messag
 const byTime = (a: Fault, b: Fault): number => a.atMicros - b.atMicros;
 
 /**
- * Replaces each strike with a fault aimed at its message, without changing the run. Each new fault waits as long as the
- * original, so it hits a later occurrence if the first one disappears.
+ * Splits each call fault into one fault per message that it hit, without changing the run. Each new fault stays active
+ * until the original would have ended, so it can hit a later occurrence of its message if shrinking removes the first.
  */
 export function withNamedMessages({ plan, observedFaults }: Best): Plan {
   if (plan.faults.filter(isAtCalls).every(namesMessage)) return plan;
@@ -55,13 +55,16 @@ function retime(intervalOf: (fault: Fault, best: Best) => Partial<Pick<Fault, 'a
   return { name: 'calls', begin };
 }
 
-/** The first occurrence of a message needs the fewest operations. */
+/**
+ * Starts each fault at time 0, so that it hits the first occurrence of its message, which takes the fewest operations
+ * to reach.
+ */
 const strikeFirst = retime(({ atMicros, durationMicros }) => ({
   atMicros: 0,
   durationMicros: atMicros + durationMicros,
 }));
 
-/** Lets the run heal earlier. */
+/** Ends each fault soon after it has hit its message, so that the run can heal earlier. */
 const endAfterStrike = retime(({ id, atMicros, durationMicros }, { observedFaults }) => {
   const strike = observedFaults.find(({ fault }) => fault === id);
   const endMicros = strike === undefined ? Infinity : strike.atMicros + strike.durationMicros + MARGIN_MICROS;

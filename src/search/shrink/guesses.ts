@@ -1,4 +1,5 @@
-// A run of an application can take a minute, so its first candidates must remove nearly everything.
+// Shrinking passes that guess a failure's cause. One run of a real application can take a minute, so the first attempts
+// must remove nearly everything at once.
 import type { Plan } from '../../definition/plan.ts';
 import { isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
@@ -10,7 +11,10 @@ import { type Best, type Pass, type Proposal, tryEach } from './pass.ts';
 /** Operations and faults this close to a cited entry may have affected it. */
 const NEAR_OPERATION_MICROS = 250_000;
 const NEAR_FAULT_MICROS = 2_000_000;
-/** These start times fall at different phases of timers with round periods. */
+/**
+ * Alternative start times for the operations. The values are irregular on purpose, so that they line up differently
+ * with a service's periodic timers.
+ */
 const OTHER_STARTS_MICROS = [0, 670_000, 1_330_000];
 const MAX_SHIFTED = 12;
 const MAX_SIMULTANEOUS = 5;
@@ -27,7 +31,10 @@ export const guessCause: Pass = {
       ),
 };
 
-/** Drops an uncited operation and starts the rest together. Its only role may have been to delay one into a race. */
+/**
+ * Drops an operation that the anomaly does not cite, and starts the others simultaneously. The dropped operation may
+ * only have mattered because it delayed another operation into a race.
+ */
 export const dropDelaying: Pass = {
   name: 'operations',
   begin: tryEach((best) => {

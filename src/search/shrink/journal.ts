@@ -5,14 +5,14 @@ import { keyOf } from './shrink-plan.ts';
 import type { Signature } from './signature.ts';
 
 /**
- * Plans that don't show the anomaly, in a file with one line for each. A killed search can resume from them, since they
- * determine all its other decisions. An incomplete last line is ignored.
+ * A file that lists the plans which did not reproduce the anomaly, one per line. That is enough to resume an
+ * interrupted shrink, because all other decisions follow from it. An incomplete last line is ignored.
  */
 export class Journal {
   readonly failures: ReadonlySet<string>;
   readonly #path: string;
 
-  /** Resumes with the file if it belongs to the same search and code version, and begins a new one otherwise. */
+  /** Loads the existing journal if it is from the same search and code version. Otherwise starts a new journal. */
   constructor(path: string, plan: Plan, signature: Signature, codeVersion: string) {
     const header = JSON.stringify({
       format: 'capcheck-shrink-journal/1',

@@ -11,12 +11,18 @@ function withSaved(plan: Plan, saved: SavedChanges): Plan {
   return { ...plan, savedChanges: { ...plan.savedChanges, ...saved } };
 }
 
-/** The plan in which the changes up to a position survive; by default, up to the first lost one. */
+/**
+ * Returns a plan in which a file's changes up to and including `position` survive the power loss. By default, only the
+ * first lost change is restored.
+ */
 export function savingUpTo(plan: Plan, { id, positions: [first, last] }: LostChanges, position: number = first): Plan {
   return withSaved(plan, { [id]: position < last ? position + 1 : 'all' });
 }
 
-/** Finds the last change of each file that must be lost. @param enough a position up to which saving ends the failure */
+/**
+ * Bisects each file's lost changes, restoring as many as possible while the plan still fails.
+ * @param enough a position at which restoring is already known to make the failure disappear
+ */
 function bisect(best: Best, index: number, enough = Infinity): Proposal | undefined {
   const lost = best.lostChanges[index];
   if (lost === undefined) return undefined;

@@ -69,8 +69,8 @@ function planWithoutServer(plan: Plan, gone: string, homes: ReadonlySet<string>)
   const fewer = prioritiesWithout(plan, new Set([gone]));
   const smaller = { ...plan, topology: { ...plan.topology, servers, clients }, faults, ...fewer };
   const next = core === undefined ? smaller : { ...smaller, core };
-  // A plan whose core is a minority also breaks liveness, but it is outside every fault model and would hide the
-  // original failure's cause.
+  // Don't shrink the servers that heal to a minority. That breaks liveness too, but is outside every fault model and
+  // would hide the original cause.
   return isCoreMajority(plan) && !isCoreMajority(next) ? [] : [next];
 }
 

@@ -13,8 +13,8 @@ export const dropOperations: Pass = {
 };
 
 /**
- * Drops many operations at once, by simple criteria from the failing run: not part of the witness, never invoked, later
- * than the witness, or of another kind.
+ * Drops whole categories of operations at once: those that are not in the witness, were never invoked, came after the
+ * witness, or are of a kind that the witness doesn't use.
  */
 export const dropUnneeded: Pass = {
   name: 'operations outside the witness',
@@ -69,7 +69,8 @@ export function keepOperations(
         const thinkMicros = isTimed ? Math.max(0, start - end) : operation.thinkMicros + droppedMicros;
         previous = operation;
         droppedMicros = 0;
-        // A race between requests is lost if one of them moves with the latency of its client's previous request.
+        // Pin the absolute start time. With a think time, the start would depend on the latency of the client's
+        // previous request, and a race could disappear.
         if (isTimed && keepsStartTimes === true) return [{ ...operation, thinkMicros: 0, earliestMicros: start }];
         return [isTimed ? afterDelay(operation, thinkMicros) : { ...operation, thinkMicros }];
       });

@@ -6,7 +6,10 @@ export interface Best extends Evidence {
   readonly plan: Plan;
 }
 
-/** A plan to try, and the next proposal for either result. */
+/**
+ * A plan to try, with callbacks that return the next proposal. `onSuccess` is called if the plan still shows the
+ * anomaly, and `onFailure` if it doesn't.
+ */
 export interface Proposal {
   readonly candidate: Plan;
   readonly onSuccess: (best: Best) => Proposal | undefined;

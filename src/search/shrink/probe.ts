@@ -45,7 +45,8 @@ export async function examine(system: System, run: Run, { plan, signature, isCon
   try {
     anomaly = findAnomaly(checkOne(system, run, signature.guarantee), signature);
   } catch (error) {
-    // A user's check may rely on an operation that this plan lacks.
+    // A user's check may throw because shrinking removed an operation that it relies on. That just means the plan
+    // doesn't reproduce the failure.
     if (!(error instanceof InvalidTestError)) throw error;
   }
   return anomaly !== undefined && (!isControlled || (await passesWithoutBug(system, plan, signature)))
@@ -74,7 +75,10 @@ function checkOne(system: System, run: Run, guarantee: string): ClaimResult {
 export interface ObservedFault {
   /** Id of the planned fault. */
   readonly fault: number;
-  /** Its kind in the history, which differs from the planned one for faults that wait for a condition. */
+  /**
+   * The fault's kind as recorded in the history. It can differ from the planned kind if the fault waits for a
+   * condition.
+   */
   readonly kind: string;
   readonly atMicros: number;
   readonly durationMicros: number;
@@ -82,10 +86,10 @@ export interface ObservedFault {
   readonly resolved: Readonly<Record<string, unknown>>;
 }
 
-/** Data of a failing run that edits of its plan need. */
+/** The facts about a failing run that the shrinking passes need in order to edit its plan. */
 export interface Evidence extends Pick<Run, 'isSimulated' | 'digest'> {
   readonly timing: Timing;
-  /** The runner's capability of this name. */
+  /** See `Capabilities.keepsStartTimes`. */
   readonly keepsStartTimes?: boolean;
   /** Indices of the first witness's operations in the history. */
   readonly witness: readonly number[];
@@ -97,7 +101,7 @@ export interface Evidence extends Pick<Run, 'isSimulated' | 'digest'> {
   readonly lostChanges: readonly LostChanges[];
 }
 
-/** Extracts this data from a run. */
+/** Extracts the `Evidence` for an anomaly from a failing run. */
 export function evidenceOf(system: System, run: Run, { operations }: Anomaly): Evidence {
   return {
     isSimulated: run.isSimulated,
@@ -162,7 +166,7 @@ function isResolved(value: unknown): value is { readonly fault: number } & Reado
 export interface OperationTiming {
   readonly startMicros: number;
   readonly endMicros: number | null;
-  /** Indices of its entries in the history. */
+  /** The history indices of the operation's invocation and completion. */
   readonly lines: readonly number[];
 }
 

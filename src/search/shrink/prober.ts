@@ -42,13 +42,15 @@ export function threadProber(modules: readonly Module[], workers: number): Probe
 export interface RepeatOptions extends SaveOptions {
   /** A plan counts as passing after this many runs without the violation. */
   readonly attempts: number;
-  /** Called after each run of a plan, with its number from 1, and whether it has the violation. */
+  /**
+   * Called after each run of a plan, with the attempt number (starting at 1) and whether the run showed the violation.
+   */
   readonly onAttempt: (checked: CheckedRun, attempt: number, isFailing: boolean) => void;
 }
 
 /**
- * A prober for runs that cannot be repeated exactly. The kind of the anomaly may differ from the signature's, as it does
- * between attempts. Each run stops at the violation, and is saved.
+ * A prober for runs that cannot be repeated exactly. Any violation of the same guarantee counts, because the kind of
+ * anomaly varies between attempts. Each run stops at the violation and is saved.
  */
 export function repeatingProber(system: System, { attempts, onAttempt, ...saving }: RepeatOptions): Prober {
   return {

@@ -16,7 +16,10 @@ import { type Signature, signatureOf } from './signature.ts';
 
 /** The default of `maxTime` for runs that take real time. */
 const REAL_TIME_MILLIS = 600_000;
-/** The search ends this many runs before `maxTime`, since its result is run again with a trace. */
+/**
+ * The search stops early enough to leave time for this many runs, because the shrunk plan must still be rerun with
+ * tracing.
+ */
 const RESERVED_RUNS = 3;
 
 /** Options of `shrinkCase`. */
@@ -37,8 +40,9 @@ export interface ShrinkCaseOptions extends Pick<EngineOptions, 'workers'>, Pick<
 }
 
 /**
- * Searches for a smaller plan, and keeps the smallest case so far in `caseFile`. With exact runs, it resumes from a
- * journal. Undefined if the original plan, or the smallest one, does not fail again.
+ * Searches for a smaller failing plan, and keeps the smallest case so far in `caseFile`. If runs are deterministic, an
+ * interrupted search resumes from its journal. Returns undefined if the original or the shrunk plan does not fail when
+ * rerun.
  */
 export async function shrinkCase(
   { system, catalog, recorded: { plan } }: OpenedCase,
@@ -92,7 +96,7 @@ export async function shrinkCase(
         if (!isSmaller) return;
         const soFar = { ...progress, end: 'interrupted' } as const;
         if (!isExact(system)) return void (await save(soFar));
-        // A recording would take another run.
+        // Save only the plan for now, because a full recording would cost another run.
         const how = shrunkFrom(plan, soFar, signature);
         writeCase(caseFile, { format: 'capcheck-case/1', plan: progress.plan, expected: signature, shrunk: how });
       },

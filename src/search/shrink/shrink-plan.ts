@@ -28,7 +28,7 @@ export interface ShrinkOptions {
   readonly signature: Signature;
   /** Maximum number of runs. Default: 2,000. */
   readonly budget?: number;
-  /** The run of the given plan, which is then not repeated. */
+  /** An existing run of the original plan, which saves running it again. */
   readonly firstRun?: Run | undefined;
   /** Only removes faults, operations and clients. Simplifying the rest takes most of the runs. */
   readonly onlyRemoves?: boolean;
@@ -61,10 +61,10 @@ export function keyOf(plan: Plan): string {
 }
 
 /**
- * Searches for a minimal plan that still shows the anomaly; undefined if the given plan doesn't show it.
+ * Searches for a minimal plan that still shows the anomaly. Returns undefined if the original plan doesn't show it.
  *
- * The sequence of decisions doesn't depend on the number of workers: while one plan runs, other workers speculatively
- * run the plans that follow if it doesn't show the anomaly. Unused results are dropped.
+ * The result doesn't depend on the number of workers. While one candidate runs, spare workers run the candidates that
+ * would be tried next if it passes, and their results are ignored unless they are needed.
  */
 export async function shrinkPlan(system: System, plan: Plan, options: ShrinkOptions): Promise<Shrunk | undefined> {
   return new Search(system, plan, { budget: DEFAULT_BUDGET, prober: inPlaceProber(system), ...options }).run();
@@ -82,7 +82,7 @@ class Search {
   readonly #ahead = new Map<string, Promise<Probe>>();
   readonly #passing = new Set<string>();
   #runs = 0;
-  /** The part of the budget that only the search among lost writes may use. */
+  /** The number of runs held back from the budget for shrinking lost writes. */
   #withheldRuns = 0;
   #isCutShort = false;
 
@@ -118,7 +118,10 @@ class Search {
     return { plan, digest, runs: this.#runs, end, ...(end !== 'minimal' && { needed }), ...onDisk };
   }
 
-  /** This comes last, since any other change of the plan changes which writes are lost. */
+  /**
+   * Minimises the writes that power losses drop. This must be the last step, since any other change to the plan changes
+   * which writes are lost.
+   */
   async #shrinkLostWrites(from: Best): Promise<Partial<Shrunk>> {
     const isSuspect = ({ lostChanges }: Best): boolean => lostChanges.some(({ needsPosix }) => needsPosix);
     const controls = isSuspect(from) ? [from.plan, this.#original] : [];
@@ -128,7 +131,8 @@ class Search {
     this.#withheldRuns = 0;
     const { plan, digest, lostChanges } = best;
     const decisive = lostChanges.filter((lost) => this.#passing.has(keyOf(savingUpTo(plan, lost)))).map(({ id }) => id);
-    // A different file system loses different writes, so a passing run alone might be luck.
+    // Blame the file system only if the remaining losses require `posix` and the plans also pass with `ordered`.
+    // Passing alone could be luck, since a different file system loses different writes.
     const needsPosix = controls.length > 0 && isSuspect(best) && (await this.#passWhenOrdered(controls));
     return { plan, digest, decisive, ...(needsPosix && { needsPosix }) };
   }
@@ -157,8 +161,8 @@ class Search {
   }
 
   /**
-   * Escapes a local minimum: shrinks other failing plans, which may be larger than the best one, until one becomes
-   * smaller. Returns that plan, or else the best one.
+   * Tries to escape a local minimum by shrinking other failing plans, even ones that start out larger than `best`.
+   * Returns the first result that is smaller than `best`, or `best` if there is none.
    */
   async #takeDetour(best: Best): Promise<Best> {
     for (const start of detoursOf(this.#system, best.plan, this.#original)) {
@@ -179,7 +183,10 @@ class Search {
     return best;
   }
 
-  /** @param rival during a detour, the best plan found before it */
+  /**
+   * Runs one pass until it has no more proposals, and returns the smallest failing plan.
+   * @param rival during a detour, the best plan from before the detour
+   */
   async #walk(pass: Pass, from: Best, rival?: Best): Promise<Best> {
     let best = from;
     let proposal = this.#nextOpen(pass.begin(best));
@@ -200,8 +207,8 @@ class Search {
   }
 
   /**
-   * Whether a plan fails only because a necessary server was removed: it fails without any fault,
-   * while the plan with this server doesn't.
+   * Whether `candidate` fails only because an essential server was removed. That is the case if it fails even without
+   * faults, while the previous plan does not.
    */
   async #lacksServers(candidate: Plan, { plan: before }: Best): Promise<boolean> {
     if (candidate.topology.servers.length === before.topology.servers.length) return false;
@@ -227,13 +234,16 @@ class Search {
   #lookAhead(from: Proposal): void {
     let proposal: Proposal | undefined = from;
     for (let i = 0; proposal !== undefined && i < this.#options.prober.workers; i++) {
-      // An error is reported when this result is used.
+      // Ignore errors here. The promise is cached, so an error surfaces if the result is ever needed.
       void this.#probe(proposal.candidate).catch(() => undefined);
       proposal = this.#nextOpen(proposal.onFailure());
     }
   }
 
-  /** Every run of the search starts here, so none happens twice. Only a variant has a control run. */
+  /**
+   * Runs a plan, caching the result so that no plan runs twice. `isControlled` matters only for variants, which are
+   * also run without their bug.
+   */
   #probe(plan: Plan, isControlled = this.#options.isControlled ?? true): Promise<Probe> {
     const key = isControlled || plan.variant === null ? keyOf(plan) : `${keyOf(plan)} uncontrolled`;
     if (this.#options.failures?.has(key) === true) return Promise.resolve({ evidence: undefined });
@@ -261,7 +271,10 @@ class Search {
     return mayRun;
   }
 
-  /** The last runs of a short search show which of the remaining faults are needed. */
+  /**
+   * The number of runs that a pass must leave unused. A quick shrink saves one run per remaining fault, to test whether
+   * that fault is needed.
+   */
   #reservedRuns(pass: Pass, { plan: { faults } }: Best): number {
     const isReserved =
       this.#options.onlyRemoves === true &&
@@ -275,7 +288,7 @@ function bestOf(plan: Plan, { evidence }: Probe): Best | undefined {
   return evidence === undefined ? undefined : { plan, ...evidence };
 }
 
-/** A fault weighs as much as several operations, since it is as hard to understand. */
+/** Measures a plan's size. One fault counts as three operations, since it is about as hard to understand. */
 function weightOf({ faults, operations }: Plan): number {
   return 3 * faults.length + operations.length;
 }

@@ -9,7 +9,7 @@ export interface Shrunk {
   readonly end: 'minimal' | 'budget' | 'interrupted';
   /** The digest of the plan's run. */
   readonly digest?: string;
-  /** If it is not minimal: the ids of the faults without which the plan is known to pass. */
+  /** The ids of the faults that the failure is known to need. Set only if the plan is not minimal. */
   readonly needed?: readonly number[];
   /** The ids of the `lost-changes` entries whose first change must be lost for the failure to occur. */
   readonly decisive?: readonly string[];
@@ -30,7 +30,7 @@ export interface ShrunkFrom extends Pick<Shrunk, 'needed' | 'decisive' | 'needsP
   readonly end: Shrunk['end'];
   readonly before: PlanSize;
   readonly after: PlanSize;
-  /** Numbers of faults whose kind the shrunk plan doesn't need, by kind. */
+  /** For each fault kind that shrinking removed entirely, the number of faults that the original plan had. */
   readonly dropped: Readonly<Record<string, number>>;
 }
 
@@ -55,7 +55,7 @@ export function shrunkFrom(original: Plan, found: Shrunk, signature: Signature):
   };
 }
 
-/** The note for a failure that has been shown not to occur on the most common file system. */
+/** Returns advice if shrinking showed that the failure would not occur on ext4. */
 export function adviseOnFileSystem(shrunk: ShrunkFrom | undefined): readonly string[] {
   return shrunk?.needsPosix
     ? [

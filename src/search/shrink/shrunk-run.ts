@@ -16,7 +16,10 @@ export function shrunkFile(caseFile: string): string {
   return `${caseFile.replace(/(\.case|\.shrunk)?\.json$/, '')}.shrunk.json`;
 }
 
-/** Reruns the shrunk plan with a trace for its report, which also checks that it repeats. Undefined if it passes. */
+/**
+ * Reruns the shrunk plan with tracing for its report, and checks that the run is repeatable. Returns undefined if the
+ * rerun doesn't show the anomaly.
+ */
 export async function traceShrunk(
   system: System,
   original: Plan,

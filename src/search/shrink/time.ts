@@ -11,7 +11,7 @@ const SMALLEST_GAP_MICROS = 50_000;
 const LEFT_MICROS = 1_000;
 const ROUND_MICROS: readonly number[] = [100_000, 10_000, 1_000];
 
-/** Removes all link priorities or, if that fails, one change of them. */
+/** Tries removing all link priorities, and then each individual priority change. */
 export const dropPriorities: Pass = {
   name: 'link priorities',
   begin: tryEach(({ plan: { priorities, ...plan } }) => {
@@ -40,7 +40,7 @@ export const narrowTime: Pass = {
   ),
 };
 
-/** Removes the time until a second before the first fault, with its operations. */
+/** Cuts off the start of the run, including its operations, up to one second before the first fault. */
 export const dropBeginning: Pass = {
   name: 'duration',
   begin: tryEach((best) => {
@@ -52,7 +52,10 @@ export const dropBeginning: Pass = {
   }),
 };
 
-/** Moves the heal to the second after the last fault or, if that fails, after the last operation before it. */
+/**
+ * Tries healing at the next whole second after the last fault, and then at the next whole second after the last
+ * non-final operation.
+ */
 export const healEarlier: Pass = {
   name: 'duration',
   begin: tryEach(({ plan, timing }) => {

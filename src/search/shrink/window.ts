@@ -1,5 +1,5 @@
-// A failure of a service usually arises within one burst of operations. Bisection finds that part of a run in a few
-// attempts, where dropping faults, clients and operations separately takes dozens.
+// A service failure usually arises within one burst of operations. Bisecting by time finds that burst in a few
+// attempts, whereas dropping faults, clients and operations separately takes dozens.
 import type { Plan } from '../../definition/plan.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { keepOperations, startOf } from './operations.ts';

@@ -8,7 +8,10 @@ export interface DataFile extends Omit<DiskFile, 'isDeleted'> {
 const MAX_FLIPS = 4;
 const EMPTY_SECTOR = Buffer.alloc(SECTOR_BYTES);
 
-/** Damages one file where it has data, since stores preallocate much more than they use. */
+/**
+ * Damages a random file in a region that contains data. Stores preallocate far more space than they use, so damage at a
+ * random offset would usually be harmless.
+ */
 export function damageFile(
   kind: DamageKind,
   files: readonly DataFile[],

@@ -4,12 +4,12 @@ import { InternalError } from '../../support/internal-error.ts';
 export const SECTOR_BYTES = 512;
 export const PAGE_BYTES = 4096;
 
-/** The first word in the kind of a sync, among the `writes` of a disk. */
+/** The prefix that marks syncs among the operation kinds in `Disk.writes`. */
 export const SYNC = 'sync';
 
 /**
- * `posix` keeps only what a sync promises. `ordered` also keeps the order of names, as ext4 does. With `safe-append`, the
- * data of an append also reaches the disk before the size.
+ * File systems differ in what survives a power loss. `posix` guarantees only what was synced. `ordered` also persists
+ * name changes in order, as ext4 does. `safe-append` also writes appended data before it updates the file's size.
  */
 export const FILE_SYSTEMS = ['posix', 'ordered', 'safe-append'] as const;
 export type FileSystemName = (typeof FILE_SYSTEMS)[number];
@@ -19,9 +19,9 @@ export type DamageKind = 'bit-rot' | 'truncated-file' | 'misdirected-write';
 /** Returns a random integer from 0 to `bound - 1`. */
 export type RandomInt = (bound: number) => number;
 
-/** A file or folder. Its methods change it behind the programs' backs. */
+/** A file or folder, with methods that modify it directly, without the programs being aware. */
 export interface DiskFile {
-  /** Its latest name, for reports. The page cache updates it. */
+  /** The file's current path, for reports. The page cache keeps it up to date. */
   path: string;
   readonly isDeleted: boolean;
   /** Ignores the bytes beyond the end of the file. */
@@ -39,7 +39,7 @@ export interface DiskFiles {
   endSetup(): void;
   /** Evicts the pages whose sync has failed, so that programs read what the disk really has. */
   evictFailedPages(): void;
-  /** This and the following methods require that no process runs. */
+  /** Applies a power loss. No process may be running during this call, or during any of the methods below. */
   losePower(label: number): void;
   /** Returns a description of the damage; undefined if no file has data. */
   damage(kind: DamageKind, label: number): string | undefined;
@@ -54,7 +54,10 @@ export function pagesOf(from: number, to: number): readonly number[] {
   return Array.from({ length: from < to ? Math.ceil(to / PAGE_BYTES) - first : 0 }, (_, i) => first + i);
 }
 
-/** Ends the run with an internal error if the disk breaks its own rules. Otherwise the program would be blamed. */
+/**
+ * Throws an internal error if the simulated disk breaks its own rules, so that the program under test is not blamed for
+ * the result.
+ */
 export function assertRule(holds: boolean, rule: string): void {
   if (!holds) throw new InternalError(`the simulated disk broke a rule, which is a bug in capcheck: ${rule}`);
 }

@@ -1,6 +1,9 @@
 import { PAGE_BYTES, pagesOf } from './disk-files.ts';
 
-/** A number for inodes on the simulated disk, or the original path for inodes in the base. */
+/**
+ * A number for an inode that was created during the run, or a path for an inode from the read-only base (see
+ * `VolumeBase`).
+ */
 export type InodeId = number | string;
 
 /** The fields that `chmod`, `chown` and `utimes` set. */
@@ -24,7 +27,7 @@ export abstract class Inode {
   gid = 0;
   /** The number of hard links. */
   links: number;
-  /** The length of the journal after the last record that concerns it. */
+  /** The journal's length just after the last record that changed this inode. */
   journalLength = 0;
 
   constructor(id: InodeId, mode: number, micros: number) {
@@ -36,7 +39,7 @@ export abstract class Inode {
 }
 
 export class Directory extends Inode {
-  /** The names that differ from the base. A removed one has the value `undefined`. */
+  /** The entries that differ from the read-only base. A removed entry maps to `undefined`. */
   readonly entries: Map<string, Inode | undefined> = new Map();
 }
 

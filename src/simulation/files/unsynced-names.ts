@@ -5,26 +5,29 @@ export interface Entry {
   readonly name: string;
 }
 
-/** A new name (only `to`), a removal (only `from`) or a rename. Each survives a power loss whole or not at all. */
+/**
+ * A change to directory entries: a creation (only `to`), a removal (only `from`) or a rename (both). A power loss never
+ * applies a change partially.
+ */
 export interface NameChange {
   readonly from?: Entry | undefined;
   readonly to?: Entry | undefined;
   /** The file being moved, and any file that it replaces. */
   readonly files: readonly DiskFile[];
   readonly deletesFolder: boolean;
-  /** Called after the later changes of the same names and files were undone. */
+  /** Reverts the change. Later changes to the same names and files are always reverted first. */
   undo(): void;
 }
 
 export interface UnsyncedName extends NameChange {
-  /** Its position among all changes of the disk, and its time. */
+  /** The change's sequence number among all changes to the disk, and the time at which it was made. */
   readonly order: number;
   readonly micros: number;
 }
 
 export const entriesOf = ({ from, to }: NameChange): readonly Entry[] => [from ?? [], to ?? []].flat();
 
-/** The changes of a disk's folders that are not durable. */
+/** Tracks the file creations, removals and renames on a disk that are not durable yet. */
 export class UnsyncedNames {
   readonly #isOrdered: boolean;
   #changes: UnsyncedName[] = [];
@@ -62,7 +65,10 @@ export class UnsyncedNames {
     return from?.folder === synced || to?.folder === synced || (this.#isOrdered && files.includes(synced));
   }
 
-  /** Completes a sync that began after the change `order`. */
+  /**
+   * Completes a sync of `synced`. Only changes numbered up to `order` are covered, since later changes were made after
+   * the sync began.
+   */
   save(order: number, synced: DiskFile): void {
     if (this.concerns(synced)) this.#keep((change) => change.order <= order && this.isCovered(change, synced));
   }
@@ -98,8 +104,8 @@ export class UnsyncedNames {
         continue;
       }
       this.#keptOrder = Math.max(this.#keptOrder, change.order);
-      // Journalling file systems commit all earlier changes with the removal of a folder or a move between folders.
-      // Ordered ones do so with every change.
+      // When a journalling file system commits a folder removal or a move between folders, it commits all earlier
+      // changes too. An ordered file system does that for every change.
       if (this.#isOrdered || change.deletesFolder || entries[0]!.folder !== entries.at(-1)!.folder) break;
       for (const file of change.files) files.add(file);
       for (const { folder, name } of entries) names.set(folder, (names.get(folder) ?? new Set<string>()).add(name));

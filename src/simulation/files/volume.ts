@@ -49,8 +49,8 @@ function naming({ parent, name }: Place, target: InodeId | null): JournalChange 
 }
 
 /**
- * A tree of files in memory, which records each change in logs and is rebuilt from them. WASI programs have these logs on
- * their simulated disk. Callers check that a change is valid.
+ * An in-memory file tree that logs every change and can be rebuilt from its logs. For WASI programs, the logs are
+ * stored on the simulated disk. Callers are responsible for validating changes.
  */
 export class Volume {
   readonly root: Directory;
@@ -118,7 +118,10 @@ export class Volume {
     else this.#commit({ inode: inode.id, attributes });
   }
 
-  /** Returns what `fsync` must make durable: the contents, and as on ext4 the journal up to the inode's last change. */
+  /**
+   * Returns what `fsync` must make durable: the file's contents and, as on ext4, the journal up to the inode's last
+   * change.
+   */
   beginSync(inode: Inode): SyncScope[] {
     return [{ log: JOURNAL, length: inode.journalLength }, ...(inode instanceof File ? [logOf(inode.id)] : [])];
   }
@@ -159,7 +162,7 @@ export class Volume {
         continue;
       }
       const inode = this.#inode('inode' in change ? change.inode : change.parent);
-      // A full disk has rejected the record that created it.
+      // The inode is missing if the record that created it was rejected by a full disk.
       if (inode === undefined) continue;
       Object.assign(inode, stamp, 'inode' in change ? change.attributes : { modifiedMicros: micros });
       if ('inode' in change) continue;

@@ -60,7 +60,7 @@ export function creatingTables(
 ): (context: SetupContext) => Promise<void> {
   return async ({ hosts }) => {
     const names = hosts(role);
-    // A missing package must fail at once.
+    // Import the driver first, so that a missing package fails immediately instead of being retried.
     await importPackage(driver);
     let attempts = 0;
     await waitUntil('the tables are created', () => create(names[attempts++ % names.length]!));

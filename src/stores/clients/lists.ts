@@ -8,14 +8,26 @@ import { Random } from '../../workloads/random.ts';
 import { sleep } from '../requests.ts';
 import type { DatabaseClient } from './database-client.ts';
 
-/** The first append inserts a row, which exercises different code than an update, so keys are replaced often. */
+/**
+ * Keys are replaced often, because the first append to a key inserts a row and so exercises different code than later
+ * updates.
+ */
 const WORKLOAD = { maxWritesPerKey: 6, skewPercent: 50 };
-/** Some anomalies need whole transactions to run inside another, so stalls are few but long. */
+/**
+ * The percentage of transactions that stall once between two steps. Stalls are long, because some anomalies need other
+ * transactions to start and finish in the meantime.
+ */
 const STALL_PERCENT = 50;
 const MAX_STALL_MILLIS = 250;
-/** Share of the stalls that follow the first step, which takes the snapshot. All other steps then see old data. */
+/**
+ * The percentage of stalls that come right after the first step. That step takes the snapshot, so all remaining steps
+ * then see old data.
+ */
 const EARLY_PERCENT = 75;
-/** Transactions of one burst would otherwise all have the same snapshot. */
+/**
+ * The maximum random delay before a transaction begins. Without it, all transactions in a burst would get the same
+ * snapshot.
+ */
 const MAX_START_MILLIS = 50;
 
 /** @experimental */
@@ -79,7 +91,7 @@ export function lists(
     ...listChecks(options),
     async client(context) {
       const session = await connect(context);
-      // Otherwise a transaction that has timed out would share its connection with the next one.
+      // `close` is required so that a timed-out transaction never shares its connection with the next transaction.
       if (typeof session.close !== 'function') throw new TypeError('clients.lists(): a session must have "close".');
       return { txn: (steps) => transact(session, steps), close: () => session.close() };
     },
@@ -87,12 +99,12 @@ export function lists(
 }
 
 /**
- * Performs a transaction, and returns its steps with the lists that it read.
- *
- * @throws Refused after any error before the commit, and after an error of the commit that is known to be definite
+ * Runs a transaction, and returns its steps with the read results filled in.
+ * @throws Refused for any error before the commit, and for a commit error which proves that the commit failed
  */
 export async function transact(session: ListSession, steps: readonly Step[]): Promise<readonly Step[]> {
-  // The steps come from the seed. A transaction thus keeps its stalls when others are removed, and in a live run.
+  // Seed the stalls from the transaction's own steps. It then stalls in the same way in a live run, and when shrinking
+  // removes other transactions.
   const random = new Random(JSON.stringify(steps));
   const stalls = random.percent(STALL_PERCENT);
   const stalledStep = random.percent(EARLY_PERCENT) ? 0 : random.below(steps.length);
@@ -116,7 +128,10 @@ export async function transact(session: ListSession, steps: readonly Step[]): Pr
   return performed;
 }
 
-/** If the rollback fails, the `cause` discards the connection, so that no later commit can include these writes. */
+/**
+ * Rolls back the transaction and returns the error to throw. If the rollback fails, the error gets a `cause`, which
+ * makes the client discard the connection so that no later commit can include these writes.
+ */
 function refuse(session: ListSession, error: Error): Promise<Refused> {
   return session.rollBack().then(
     () => new Refused(error.message),

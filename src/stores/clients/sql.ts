@@ -67,7 +67,7 @@ export function sqlLists(dialect: Dialect, role: string, options: SqlListOptions
   const name = `${dialect.name}Lists`;
   const hostOf = hostChoice(name, role, options, [...OPTIONS, 'level', 'isolation']);
   const level = parseName(`level of clients.${name}()`, options.level ?? 'serializable', LEVELS);
-  // Databases mean different things by the weaker levels of SQL.
+  // The weaker SQL levels mean different things in different databases, so the user must say what to check.
   if (level !== 'serializable' && options.isolation === undefined)
     throw new TypeError(
       `clients.${name}(): specify which isolation level "${level}" guarantees, as in isolation: 'snapshot-isolation'.`,

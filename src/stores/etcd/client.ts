@@ -37,7 +37,7 @@ export function etcdRegisters(role: string, options: EtcdClientOptions = {}): Re
         const success = [{ requestPut: { key: encode(key), value: encode(to) } }];
         return (await post(host, 'kv/txn', { compare, success }, port)).succeeded === true;
       },
-      // There is no connection to close, but the host is then chosen again after an error.
+      // There is no connection to close. Defining `close` just makes the client choose its host again after an error.
       ...(options.host && { close: () => undefined }),
     };
   });

@@ -21,7 +21,7 @@ export interface Reply {
 
 /** Sends a request to etcd's JSON gateway, which needs no client library. */
 export async function post(host: string, path: string, body: object, port: number = CLIENT_PORT): Promise<Reply> {
-  // Each simulated process would load its own `fetch`, which costs more than etcd's work.
+  // Use `node:http`, because loading `fetch` in every simulated process would cost more than running etcd itself.
   const { request } = await importPackage<typeof Http>('node:http');
   const sent = new Promise<{ status: number | undefined; text: string }>((resolve, reject) => {
     const receive = (response: Http.IncomingMessage): void => {

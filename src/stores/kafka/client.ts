@@ -17,8 +17,8 @@ interface Fetched {
 }
 
 /**
- * The next offset to poll, by client and partition. It outlives connections, as a consumer must not move back. Simulated
- * processes share this module, so each has its own.
+ * The next offset to poll for each client and partition. Positions are kept across reconnects, because a consumer must
+ * never move backwards. Simulated processes share this module, so each process gets its own map.
  */
 const positionsByProcess = new WeakMap<object, Map<string, number>>();
 
@@ -58,7 +58,7 @@ export async function kafkaClient(host: string, client: number, acks: number): P
     },
     async poll() {
       const logs = await readLogs(host, (partition) => positions.get(`${client}/${partition}`) ?? 0);
-      // The records of a poll that has timed out are not in the history.
+      // Don't advance the positions after a timeout, because the history doesn't contain this poll's records.
       if (isClosed) throw new Error('the client was closed');
       for (const [partition, records] of logs)
         if (records.length > 0) positions.set(`${client}/${partition}`, records.at(-1)![0] + 1);

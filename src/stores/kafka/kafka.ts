@@ -29,13 +29,14 @@ function buildFiles({ host, hosts }: HostContext, { settings }: StoreOptions): R
     'log.dirs': 'data',
     'default.replication.factor': 3,
     'min.insync.replicas': 2,
-    // The cleaner's buffer is too large for this heap.
+    // Disable the log cleaner, whose buffer doesn't fit in the small heap.
     'log.cleaner.enable': 'false',
     // Kafka allocates its indexes in advance, by default with ten megabytes each.
     'log.index.size.max.bytes': 65_536,
     'broker.heartbeat.interval.ms': 500,
     'broker.session.timeout.ms': 3_000,
-    // A server that can send but not receive stays in sync for this long, and meanwhile no record is acknowledged.
+    // A broker that can send but not receive still counts as in sync for this long, and blocks all acknowledgements
+    // until then.
     'replica.lag.time.max.ms': 3_000,
     // Otherwise a server may wait up to ten seconds after a partition before it reconnects.
     'socket.connection.setup.timeout.ms': 1_000,
@@ -73,7 +74,7 @@ export function kafkaCluster(options: StoreOptions = {}): NodeDefinition {
     files: (context) => buildFiles(context, options),
     ready: ({ host, hosts }) =>
       administer(host.name, async (admin) => {
-        // This fails while a partition has no leader.
+        // Fetching the offsets throws until every partition has a leader.
         for (const topic of await admin.listTopics()) await admin.fetchTopicOffsets(topic);
         return (await admin.describeCluster()).brokers.length === hosts.length;
       }),

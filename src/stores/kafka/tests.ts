@@ -9,7 +9,7 @@ function createTopic(host: string): Promise<void> {
   const topics = [{ topic: TOPIC, numPartitions: PARTITIONS, replicationFactor: 3 }];
   return administer(host, async (admin) => {
     await admin.createTopics({ topics, waitForLeaders: false });
-    // This fails while a partition has no leader.
+    // Fetching the offsets throws until every partition has a leader.
     await admin.fetchTopicOffsets(TOPIC);
   });
 }

@@ -6,10 +6,16 @@ import { EVERYWHERE, type SavedTable } from './saved-table.ts';
 import { aggregate, pathOf, quote, type Session } from './session.ts';
 import type { LogEntry } from './triggers.ts';
 
-/** The places of some rows in each table. */
+/**
+ * For each table, the places of a set of rows. A place is an SQL tuple of column values that locates rows (see
+ * `chooseLocator`).
+ */
 type Places = Map<SavedTable, Set<string>>;
 
-/** ALTER TABLE can empty a partition. */
+/**
+ * Selects the server's counters for statements that may truncate a table. ALTER TABLE counts too, because it can empty
+ * a partition.
+ */
 const TRUNCATIONS = "status where variable_name in ('Com_truncate', 'Com_alter_table')";
 
 /** Returns whether the place is new. */
@@ -20,7 +26,10 @@ function add(places: Places, table: SavedTable, place: string): boolean {
   return isNew;
 }
 
-/** Returns a function that finds the changes since its last call, which must have been undone. */
+/**
+ * Returns a function that finds the rows changed since it was last called. The caller must undo those changes before
+ * calling it again.
+ */
 export async function watchChanges(
   session: Session,
   tables: readonly SavedTable[],
@@ -28,7 +37,8 @@ export async function watchChanges(
   hasTriggers: boolean,
 ): Promise<() => Promise<Places>> {
   const { query, own } = session;
-  // In other storage engines, a rollback removes the log entry but doesn't undo the change.
+  // Use checksums where the trigger log can't be trusted. Outside InnoDB, a rollback removes the log entry but doesn't
+  // undo the change.
   const findUnlogged = await watchChecksums(
     session,
     tables.filter(({ engine }) => !hasTriggers || engine !== 'InnoDB'),
@@ -54,7 +64,10 @@ export async function watchChanges(
   };
 }
 
-/** Adds the rows that referred to the given ones when they were saved, or refer to them now. */
+/**
+ * Extends `found` with the rows that cascading foreign keys may have changed: rows that reference a found row, either
+ * now or in the saved copy.
+ */
 async function followCascades(
   { query }: Session,
   tables: readonly SavedTable[],
@@ -94,7 +107,7 @@ async function hasLostRows(
 ): Promise<boolean> {
   const { path, copy, isPartitioned } = table;
   if (copy === undefined) return false;
-  // Without partitions, either all of those rows are gone, or none.
+  // Truncating an unpartitioned table removes every row, so checking a single row is enough.
   const rest = `where not (${known ? table.isAt(known) : 'false'}) ${isPartitioned ? '' : 'limit 1'}`;
   const count = (from: string): Promise<number> =>
     aggregate(session, 'count(*)', `(select 1 from ${from} ${rest}) rest`);

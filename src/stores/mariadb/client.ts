@@ -4,7 +4,7 @@ import type { RegisterClient } from '../clients/registers.ts';
 import { type Dialect, type SqlListOptions, sqlLists, type SqlOptions, sqlRegisters } from '../clients/sql.ts';
 import { connect } from './connection.ts';
 
-/** Clients that time out abandon their connections, with their locks. */
+/** Server settings that cope with timed-out clients, which abandon their connections while still holding locks. */
 export const LIMITS = { 'max-connections': 1_000, 'idle-transaction-timeout': 3, 'innodb-lock-wait-timeout': 1 };
 
 const DATABASE = 'test';

@@ -23,7 +23,10 @@ export interface DatabaseNames {
 
 const identifier = (token: Token): string => identifierOf(token, 'mysql');
 
-/** Gives the test's database its real name. @throws RefusedRequest if the SQL reaches beyond that database */
+/**
+ * Replaces aliases of the test's database in `sql` with its real name.
+ * @throws RefusedRequest if the SQL refers to anything outside that database
+ */
 export function confine(sql: string, { database, aliases, others }: DatabaseNames): string {
   const isAlias = (token: Token): boolean => aliases.has(identifier(token));
   const renamed = statementsOf(tokenize(sql, 'mysql').tokens).flatMap((tokens) => {

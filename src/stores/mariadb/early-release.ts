@@ -1,14 +1,15 @@
-// MariaDB and MySQL run triggers only for rows that are already locked, and none at a commit. So a call cannot be held just
-// after it has released a lock. This file recognizes the calls for which that matters, so that their tests do not pass.
+// capcheck uses triggers to pause a call, but MariaDB and MySQL run triggers only for rows that are already locked, and
+// never at a commit. A call therefore cannot be paused just after it releases a lock. This module detects calls that
+// could race at that point, so that their tests are not reported as passing.
 import type { Call } from '../../history/call.ts';
 import { keywords, type Token, tokenize } from '../sql/tokens.ts';
 import type { Session } from './session.ts';
 
 const WRITES = keywords('insert replace update delete');
 
-/** Code in the server. */
+/** A stored procedure, function or trigger. */
 export interface Routine {
-  /** In lower case. A trigger has the name of its table. */
+  /** The routine's name in lower case. For a trigger, this is the name of its table. */
   readonly name: string;
   readonly type: 'PROCEDURE' | 'FUNCTION' | 'TRIGGER';
   readonly body: string;
@@ -25,8 +26,8 @@ export function readRoutines({ query, isTested }: Session): Promise<readonly Rou
 }
 
 /**
- * Whether a call writes after the end of a row lock, or releases a named lock within a transaction. It follows the order of the
- * text, as if all branches ran.
+ * Whether a call writes after a row lock has been released, or releases a named lock inside a transaction. The SQL is
+ * scanned from top to bottom, as if every branch ran.
  */
 export function releasesLockEarly(call: Pick<Call, 'name' | 'transaction'>, routines: readonly Routine[]): boolean {
   let isInTransaction = call.transaction !== undefined;

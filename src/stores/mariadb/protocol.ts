@@ -20,13 +20,16 @@ import { CAPABILITY, COMMAND, HEADER, type Packet, readPacket, UNREADABLE } from
 const SIMPLE_COMMANDS = new Set([2, 7, 8, 9, 12, 13, 14, 26, 27, 31]);
 /** A bit of MariaDB's extended capabilities: the server may omit the columns of a prepared statement's result. */
 const CACHES_METADATA = 1 << 4;
-/** The id with which a pipeline executes the statement that it has just prepared. */
+/** A special statement id that means "the statement just prepared". Clients use it when pipelining. */
 const LAST_STATEMENT = 0xff_ff_ff_ff;
 /** The code of an error packet that only reports progress. */
 const PROGRESS = 0xff_ff;
 /** The flag of a bulk command that says that the types of its parameters follow. */
 const SENDS_TYPES = 128;
-/** In a bulk command, a byte before each parameter says whether one of these replaces its value. */
+/**
+ * In a bulk command, each parameter starts with an indicator byte. 0 means that a value follows, and the other codes
+ * stand for these keywords.
+ */
 const INDICATORS = [undefined, 'NULL', 'DEFAULT', 'IGNORE'];
 const MAX_BULK_ROWS = 5;
 const PROTOCOL_VERSION = 10;
@@ -53,12 +56,13 @@ class MysqlConversation implements Conversation {
 
   readClient(input: Buffer): ClientPart | undefined {
     const packet = readPacket(input);
-    // Only the response to a prepare says how many parameters the statement takes.
+    // Wait for the response to a pending prepare before decoding more, since only that response says how many
+    // parameters the statement takes.
     if (packet === undefined || this.#offer === undefined || this.#pending.at(-1)?.text === 'prepared')
       return undefined;
     const { length, payload } = packet;
     if (this.#features === undefined) return { length, text: this.#logIn(packet, this.#offer) };
-    // Each command has the sequence number 0.
+    // A new command always has sequence number 0, so any other packet continues an earlier exchange.
     if (this.#isUploading || input[3] !== 0) {
       this.#isUploading &&= payload.length > 0;
       return { length };
@@ -124,7 +128,7 @@ class MysqlConversation implements Conversation {
 
   #call(sql: string, values: readonly string[], read: (reply: SqlReply) => Response): { readonly request: Request } {
     let request = sqlRequest(sql, 'mysql', values);
-    // Without autocommit, any use of a table begins a transaction, and switching it on commits.
+    // With autocommit off, any use of a table begins a transaction, and turning autocommit back on commits it.
     if (!(this.#status & STATUS.autocommit)) {
       if (request.kind === 'write' || request.reads.length > 0) request = { leavesTransactionOpen: true, ...request };
       else if (this.#status & STATUS.inTransaction && /^set .*\bautocommit ?= ?(?:1|on|true)\b/i.test(request.text))
@@ -173,7 +177,8 @@ class MysqlConversation implements Conversation {
     const text = `ERROR ${code}: ${message.replace(/^#.{5}/, '')}`;
     this.#pending[0]?.reply.fail(text);
     this.#answer();
-    // An error has no status, but this state means that the transaction was rolled back, as after a deadlock.
+    // Error packets carry no status flags, but SQLSTATE 40001 means that the transaction was rolled back, for example
+    // after a deadlock.
     if (!message.startsWith('#40001')) return { length, text };
     this.#status &= ~STATUS.inTransaction;
     return { length, text, isInTransaction: false };
@@ -195,7 +200,7 @@ function statementOf(sql: string): Statement {
 function readParameters(packet: Packet, statement: Statement): string[] {
   const { parameters, longData } = statement;
   if (parameters.length === 0) return [];
-  // The flags and the count of iterations come first.
+  // Skip the flags and the iteration count.
   const nulls = packet.skip(5).bytes(Math.ceil(parameters.length / 8));
   if (packet.integer(1) === 1) statement.parameters = parameters.map(() => packet.integer(2));
   return statement.parameters.map((type, i) => {

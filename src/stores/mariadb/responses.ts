@@ -1,4 +1,5 @@
-// Each reader is a generator that takes the packets of one response. Errors end a response anywhere, and never reach it.
+// Readers for server responses. Each reader is a generator that is fed one response's packets. An error packet can end
+// a response at any point, so the caller handles errors and readers never see them.
 import type { Column, SqlReply } from '../sql/reply.ts';
 import { columnOf, showRow } from './values.ts';
 import { HEADER, type Packet } from './wire.ts';
@@ -13,7 +14,9 @@ export interface Features {
 
 export interface Statement {
   readonly sql: string;
-  /** The types, which either side may send only once. */
+  /**
+   * The parameter and column types. They must be remembered, because the client and the server may send them only once.
+   */
   parameters: readonly number[];
   columns: readonly Column[];
   /** The parameters of the next execution that were sent in advance. */

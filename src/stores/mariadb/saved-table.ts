@@ -5,11 +5,17 @@ import { groupBy } from '../../support/group-by.ts';
 import type { Reference } from './catalogue.ts';
 import { aggregate, type Named, pathOf, quote, type Session } from './session.ts';
 
-/** The place that means "all rows". Any other place is an SQL tuple of the table's locator values. */
+/**
+ * A place identifies rows in a table, normally as an SQL tuple of their locator values (see `chooseLocator`). This
+ * special place means "all rows".
+ */
 export const EVERYWHERE = '';
-/** An index has room for three columns of this size. */
+/** Limits on the locator columns, chosen so that they fit in one index. */
 const MAX_LOCATOR = { columns: 3, bytes: 1_020 };
-/** A smaller table without a key is rewritten whole, which also restores the order of its rows. */
+/**
+ * A table without a key and with at most this many rows is restored by rewriting it completely, which also restores its
+ * row order.
+ */
 const MAX_REWRITTEN_ROWS = 100;
 
 type Table = Named & { readonly engine: string; readonly isPartitioned: number };
@@ -18,13 +24,13 @@ type Column = Named & Readonly<Record<'field' | 'type', string> & Record<'isKey'
 /** A table, and the SQL that compares it with its copy. */
 export interface SavedTable extends Table {
   readonly path: string;
-  /** Absent if the table was empty. */
+  /** The name of the table that holds the saved rows. Undefined if the table was empty. */
   readonly copy: string | undefined;
-  /** An aggregate over all rows. */
+  /** An SQL aggregate that computes a checksum of all rows. */
   readonly checksum: string;
-  /** An expression for the place of a row, given its name in a query or trigger. */
+  /** Returns an SQL expression that computes a row's place. `row` is the row's alias in the query or trigger. */
   placeOf(row: string): string;
-  /** A condition for the rows at some places. */
+  /** Returns an SQL condition that matches the rows at the given places. */
   isAt(places: ReadonlySet<string>): string;
   read(places: ReadonlySet<string>): Promise<TableVersions>;
   undo(places: ReadonlySet<string>): readonly string[];
@@ -111,12 +117,15 @@ function namesOf(columns: readonly Column[]): string {
   return columns.map(({ field }) => quote(field)).join();
 }
 
-/** The text of a FLOAT has only six digits. */
+/**
+ * An SQL expression for a column's exact value. FLOAT is converted to DOUBLE, because its text form has only six
+ * digits.
+ */
 function valueOf({ field, type }: Column): string {
   return type === 'float' ? `(${quote(field)} + 0e0)` : quote(field);
 }
 
-/** An expression that gives a literal for the value of a column. */
+/** Returns an SQL expression that formats a column's value as an SQL literal. */
 function literalOf(row: string, { field, type }: Column): string {
   const value = `${row}.${quote(field)}`;
   if (/int|decimal/.test(type)) return value;

@@ -10,9 +10,8 @@ import { connect } from './connection.ts';
 const MAX_PACKET = '--max-allowed-packet=1G';
 
 /**
- * Loads files into the database `test` with MariaDB's own client, through a server that runs only for that.
- *
- * @throws ServiceError with the file and the line
+ * Loads SQL files into the `test` database, using MariaDB's command-line client and a temporary server.
+ * @throws ServiceError with the file and line of the failing statement
  */
 export async function loadSchema(files: readonly SqlFile[], serverArgv: Argv, socket: string): Promise<void> {
   const [program = '', ...args] = serverArgv.map(String);
@@ -65,7 +64,9 @@ export async function sendSchema(files: readonly SqlFile[], host: string): Promi
   }
 }
 
-/** The ranges of the statements in a script for MariaDB's client, which has the command DELIMITER. */
+/**
+ * Splits a script into statements, honouring the MariaDB client's DELIMITER command, and yields each statement's range.
+ */
 function* splitScript(script: string): Generator<readonly [start: number, end: number]> {
   const command = /delimiter[ \t]+(\S+)|\/\*M?!999999.*?\*\//iy;
   let delimiter = ';';
@@ -80,7 +81,7 @@ function* splitScript(script: string): Generator<readonly [start: number, end: n
     } else {
       const { type, text } = lexemeAt(script, offset, 'mysql');
       if (type !== 'comment' && text.trim() !== '') start ??= offset;
-      // `END$$` is one word.
+      // The lexer reads `END$$` as a single word, so stop at a delimiter inside a word.
       offset += (type === 'word' ? text.split(delimiter)[0]! : text).length;
     }
   }

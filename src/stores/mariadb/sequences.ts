@@ -37,7 +37,7 @@ export async function followSequences({ query, isTested }: Session): Promise<() 
     const sql = objects.includes(id)
       ? `do setval(${id}, ${next}, false)`
       : `alter table ${id} auto_increment = ${next}`;
-    // A session that never ends its transaction prevents this.
+    // This times out if another session leaves a transaction open on the table.
     if ((await unlessRefused(query(sql), ERROR.lockWaitTimeout)) === undefined) locked.add(id);
     return !locked.has(id);
   };

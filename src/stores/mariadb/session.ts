@@ -1,6 +1,6 @@
 import type { Row } from '../../checkers/atomicity/trial.ts';
 
-/** The connection with which a snapshot works. */
+/** The database connection used to take and restore a snapshot. */
 export interface Session {
   readonly query: <Result = Row>(sql: string) => Promise<Result[]>;
   /** The tail of an SQL condition that matches the names of the databases under test. */

@@ -11,7 +11,8 @@ const BINARY_LOG = { 'log-bin': 'binlog', 'sync-binlog': 1 };
 function setting(settings: ServerSettings, options: SqlListOptions, claim: Claim): Setting {
   return defineSetting('mariadb', 1_500, {
     ...claim,
-    // MariaDB syncs a new binary log, but not its folder.
+    // MariaDB syncs a new binary log file but not its folder, so it needs a file system with stronger guarantees than
+    // `posix`.
     fileSystem: 'safe-append',
     nodes: { db: mariadb({ settings: { ...LIMITS, ...BINARY_LOG, ...settings } }) },
     ...mysqlLists('db', options),

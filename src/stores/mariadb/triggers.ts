@@ -6,16 +6,20 @@ import { passGate } from './stall.ts';
 /** A row of the table `log`. */
 export interface LogEntry {
   readonly id: string;
-  /** The index of a table. */
+  /** The changed table's index in the list of saved tables. */
   readonly owner: number;
   readonly place: string;
-  /** Whether foreign keys may have passed the change on, which fires no triggers. */
+  /**
+   * Whether the change may have cascaded through foreign keys. Cascades fire no triggers, so they are not logged
+   * themselves.
+   */
   readonly cascades: number;
 }
 
 /**
- * Gives each table triggers that log the places of changed rows, and then wait if writes are stalled. Returns false
- * if that is impossible: a transaction never ends, or the server has a binary log and the user lacks SUPER.
+ * Adds triggers to each table that log which rows change, and then block while writes are stalled. Returns false if the
+ * triggers can't be created, either because a transaction never ends, or because the server has a binary log and the
+ * user lacks SUPER.
  */
 export async function addTriggers(
   session: Session,
@@ -23,7 +27,7 @@ export async function addTriggers(
   cascades: readonly Reference[],
 ): Promise<boolean> {
   const { query, own } = session;
-  // The lock of an AUTO_INCREMENT column would keep statements from overlapping.
+  // Ids come from `uuid_short()`, because an AUTO_INCREMENT lock would stop statements from overlapping.
   await query(
     `create table ${own}.log (id bigint unsigned primary key, owner int, place text, cascades bool) engine InnoDB`,
   );
@@ -48,13 +52,17 @@ export async function addTriggers(
   return true;
 }
 
-/** No setting turns triggers off for one session, so each gets a condition. */
+/**
+ * Rewrites the existing triggers so that they do nothing in a session that sets `@capcheck`. MariaDB has no setting
+ * that disables triggers for one session.
+ */
 export async function bypassTriggers({ query, isTested }: Session): Promise<void> {
   const triggers =
     await query<Named>(`select trigger_schema as db, trigger_name as name from information_schema.triggers
     where trigger_schema ${isTested} order by action_order`);
   for (const trigger of triggers) {
-    // The body in `information_schema` lacks the escapes of its strings. Without grant tables, the definer is invalid.
+    // Use SHOW CREATE TRIGGER, because `information_schema` drops the escapes in the body's strings. The definer is
+    // removed below, since it is invalid without grant tables.
     const [row] = await query<Record<string, string>>(`show create trigger ${pathOf(trigger)}`);
     const original = row!['SQL Original Statement']!;
     const start = original

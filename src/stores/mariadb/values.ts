@@ -13,7 +13,7 @@ export function columnOf(packet: Packet): Column {
   // The catalog, the schema, the table's alias and name, and the column's alias and name.
   const [, , , , alias, name] = Array.from({ length: 6 }, () => packet.bytes(packet.count()).toString());
   const { payload } = packet;
-  // The fields before the type vary between servers.
+  // Read the type from the end of the packet, because the fields before it vary between servers.
   return { name: name || alias!, type: payload.at(-6)! | (payload.at(-5)! & UNSIGNED_COLUMN ? UNSIGNED_PARAMETER : 0) };
 }
 
@@ -47,7 +47,7 @@ export function showBinary(packet: Packet, typeWithSign: number, mark: string): 
     case TYPE.date:
     case TYPE.time:
     case TYPE.datetime:
-      // Fields at the end are left out if they are zero.
+      // The protocol omits trailing fields that are zero, so pad the value to its full length.
       return mark + showTime(Buffer.concat([packet.bytes(packet.count())], 8), type) + mark;
     default:
       return showString(packet, type === TYPE.decimal ? '' : mark);

@@ -4,7 +4,7 @@ const HEADER_BYTES = 4;
 const MAX_PAYLOAD_BYTES = 0xff_ff_ff;
 const INTEGER_BYTES: Readonly<Record<number, number>> = { 0xfc: 2, 0xfd: 3, 0xfe: 8 };
 
-/** The first byte of some packets of a server. `null` is also a request for a local file. */
+/** The first byte of each special server packet. The `null` byte also starts a request for a local file. */
 export const HEADER = { ok: 0, null: 0xfb, eof: 0xfe, error: 0xff } as const;
 
 export const COMMAND = {
@@ -82,7 +82,7 @@ export class Packet {
     return this.bytes(size).readUIntLE(0, Math.min(size, 6));
   }
 
-  /** An integer whose first byte gives its size. */
+  /** Reads a length-encoded integer. */
   count(): number {
     const first = this.integer(1);
     return first in INTEGER_BYTES ? this.integer(INTEGER_BYTES[first]!) : first;
@@ -107,7 +107,7 @@ export function readPacket(input: Buffer): Packet | undefined {
   return undefined;
 }
 
-/** For a payload that fits into one packet. */
+/** Encodes a payload, which must fit in a single packet. */
 export function encodePacket(sequence: number, ...parts: readonly Buffer[]): Buffer {
   const packet = Buffer.concat([Buffer.of(0, 0, 0, sequence), ...parts]);
   packet.writeUIntLE(packet.length - HEADER_BYTES, 0, 3);

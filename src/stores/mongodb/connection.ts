@@ -3,7 +3,9 @@ import { importPackage } from '../../support/machine.ts';
 
 export const PORT = 27_017;
 
-/** Connects to this host alone and without retries, so that a client stays with a primary that is cut off. */
+/**
+ * Connects directly to one host, without retries, so that a client keeps talking to a primary even after it is cut off.
+ */
 export async function connect(host: string, w: Mongo.W = 'majority'): Promise<Mongo.MongoClient> {
   const { MongoClient } = await importPackage<typeof Mongo>('mongodb');
   const once = { retryWrites: false, retryReads: false, serverSelectionTimeoutMS: 2_000 };

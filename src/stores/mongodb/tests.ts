@@ -15,7 +15,7 @@ interface Document {
   readonly list?: number[];
 }
 
-/** Connects to the primary that a member names. */
+/** Asks a replica set member for the current primary, and connects to that primary. */
 async function connectToPrimary(member: string, w?: Mongo.W) {
   const { primary } = await run(member, { isMaster: 1 });
   if (typeof primary !== 'string') throw new Error(`${member} knows no primary`);
@@ -24,13 +24,13 @@ async function connectToPrimary(member: string, w?: Mongo.W) {
   return { client, documents, close: (): unknown => client.close() };
 }
 
-/** A transaction with read concern `snapshot` cannot create a collection. */
+/** Creates the collection in advance, because a transaction with read concern `snapshot` cannot create one. */
 async function createCollection(host: string): Promise<void> {
   const { client, close } = await connectToPrimary(host, 3);
   await client.db('test').createCollection(COLLECTION).finally(close);
 }
 
-/** By default, an abandoned transaction blocks its documents for a minute. */
+/** Shorten the transaction lifetime. By default, an abandoned transaction blocks its documents for a minute. */
 const replicaSet = mongodb({ settings: { transactionLifetimeLimitSeconds: 3 } });
 
 /** The timeout includes the setup of a client, which opens several connections. */
@@ -95,7 +95,8 @@ export const snapshot: Setting = defineSetting('mongodb', ELECTION_MILLIS, {
         read: async (_id) => (await documents.findOne({ _id }, { session }))?.list ?? [],
         append: (_id, list) => documents.updateOne({ _id }, { $push: { list } }, { session, upsert: true }),
         commit: () => session.commitTransaction(),
-        // The driver ignores errors of an abort. The next transaction has another number, so that is harmless.
+        // The driver ignores errors while aborting. That is harmless, because the next transaction gets a new
+        // transaction number.
         rollBack: () => session.abortTransaction(),
         close,
       };

@@ -3,12 +3,12 @@ import type * as Transport from '@nats-io/transport-node';
 import { importPackage } from '../../support/machine.ts';
 
 export const PORT = 4222;
-/** The user of the system account, and its password. Other clients need no login. */
+/** Both the user name and the password of the system account. Ordinary clients don't need to log in. */
 export const ADMIN = 'admin';
 
 type Connection = { client: JetStream.JetStreamClient; streams: JetStream.StreamAPI; close: () => unknown };
 
-/** Connects without reconnects, since a client must show the behaviour of one server. */
+/** Connects with reconnection disabled, so that a client only ever talks to one server. */
 async function open(host: string, login: Transport.NodeConnectionOptions = {}): Promise<Transport.NatsConnection> {
   const transport = await importPackage<typeof Transport>('@nats-io/transport-node');
   const options = { servers: `${host}:${PORT}`, reconnect: false, ignoreClusterUpdates: true, timeout: 2_000 };
@@ -29,9 +29,8 @@ export async function manage<T>(host: string, work: (streams: JetStream.StreamAP
 }
 
 /**
- * All streams, according to their leaders.
- *
- * @throws Error if one has no leader, since the state of a follower may be behind
+ * Fetches the state of every stream from its leader.
+ * @throws Error if a stream has no leader, since a follower's state may be stale
  */
 export async function describeStreams(streams: JetStream.StreamAPI): Promise<readonly JetStream.StreamInfo[]> {
   const infos = await Promise.all((await streams.names().next()).map((name) => streams.info(name)));

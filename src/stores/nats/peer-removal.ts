@@ -7,7 +7,10 @@ import { administer, describeStreams, manage, serverNameOf } from './connection.
 const NOT_A_MEMBER = 10_044;
 const MIN_REPLICAS = 3;
 
-/** The host of a server. A removed name cannot join again for minutes, so a replacement has a suffix. */
+/**
+ * Maps a server name to its host name. NATS bars a removed name from rejoining for minutes, so a replacement server is
+ * named after its host plus a suffix.
+ */
 export function hostOfServer(server: string | undefined): string | undefined {
   return server?.split('_')[0];
 }
@@ -41,7 +44,7 @@ export const peerRemoval: DefinedFault = defineFault({
       throw new Error(`the server has a stream with fewer than ${MIN_REPLICAS} replicas`);
     await waitUntil('the server is removed', async () => {
       const { error } = await administer(pickOther(context), '$JS.API.SERVER.REMOVE', { peer });
-      // Older versions confirm a removal before it is committed.
+      // Older NATS versions confirm a removal before committing it, so retry until the server is no longer a member.
       return error?.err_code === NOT_A_MEMBER;
     });
     await wipe(host);

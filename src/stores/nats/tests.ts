@@ -27,7 +27,7 @@ function setting(syncsAlways: boolean, claim: Claim): Setting {
           const consumer = await client.consumers.get(STREAM);
           for await (const message of await consumer.fetch({ max_messages: count, expires: READ_MILLIS }))
             elements.push(Number(message.string()));
-          // A fetch that expires ends without an error, and its result would look like a loss.
+          // An expired fetch ends without an error, and its partial result would look like data loss.
           if (elements.length < count) throw new Error(`received only ${elements.length} of ${count} messages`);
           return elements;
         },

@@ -2,7 +2,7 @@ const columnsOf = (table: string, numbers: string): string => `(
   select case when every(attgenerated = '') then array_agg(lower(attname)) end
   from pg_attribute where attrelid = ${table} and attnum = any(${numbers}))`;
 
-/** Objects with a lower id come with the server. */
+/** Objects with a lower OID are built into PostgreSQL. */
 const FIRST_USER_OID = 16_384;
 
 /** A query for the `Catalogue` as JSON. Functions in C, such as those of `citext` or `uuid-ossp`, touch no tables. */

@@ -22,7 +22,7 @@ const DIALECT: Dialect = {
         let count = 0;
         const text = values.length === 0 ? sql : sql.replaceAll('?', () => `$${++count}`);
         const result = await client.query<[string | number]>({ text, values, rowMode: 'array' });
-        // A text with several statements has a result for each.
+        // A multi-statement query returns one result per statement. Use the last.
         const { rows, rowCount } = [result].flat().at(-1)!;
         // If the wait for a standby is cancelled, the primary commits anyway.
         if (isUnreplicated) throw new Error('committed on the primary only');

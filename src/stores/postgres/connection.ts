@@ -7,7 +7,7 @@ import { importPackage } from '../../support/machine.ts';
 import { PORT, POSTGRES, SOCKET } from './engine.ts';
 import { encodeQuery } from './wire.ts';
 
-/** A connection of the superuser. */
+/** A superuser connection. */
 export interface AdminSession {
   /**
    * Runs SQL in one transaction. Returns the first value of the last row; an empty text without one. Calls must not overlap.
@@ -42,7 +42,7 @@ export async function openSession(host: string): Promise<AdminSession> {
     });
   socket.on('data', (bytes: Buffer) => parser.parse(bytes, receive));
   socket.on('error', fail).on('close', () => fail(new Error('the server closed the connection')));
-  // `pauses.c` spares the sessions with this name.
+  // `pauses.c` never pauses a session with this application name.
   await send(serialize.startup({ user: POSTGRES, database: POSTGRES, application_name: 'capcheck-internal' }));
   return {
     query: (sql, copyInput) => send(encodeQuery(sql, copyInput)),
@@ -50,7 +50,7 @@ export async function openSession(host: string): Promise<AdminSession> {
   };
 }
 
-/** Runs each text with `AdminSession.query`, on a connection of its own, and returns the last result. */
+/** Opens a connection, runs the queries in order with `AdminSession.query`, and returns the last result. */
 export async function query(host: string, ...texts: string[]): Promise<string> {
   const session = await openSession(host);
   let value = '';

@@ -13,10 +13,9 @@ const MAKE_READ_ONLY = Buffer.concat([
 ]);
 
 /**
- * Opens a session that can be demoted on either engine. Before each later transaction, it changes a setting behind the
- * client's back: the client may have reset it.
- *
- * @param onGreeting receives the process id of the session
+ * Opens a session that can be demoted to read-only, on a real server or on PGlite. Once demoted, the session silently
+ * sets `default_transaction_read_only` before every transaction, because the client may have reset it.
+ * @param onGreeting receives the session's process id
  */
 export function openDemotable(
   peer: Peer,
@@ -34,7 +33,7 @@ export function openDemotable(
     close: () => peer.close(),
     write(bytes) {
       const shown = read(bytes).filter(({ type, body }) => {
-        // Notifications and the error that ends a session belong to no request.
+        // Always forward notifications and session-ending errors: they are not replies to the hidden request.
         if (isHidingReply && type !== 'A' && type !== 'E') {
           isHidingReply = type !== 'Z';
           return false;

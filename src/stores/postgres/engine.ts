@@ -15,15 +15,18 @@ export type Query = (sql: string, copyInput?: string) => Rows;
 
 /** An implementation of PostgreSQL, with the state in which each run begins. */
 export interface PostgresEngine<Kept = unknown> {
-  /** With its version. */
+  /** The engine's name and version. */
   readonly name: string;
   /** Returns to the initial state, or to a result of `keep`. */
   reset(kept?: Kept): void;
-  /** Ends the coming run with a clean shutdown. A crash would empty unlogged tables, and advance sequences. */
+  /**
+   * Makes the next run end with a clean shutdown, so that `keep` can save its data. A crash would empty unlogged tables
+   * and advance sequences.
+   */
   record?(): void;
   /** Returns the committed data of the last run. */
   keep(): Kept;
-  /** Starts a server that lives until the machine stops. It has the data that earlier ones have committed. */
+  /** Starts a server that runs until the machine stops. Data committed during earlier boots is preserved. */
   start(machine: Machine): InspectableServer;
   close?(): void;
 }

@@ -17,7 +17,7 @@ type Scans = readonly { readonly name: string; readonly path: string; readonly s
 export const queryPostgres: Querier = (connect, sql, done) => runQueries(connect, withTables(sql), done);
 
 function* withTables(sql: string): Queries {
-  // Within a transaction, the counters are not reset. Parallel workers would have their own.
+  // Use a transaction so that the scan counters aren't reset, and disable parallel workers, which count separately.
   const settings = `set local max_parallel_workers_per_gather = 0;
     do $$ begin set local track_counts = on; exception when insufficient_privilege then end $$`;
   const before = (yield `begin; ${settings}; ${SCANS}`) as Scans;

@@ -15,9 +15,9 @@ import { relayToSocket } from './socket-relay.ts';
 import { serveFront } from './supervised-front.ts';
 
 const SETTINGS = { listen_addresses: '', timezone: 'UTC', log_line_prefix: '' };
-/** A standby reconnects quickly, and still finds the log that it has missed. */
+/** Lets a standby reconnect quickly, and keeps enough WAL for it to catch up. */
 const REPLICATION = { wal_retrieve_retry_interval: '200ms', wal_keep_size: '256MB' };
-/** The port behind the front under the supervisor. */
+/** The port that a supervised server listens on. Clients connect to the front, a proxy on the standard port. */
 const INNER_PORT = 5433;
 const TRUST_FRONT = 'host all all all trust\nhost replication all all trust\n';
 const CLIENT_SESSIONS = "backend_type = 'client backend' and pid <> pg_backend_pid()";
@@ -25,14 +25,16 @@ const RECEIVER = 'select status from pg_stat_wal_receiver';
 
 const formatSource = (host: string): string => `host=${host} port=${PORT} user=${POSTGRES} sslmode=disable`;
 
-/** Like `terminateSessions`, it uses the server's Unix socket, which no network fault affects. */
+/** Turns read-only mode on or off. Connects over the server's Unix socket, which network faults don't affect. */
 const demote = ({ data }: LiveHost, isDemoted: boolean): Promise<string> =>
   query(data, `alter system set default_transaction_read_only = ${isDemoted}`, 'select pg_reload_conf()');
 
 export const isPrimary = async (host: string): Promise<boolean> =>
   (await query(host, 'select pg_is_in_recovery()')) === 'f';
 
-/** The setting with which a standby follows a primary; without one, it stops replicating. */
+/**
+ * Formats the setting that makes a standby follow `primary`. If `primary` is omitted, the standby stops replicating.
+ */
 function formatConninfo({ name }: LiveHost, primary?: LiveHost): string {
   return `primary_conninfo = '${primary ? `${formatSource(primary.address)} application_name=${name}` : ''}'`;
 }
@@ -43,7 +45,8 @@ async function follow(standby: LiveHost, primary?: LiveHost): Promise<void> {
 
 /** Promotes the standby with the most complete log. The others then follow it. */
 async function promote({ hosts }: RoleContext): Promise<void> {
-  // Data of the old primary may still be in transit. A standby that received it after the comparison could never follow.
+  // Stop replication before comparing logs. Otherwise WAL still in transit from the old primary could put a standby
+  // ahead of the new primary, which it could then never follow.
   await Promise.all(
     hosts.map(async (host) => {
       await follow(host);
@@ -86,11 +89,12 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
     requires: [{ program: pathOf('postgres'), install: 'apt-get install postgresql' }],
     prepare({ hosts: [primary, ...standbys], directory }) {
       readSqlFiles('postgres', schema, directory);
-      // The simulation needs the same bytes on each machine, so only a run with proxies takes a copy.
+      // A simulation needs a byte-identical data directory on every machine, so only live runs with proxies use the
+      // cache.
       const create = primary!.address === primary!.bind ? initdb : initdbFromCache;
       create(join(primary!.data, 'postgres'));
       appendFileSync(join(primary!.data, 'postgres', 'pg_hba.conf'), TRUST_FRONT);
-      // A copy of the new, stopped primary replaces a base backup.
+      // The primary hasn't started yet, so copying its directory is as good as a base backup.
       for (const standby of standbys) {
         cpSync(primary!.data, standby.data, { recursive: true });
         writeFileSync(join(standby.data, 'postgres', 'standby.signal'), '');

@@ -29,7 +29,10 @@ from pg_locks wanted
 where not wanted.granted
 order by holder.wait_event_type is not distinct from 'Lock', waiter.pid, holder.pid`;
 
-/** Asks a real server. The waits for sessions that are not blocked themselves come first, since these are the cause. */
+/**
+ * Queries a real server for lock waits. Waits whose lock holder is not itself blocked come first, since they are the
+ * root cause.
+ */
 export function readLockWaits(query: (sql: string) => Rows): readonly LockWait[] {
   return query(LOCK_WAITS).map(([pid, statement, holder, state, last, lock]) => ({
     pid: Number(pid),

@@ -32,7 +32,7 @@ const EXTENSIONS = {
   uuid_ossp: 'uuid-ossp',
 };
 
-/** PGlite's view of the world outside. Before the first run, it has no machine. */
+/** Supplies PGlite with simulated time and randomness. No machine is attached until the first run. */
 class Environment {
   /** Set once the snapshot is taken. A library that was loaded later would be corrupt after a reset. */
   isSealed = false;
@@ -114,7 +114,8 @@ export async function embeddedPostgres(
   module.FS.unlink('/dev/urandom');
   module.FS.createDevice('/dev', 'urandom', environment.randomByte);
 
-  // Unlike `execProtocolRawSync` alone, this does not parse and keep each reply. It runs synchronously.
+  // Runs a request synchronously. Uses the streaming API because `execProtocolRawSync` would parse and retain every
+  // reply.
   const execute = (request: Buffer): Buffer => {
     const reply: Buffer[] = [];
     void pglite.execProtocolRawStream(request, {

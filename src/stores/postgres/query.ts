@@ -12,10 +12,10 @@ const BOOLEAN = 16;
 const NUMBERS = [20, 21, 23, 700, 701, 1700];
 const JSON_TYPES = [114, 3802];
 
-/** Yields queries, gets the rows of each, and returns the overall result. */
+/** A generator that yields queries, receives each query's rows, and returns the overall result. */
 export type Queries = Generator<string, QueryRows, QueryRows['rows']>;
 
-/** Runs queries in turn as the superuser, on a connection of their own. The first error ends them. */
+/** Runs queries in order on a new superuser connection, stopping at the first error. */
 export function runQueries(
   connect: Parameters<Querier>[0],
   queries: Queries,

@@ -5,12 +5,12 @@ import type { AdminSession } from './connection.ts';
 import { POSTGRES, type Query } from './engine.ts';
 import { splitScript, type Statement } from './script.ts';
 
-/** Yields statements, and gets the error of each. */
+/** A generator that yields statements and receives each statement's error, if any. */
 type Loading = Generator<Omit<Statement, 'offset'>, void, DatabaseError | undefined>;
 
 /** Commands of psql without an effect on the database. */
 const HARMLESS_COMMAND = /^\\((un)?restrict|echo|set ON_ERROR_STOP)\b/;
-/** A dump sets the parameters of its own version, and may create a schema that every database has. */
+/** Errors to ignore in a dump: setting a parameter that this server version lacks, and creating the `public` schema. */
 const HARMLESS_ERROR = /^(42704 SET \w+ = |42P06 CREATE SCHEMA public;)/;
 const PLAIN_DUMP = 'dump one database with pg_dump, without --create and --clean';
 
@@ -75,7 +75,10 @@ function* execute({ path, content, isDump }: SqlFile, statement: Statement, isSi
   throw errorIn(path, isSingle || error.position !== undefined ? line : undefined, problem);
 }
 
-/** A dump has neither its roles nor their rights on the database. A superuser would bypass its policies. */
+/**
+ * Returns SQL that creates a role which a dump refers to, since dumps omit roles and their database privileges. The
+ * role is not a superuser, so row-level security still applies.
+ */
 function createRole(name: string): string {
   const role = `"${name.replaceAll('"', '""')}"`;
   return `create role ${role} login; grant all on database ${POSTGRES} to ${role}; grant all on schema public to ${role}`;

@@ -1,4 +1,4 @@
-// Splits a script as psql does. That program itself can reach neither PGlite nor a server in the simulation.
+// Splits a SQL script into statements the way psql does. psql itself can't connect to PGlite or to a simulated server.
 import { lexemeAt } from '../sql/tokens.ts';
 
 export interface Statement {
@@ -37,7 +37,10 @@ function find(pattern: RegExp, text: string, start: number): number {
   return pattern.exec(text)?.index ?? text.length;
 }
 
-/** A rule has semicolons in brackets, and a function between BEGIN ATOMIC and END. */
+/**
+ * Finds the semicolon that ends a statement, skipping semicolons inside parentheses (rules) and between BEGIN ATOMIC
+ * and END (function bodies).
+ */
 function endOfStatement(script: string, start: number): number {
   let end = start;
   let brackets = 0;

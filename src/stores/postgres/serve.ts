@@ -44,7 +44,8 @@ export function serve(
       try {
         return describeLockWaits(server.lockWaits(), hostsByPid);
       } catch (error) {
-        // A service may hang because it has used up all connections, or locked a catalog. That must not cost the verdict.
+        // Listing locks can fail if the service has used up all connections or locked a catalog. The run must still get
+        // its verdict.
         if (error instanceof DatabaseError) return [`the locks cannot be listed: ${error.message}.`];
         if (error instanceof ServiceError) return ['the locks cannot be listed: the server does not answer.'];
         throw error;

@@ -7,7 +7,10 @@ const CUSTOM_SETTING = /\b(?:set\s+(?:(?:session|local)\s+)?|set_config\s*\(\s*'
 const CUSTOM_READ = /(?:(?<!\bnullif\s*\(\s*)\bcurrent_setting\s*\(\s*'|(?:^|;)\s*show\s+)("?\w+(?:\.\w+)+)/gi;
 const SET_OF_UPDATE = /\bupdate\s+(?:[\w."]+\s+){0,3}?set\b/gi;
 
-/** The uses of settings in the SQL of the schema and of all connections, which can call each other's functions. */
+/**
+ * Tracks how SQL uses settings. One instance covers the schema and all connections, because any connection can call a
+ * function defined elsewhere.
+ */
 export class SettingUses {
   /** Custom settings, such as `app.tenant`, are missing from `pg_settings`. */
   readonly customNames: Set<string> = new Set();
@@ -22,7 +25,10 @@ export class SettingUses {
   }
 }
 
-/** The state that PostgreSQL keeps for a connection between transactions, where connections share one session. */
+/**
+ * The per-connection state that PostgreSQL keeps between transactions. Tracked here because all connections share
+ * PGlite's single session.
+ */
 export class SessionState {
   readonly channels: Set<string> = new Set();
   /** SQL that gives a fresh session this connection's settings. */

@@ -21,12 +21,15 @@ const FIRST_PID = 101;
 
 interface Client {
   readonly peer: Peer;
-  /** Identifies its notifications, and its prepared statements, whose names are only unique per connection. */
+  /**
+   * A fake process id. It tags the client's notifications and prefixes its prepared statement names, which are only
+   * unique per connection.
+   */
   readonly pid: number;
   readonly state: SessionState;
   /** Messages that wait for the session. */
   readonly inbox: Message[];
-  /** The last statement that it has sent as text. */
+  /** The last SQL text that the client sent. */
   statement?: string;
 }
 
@@ -53,7 +56,7 @@ export class SharedSession implements InspectableServer {
     this.#execute = execute;
     this.#greeting = greeting;
     for (const sql of schema) this.#settingUses.add(sql);
-    // The session may have outlived a crash.
+    // PGlite's session survives a simulated crash, so clear any state left by the previous boot.
     this.#rollBack();
     this.#query('discard all');
     this.#query(`select setseed(${seed})`);
@@ -159,7 +162,7 @@ export class SharedSession implements InspectableServer {
     this.#activeSettings = state.settings;
     if (!this.#hasUnlistened) return;
     this.#hasUnlistened = false;
-    // The session listens on the channels of all clients.
+    // An UNLISTEN affects the shared session, so listen again on the channels that any client still needs.
     for (const channel of [...this.#clients].flatMap((client) => [...client.state.channels]))
       this.#query(`listen "${channel.replaceAll('"', '""')}"`);
   }
@@ -173,7 +176,7 @@ export class SharedSession implements InspectableServer {
     this.#release(client);
   }
 
-  /** An error comes first, since Sync alone would commit the statements of an unfinished request. */
+  /** Rolls back the open transaction. Provokes an error first, since Sync alone would commit an unfinished request. */
   #rollBack(): void {
     this.#execute(Buffer.concat([serialize.parse({ text: 'not a statement' }), serialize.sync()]));
     this.#query('rollback');

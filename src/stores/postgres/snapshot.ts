@@ -18,10 +18,10 @@ interface FileNode {
 }
 
 /**
- * Records the state of a module between two calls, and returns a function that restores it. Unlike a dropped schema,
- * this also resets transaction ids, object ids and caches, so that no run depends on an earlier one.
- *
- * @param mark a small number that differs between snapshots; the modification time of files that are not written later
+ * Snapshots an idle module and returns a function that restores it. Restoring also resets transaction ids, object ids
+ * and caches, which dropping the schema would not, so runs stay independent.
+ * @param mark a small number unique to this snapshot. It becomes every file's modification time, so that restoring can
+ *   skip unchanged files.
  */
 export function takeSnapshot(module: EmscriptenModule, mark: number): () => void {
   const { FS } = module;

@@ -39,14 +39,17 @@ export class Startup {
       peer.write(fatalError('28000', 'no PostgreSQL user name specified in startup packet'));
       peer.close();
     } else {
-      // A standby names the database `replication`, and uses none.
+      // Ignore standbys: they send `replication` as the database name, but don't use a database.
       if (database !== POSTGRES && settings['replication'] !== 'true') this.#useDatabase(database);
       return this.#server.open(peer, { ...settings, user, database: POSTGRES });
     }
     return undefined;
   }
 
-  /** Two names for the same data would let services share tables that they do not share in production. */
+  /**
+   * Throws if clients use two different database names. Both would map to the same database, so services would share
+   * tables that are separate in production.
+   */
   #useDatabase(name: string | undefined): void {
     this.#database ??= name;
     if (name === this.#database) return;

@@ -26,8 +26,8 @@ export function serveFront(machine: Machine, serverPort: number): BootedStore {
 }
 
 /**
- * A statement keeps running if its connection is closed. So the server itself must terminate a session, and the client stays
- * connected until it has.
+ * Registers a session that faults can terminate. Closing the connection wouldn't stop a running statement, so
+ * termination calls `pg_terminate_backend`, and the client stays connected until the server ends the session.
  */
 function addSession(sessions: SessionTable, peer: Peer, open: (client: Peer) => Session, connect: Connect): Session {
   let pid: number | undefined;

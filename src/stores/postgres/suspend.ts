@@ -1,7 +1,7 @@
 /**
- * Creates the function `capcheck.suspend`, which turns off what would react to the restoring of some tables. It returns the
- * statements that must undo this before the transaction ends. A superuser needs only a setting. Any other owner must drop
- * the foreign keys and disable the triggers, which locks the tables.
+ * Creates the function `capcheck.suspend`, which disables the triggers and constraints that would fire while tables are
+ * restored. It returns the SQL that re-enables them, which must run before the transaction ends. A superuser only needs
+ * to change a setting. Other owners must drop foreign keys and disable triggers, which locks the tables.
  */
 export const CREATE_SUSPEND = `
 create function capcheck.suspend(ids oid[]) returns text language plpgsql as $$

@@ -11,7 +11,7 @@ const SETTINGS = {
   shared_buffers: '16MB',
   deadlock_timeout: '20ms',
   lock_timeout: '1s',
-  // A client that is cut off would keep its locks.
+  // Without this timeout, a partitioned client would keep its locks.
   idle_in_transaction_session_timeout: '3s',
 };
 const SYNCHRONOUS = { synchronous_standby_names: 'ANY 1 (*)' };

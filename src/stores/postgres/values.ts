@@ -84,7 +84,7 @@ function showTime(millis: number): string {
     .replace(/(?:\.000)?Z/, '');
 }
 
-/** The digits have the base 10,000, and the weight is the exponent of the first. */
+/** Formats a binary `numeric`. Its digits are base 10,000, and `weight` is the exponent of the first digit. */
 function showNumeric(bytes: Buffer): string {
   const [count = 0, weight = 0, sign = 0, scale = 0] = [0, 2, 4, 6].map((offset) => bytes.readInt16BE(offset));
   if (sign < 0) throw new RangeError('not a finite number');

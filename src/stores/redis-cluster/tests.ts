@@ -12,7 +12,7 @@ function setting(waits: boolean, claim: Claim): Setting {
   return defineSetting('redis-cluster', 3_000, {
     ...claim,
     nodes: { n: redisCluster() },
-    // A slot has only two copies.
+    // A slot has only two copies, so overlapping faults could take out both.
     faultLimits: { overlap: false },
     // Even with WAIT, an earlier read could return an element that is never acknowledged, and then lost.
     workload: set({ onlyFinalReads: true }),

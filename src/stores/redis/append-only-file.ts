@@ -18,7 +18,7 @@ export class AppendOnlyFile {
   constructor(machine: Machine, sync: 'everysec' | 'always') {
     this.#machine = machine;
     this.#syncsBeforeReply = sync === 'always';
-    // After a crash of the process, the file can have records that are not durable yet.
+    // After a process crash, the file may still contain unsynced records.
     if (this.records.length > 0) this.#scheduleSync();
   }
 
@@ -31,7 +31,7 @@ export class AppendOnlyFile {
     this.#scheduleSync();
   }
 
-  /** Wraps a client so that it sees no data that the setting requires to be synced first. */
+  /** Wraps a client connection so that, with `appendfsync always`, replies wait until earlier writes are synced. */
   guard(peer: Peer): Peer {
     if (!this.#syncsBeforeReply) return peer;
     return {

@@ -1,5 +1,6 @@
-// Redis has no read-only connections. But a server that lacks replicas refuses the same commands as a replica, also in
-// scripts and transactions, and that can be switched on for one request.
+// Emulates a demoted primary for a single connection. Redis has no read-only connections, but a server with too few
+// replicas rejects the same commands as a replica does, even in scripts and transactions. So `min-replicas-to-write` is
+// raised for the duration of each request.
 import type { DemotableSession, Peer, Session } from '../../hosts/tcp/session.ts';
 
 /** The reply of a replica to a write, without its code. */

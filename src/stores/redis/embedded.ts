@@ -9,7 +9,8 @@ import type { RedisEngine } from './engine.ts';
 const JS_REDIS_SERVER: EmbeddedPackage = {
   name: 'js-redis-server',
   version: '0.3.0',
-  // Without the override, npm refuses to install it beside ioredis 6, which it would only use for a mock of that client.
+  // Without the override, npm won't install js-redis-server alongside ioredis 6, although it only needs ioredis for a
+  // mock client.
   help:
     'Install Redis (apt-get install redis-server gcc), or this substitute:\n' +
     '  npm pkg set "overrides.js-redis-server.ioredis=>=5"\n' +
@@ -24,7 +25,8 @@ const RANDOM_RANGE = 2 ** 30;
 export async function embeddedRedis(directory: string): Promise<RedisEngine> {
   const require = requireFrom(JS_REDIS_SERVER, directory);
   const filename = require.resolve('js-redis-server/core');
-  // The parameters shadow the globals. Each boot evaluates the module again, since it has counters of its own.
+  // These parameters shadow the globals inside the module. The module is re-evaluated on each boot to reset its
+  // counters.
   const parameters = ['module', 'require', 'Date', 'Math'];
   const evaluate = compileFunction(readFileSync(filename, 'utf8'), parameters, { filename });
   const luaFor = await preloadLua(require(LUA_PACKAGE) as LuaPackage);

@@ -3,7 +3,7 @@ import type { DemotableSession, Peer } from '../../hosts/tcp/session.ts';
 
 /** An implementation of Redis. Persistence and replication work on its records, which only the engine can read. */
 export interface RedisEngine {
-  /** With its version. */
+  /** The engine's name and version. */
   readonly name: string;
   /** Starts a server that lives until the machine stops. Returns a function that opens a session. */
   start(machine: Machine, options: StartOptions): (peer: Peer) => DemotableSession;

@@ -36,7 +36,10 @@ export class ReplicaLink {
   #connection: Connection | undefined = undefined;
   #takeOver: ((records: readonly string[]) => void) | undefined;
 
-  /** @param takeOver if given, the primary has lost its data, and this receives the replica's once it is reachable */
+  /**
+   * @param takeOver set if the primary has lost its data. Called with the replica's records once the replica is
+   *   reachable.
+   */
   constructor(machine: Machine, replica: string, takeOver?: (records: readonly string[]) => void) {
     this.#machine = machine;
     this.#replica = replica;

@@ -23,7 +23,7 @@ export function formatSentinelConfig(host: LiveHost, hosts: readonly LiveHost[])
     `sentinel monitor ${GROUP} ${first!.address} ${PORT} ${Math.floor(hosts.length / 2) + 1}`,
     `sentinel down-after-milliseconds ${GROUP} 1000`,
     `sentinel failover-timeout ${GROUP} 3000`,
-    // Otherwise the sentinel learns them only from its next query, ten seconds later.
+    // List the replicas up front. Otherwise the sentinel only discovers them on its next poll, ten seconds later.
     ...replicas.map(({ address }) => `sentinel known-replica ${GROUP} ${address} ${PORT}`),
     '',
   ].join('\n');
@@ -32,7 +32,7 @@ export function formatSentinelConfig(host: LiveHost, hosts: readonly LiveHost[])
 /** The hooks of hosts that each run a server and a sentinel. */
 export const SENTINEL_HOOKS: RoleHooks = {
   requires: [REDIS_SERVER, IOREDIS],
-  // While sentinels disagree, a final read could reach an old master.
+  // Wait until all sentinels agree on the master, or a final read could reach an old master.
   async ready({ host, hosts }) {
     await call(host.name, PORT, 'PING');
     return new Set(await Promise.all(hosts.map(({ name }) => askSentinel(name)))).size === 1;

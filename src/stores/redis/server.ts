@@ -10,7 +10,7 @@ import { REDIS_SERVER } from './connection.ts';
 import { withDemotion } from './demotion.ts';
 import type { RedisEngine } from './engine.ts';
 
-/** The files of persistence have this layout since Redis 7. */
+/** Redis 7 introduced the append-only file layout that this engine reads. */
 const MIN_MAJOR_VERSION = 7;
 
 /** Reads the output of `--version`. The version is 0 for unknown software. */
@@ -58,14 +58,14 @@ export function realRedis(): RedisEngine {
         appendonly: onRecord || records.length > 0 ? 'yes' : 'no',
         appendfsync: 'no',
         'auto-aof-rewrite-percentage': '0',
-        // Otherwise the reply to FLUSHDB waits for a background thread in Redis 8, and that takes no turns.
+        // Without this setting, Redis 8 holds the FLUSHDB reply for a background thread, which doesn't run in lockstep.
         'lazyfree-lazy-user-flush': 'yes',
       };
       const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
       let file: number | undefined;
       const server = new LockstepServer(workspace, machine, {
         program,
-        // A rewrite would move on to another file.
+        // Disable rewrites, which would switch away from the append-only file that `afterTurn` reads.
         args: [...args, '--rename-command', 'BGREWRITEAOF', ''],
         forksPerConnection: false,
         socket,

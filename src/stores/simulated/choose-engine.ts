@@ -3,10 +3,9 @@ import { UnknownNameError } from '../../support/unknown-name-error.ts';
 export const ENGINES = ['server', 'embedded'] as const;
 
 /**
- * Whether a store runs its real server. The option `engine` decides, or else the variable. Without either, the server is
- * used if it can run on this machine.
- *
- * @throws UnknownNameError for an unknown engine in the variable
+ * Whether a store runs its real server. The `engine` option takes precedence over the environment variable. If neither
+ * is set, the server is used if it can run on this machine.
+ * @throws UnknownNameError if the variable is set to an unknown engine
  */
 export function usesServer(option: string | undefined, variable: string, canRunServer: () => boolean): boolean {
   const name = option ?? (process.env[variable] || undefined);

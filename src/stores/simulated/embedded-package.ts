@@ -24,7 +24,7 @@ export interface EmbeddedPackage {
 export function requireFrom({ name, version, help }: EmbeddedPackage, directory: string): NodeJS.Require {
   const entry = findPackage(name, directory);
   if (entry === undefined) throw new ServiceError(`the package ${name} is not installed. ${help}`);
-  // Both packages have their entry point in `dist`, and neither exports its manifest.
+  // PGlite and js-redis-server don't export their package.json, but both have their entry point in `dist`.
   const manifest = JSON.parse(readFileSync(new URL('../package.json', entry), 'utf8')) as { version: string };
   if (manifest.version !== version)
     throw new ServiceError(`${name} ${manifest.version} is installed, but ${version} is required. ${help}`);

@@ -13,7 +13,7 @@ export class SessionTable implements StoreSessions {
 
   constructor(machine: Machine) {
     this.#machine = machine;
-    // A fault can outlast this boot, and must then leave the next one alone.
+    // Forget the sessions on shutdown, so that a fault that outlasts this boot can't affect the next boot.
     machine.onStop(() => this.#open.clear());
   }
 
@@ -33,7 +33,8 @@ export class SessionTable implements StoreSessions {
       receive: (bytes) => {
         if (!this.#open.has(peer)) return;
         const isHit = [...this.#terminations].some(({ perMillion }) => this.#chance(perMillion));
-        // Clients use different code for a session that ends mid-request and one that ends between requests.
+        // Terminate either before or after delivering the request, since clients handle disconnects during and between
+        // requests with different code.
         if (isHit && this.#chance(MILLION / 2)) return this.#terminate(peer);
         session.receive(bytes);
         if (isHit) this.#machine.after(0, () => this.#terminate(peer));

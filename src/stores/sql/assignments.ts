@@ -20,7 +20,7 @@ function* targetsFrom(tokens: readonly Token[], start: number, dialect: Dialect)
   let openCases = 0;
   for (let i = start; i < tokens.length; i++) {
     if (i === start || tokens[i - 1]!.key === ',') {
-      // In `a.b`, MySQL names a table and its column, and PostgreSQL a column and its field.
+      // `a.b` means table.column in MySQL, but column.field in PostgreSQL.
       if (dialect === 'mysql') while (tokens[i + 1]?.key === '.' && i + 2 < tokens.length) i += 2;
       const end = tokens[i]!.key === '(' ? closingOf(tokens, i) : i;
       yield* tokens.slice(i, end + 1).filter(({ type }) => type !== 'symbol');

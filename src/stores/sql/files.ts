@@ -61,7 +61,10 @@ function readSqlFile(path: string): SqlFile {
   return { path, content: Buffer.from(withoutDownParts(bytes.toString('latin1')), 'latin1'), isDump: false };
 }
 
-/** A down part before an up part becomes empty lines, so that errors keep their line numbers. */
+/**
+ * Removes a migration's down sections. A section that precedes an up section is blanked, to preserve line numbers in
+ * errors.
+ */
 function withoutDownParts(sql: string): string {
   const start = sql.search(DOWN_PART);
   if (start < 0) return sql;

@@ -51,7 +51,8 @@ export class Sequences {
       if (increment < 0n) continue;
       const isFirstUse = counter.room === 0n;
       counter.room = largest(counter.room, MIN_ROOM, ROOM_PER_DRAW * (counter.next - first));
-      // A counter outside the database, for example in a fake, may also have started at 1.
+      // Move away from low values, which could collide with a counter outside the database (in a fake, say) that also
+      // starts at 1.
       if (isFirstUse) await this.#advance(counter, MIN_ROOM);
     }
     await this.#separate();
@@ -60,7 +61,7 @@ export class Sequences {
   async #advance(counter: Counter, distance: bigint): Promise<void> {
     const { id, next, increment, max } = counter;
     const target = next + ((distance + increment - 1n) / increment) * increment;
-    // The upper half of a narrow type is left to the service.
+    // Never jump past half of the maximum, so that the service doesn't run out of values in a narrow type.
     if (target <= max / 2n && (await this.#move(id, target))) counter.next = target;
   }
 
@@ -70,7 +71,7 @@ export class Sequences {
       .sort((a, b) => Number(a.next - b.next || a.max - b.max));
     let below: Counter | undefined;
     for (const counter of used) {
-      // The extra half keeps this sequence from having to move each time that the one below is used.
+      // Leave 50% extra room, so that this sequence needn't move whenever the sequence below it is used.
       if (below !== undefined && counter.next < below.next + below.room)
         await this.#advance(counter, below.next + below.room + below.room / 2n - counter.next);
       if (below === undefined || counter.next + counter.room > below.next + below.room) below = counter;

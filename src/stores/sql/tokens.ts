@@ -18,7 +18,7 @@ const NUMBER = /(?:0x[\da-f]+|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)(?!\w)/;
 const WORD = /[\w\u0080-\uffff][\w$\u0080-\uffff]*/;
 const ESCAPED_STRING = /'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'/;
 
-/** The alternatives of each type, in the order of `TYPES`. */
+/** Builds a lexer from one list of patterns per token type, in the order of `TYPES`. */
 function lexerOf(...types: readonly (readonly RegExp[])[]): RegExp {
   return new RegExp(types.map((patterns) => `(${patterns.map(({ source }) => source).join('|')})`).join('|'), 'isy');
 }

@@ -29,7 +29,7 @@ export function withShortColumnLists(tokens: readonly Token[]): readonly Token[]
         if (tokens[end]!.key === '(' || tokens[end]!.key === '[') end = closingOf(tokens, end);
         else if (tokens[end]!.key === ',') comma ||= end;
       }
-      // The name must not depend on the length of a value.
+      // Count each value as one character, so that the statement's name doesn't depend on its data.
       const length = tokens.slice(i + 1, end).reduce((sum, one) => sum + (isValue(one) ? 1 : one.text.length), 0);
       if (comma > 0 && length > MAX_COLUMNS_LENGTH) cuts.set(comma, end);
     }
@@ -41,7 +41,7 @@ function isValue(token: Token | undefined): boolean {
   return token?.type === 'literal' || token?.type === 'parameter' || CONSTANTS.has(token?.key);
 }
 
-/** One statement without its data. */
+/** Returns a statement's name: its text, with values and generated identifiers replaced by `?`. */
 export function nameOf(tokens: readonly Token[]): string {
   const words: string[] = [];
   let isNaming = NAMING_VERBS.has(tokens[0]?.key);
@@ -117,7 +117,10 @@ function shortLiteral(text: string): string {
   return text.length <= MAX_VALUE_LENGTH + 2 ? text : abbreviate(text, MAX_VALUE_LENGTH + 1) + text.at(-1);
 }
 
-/** Shortens a long statement before its last condition or its values, which say what rows it concerns. */
+/**
+ * Shortens a long statement by cutting the text before its last WHERE or VALUES clause, since that clause identifies
+ * the affected rows.
+ */
 function keepingCondition(text: string): string {
   const start = text.length > MAX_CALL_LENGTH ? [...text.matchAll(/ (?:where|values) /gi)].at(-1)?.index : undefined;
   if (start === undefined) return abbreviate(text, MAX_CALL_LENGTH);

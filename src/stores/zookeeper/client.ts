@@ -8,7 +8,10 @@ export interface ZookeeperClientOptions extends ConnectionOptions {
   readonly writesBeforeRead?: boolean;
 }
 
-/** A node for the writes before reads. `sync` is not enough: a deposed leader that does not know it yet acknowledges it. */
+/**
+ * The node that clients write to before each read. `sync` is not enough, because a leader that doesn't yet know it was
+ * deposed still acknowledges a `sync`.
+ */
 const BARRIER = '/barrier';
 
 /**

@@ -8,7 +8,7 @@ import { commandStore, formatLines, type StoreOptions } from '../command-store.t
 import { findHost } from '../requests.ts';
 import { PORT, ZooKeeperSession } from './session.ts';
 
-/** On Debian, it is not on the PATH. */
+/** Debian installs zkServer.sh outside the PATH. */
 const DEBIAN_PROGRAM = '/usr/share/zookeeper/bin/zkServer.sh';
 const PROGRAM = existsSync(DEBIAN_PROGRAM) ? DEBIAN_PROGRAM : 'zkServer.sh';
 

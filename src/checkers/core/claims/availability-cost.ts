@@ -35,7 +35,7 @@ function isRead(history: History, invocation: Invocation): boolean {
   const { access, requires, readSteps } = classOf(history, invocation);
   if (access === 'read' || readSteps === undefined) return access === 'read';
   if (requires !== 'quorum-to-write') return hasOnlyReads(invocation.invoke.value, readSteps);
-  // Its steps are only known once it is answered.
+  // The steps of a `quorum-to-write` operation are not known until it is answered.
   return isAnswered(history, invocation) && hasOnlyReads(invocation.completion?.value, readSteps);
 }
 
@@ -62,8 +62,8 @@ function longestReturn(history: History, invocations: readonly Invocation[], clu
 }
 
 /**
- * The time until a client's first success, from the given time or its first request after it; undefined if it had no
- * success.
+ * How long a client waited for its first success, measured from `nanos` or from its first request, whichever is later.
+ * Undefined if no request succeeded.
  */
 function waitedUntilServed(
   history: History,

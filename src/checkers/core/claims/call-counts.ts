@@ -1,7 +1,7 @@
 import { clipped, countOf } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 
-/** One distinct call between two roles, in the runs that have the fault `lost-call`. */
+/** Statistics for one distinct call between two roles. They are only collected in runs with the `lost-call` fault. */
 export interface CallCount {
   readonly from: string;
   readonly to: string;

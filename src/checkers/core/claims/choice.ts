@@ -7,11 +7,11 @@ import type { HistoryClaim } from './vocabulary.ts';
 
 /** The result of one guarantee that tests a CAP choice. */
 export interface ChoiceMeasure extends Pick<ChoiceTest, 'cap'> {
-  /** The names of the operations in its scope. */
+  /** The names of the operations that the guarantee covers. */
   readonly operations: readonly string[];
   /** The number of requests that put the choice to the test. */
   readonly requests: number;
-  /** Such as `120 requests on a minority side: none succeeded`. */
+  /** A summary, such as `120 requests on a minority side: none succeeded`. */
   readonly text: string;
 }
 

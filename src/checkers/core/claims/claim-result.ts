@@ -10,7 +10,7 @@ export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'p
   readonly verdict: Verdict;
 }
 
-/** The frequency of a documented trade-off: `observed` of `of` opportunities. */
+/** How often a documented trade-off occurred: `observed` counts the occurrences, and `of` counts the opportunities. */
 export interface TradeoffMeasure extends Share {
   readonly name: string;
   readonly rate?: Rate;
@@ -77,7 +77,7 @@ export function describeSkipped(skipped: readonly SkippedFault[] = []): readonly
   );
 }
 
-/** The faults of one kind in a live run, and what clients saw of them. */
+/** How many faults of one kind a live run injected, and how they affected the clients. */
 export interface FaultEffect {
   readonly kind: string;
   readonly count: number;
@@ -113,7 +113,7 @@ export interface ClaimResult {
   readonly guarantees: readonly GuaranteeResult[];
   readonly tradeoffs: readonly TradeoffMeasure[];
   readonly availabilityCost: AvailabilityCost;
-  /** Things that the run could not test, and processes that exited, as sentences. */
+  /** Warnings for the user about what the run could not test and about processes that exited. */
   readonly caveats?: readonly string[];
   readonly skippedFaults?: readonly SkippedFault[];
   /** For a variant: the members of its overrides that were never called, such as `Replica.merge`. */
@@ -149,7 +149,10 @@ export function untestedResult(claimResult: ClaimResult, reason: string): ClaimR
   return { ...claimResult, guarantees, verdict: combinedVerdict(guarantees) };
 }
 
-/** A measure with its unit, such as `12 per hour`; undefined if it is a share or was never exercised. */
+/**
+ * Formats a trade-off's rate with its unit, such as `12 per hour`. Returns undefined if the trade-off is measured as a
+ * plain proportion or never had a chance to occur.
+ */
 export function rateText({ observed, of, rate }: Omit<TradeoffMeasure, 'example'>): string | undefined {
   if (rate === undefined || of === 0) return undefined;
   const [whole, ...fraction] = ((observed / of) * rate.factor).toFixed(rate.decimals).split('.');

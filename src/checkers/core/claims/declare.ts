@@ -1,7 +1,10 @@
 import type { Declarations } from '../../../history/declarations.ts';
 import type { HistoryClaim } from './vocabulary.ts';
 
-/** The classes of a claim's operations as a history's header records them: plain data, with the defaults applied. */
+/**
+ * Converts a claim's operation declarations to the plain data stored in a history's header. Fills in defaults and drops
+ * functions.
+ */
 export function declarationsFor({ cap, operations }: Pick<HistoryClaim, 'cap' | 'operations'>): Declarations {
   const requires = cap === undefined ? 'dependency' : cap === 'CP' ? 'quorum' : 'any-server';
   return Object.fromEntries(

@@ -11,7 +11,7 @@ import type { Anomaly, CycleEdge, Verdict } from '../verdict.ts';
 export interface LabelSource {
   readonly wording: Wording;
   readonly hasTimes: boolean;
-  /** The invocation of the operation that has an entry with this index, if it is known. */
+  /** Finds an operation's invocation, given the index of either its invocation or its completion. */
   invokeOf(index: number): Operation | undefined;
 }
 
@@ -34,8 +34,8 @@ export function labelSource(history: History, vocabulary?: Partial<Vocabulary>):
 }
 
 /**
- * Checkers know process numbers and default descriptions only. This replaces them, in every sentence of a verdict, with
- * the clients' names and the system's descriptions.
+ * Rewrites every sentence of a verdict to use the clients' names and the system's own operation descriptions. Checkers
+ * cannot do this themselves, because they know only process numbers and default descriptions.
  */
 export function labelVerdict(verdict: Verdict, source: LabelSource): Verdict {
   if (verdict.verdict !== 'violated') return verdict;

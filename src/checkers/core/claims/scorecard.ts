@@ -25,9 +25,9 @@ import {
 export interface ScoredRun {
   readonly seed: number;
   readonly claimResult: ClaimResult;
-  /** The kinds of faults in its plan. */
+  /** The kinds of faults in the run's plan. */
   readonly faults?: readonly string[];
-  /** The command that replays it, for a caveat that names its seed. */
+  /** The command that replays the run. It is printed below any caveat that cites the run's seed. */
   readonly reproduce?: string | undefined;
 }
 
@@ -41,7 +41,7 @@ export interface GuaranteeScore extends Omit<GuaranteeResult, 'verdict'> {
   readonly firstFailingSeed: number | undefined;
   /** The anomalies of the first failing run. */
   readonly anomalies: readonly Anomaly[];
-  /** The reason of the first unknown run, or of the first run if all are vacuous. */
+  /** Why the first `unknown` run was undecided. If all runs are vacuous, why the first run was vacuous. */
   readonly reason: string | undefined;
 }
 
@@ -89,7 +89,7 @@ interface CheckedSeed {
   readonly verdict: Verdict;
 }
 
-/** A caveat, the number of runs that have it, and the first of them. */
+/** A caveat, with the number of runs that reported it and the seed of the first of those runs. */
 interface CaveatCount extends Pick<ScoredRun, 'seed' | 'reproduce'> {
   readonly text: string;
   readonly runs: number;

@@ -3,10 +3,12 @@ import { Cluster } from './cluster.ts';
 import { isOfCore, readCore } from './core.ts';
 
 /**
- * Whether an operation definitely reached the core of a partly healed cluster. This is true if its completion's `node`
- * is a core server. Without a `node`, the client must be local to the core, and all core servers must have been up and
- * unpartitioned throughout. Otherwise a write might exist only on servers that never recovered. Always true if all
- * faults ended or the history records no topology.
+ * Returns a predicate for whether an operation definitely reached the core, meaning the servers that recovered when the
+ * cluster healed only in part. A write that missed the core might exist only on servers that never recovered.
+ *
+ * If the completion records a `node`, that node must be in the core. Otherwise, the client's local server must be in
+ * the core, and the whole core must have been up, with no partition, throughout the operation. The predicate is always
+ * true if all faults ended or the history records no topology.
  */
 export function reachesCore(history: History): (invocation: Invocation) => boolean {
   const core = readCore(history);

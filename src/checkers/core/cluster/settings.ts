@@ -2,12 +2,11 @@ import type { History } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 
 /**
- * A numeric setting of the run's plan, such as a lifetime or a quorum size. A run records its settings before any node
- * starts, in the field `settings` of the nemesis event `topology`, so a bug of the system cannot change a limit that a
- * check takes from here.
- *
- * @param absent the value if the plan has no such setting
- * @throws HistoryError if the setting is not a number, or is missing and there is no `absent`
+ * Reads a numeric setting from the run's plan, such as a lifetime or a quorum size. Settings are recorded in the
+ * `topology` nemesis event before any node starts, so a bug in the system under test cannot change the limits that it
+ * is checked against.
+ * @param absent the default value, used if the plan lacks the setting
+ * @throws HistoryError if the setting is not a number, or is missing and has no default
  */
 export function plannedSetting(history: History, name: string, absent?: number): number {
   const recorded = history.nemesis().find(({ f }) => f === 'topology');

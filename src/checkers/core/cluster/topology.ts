@@ -17,7 +17,7 @@ export interface RecordedTopology {
   readonly servers: readonly RecordedServer[];
   /** The names of the clients. */
   readonly clients: readonly string[];
-  /** The local server of each client. A partition cuts off both together. */
+  /** Each client's local server. A partition always puts a client on the same side as its local server. */
   readonly homes: readonly string[];
   /** The quorum that serves each client; undefined if there is only one. */
   readonly quorums: readonly (string | undefined)[];
@@ -45,7 +45,10 @@ export function readTopology(history: History): RecordedTopology | undefined {
   };
 }
 
-/** The voters of a group whose replicas move, and the indices of the history between which they could decide. */
+/**
+ * One voter set of a replica group whose membership changes. The set could make decisions between the history indices
+ * `from` and `until`.
+ */
 export interface RecordedVoters {
   readonly voters: readonly unknown[];
   readonly from: number;
@@ -53,8 +56,8 @@ export interface RecordedVoters {
 }
 
 /**
- * Reads the voters that leaders report when they are elected. A voter set applies until its group has a leader for
- * later slots.
+ * Reads the voter sets that leaders report when they are elected. A set stays in force until a leader of the same group
+ * reports a set that starts at a later log slot.
  */
 export function readVoters(history: History): readonly RecordedVoters[] {
   const shape = '{ group, voters, fromSlot }';
@@ -77,8 +80,8 @@ function isListOfObjects(value: unknown): value is readonly object[] {
 }
 
 /**
- * The number of the client that a process belongs to: client `i` of `n` has the processes `i`, `i + n`, `i + 2n` …; -1
- * if there is none.
+ * Maps a process to the index of its client, or to -1 if it has no client. With `n` clients, client `i` uses the
+ * processes `i`, `i + n`, `i + 2n` and so on.
  */
 export function clientOf({ homes }: RecordedTopology, process: number | string): number {
   return typeof process === 'string' || homes.length === 0 ? -1 : process % homes.length;

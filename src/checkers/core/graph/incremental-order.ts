@@ -7,7 +7,10 @@ export interface FixedEdges {
   readonly backward: Graph;
 }
 
-/** The removable edges at one end: linked lists by node, newest first. */
+/**
+ * The graph's edges in one direction, forward or backward. Each node's removable edges form a linked list, newest
+ * first.
+ */
 interface Direction {
   readonly fixed: Graph;
   readonly first: Int32Array;
@@ -35,7 +38,10 @@ export class IncrementalOrder {
   readonly #tags: number[] = [];
   readonly #budget: StepBudget;
   readonly #beforeMove: (position: number) => void;
-  /** For each node, the last search that reached it, from which node, and by which removable edge. */
+  /**
+   * Search state for each node: the last search that reached it (`#seen`), the node that the search came from
+   * (`#parent`), and the removable edge that it followed (`#via`).
+   */
   readonly #seen: Int32Array;
   readonly #parent: Int32Array;
   readonly #via: Int32Array;
@@ -114,7 +120,7 @@ export class IncrementalOrder {
       reached.push(node);
     };
     seen[start] = round;
-    // A removable edge is followed only when no fixed one is left.
+    // Follow all fixed edges before any removable edge, so that paths use as few removable edges as possible.
     for (let byFixed = 0, byRemovable = 0; byRemovable < reached.length;) {
       if (seen[goal] === round || reached.length >= limit) break;
       if (byFixed < reached.length) {

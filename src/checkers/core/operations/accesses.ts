@@ -163,7 +163,7 @@ export function readAccesses(
   return { reads, writes };
 }
 
-/** A completion need not repeat the key of its invocation. */
+/** Copies the invocation's key to the completion, since histories may omit it there. */
 function withKeyOf({ key }: Operation, completion: Operation): Operation {
   return key === undefined || completion['key'] !== undefined ? completion : { ...completion, key };
 }

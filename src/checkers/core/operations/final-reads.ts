@@ -15,9 +15,9 @@ export function hasFinalMarks(reads: readonly Invocation[]): boolean {
 }
 
 /**
- * The successful reads that must reflect every update, even if replicas may lag. If the history {@link hasFinalMarks},
- * these are the marked ones. Otherwise each process has at most one: its last read, if that began after all updates had
- * ended. If the last read failed, the one before it does not take its place.
+ * Selects the final reads: the successful reads that must reflect every update, even if replicas may lag. If the
+ * history marks its final reads (see {@link hasFinalMarks}), the marks decide. Otherwise, each process's last read is
+ * final if it succeeded and began after all updates ended. A process whose last read failed has no final read.
  */
 export function finalReads(reads: readonly Invocation[], updates: readonly Invocation[]): readonly Invocation[] {
   if (hasFinalMarks(reads)) return reads.filter((read) => read.outcome === 'ok' && isMarkedFinal(read));

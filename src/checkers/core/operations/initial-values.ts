@@ -16,7 +16,7 @@ export function nameOfKey(key: unknown): string {
   return typeof key === 'string' ? key : canonicalText(key);
 }
 
-/** Null if the key has no initial value. */
+/** Returns a key's initial value, or null if it has none. */
 export function initialValueOf(initial: InitialValues | undefined, key: unknown): unknown {
   if (typeof initial !== 'object') return initial?.(key) ?? null;
   return Object.hasOwn(initial, nameOfKey(key)) ? (initial[nameOfKey(key)] ?? null) : null;

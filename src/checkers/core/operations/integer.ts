@@ -13,7 +13,9 @@ export function compareIntegers(a: Integer, b: Integer): number {
   return a < b ? -1 : 1;
 }
 
-/** Adds two integers exactly. With a fraction, the sum is a floating-point number. */
+/**
+ * Adds two integers without losing precision. Falls back to floating-point addition if either argument is fractional.
+ */
 export function add(a: Integer, b: Integer): Integer {
   if (typeof a === 'number' && typeof b === 'number') {
     const sum = a + b;

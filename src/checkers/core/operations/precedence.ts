@@ -1,7 +1,10 @@
 import type { Invocation } from '../../../history/history.ts';
 import { partitionPoint } from '../../../support/binary-search.ts';
 
-/** The index of an operation's successful completion; `Infinity` if it has none, and may take effect at any time. */
+/**
+ * The history index at which an operation was acknowledged. Returns `Infinity` if it never was, since an unacknowledged
+ * operation may take effect at any time.
+ */
 export function acknowledgedAt({ outcome, completion }: Invocation): number {
   return outcome === 'ok' ? completion!.index : Infinity;
 }
@@ -16,7 +19,7 @@ export function mayPrecede(first: Invocation, second: Invocation): boolean {
   return first.invoke.index < (second.completion?.index ?? Infinity);
 }
 
-/** The number of updates that may precede a read. They must be in invocation order. O(log n). */
+/** Counts the updates that may have taken effect before `read`. `updates` must be in invocation order. O(log n). */
 export function countPreceding(updates: readonly { readonly operation: Invocation }[], read: Invocation): number {
   return partitionPoint(0, updates.length, (i) => mayPrecede(updates[i]!.operation, read));
 }

@@ -4,12 +4,18 @@ import { HistoryError, show } from '../../../history/history-error.ts';
 import { type Access, type KeyOperations, readAccesses } from './accesses.ts';
 import { acknowledgedAt } from './precedence.ts';
 
-/** A successful read of a register, or a write that may have taken effect, with the write that its value comes from. */
+/**
+ * A register access, linked to the write that produced its value. The access is either a successful read or a write
+ * that may have taken effect.
+ */
 export interface TracedAccess extends Access {
   readonly isRead: boolean;
   /** The key as canonical text. */
   readonly register: string;
-  /** For a write, itself. For a read, the write of its value, if that is not null and began before the read ended. */
+  /**
+   * The write that produced the value, which for a write is the operation itself. Undefined for a read that returned
+   * null, or that ended before any write of its value began.
+   */
   readonly write: Invocation | undefined;
   /** For a read of null: the delete that may have taken effect last, among deletes invoked before the read ended. */
   readonly lastDelete: Invocation | undefined;
@@ -26,7 +32,7 @@ export function traceAccesses(history: History, operations: KeyOperations): read
   return history.view(VIEWS.get(operations)!);
 }
 
-/** The checks of a claim that use the same operations share one trace. */
+/** Caches one view function per `KeyOperations`, so that checks with the same operations trace a history only once. */
 const VIEWS = new WeakMap<KeyOperations, (history: History) => readonly TracedAccess[]>();
 
 function trace(history: History, operations: KeyOperations): readonly TracedAccess[] {

@@ -5,15 +5,17 @@ import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 /** For each operation name that a checker defines, the system's name for it; undefined if the system has no such operation. */
 export type Names = Readonly<Record<string, string | undefined>>;
 
-/** Maps an operation name to the checker's name for it. Names that collide by accident are changed. */
+/**
+ * Translates a system's operation name to the name that the checker expects. An unrelated operation that happens to
+ * have one of the checker's names gets the prefix `other-`.
+ */
 export function standardName(f: string, names: Names): string {
   const standard = Object.keys(names).find((name) => names[name] === f);
   return standard ?? (Object.hasOwn(names, f) ? `other-${f}` : f);
 }
 
 /**
- * The history with its client operations named as a checker of one of Jepsen's workloads expects them. O(n).
- *
+ * Renames a history's client operations to the names that a Jepsen workload's checker expects. O(n).
  * @throws UnknownNameError if the history declares its operations, and a given name is not among them
  */
 export function withStandardNames(history: History, names: Names): History {

@@ -18,9 +18,10 @@ function withUnsentFailed({ operations, invocations, hasRealTime }: History): Hi
 }
 
 /**
- * The same guarantee, but `unknown` if it holds only because operations that sent nothing took effect.
- *
- * @param singleRequests the test's option; false says that such operations can take effect
+ * Wraps a guarantee so that its verdict is `unknown` if it can only hold by assuming that operations which sent nothing
+ * still took effect.
+ * @param singleRequests the test option of the same name. `false` declares that these operations can take effect, so
+ *   the guarantee is returned unchanged.
  */
 export function withoutUnsentEffects(guarantee: Guarantee, singleRequests: boolean | undefined): Guarantee {
   if (singleRequests === false) return guarantee;

@@ -59,7 +59,7 @@ export function listOf(operation: Operation): readonly unknown[] {
   return list;
 }
 
-/** A number as a string, or a string as a number; otherwise undefined. */
+/** Converts a number to a string, or a numeric string to a number. Returns undefined for any other value. */
 export function withOtherType(value: unknown): unknown {
   if (typeof value === 'number' || typeof value === 'bigint') return String(value);
   return typeof value === 'string' && String(Number(value)) === value ? Number(value) : undefined;

@@ -16,7 +16,7 @@ import { type ValueAccesses, valueAccesses } from './value-accesses.ts';
 import { isOfAbsentRow } from './values.ts';
 import { type Scope, Versions } from './versions.ts';
 
-/** Limits the passes that settle reads with one possible source. */
+/** The step budget, per micro-operation, for resolving reads that can have seen only one write. */
 const CERTAIN_STEPS_PER_OPERATION = 300;
 
 const SCOPES: Partial<Record<BaseLevel, Scope>> = {
@@ -26,9 +26,11 @@ const SCOPES: Partial<Record<BaseLevel, Scope>> = {
 };
 
 /**
- * Analyses transactions whose reads may not identify the write that they saw, because values repeat, keys are deleted,
- * or counters are incremented. From parallel snapshot isolation up, one search finds the order and the sources together.
- * Below, the sources are tried case by case: each choice is a register history.
+ * Analyses transactions in which a read's value may not identify its source (the write that it saw), because values
+ * repeat, keys are deleted, or counters are incremented.
+ *
+ * For parallel snapshot isolation and stronger levels, a single search finds the transaction order and the sources
+ * together. For weaker levels, each possible choice of sources is checked as a register history.
  */
 export function analyseKeyValues(transactions: Transactions): Analysis {
   const versions = new Versions(transactions);
@@ -61,7 +63,10 @@ export function analyseKeyValues(transactions: Transactions): Analysis {
     return analyseReads({ transactions, reads, assumed: [], findings }, decideKeys);
   }
 
-  /** Repeatable read allows cycles that only a phantom closes. Their kind alone must not refute a level. */
+  /**
+   * Analyses only the reads whose source is certain. Reads of absent rows are left out, because repeatable read allows
+   * cycles that depend on a phantom, and those cycles would otherwise appear to violate it.
+   */
   function analyseCertain(): RegisterAnalysis {
     if (certain !== undefined) return certain;
     const question: SourceQuestion = {
@@ -89,7 +94,8 @@ export function analyseKeyValues(transactions: Transactions): Analysis {
     };
     if (!isSearched(base)) return decideByCases(question, budget);
     const order = orderOf(level);
-    // Without sessions, pruning may overlook a cycle of certain dependencies.
+    // Without session order, the search's pruning may miss a cycle among the dependencies that are already known, so
+    // check for one first.
     const cycle = order === 'none' ? analyseCertain().refute(base, order, budget) : undefined;
     if (cycle !== undefined) return cycle;
     const accesses = allowsPhantoms
@@ -124,7 +130,10 @@ function refutedBy(explain: Explain): LevelDecision {
   };
 }
 
-/** Reads of keys that a range or a predicate did not return, except after the transaction's own writes. */
+/**
+ * Finds the implicit reads of keys that a range or predicate query did not return. Reads that follow the transaction's
+ * own write to the key are excluded.
+ */
 function findAbsentRows(versions: Versions): ReadonlySet<number> {
   const reads = new Set<number>();
   versions.transactions.opValue.forEach((result, op) => {
@@ -133,7 +142,10 @@ function findAbsentRows(versions: Versions): ReadonlySet<number> {
   return reads;
 }
 
-/** Write skew that repeatable read allows involves predicates: Adya's G2 instead of G2-item. */
+/**
+ * Relabels G2-item as G2 if G2-item is ruled out. Write skew that repeatable read allows must involve a predicate, and
+ * Adya's name for that is G2.
+ */
 function withPhantoms(anomaly: Anomaly, isRuledOut: IsRuledOut): Anomaly {
   return isRuledOut(anomaly.kind) ? { ...anomaly, kind: anomaly.kind.replace('G2-item', 'G2') } : anomaly;
 }

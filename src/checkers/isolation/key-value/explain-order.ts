@@ -8,7 +8,9 @@ import { explainSources, NO_SOURCE, SHOWN_CASES } from './explain-sources.ts';
 import { type SourceQuestion, SourceSearch } from './source-search.ts';
 import { valueAccesses } from './value-accesses.ts';
 
-/** A level that no order and no choice of sources satisfies. */
+/**
+ * A search result showing that a level is violated, whatever the transaction order and whichever writes the reads saw.
+ */
 export interface OrderRefutation extends Pick<OrderSearch, 'base' | 'order'> {
   readonly question: SourceQuestion;
   /** Reads (micro-operations) that took part in the contradiction. */
@@ -19,8 +21,9 @@ export interface OrderRefutation extends Pick<OrderSearch, 'base' | 'order'> {
 const STEPS_PER_OPERATION = 8;
 
 /**
- * Explains a refutation case by case. If the cases are too many, drops reads while the level stays refuted, and explains
- * or at least names those that remain.
+ * Explains a violation by going through the writes that each read may have seen. If that produces too many cases, it
+ * first drops the reads that the violation does not depend on. If there are still too many, it just lists the remaining
+ * reads.
  */
 export function explainOrder(
   refutation: OrderRefutation,
@@ -42,7 +45,7 @@ export function explainOrder(
   const needed = withinSteps(budget, budget.steps.stepsLeft * 0.75, (part) => neededReads(refutation, reads, part));
   const kept = new Set(needed);
   const ignored = new Set([...(question.ignored ?? []), ...reads.filter((read) => !kept.has(read))]);
-  // If the budget did not suffice to isolate the contradiction, the suspects are the best pointer to it.
+  // If the budget ran out before the reads were narrowed down, show the reads that the original search blamed.
   const shown = needed.length > SHOWN_CASES && refutation.suspects.length > 0 ? refutation.suspects : needed;
   const readers = new Set(needed.map((read) => opTransaction[read]!));
   return (

@@ -35,7 +35,8 @@ export function explainSources(
     const anomaly = explainValue(question, refutation.read);
     return [anomaly.kind === NO_SOURCE && !isRuledOut('thin-air') ? { ...anomaly, kind: 'thin-air' } : anomaly];
   }
-  // Contradictions of the level come first, because they are more informative than impossible values.
+  // List the cases that violate the isolation level first. They are more informative than cases with an impossible
+  // value.
   const ends = endsOf(question, refutation, (decision) => explain(decision)[0], []).toSorted(
     (a, b) => Number(a.anomaly.kind === NO_SOURCE) - Number(b.anomaly.kind === NO_SOURCE),
   );
@@ -81,7 +82,10 @@ function exactRead(transactions: Transactions, increment: number, cited: readonl
   return read === -1 ? undefined : read;
 }
 
-/** Explains a read for which no version is left. Other reads of its transaction may have ruled out the last ones. */
+/**
+ * Explains a read that cannot have seen any version of its key. The reason may be that it conflicts with other reads in
+ * the same transaction.
+ */
 function explainValue({ versions, scope, ignored = new Set() }: SourceQuestion, read: number): Anomaly {
   const { transactions } = versions;
   const { opValue } = transactions;
@@ -98,8 +102,8 @@ function explainValue({ versions, scope, ignored = new Set() }: SourceQuestion, 
 }
 
 /**
- * The kind of the whole anomaly: the one that the fewest levels forbid. If no case can produce the value, it was never
- * written.
+ * Chooses one anomaly kind for a set of cases: the kind that the fewest levels forbid. If no case can produce the value
+ * that was read, the value was never written (`thin-air`).
  */
 function mildest(kinds: readonly string[], isRuledOut: IsRuledOut): string {
   const strictest = forbiddenCycles('strict-serializable');

@@ -14,8 +14,8 @@ import { Condition, InvalidRow, isOfAbsentRow } from './values.ts';
 import type { Versions } from './versions.ts';
 
 /**
- * Reports reads of acknowledged transactions that no version explains, no committed version explains, or that
- * contradict the transaction's own write or query.
+ * Reports reads in acknowledged transactions that are wrong in any transaction order: the value was never written, was
+ * never committed, or contradicts the transaction's own write or query.
  */
 export function findImpossibleReads(versions: Versions, findings: Findings): void {
   const { transactions } = versions;

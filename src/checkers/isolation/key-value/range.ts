@@ -13,7 +13,7 @@ export interface Range {
   readonly reverse: boolean;
 }
 
-/** Undefined if the step is invalid. */
+/** Parses a `range` step. Returns undefined if the step is invalid. */
 export function parseRange(step: readonly unknown[]): Range | undefined {
   const [, from = null, to = null, , options = null] = step;
   const { limit = null, reverse = false, ...others } = isPlainObject(options) ? options : { limit: options };

@@ -55,7 +55,10 @@ export function readKeyValues(history: History, initial?: InitialValues): Transa
   };
 }
 
-/** The assumptions about single operations, whose results the builder no longer sees. */
+/**
+ * Lists an assumption for each single-step operation whose result goes unchecked. The builder cannot do this, because
+ * it sees only the converted steps and not the original results.
+ */
 function uncheckedResults({ operations, pairs }: History, steps: readonly unknown[]): readonly string[] {
   return operations.flatMap(({ type, f, value }, position) => {
     const isSingle = type === 'ok' && steps[position] !== undefined && steps[position] !== value;
@@ -65,7 +68,10 @@ function uncheckedResults({ operations, pairs }: History, steps: readonly unknow
   });
 }
 
-/** Undefined unless the operation is the invocation or the `ok` of a transaction. */
+/**
+ * Returns the steps of the entry at `position`, or undefined if it is not a transaction's invocation or `ok`
+ * completion.
+ */
 function stepsAt({ operations, pairs }: History, position: number): readonly KeyValueStep[] | undefined {
   const operation = operations[position]!;
   if (typeof operation.process !== 'number' || operation.type === 'fail' || operation.type === 'info') return undefined;
@@ -76,8 +82,8 @@ function stepsAt({ operations, pairs }: History, position: number): readonly Key
 }
 
 /**
- * Adds keys that appear only in the initial values. Those are named by strings, so `"3"` becomes the number 3 only if
- * the history uses numeric keys or bounds.
+ * Adds the keys that appear only in the initial values. Object keys are always strings, so `"3"` is converted to the
+ * number 3 if the history uses numeric keys or bounds.
  */
 function withInitialKeys(
   keys: readonly unknown[],
@@ -104,7 +110,10 @@ function parseName(name: string): unknown {
   }
 }
 
-/** A range silently skips keys that can't be compared with its bounds. That is valid only for another table's keys. */
+/**
+ * Throws if a range's bounds appear to have the wrong type. A range skips keys that can't be compared with its bounds,
+ * which is right for another table's keys but would silently hide a type mismatch.
+ */
 function assertCoversKeys(range: Range, keys: readonly unknown[], operation: number): void {
   const isMistyped = (key: unknown): boolean =>
     !fitsBounds(key, range) && typeof key === 'string' && isWithin(withOtherType(key), range, false);

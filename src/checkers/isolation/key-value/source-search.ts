@@ -6,12 +6,12 @@ import type { RegisterReads } from '../register-versions.ts';
 import { READ } from '../transactions.ts';
 import type { Scope, Versions } from './versions.ts';
 
-/** The sources of reads, as far as they are determined. */
+/** A partial assignment of sources to reads. A read's source is the version that it saw. */
 export interface Sources extends RegisterReads {
   /** For each read, the version that it saw, or UNUSABLE if undetermined. */
   readonly readsFrom: Int32Array;
   readonly present: Uint8Array;
-  /** Reads of effective transactions with several possible versions. */
+  /** The reads that still have several possible sources, in transactions that took effect. */
   readonly open: readonly number[];
 }
 
@@ -21,7 +21,7 @@ export type Refutation =
       readonly why: 'level';
       readonly decision: Extract<LevelDecision, { verdict: 'violated' }>;
     }
-  /** A read without a possible version, given the choices for the others. */
+  /** The read has no possible source, given the sources chosen for the other reads. */
   | { readonly why: 'value'; readonly read: number }
   | { readonly why: 'cases'; readonly read: number; readonly cases: readonly Case[] };
 
@@ -45,15 +45,18 @@ export interface SourceQuestion {
   readonly ignored?: ReadonlySet<number>;
 }
 
-/** Cost of a decision apart from its searches, and of looking up the versions for a read. */
+/**
+ * Budget costs. Deciding a level has a fixed cost plus a cost per micro-operation, not counting any search. Looking up
+ * a read's possible versions costs `STEPS_PER_READ`.
+ */
 const STEPS_PER_DECISION = 5_000;
 const STEPS_PER_OPERATION = 50;
 const STEPS_PER_READ = 20;
 
 /**
- * Searches for sources of all reads under which a level holds. Complete within the budget. Reads with a single possible
- * version are settled first; then the search branches on the read with the fewest versions, and prunes choices that the
- * level already forbids.
+ * Searches for a source for every read such that an isolation level holds. The search is exhaustive unless the budget
+ * runs out. It first assigns the reads that have only one possible source, then branches on the read with the fewest,
+ * and abandons a branch as soon as it violates the level.
  */
 export class SourceSearch {
   readonly #versions: Versions;
@@ -62,8 +65,8 @@ export class SourceSearch {
   readonly #budget: StepBudget;
   readonly #ignored: ReadonlySet<number>;
   /**
-   * Reads that must have seen the same version, because they belong to the same transaction and key: the first one maps
-   * to the others, and the others to an empty list.
+   * Groups the reads that must have seen the same version, because they read the same key in the same transaction. See
+   * {@link groupReads} for the format.
    */
   readonly #together: ReadonlyMap<number, readonly number[]>;
 
@@ -83,7 +86,7 @@ export class SourceSearch {
     return decision?.verdict === 'holds' ? { verdict: 'holds', decision } : this.#search(this.#begin());
   }
 
-  /** The most likely source of each read, which explains most histories that a level allows. */
+  /** Assigns each read its most likely source. For most valid histories this guess works, and no search is needed. */
   #guess(): Sources | undefined {
     const { opTransaction, completedAt } = this.#versions.transactions;
     const draft = this.#begin();
@@ -99,7 +102,7 @@ export class SourceSearch {
     return this.#contradicted(draft) === undefined ? draft : undefined;
   }
 
-  /** The sources that are certain without a choice. */
+  /** Assigns sources only to the reads that have exactly one possible source. */
   certain(): Sources {
     const draft = this.#begin();
     this.#settle(draft);
@@ -118,7 +121,7 @@ export class SourceSearch {
     return draft;
   }
 
-  /** Marks a transaction as effective, so that its reads need sources. */
+  /** Records that transaction `t` took effect, and adds its reads to those that need a source. */
   #include({ present, open }: Draft, t: number): void {
     const { opStart, opKind } = this.#versions.transactions;
     present[t] = 1;
@@ -206,7 +209,7 @@ export class SourceSearch {
     if (draft.present[writer] === 0) this.#include(draft, writer);
   }
 
-  /** A read whose version turned out to have a different value. */
+  /** Finds a read whose assigned version turned out not to have the value that the read returned. */
   #contradicted({ readsFrom }: Draft): number | undefined {
     const before = this.#versions.steps;
     const read = readsFrom.findIndex(
@@ -229,7 +232,10 @@ function without(read: number, { readsFrom, present, open }: Draft): Draft {
   return { readsFrom: readsFrom.slice(), present: present.slice(), open: open.filter((other) => other !== read) };
 }
 
-/** Maps the first external read of each transaction and key to the others, and the others to an empty list. */
+/**
+ * Groups each transaction's repeated external reads of a key. In the result, a group's first read maps to the rest of
+ * the group, and each remaining read maps to an empty list.
+ */
 export function groupReads(versions: Versions, ignored: ReadonlySet<number>): ReadonlyMap<number, readonly number[]> {
   const { opStart, opKind, opKey, count } = versions.transactions;
   const groups = new Map<number, number[]>();

@@ -8,7 +8,8 @@ export class Condition {
   readonly describe: (key: Sentence) => Sentence;
   readonly accepts: (value: unknown) => boolean;
   /**
-   * Whether the key itself was read, or a range or a predicate did not return it. Only the latter can miss phantoms.
+   * `item` if the key was read directly, or `absent-row` if a range or predicate query did not return it. Only
+   * `absent-row` reads can miss phantoms.
    */
   readonly of: 'item' | 'absent-row';
 
@@ -23,7 +24,7 @@ export class Condition {
   }
 }
 
-/** A row that its own query rules out, so that no version of the key explains it. */
+/** A row that the query should never have returned, whichever version of the key it saw. */
 export class InvalidRow extends Condition {
   readonly kind: 'duplicate-rows' | 'unexpected-row';
 
@@ -33,7 +34,7 @@ export class InvalidRow extends Condition {
   }
 }
 
-/** The condition on the value that an increment found. */
+/** The implicit read of an increment, which reveals only that the key was missing or held an integer. */
 export const ANY_INTEGER: Condition = new Condition(
   (key) => sentence`incremented ${key}`,
   (value) => value === null || isInteger(value),

@@ -4,15 +4,17 @@ import { INITIAL, UNUSABLE } from '../dependencies.ts';
 import { laterWrites, READ, type Transactions, WRITE } from '../transactions.ts';
 import { ABSENT, agrees, Condition, Increment } from './values.ts';
 
-/** The value of a version that depends on a read with an open source. */
+/** Placeholder for a value that is not known yet, because it depends on a read whose source is undecided. */
 const OPEN: unique symbol = Symbol('open');
 
 /** The value of an impossible version: an increment of a string, or increments that depend on each other. */
 const IMPOSSIBLE: unique symbol = Symbol('impossible');
 
 /**
- * The versions that a read may see. `strict` (read atomic and above): versions that others committed, or the
- * transaction's own last write. `loose`: committed versions of others even after an own write. `dirty`: any write.
+ * Which versions a read may see:
+ * - `strict` (read atomic and above): the transaction's own last write or, if it has none, any committed version
+ * - `loose`: the transaction's own earlier writes, and any committed version
+ * - `dirty`: any write at all
  */
 export type Scope = 'strict' | 'loose' | 'dirty';
 
@@ -29,8 +31,8 @@ interface KeyVersions {
 }
 
 /**
- * The versions of keys whose values may repeat, be deleted or be incremented, so that a read may not identify its
- * write. A version is the number of a write, or INITIAL.
+ * Indexes the versions of each key, for histories in which a read's value may not identify its write because values
+ * repeat, are deleted or are incremented. A version is represented by its write's micro-operation index, or by INITIAL.
  */
 export class Versions {
   readonly transactions: Transactions;
@@ -82,17 +84,20 @@ export class Versions {
     return sum === undefined ? value : (new Increment(sum).appliedTo(value) ?? IMPOSSIBLE);
   }
 
-  /** Whether a read can have returned a version, as far as values are known. */
+  /** Whether `read` may have returned `version`, judging by the values that are known so far. */
   canShow(read: number, version: number, readsFrom: Int32Array): boolean {
     const { opKey, opValue } = this.transactions;
     const value = this.valueOf(version, opKey[read]!, readsFrom);
     const result = opValue[read] ?? null;
-    // The result of an increment is a number.
+    // The value is not known yet, but it comes from an increment, so the key must exist.
     if (value === OPEN) return result !== null && result !== ABSENT;
     return value !== IMPOSSIBLE && agrees(result, value);
   }
 
-  /** The first `limit` versions that a read and the `others` may have seen. Their own transaction's come first. */
+  /**
+   * Returns up to `limit` versions that are consistent with `read` and with all the reads in `others`. The
+   * transaction's own writes come first.
+   */
   candidates(
     read: number,
     scope: Scope,

@@ -12,12 +12,15 @@ export interface Candidate {
   readonly pruning: Pruning;
   /** The pruned graph with reversed edges. */
   readonly backward: Graph;
-  /** The position of each node now, and in the first order. */
+  /** Each node's position in the current order (`rank`) and in the order that the search started with (`firstRank`). */
   readonly rank: Int32Array;
   readonly firstRank: Int32Array;
-  /** 1 for members that take effect. An optional member does only if the solver has decided so. */
+  /**
+   * 1 for each transaction that takes effect. An optional transaction takes effect only if the solver chooses to
+   * include it.
+   */
   readonly isActive: Uint8Array;
-  /** The data before the event that is being replayed. */
+  /** The state of the store just before the event that is being replayed. */
   readonly store: Store;
   readonly literals: Literals;
   readonly solver: Solver;

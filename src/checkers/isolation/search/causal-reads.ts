@@ -14,8 +14,10 @@ interface Sighting {
 }
 
 /**
- * Checks reads under parallel snapshot isolation. A member sees its sources, its session, earlier writers of its keys,
- * and all that these see. A read may return an old version, unless the member sees a newer one. Each member is one node.
+ * Checks reads under parallel snapshot isolation, where each member (a transaction in the search) is a single graph
+ * node. A member sees the transactions that it read from, its session's earlier transactions, earlier writers of the
+ * keys that it writes, and transitively everything that they see. A read may return an old version, as long as its
+ * member sees no newer version.
  */
 export class CausalReads {
   readonly #candidate: Candidate;
@@ -41,7 +43,8 @@ export class CausalReads {
       }
       return undefined;
     };
-    // All sources come first, because each adds to what the member sees.
+    // Resolve every read's source before looking for newer versions, because each source adds to what the transaction
+    // sees.
     return (
       checkEach((read) => this.#checkSource(read)) ??
       checkEach((read) =>
@@ -68,8 +71,8 @@ export class CausalReads {
   }
 
   /**
-   * Returns the literals that would stop the reader from seeing the version after its source, if it does see it.
-   * Checking that version is enough, because all newer versions see it.
+   * If the reader also sees the version that overwrote its source, returns the literals that could hide that version.
+   * Newer versions need no check, because seeing any of them implies seeing that version too.
    */
   #hideNewerVersions(read: number): number[] | undefined {
     const { graph, store, literals, budget } = this.#candidate;

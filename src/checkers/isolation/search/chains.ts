@@ -4,7 +4,10 @@ import type { EventGraph } from './event-graph.ts';
 /** Paths in the event graph that share no node. Optional members and helper nodes are on no chain. */
 export interface Chains {
   readonly count: number;
-  /** For each node its chain or -1, and its position there from 0. */
+  /**
+   * `chain` maps each node to its chain, or to -1 if it has none. `place` is the node's zero-based position on that
+   * chain.
+   */
   readonly chain: Int32Array;
   readonly place: Int32Array;
   /** The number of nodes on each chain. */
@@ -12,8 +15,9 @@ export interface Chains {
 }
 
 /**
- * Covers the members with chains: by real time or sessions where the level respects them, then by
- * reads. Keeps at most `limit` of them: first those with a member of `focus`, then the longest.
+ * Splits the transactions into chains. Transactions are linked by real-time or session order if the level respects it,
+ * and otherwise by their reads. Keeps at most `limit` chains, preferring chains that contain a transaction in `focus`,
+ * and then longer chains.
  */
 export function findChains(graph: EventGraph, limit: number, focus: ReadonlySet<number>): Chains {
   const { members, isOptional } = graph.accesses;
@@ -47,13 +51,16 @@ export function findChains(graph: EventGraph, limit: number, focus: ReadonlySet<
 
 type Link = (from: number, to: number) => void;
 
-/** Calls `link` with pairs of members of which the first commits before the second begins, best pairs first. */
+/**
+ * Calls `link(from, to)` for pairs of transactions where `from` must commit before `to` begins. The most useful pairs
+ * come first.
+ */
 function eachLink(graph: EventGraph, link: Link): void {
   const { source, reader, writer, writeStart } = graph.accesses;
   const { from, to, label, size } = graph.edges;
   if (graph.order === 'realtime') linkInTime(graph, link);
   for (let e = 0; e < size; e++) if (label[e] === PROCESS) link(graph.memberOf(from[e]!), graph.memberOf(to[e]!));
-  // A member that writes nothing ends its chain.
+  // Link transactions that write first. Nobody reads from a read-only transaction, so it would end its chain.
   for (const needsWrites of [true, false])
     for (let read = 0; read < source.length; read++) {
       const t = reader[read]!;
@@ -61,7 +68,10 @@ function eachLink(graph: EventGraph, link: Link): void {
     }
 }
 
-/** Appends each acknowledged member to a chain that has completed. This needs as many chains as members overlap. */
+/**
+ * Appends each acknowledged transaction to a chain whose last transaction has already completed. The number of chains
+ * then equals the peak concurrency.
+ */
 function linkInTime({ accesses: { members, dependencies } }: EventGraph, link: Link): void {
   const { invokedAt, completedAt, outcome, count } = dependencies.transactions;
   const memberOf = new Int32Array(count);

@@ -13,9 +13,12 @@ const STEPS_PER_EDGE = 3;
  */
 export class Clocks {
   readonly chains: Chains;
-  /** At `node * chains.count + chain`: the number of nodes of the chain that reach the node, including itself. */
+  /** `before[node * chains.count + chain]` counts the nodes on `chain` that reach `node`, including `node` itself. */
   readonly before: Int32Array;
-  /** At the same index: the first position of the chain that the node reaches, or the length of the chain. */
+  /**
+   * Indexed like `before`. The first position on the chain that the node reaches, or the chain's length if it reaches
+   * none.
+   */
   readonly after: Int32Array;
 
   constructor(chains: Chains) {
@@ -32,10 +35,9 @@ export class Clocks {
   }
 
   /**
-   * Computes the clocks. Edges may only have been added since the last call.
-   *
-   * @param order a topological order of the edges
-   * @returns the edges, without most of those that others imply
+   * Recomputes the clocks. Edges may be added between calls, but not removed.
+   * @param order a topological order of the nodes
+   * @returns the edges, with most of the transitively implied edges removed
    */
   update(order: Int32Array, edges: EdgeList, budget: StepBudget): EdgeList {
     const { chain, place, count, lengths } = this.chains;
@@ -46,7 +48,7 @@ export class Clocks {
     for (let i = 0; i < order.length; i++) {
       const node = order[i]!;
       const row = node * count;
-      // The latest predecessor comes first, because it implies the most.
+      // Visit the latest predecessor first, because its edge is the most likely to make other edges redundant.
       for (let e = start[node + 1]! - 1; e >= start[node]!; e--) {
         const source = sources[e]!;
         if (chain[source] !== -1 && before[row + chain[source]!]! > place[source]!) continue;
@@ -68,7 +70,7 @@ export class Clocks {
   }
 }
 
-/** The sources of the edges into each node, sorted by the given order: two counting sorts. */
+/** Lists each node's predecessors, sorted by `order`. Uses two counting sorts. */
 function predecessors(order: Int32Array, { from, to, size }: EdgeList): { start: Int32Array; sources: Int32Array } {
   const next = new Int32Array(order.length);
   const start = new Int32Array(order.length + 1);

@@ -8,11 +8,11 @@ import { FALSE } from './solver.ts';
 const STEPS_PER_WRITE = 6;
 
 /**
- * The ways to correct the value of a counter: literals of which one must become true, the least disruptive first.
- *
- * @param event the node before which the counter has a value that `read` did not return
- * @param version the version of the counter there
- * @param value the wrong value, if `event` adds to that of `version`
+ * Lists the changes that could give a counter the value that `read` returned. The result is a list of literals, least
+ * disruptive first, and at least one of them must become true.
+ * @param event the node just before which the counter has the wrong value
+ * @param version the counter's version at that point
+ * @param value the wrong value, if `event` itself increments `version`
  */
 export function changeCounter(
   candidate: Candidate,
@@ -26,7 +26,7 @@ export function changeCounter(
   const key = readKey[read]!;
   const found = new Set<number>();
   if (graph.base === 'prefix')
-    // Increments may be lost, so the value depends on the version that each one found.
+    // Prefix consistency allows lost increments, so follow the chain of versions that the increments actually read.
     for (let [at, seen] = [event, version]; ; [at, seen] = [graph.begin(writer[seen]!), store.found[seen]!]) {
       addChanges(candidate, { key, event: at, origin: seen, direction: 0 }, found);
       if (store.incrementOf(seen) === undefined) break;
@@ -55,7 +55,10 @@ interface Sum {
   readonly direction: number;
 }
 
-/** Adds the literals by which a write enters or leaves a sum. Increments that would move it the wrong way are left out. */
+/**
+ * Collects the literals that would add a write to the sum or remove one from it. Skips increments that would change the
+ * sum in the wrong direction.
+ */
 function addChanges(candidate: Candidate, { key, origin, event, direction }: Sum, found: Set<number>): void {
   const { graph, pruning, store, literals, rank, isActive, budget } = candidate;
   const { writer } = graph.accesses;
@@ -91,9 +94,10 @@ function addChanges(candidate: Candidate, { key, origin, event, direction }: Sum
 }
 
 /**
- * Whether a member is a lone increment with an unknown outcome. Increments like this are interchangeable if they have
- * the same key and amount, so it is enough to try them in invocation order. Trying every order would take exponential
- * time. This doesn't apply with sessions, which distinguish them, or under prefix, where they may overlap.
+ * Whether a transaction consists of a single increment with an unknown outcome. These transactions are interchangeable
+ * if they have the same key and amount, so the search tries them only in invocation order, instead of in exponentially
+ * many orders. The shortcut is invalid with session order, which tells them apart, and under prefix consistency, where
+ * they may overlap.
  */
 function isInterchangeable({ accesses, base, order }: EventGraph, member: number): boolean {
   const { isOptional, readStart, writeStart, values } = accesses;

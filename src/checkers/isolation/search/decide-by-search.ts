@@ -29,8 +29,8 @@ export function decideBySearch(search: OrderSearch, budget: LevelBudget, explain
 }
 
 /**
- * Explains why the search found no order: by cycles through forced orders of writers, or by the
- * transactions involved if the contradiction needs nested case distinctions.
+ * Explains why the search found no valid order. Where possible, the explanation is a cycle, along with the inferred
+ * write orders that it relies on. If a proof would need nested case analysis, it only cites the transactions involved.
  */
 function explainRefutation(
   search: OrderSearch,
@@ -55,9 +55,13 @@ function explainRefutation(
   ];
 }
 
-/** Prunes to a fixed point, with exact reachability for the core. */
+/**
+ * Looks for proofs of a violation by pruning until no new edge is derived. Reachability is tracked exactly for the
+ * transactions in `core`.
+ */
 function prove({ accesses, base, order }: OrderSearch, core: Core, budget: LevelBudget): Proof[] {
-  // Parallel snapshot isolation has no pruning of its own. It accepts proofs with at most one anti-dependency.
+  // Parallel snapshot isolation has no pruning rules of its own. Use the snapshot isolation rules, and keep only the
+  // proofs with at most one anti-dependency.
   const isParallel = base === 'parallel-snapshot-isolation';
   const graph = new EventGraph(accesses, isParallel ? 'snapshot-isolation' : base, order);
   const pruning = new Pruning(graph, budget, { maxChains: MAX_CHAINS, focus: core.members });
@@ -67,8 +71,8 @@ function prove({ accesses, base, order }: OrderSearch, core: Core, budget: Level
 }
 
 /**
- * The kind of a proof is the mildest among its cycles, because a level that allows one of them does not force its order.
- * Write skew, for example, can end in a cycle of forced ww edges, but is not G0.
+ * Classifies a proof by its mildest cycle, because the proof only applies to levels that forbid all of its cycles. For
+ * example, a proof of write skew may end in a cycle of inferred ww edges, but must not be reported as G0.
  */
 function kindOfProof({ forced, cycle }: Proof): string {
   const cycles = [cycle, ...forced.map(({ otherwise }) => otherwise)].map((edges) => edges.map(({ label }) => label));
@@ -79,7 +83,10 @@ function kindOfProof({ forced, cycle }: Proof): string {
   return `${baseKinds[Math.max(...cycles.map(rankOf))]!}${suffix}`;
 }
 
-/** Describes the forced orders, both as data and as steps that precede the cycle's steps. */
+/**
+ * Converts a proof to an anomaly. The inferred write orders are stored in `forced`, and are also explained in `steps`,
+ * ahead of the cycle itself.
+ */
 function describeProof(
   transactions: Transactions,
   proof: Proof,

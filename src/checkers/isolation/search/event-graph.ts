@@ -18,18 +18,19 @@ export function isSearched(base: BaseLevel): base is SearchedBase {
 export const WITHIN = 64;
 
 /**
- * The events that the search puts in order, and the edges that every valid order respects. A transaction reads at its
- * begin and writes at its commit. These are two nodes for snapshot isolation and prefix, and one node otherwise. Helper
- * nodes for real time and for fans follow those of the members.
+ * The events that the search orders, and the edges that every valid order must respect. Each member (a transaction in
+ * the search) reads when it begins and writes when it commits. Begin and commit are separate nodes for snapshot
+ * isolation and prefix consistency, and a single node otherwise. Helper nodes for real-time and fan edges are numbered
+ * after the members' nodes.
  *
- * For parallel snapshot isolation, every edge means that its target sees its source, so there are no anti-dependencies.
+ * For parallel snapshot isolation, an edge from A to B means that B sees A, so the graph has no anti-dependencies.
  */
 export class EventGraph {
   readonly accesses: Accesses;
   readonly base: SearchedBase;
   readonly order: RespectedOrder;
   readonly edges: EdgeList;
-  /** The number of nodes that belong to members, and of all nodes. */
+  /** `eventCount` counts only the transactions' nodes. `nodeCount` also includes the helper nodes. */
   readonly eventCount: number;
   readonly nodeCount: number;
   /** 1 if begin and commit are separate nodes, otherwise 0. */
@@ -59,12 +60,15 @@ export class EventGraph {
     return (member << this.#split) + this.#split;
   }
 
-  /** The writer's event that must follow earlier commits to its keys. Only prefix lets writers overlap. */
+  /**
+   * The node that must come after earlier commits to the keys that `member` writes. That is its begin, except under
+   * prefix consistency, which lets writers overlap.
+   */
   entry(member: number): number {
     return this.base === 'prefix' ? this.commit(member) : this.begin(member);
   }
 
-  /** The member of a node below `eventCount`. */
+  /** The member that a node belongs to. Not valid for helper nodes. */
   memberOf(node: number): number {
     return node >> this.#split;
   }
@@ -98,9 +102,8 @@ export function reversed(nodeCount: number, edges: EdgeList): Graph {
 }
 
 /**
- * A topological order (Kahn, CACM 1962); undefined if the graph has a cycle.
- *
- * @param priority of the nodes that are ready, the one with the smallest value comes first; default: first in, first out
+ * Sorts the nodes topologically (Kahn, CACM 1962). Returns undefined if the graph has a cycle.
+ * @param priority breaks ties between nodes, lowest value first. Default: first in, first out.
  */
 export function sortTopologically(
   { nodeCount, offsets, targets }: Graph,

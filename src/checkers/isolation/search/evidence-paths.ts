@@ -41,7 +41,7 @@ export class EvidencePaths {
     this.#weight = new Int32Array(nodeCount);
   }
 
-  /** A path of edges that are older than `limit`, which must exist. */
+  /** Finds a path that uses only edges numbered below `limit`. The caller must know that one exists. */
   between(from: number, to: number, limit: number): number[] {
     return this.#search(from, to, (edge) => edge < limit, Infinity)!;
   }
@@ -58,7 +58,10 @@ export class EvidencePaths {
     return this.#withoutDetours(best);
   }
 
-  /** A cycle that passes the begin and the commit of a member separately contains a shorter one: from commit to begin. */
+  /**
+   * Shortens a cycle that visits a transaction's begin and commit at separate points. The stretch from the commit to
+   * the begin already forms a cycle with the transaction's own begin-to-commit edge.
+   */
   #withoutDetours(cycle: number[]): number[] {
     const graph = this.#graph;
     const { from, to, label } = graph.edges;

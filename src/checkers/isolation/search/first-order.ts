@@ -4,9 +4,8 @@ import { type EventGraph, sortTopologically } from './event-graph.ts';
 import type { Pruning } from './pruning.ts';
 
 /**
- * The order in which the search starts: a topological order that follows the likely time of each event. Any would be
- * correct, but a good one needs few repairs.
- *
+ * Builds the order that the search starts from, by sorting events topologically according to their likely times. Any
+ * topological order would work, but a realistic order needs fewer repairs.
  * @param forward the pruned graph, which must be acyclic
  */
 export function firstOrder(pruning: Pruning, forward: Graph): Int32Array {
@@ -29,7 +28,10 @@ export function firstOrder(pruning: Pruning, forward: Graph): Int32Array {
   return sortTopologically(forward, times)!;
 }
 
-/** Whether every read of a history without times follows its source, as in a commit log. */
+/**
+ * Whether every read appears in the file after the write that it saw, as in a commit log. If so, file order can replace
+ * the missing timestamps.
+ */
 function isInFileOrder({ accesses: { source, reader, writer } }: EventGraph): boolean {
   return (
     source.some((write) => write >= 0) && source.every((write, read) => write < 0 || writer[write]! < reader[read]!)

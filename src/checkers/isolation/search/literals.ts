@@ -3,18 +3,20 @@ import { INITIAL } from '../dependencies.ts';
 import type { Pruning } from './pruning.ts';
 import { FALSE, type Solver, TRUE } from './solver.ts';
 
-/** The statement that a read saw a write, or INITIAL. */
+/** A possible source of a read (a write or INITIAL), and the literal that is true if the read saw it. */
 export interface SourceChoice {
   readonly write: number;
   readonly literal: number;
 }
 
-/** The statements that the search can decide. Each gets a variable when it is first needed. */
+/**
+ * Maps statements about the history, such as "A precedes B", to solver literals. Variables are created on first use.
+ */
 export class Literals {
   /** The edge that each literal adds to the order, or -1. */
   readonly from: number[] = [-1, -1];
   readonly to: number[] = [-1, -1];
-  /** The optional member that each literal puts into effect, or -1. */
+  /** For each literal, the optional transaction that takes effect if the literal is true, or -1. */
   readonly activated: number[] = [-1, -1];
   readonly #pruning: Pruning;
   readonly #solver: Solver;
@@ -57,7 +59,10 @@ export class Literals {
     return literal;
   }
 
-  /** The possible sources of an open read. Each precedes the reader if it is chosen. */
+  /**
+   * Lists the possible sources of a read whose source is undecided. Choosing a source orders its writer before the
+   * reader.
+   */
   sourcesOf(read: number): readonly SourceChoice[] {
     const { graph, writers } = this.#pruning;
     const { reader, writer } = graph.accesses;

@@ -6,7 +6,10 @@ import { WITHIN } from './event-graph.ts';
 import { EvidencePaths } from './evidence-paths.ts';
 import { OVERWRITES, type Pruning, SEEN_BY_READER } from './pruning.ts';
 
-/** An edge between two transactions. `key` is -1 if the edge is certain, and otherwise the key of a forced order. */
+/**
+ * An edge between two transactions. If the edge relies on an inferred write order, `key` is the key that was written.
+ * Otherwise `key` is -1.
+ */
 export interface ProofEdge {
   readonly from: number;
   readonly to: number;
@@ -24,7 +27,10 @@ export interface ForcedOrder {
   readonly otherwise: readonly ProofEdge[];
 }
 
-/** A cycle, and the forced orders that it depends on. Each of them depends only on certain edges and earlier ones. */
+/**
+ * A cycle, and the inferred write orders that it relies on. Each inference uses only known dependencies and earlier
+ * entries of `forced`.
+ */
 export interface Proof {
   readonly forced: readonly ForcedOrder[];
   readonly cycle: readonly ProofEdge[];
@@ -34,8 +40,8 @@ export interface Proof {
 const MAX_SEEDS = 16;
 
 /**
- * Proofs that no valid order exists, from a pruned graph with cycles in which every source was known: one for each
- * strongly connected component, as far as the budget allows.
+ * Builds proofs that no valid order exists, one per strongly connected component, until the budget runs out. The pruned
+ * graph must have a cycle, and the source of every read must be known.
  */
 export function findProofs(pruning: Pruning, budget: StepBudget): Proof[] {
   const { nodeCount, edges } = pruning.graph;
@@ -52,7 +58,7 @@ export function findProofs(pruning: Pruning, budget: StepBudget): Proof[] {
   return proofs.reverse();
 }
 
-/** A proof with more forced orders than this would explain nothing. */
+/** Proofs that need more inferred write orders than this are dropped, because nobody could follow them. */
 const MAX_FORCED = 100;
 
 /** Turns a cycle of events into a proof. Cycles and paths are lists of edge numbers. */
@@ -73,8 +79,9 @@ class ProofBuilder {
   }
 
   /**
-   * If a ww edge is on a cycle, both orders of its writers are refuted. When the cycle is the simpler refutation, use
-   * it to force the opposite order, so that the witness is the read that missed a write.
+   * Tries to turn the proof around so that it ends with a read that missed a write, which is easier to understand. If a
+   * derived ww edge is on a cycle, both orders of its two writers lead to a contradiction. When that cycle is the
+   * simpler contradiction, it is used to force the opposite order, and the other contradiction becomes the witness.
    */
   #mostInformative(events: readonly number[]): ProofEdge[] | undefined {
     const { label } = this.#pruning.graph.edges;
@@ -91,7 +98,10 @@ class ProofBuilder {
     return [opposite, ...this.#justifyAll(sight)];
   }
 
-  /** Translates edges, and records the forced orders behind those that were derived. Helper nodes become -1. */
+  /**
+   * Converts event edges to transaction edges, and records the forced write order behind each derived edge. Helper
+   * nodes become -1.
+   */
   #justifyAll(events: readonly number[]): ProofEdge[] {
     const { graph } = this.#pruning;
     const { from, to, label } = graph.edges;
@@ -123,7 +133,10 @@ class ProofBuilder {
     if (!this.#forced.has(name)) this.#forced.set(name, order);
   }
 
-  /** The order of writers behind a derived edge. The opposite order gives the edge `opposite`, and `path` leads back. */
+  /**
+   * Looks up the write order that a derived edge relies on. Reversing that order would create the edge `opposite`,
+   * which forms a cycle with `path`.
+   */
   #reasonOf(edge: number) {
     const { graph, reasons } = this.#pruning;
     const { members, reader, source, writer, writeKey } = graph.accesses;

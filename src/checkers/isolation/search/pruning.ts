@@ -13,7 +13,10 @@ import { KeyWriters, STEPS_PER_RUN } from './key-writers.ts';
 export const SEEN_BY_READER = 1;
 /** A writer that follows a version also follows its readers: an rw edge. */
 export const OVERWRITES = 2;
-/** Under snapshot isolation, a writer that begins before another one commits also commits before it begins: a ww edge. */
+/**
+ * Under snapshot isolation, writers of a key cannot overlap. If A begins before B commits, A must also commit before B
+ * begins, which adds a ww edge.
+ */
 const NO_OVERLAP = 3;
 /** A read has one possible source left: a wr edge. */
 const ONLY_SOURCE = 4;
@@ -31,19 +34,22 @@ export interface PruningOptions {
 }
 
 /**
- * Derives edges that every valid order respects, and adds them to the graph (Tan et al., Cobra, OSDI 2020). Pairs of
- * writers are never listed: each read looks up, on each chain, the writers next to the bounds that its clocks give.
+ * Derives edges that every valid order must respect, and adds them to the graph (Tan et al., Cobra, OSDI 2020). Instead
+ * of enumerating all pairs of writers, it uses each read's vector clocks to find the nearest writers on each chain.
  */
 export class Pruning {
   readonly graph: EventGraph;
   readonly clocks: Clocks;
   readonly writers: KeyWriters;
-  /** The sources of reads and the optional members, as far as they are still open. */
+  /**
+   * Working copies of the arrays in `Accesses`, updated as pruning learns which write a read saw and which transactions
+   * took effect.
+   */
   readonly source: Int32Array;
   readonly isOptional: Uint8Array;
   /**
-   * The reason for each derived edge, which are the last ones of the graph. `label` is the rule, `from` the read (for
-   * NO_OVERLAP, the earlier write), and `to` the other write.
+   * Records why each edge was derived. The entries correspond to the last edges of the graph. `label` is the rule,
+   * `from` is the read (or the earlier write, for NO_OVERLAP), and `to` is the other write.
    */
   readonly reasons: EdgeList = new EdgeList();
   /** Edges with the same reachability as the graph. */
@@ -118,7 +124,10 @@ export class Pruning {
     this.#derive(graph.commit(writer[write]!), graph.begin(reader[read]!), ONLY_SOURCE, read, write);
   }
 
-  /** Every other writer of the key commits before the source of the read, or after the begin of the reader. */
+  /**
+   * Derives edges from the rule that any other writer of the key must commit either before the read's source or after
+   * the reader begins. Returns whether a later round may derive more.
+   */
   #orderWriters(read: number): boolean {
     const { graph, writers } = this;
     const { readKey, reader, writer } = graph.accesses;
@@ -149,7 +158,9 @@ export class Pruning {
     return isOpen;
   }
 
-  /** Writers of a key do not overlap. Returns whether a later round may derive more from the write. */
+  /**
+   * Derives edges from the rule that writers of a key cannot overlap. Returns whether a later round may derive more.
+   */
   #checkWrite(write: number): boolean {
     const { graph, writers } = this;
     const { writeKey, writer } = graph.accesses;
@@ -165,7 +176,8 @@ export class Pruning {
       const chain = runChain[run]!;
       if (chain === chains.chain[begin]) continue;
       const later = writers.firstFrom(run, after[begin * chains.count + chain]!);
-      // The begin of a writer is right before its commit on the chain.
+      // `places` holds commit positions. Subtract 1 to get the writer's begin, which directly precedes its commit on
+      // the chain.
       if (later < runStart[run + 1]! && places[later]! - 1 < after[commit * chains.count + chain]!)
         this.#derive(commit, graph.begin(writer[writes[later]!]!), NO_OVERLAP, write, writes[later]!);
       isOpen ||= later > runStart[run]! && places[later - 1]! >= before[begin * chains.count + chain]!;

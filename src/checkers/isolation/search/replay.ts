@@ -55,7 +55,8 @@ export class Replay implements Theory {
     const { from, to, activated } = this.#candidate.literals;
     if (activated[literal] !== -1) this.#setActive(activated[literal]!, 0);
     if (from[literal] !== -1) this.#order.removeLast();
-    // Causal reads depend on the chosen source, not only on the order. The negation of such a choice has no edge.
+    // Undoing a choice of source requires replaying the reader, because causal reads depend on that choice as well as
+    // on the order. Source literals are recognised by their negation having no edge.
     if (this.#causalReads !== undefined && to[literal] !== -1 && to[literal ^ 1] === -1)
       this.#rewind(this.#order.rank[to[literal]!]!);
   }
@@ -104,7 +105,9 @@ export class Replay implements Theory {
     this.#candidate.isActive[member] = isActive;
   }
 
-  /** Not charged to the budget, since the replay that it undoes has already paid for it. */
+  /**
+   * Undoes the replay back to `position`. This is not charged to the budget, since replaying those events already was.
+   */
   #rewind(position: number): void {
     const { graph, store } = this.#candidate;
     while (this.#position > position) {

@@ -14,7 +14,10 @@ export interface OrderSearch {
   readonly maxChains?: number;
 }
 
-/** The reads and members that a refutation is about. It may also depend on others, by way of pruning. */
+/**
+ * The reads and transactions that are directly involved in a violation. Others may contribute indirectly, through edges
+ * that pruning derived.
+ */
 export interface Core {
   readonly reads: readonly number[];
   readonly members: ReadonlySet<number>;
@@ -29,15 +32,19 @@ export type SearchResult =
 
 export const MAX_CHAINS = 128;
 
-/** Chains built from reads alone are short, so any more would cost more than they prune. */
+/**
+ * The chain limit for levels without session or real-time order. Their chains are built from reads alone and are short,
+ * so additional chains would cost more time than they save.
+ */
 const MAX_CHAINS_OF_READS = 16;
 
 /** A pruning round visits every node, so it pays off only if it derives one edge per this many nodes. */
 const NODES_PER_DERIVED_EDGE = 200;
 
 /**
- * Searches for an order of the transactions that satisfies a level, and for the sources of open reads. Complete within
- * the budget. Pruning derives the edges that follow from reachability, and the solver repairs what is still wrong.
+ * Searches for a transaction order that satisfies a level, and for the sources of any undecided reads. Pruning first
+ * derives the edges that follow from reachability, and the solver then resolves the remaining conflicts. The search is
+ * exhaustive unless the budget runs out.
  */
 export function searchOrder({ accesses, base, order, maxChains }: OrderSearch, budget: LevelBudget): SearchResult {
   const { steps } = budget;

@@ -41,7 +41,10 @@ export function checkOverlap(candidate: Candidate, member: number): Clause | und
   return undefined;
 }
 
-/** The current version hides the source of a read, so its writer must move before the source or after the reader. */
+/**
+ * Lists the ways to fix a read whose source has been overwritten. The overwriting transaction must move before the
+ * source, move after the reader, or not take effect.
+ */
 function uncover(candidate: Candidate, read: number, source: number): number[] {
   const { graph, store, literals } = candidate;
   const { readKey, reader, writer } = graph.accesses;

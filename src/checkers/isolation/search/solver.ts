@@ -21,8 +21,9 @@ export interface Theory {
   /** Undoes the last successful `assert`. */
   retract(literal: number): void;
   /**
-   * Completes the asserted literals to a candidate solution. Returns undefined if it is valid, and otherwise a clause
-   * that it violates, with the most promising literals first and without true ones.
+   * Extends the asserted literals to a complete candidate solution and checks it. Returns undefined if the candidate is
+   * valid, or else a clause that it violates. The clause contains no true literals, and lists the most promising
+   * literals first.
    */
   findViolation(): Clause | undefined;
 }
@@ -34,8 +35,9 @@ export type SolverResult =
   | { readonly verdict: 'unknown'; readonly exhausted: 'steps' | 'memory' };
 
 /**
- * A longer backjump undoes only one decision (Nadel and Ryvchin, Chronological Backtracking, SAT 2018). The decisions in
- * between concern other parts of the history, and would all have to be found again.
+ * If a backjump would skip more levels than this, the solver undoes only one decision instead (Nadel and Ryvchin,
+ * Chronological Backtracking, SAT 2018). The skipped decisions concern other parts of the history, and would all have
+ * to be made again.
  */
 const MAX_JUMP = 20;
 
@@ -231,7 +233,7 @@ export class Solver {
     while (this.#trail.length > start) {
       const literal = this.#trail.pop()!;
       if (this.#trail.length < this.#asserted) theory.retract(literal);
-      // A literal can be implied long after its level. It stays true, and is asserted again.
+      // A literal from a lower decision level can appear late on the trail. Keep it true, so that it is asserted again.
       if (this.#level[literal >> 1]! <= level) kept.push(literal);
       else {
         this.#value[literal] = this.#value[literal ^ 1] = 0;

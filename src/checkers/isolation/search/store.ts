@@ -8,7 +8,10 @@ export class Store {
   readonly current: Int32Array;
   /** For each committed write, the version that it replaced. */
   readonly previous: Int32Array;
-  /** For each increment that has begun: the version that it found, and the last version before it that is not an increment. */
+  /**
+   * For each increment that has begun, `found` is the version that it read, and `#origin` is the most recent version
+   * that was not an increment.
+   */
   readonly found: Int32Array;
   readonly #origin: Int32Array;
   readonly #values: unknown[];

@@ -3,7 +3,8 @@ import type { CrashedCounts } from './crashed-counts.ts';
 import { bytesHeld, finishHash, mixHash } from './tables.ts';
 import type { Limit, Timeline } from './timeline.ts';
 
-// Arena entry layout: these fields, a bit set of linearized calls and, for some specs, one of overwritten calls.
+// Each arena entry consists of the fields below, a bit set of linearized calls and, for some specs, a bit set of
+// overwritten calls.
 const RANK = 0;
 const STATE = 1;
 const CRASHED = 2;
@@ -39,7 +40,7 @@ export class ConfigurationStore {
   readonly #limit: Limit | undefined;
   /** See `Limit`; 0 if the priority of an entry is its rank. */
   readonly #penalty: number;
-  /** By priority: the newest entry in its queue. */
+  /** The newest entry in the queue for each priority. */
   readonly #heads: Int32Array;
   #lowest: number;
   #highest = 0;
@@ -147,7 +148,8 @@ export class ConfigurationStore {
       }
       slot = (slot + 1) & limit;
     }
-    // A merged configuration does not follow from its parent by one call.
+    // If `#makeRoom` merged the configuration with another, no single call leads to it from its parent, so record no
+    // call.
     const entry = this.#append(cursor, parent, cursor.crashed === crashed ? row : NOTHING);
     this.#arena[entry * this.#stride + SIBLING] = this.#slots[slot]!;
     this.#slots[slot] = entry;
@@ -245,8 +247,9 @@ export class ConfigurationStore {
   }
 
   /**
-   * Picks a rival when a new configuration would exceed the limit: the most similar entry if merging, or the entry that
-   * has spent the most if dropping.
+   * If a new configuration would exceed the width limit, picks the stored entry that it competes with. A relaxed search
+   * picks the most similar entry, to merge with it. A restricted search picks the entry whose used crashed calls weigh
+   * the most, as a candidate for dropping.
    */
   #rivalOf(head: number, cursor: Cursor, { width, kind }: Limit): number {
     let rival = NOTHING;
@@ -301,7 +304,10 @@ export class ConfigurationStore {
     return entry;
   }
 
-  /** Rebuilds the hash table for the entries from `rank` on, whose new numbers are in `moved`. */
+  /**
+   * Rebuilds the hash table, keeping only entries whose rank is at least `rank`. After a compaction, `moved` maps old
+   * entry indices to new ones.
+   */
   #rehash(size: number, rank: number, moved: Int32Array | undefined): void {
     const old = this.#slots;
     this.#slots = new Int32Array(size).fill(NOTHING);
@@ -319,8 +325,9 @@ export class ConfigurationStore {
   }
 
   /**
-   * Forgets the entries below the lowest rank in the queue: new configurations can't equal them. Ancestors of queued entries
-   * stay, for the linearization. Parents come before their children, so one pass backwards finds them.
+   * Frees the entries whose rank is below every queued entry's, since the search cannot reach them again. Ancestors of
+   * queued entries are kept, because they are needed to reconstruct the linearization. Parents are stored before their
+   * children, so one backward pass finds all ancestors.
    */
   #compact(): void {
     const arena = this.#arena;

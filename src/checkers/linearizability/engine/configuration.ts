@@ -105,7 +105,10 @@ export class Cursor {
     while (this.#passReturn()) this.#linearizeNewReads(order);
   }
 
-  /** Passes the next return although its call isn't linearized: it was overwritten, or may be skipped. Then passes the following ones. */
+  /**
+   * Advances past the next return without linearizing its call, which must be overwritten or skippable. Then advances
+   * past any following returns whose calls are linearized.
+   */
   skipReturn(order?: number[]): void {
     const slot = this.#timeline.slots[this.nextRow()]!;
     this.overwritten[slot >>> 5]! &= ~(1 << (slot & 31));
@@ -144,7 +147,7 @@ export class Cursor {
   }
 }
 
-// Layout of a record: these fields, then the bits of linearized calls, then those of overwritten ones.
+// Each record consists of the fields below, a bit set of linearized calls, and a bit set of overwritten calls.
 const RANK = 0;
 const STATE = 1;
 const CRASHED = 2;
@@ -160,9 +163,9 @@ export interface Configurations {
 
 /** The reachable configurations right after each return, recorded by a search. */
 export class Frontier {
-  /** The first return of interest. Nothing may be pruned because of a later one. */
+  /** The first rank to record. The search must not prune a configuration because of a later return. */
   readonly first: number;
-  /** The last return of interest. Configurations there are not expanded. */
+  /** The last rank to record. The search does not expand configurations at this rank. */
   readonly last: number;
   readonly #problem: Problem;
   readonly #timeline: Timeline;
@@ -234,7 +237,8 @@ export class Frontier {
     const { crashedClasses, enters } = this.#timeline;
     return crashedClasses.flatMap(({ rows }, crashedClass) => {
       const count = crashed!.countOf(id, crashedClass);
-      // In a relaxed problem, a class may mix different calls. We know which ones are spent only when all are.
+      // In a relaxed problem, one class may contain different calls. The count doesn't say which of them took effect,
+      // unless all of them did.
       const isUncertain = this.#problem.limit !== undefined && count < rows.length && enters[rows[count]!]! < rank;
       return isUncertain ? [] : rows.slice(0, count);
     });
@@ -258,7 +262,7 @@ function withoutIncluded(roots: readonly Root[], isOptional: (row: number) => bo
   return [...byState.values()].flat();
 }
 
-/** The rows of both roots must be sorted. */
+/** Whether `more` has done every call that `fewer` has, plus only optional calls. Both `done` lists must be sorted. */
 function includes(fewer: Root, more: Root, isOptional: (row: number) => boolean): boolean {
   let found = 0;
   for (const row of more.done) {

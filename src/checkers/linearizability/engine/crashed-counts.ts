@@ -45,7 +45,7 @@ export class CrashedCounts {
     return this.#idOfScratch();
   }
 
-  /** The set with one more call of a class. */
+  /** Returns the id of the set `crashed` plus one more call of `crashedClass`. */
   oneMore(crashed: number, crashedClass: number): number {
     const base = crashed * this.#width;
     for (let i = 0; i < this.#width; i++) this.#scratch[i] = this.#table.arena[base + i]!;
@@ -77,7 +77,7 @@ export class CrashedCounts {
     return this.#table.idOf(this.#scratch);
   }
 
-  /** Whether one set is a subset of the other. */
+  /** Whether the set `fewer` is a subset of the set `more`. */
   includes(fewer: number, more: number): boolean {
     const { arena } = this.#table;
     const a = fewer * this.#width;

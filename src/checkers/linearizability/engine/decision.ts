@@ -7,7 +7,10 @@ import type { Problem } from './timeline.ts';
 interface RefutedSpan extends Span {
   /** Row of a call whose return a search could not pass. */
   readonly failing: number;
-  /** The width of the relaxed search that refuted them, if one did. An exact search may be too expensive to confirm it. */
+  /**
+   * Set if a relaxed search found the violation, to that search's width. Confirming the violation with an exact search
+   * may be too expensive.
+   */
   readonly width?: number;
 }
 
@@ -16,12 +19,15 @@ export interface Refutation extends RefutedSpan {
   readonly steps: number;
 }
 
-/** A search of an approximate problem. Only one of its two outcomes is conclusive. */
+/**
+ * A search of an approximation of the problem. A relaxation can only prove a violation, and a restriction can only
+ * prove linearizability.
+ */
 interface Attempt {
   readonly search: Search;
   /** Continues the search for about `steps`. */
   run(steps: number, bytes: number): void;
-  /** Whether to abandon it after a run. */
+  /** Whether to abandon the attempt. Checked after each call to `run`. */
   isHopeless?(): boolean;
   /** For a relaxation: the calls that a violation refutes. Undefined for a restriction, which only finds orders. */
   refuted?(): RefutedSpan;
@@ -50,14 +56,19 @@ const STUCK_STEPS = 16_384;
 const ROWS_A_STEP = 32;
 
 /**
- * Decides a problem by the exact search, and by approximations while that is stuck at one return.
+ * Decides whether a problem is linearizable. Runs the exact search, and also tries approximations whenever that search
+ * is stuck at a return.
  *
- * The search usually reaches a violation quickly. But to prove it, it must exhaust the configurations of all earlier
- * returns, and with repeated values, the combinations of spent crashed calls grow exponentially. For the same reason it
- * may not recover from having spent a crashed call too early. Three strategies take turns with it:
- * - short spans around that return, which begin at an overwriting call, find local violations;
- * - the whole problem, with crashed calls only counted, finds values that are needed more often than they are written;
- * - the whole problem, spending crashed calls reluctantly, finds orders that need most crashed calls.
+ * The exact search usually reaches a violation quickly, but proving it means exhausting the configurations of all
+ * earlier returns. If values repeat, those configurations contain exponentially many combinations of crashed calls. For
+ * the same reason, the search may never recover after using a crashed call too early. Three strategies take turns with
+ * the exact search:
+ *
+ * - Search short spans around the stuck return, each starting at an overwrite. This finds local violations.
+ * - Search the whole problem, but only count the crashed calls. This finds values that are needed more often than they
+ *   are written.
+ * - Search the whole problem, using crashed calls as sparingly as possible. This finds orders that need most of the
+ *   crashed calls.
  */
 export class Decision {
   state: SearchState;
@@ -129,7 +140,8 @@ export class Decision {
 
   #wholeStrategies(): readonly Strategy[] {
     const { model, classes } = this.#problem;
-    // Without overwriting calls, the obstacle is the number of states, which no limit reduces.
+    // These strategies only limit combinations of crashed calls. Without overwriting calls, the bottleneck is the
+    // number of states, so they would not help.
     if (this.search.timeline.crashedClasses.length < 2 || !classes.some((klass) => model.overwriting[klass])) return [];
     return [{ attempts: this.#relaxations() }, { attempts: this.#restrictions() }];
   }
@@ -151,7 +163,10 @@ export class Decision {
     }
   }
 
-  /** First the stuck call alone after the last overwrite, which refutes a stale read; then ever longer spans. */
+  /**
+   * Yields searches of ever longer spans around the stuck call. The first span requires only that call and the last
+   * overwrite before it, which is enough to prove a stale read.
+   */
   *#spansAround(rank: number): Generator<Attempt, undefined> {
     const problem = this.#problem;
     const { returns } = this.search.timeline;
@@ -175,7 +190,7 @@ export class Decision {
     for (const width of WIDTHS) {
       const search = this.#searchOf(withCountedCrashes(this.#problem, width));
       const refuted = (): RefutedSpan => ({ ...this.#upToFailure(search), width });
-      // Depth first would expand the same returns again after each merge.
+      // Search breadth-first, because a depth-first search would expand the same returns again after each merge.
       yield { search, run: (steps, bytes) => search.run('wide', steps, bytes), refuted };
     }
   }
@@ -211,7 +226,7 @@ export class Decision {
     this.refutation = { ...span, steps: this.steps };
   }
 
-  /** How much of `bytes` is left for this search after the others. */
+  /** The memory available to `search`: `bytes` minus what the other searches use. */
   #roomFor(search: Search, bytes: number): number {
     return bytes - (this.bytes - search.bytes);
   }

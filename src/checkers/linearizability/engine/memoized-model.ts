@@ -33,11 +33,11 @@ const MAX_STATES = 2 ** 24 - 1;
 export class MemoizedModel {
   readonly spec: Spec;
   readonly calls: Call[] = [];
-  /** By class, as in `Spec`. */
+  /** Whether each call class is read-only, overwriting or omittable. See `Spec` for the definitions. */
   readonly readOnly: boolean[] = [];
   readonly overwriting: boolean[] = [];
   readonly omittable: boolean[] = [];
-  /** The lists of next states where there are several; `step` returns `-2 - position` for them. */
+  /** The possible next states of each nondeterministic step. `step` refers to `choices[i]` by returning `-2 - i`. */
   readonly choices: (readonly number[])[] = [];
   readonly values: ValueNumbers;
   /** Units of work so far. A step of the spec costs more the larger its state is. */
@@ -49,16 +49,18 @@ export class MemoizedModel {
   #stateBytes = 0;
   /** Cached results for the first states, `#stride` entries for each state. */
   #dense = new Int32Array(0);
-  /** At least the number of classes. */
+  /** The row length of `#dense`, which must be at least the number of call classes. */
   #stride = MIN_STRIDE;
-  /** Results for the other states. */
+  /** Cached results for the states that don't fit in `#dense`. */
   readonly #steps = new PairMemo();
   readonly #leads = new PairMemo();
   readonly #resets = new PairMemo();
   #choiceBytes = 0;
   readonly #tuple = new Int32Array(3);
   #separate: SeparateValues | null | undefined;
-  /** The numbers of the values in the initial state, which can't be removed; computed on first use. */
+  /**
+   * The ids of the values in the initial state, computed on first use. These values can't be removed from a history.
+   */
   #initialValues: ReadonlySet<number> | undefined;
 
   /** The state before the first call. */
@@ -92,7 +94,10 @@ export class MemoizedModel {
     return this.#classOf(this.#tuple);
   }
 
-  /** Returns a call without creating its class. Classes for a million calls would outweigh the history itself. */
+  /**
+   * Returns a call without creating its class. Classes for a million calls would use more memory than the history
+   * itself.
+   */
   callAt({ f, argument, result }: CallTable, row: number): Call {
     return this.#callOf(f[row]!, argument[row]!, result[row]!);
   }
@@ -116,7 +121,7 @@ export class MemoizedModel {
     return this.#separate ?? undefined;
   }
 
-  /** The numbers of the values that calls of a class involve. Requires separate values. */
+  /** The ids of the values that a call class involves. Only valid if the spec has `SeparateValues`. */
   valuesOf(klass: number): readonly number[] {
     return this.separate!.of(this.calls[klass]!).map((value) => this.values.idOf(value));
   }
@@ -129,7 +134,7 @@ export class MemoizedModel {
     return call === whole ? klass : this.classOf(call);
   }
 
-  /** `withoutValues` for a call that needs no class. */
+  /** Like `withoutValues`, but takes and returns a plain call, so that no class is created. */
   restOf(whole: Call, isRemoved: (value: number) => boolean): Call | undefined {
     const { of, without } = this.separate!;
     let call = whole;

@@ -19,9 +19,9 @@ export class Lookahead {
   readonly #timeline: Timeline;
   /** The reads that must be explained, in the order of their returns. */
   readonly #reads: number[] = [];
-  /** By return: the first of the reads that returns then or later. */
+  /** For each return rank, the index in `#reads` of the first read that returns at or after that rank. */
   readonly #nextRead: Int32Array;
-  /** By return: the number of rows invoked before it. */
+  /** For each return rank, the number of calls invoked before that return. */
   readonly #invoked: Int32Array;
 
   /** @param ranks the number of returns to consider */
@@ -58,7 +58,10 @@ export class Lookahead {
     return true;
   }
 
-  /** Whether an update that makes the read possible from any state may still take effect before it. */
+  /**
+   * Whether a reset may still take effect before `read`. A reset is an update that makes the read possible regardless
+   * of the current state.
+   */
   #isReset(cursor: Cursor, read: number): boolean {
     const { pendingUpdates, crashedClasses } = this.#timeline;
     const klass = this.#classes[read]!;
@@ -85,9 +88,12 @@ const MAX_READS = 256;
 export class UnreadStates {
   readonly #problem: Problem;
   readonly #timeline: Timeline;
-  /** By return: the earliest return of an overwriting call that is invoked later. */
+  /**
+   * For each return rank, the time by which the state is certainly overwritten. That is the earliest return of any
+   * overwriting call invoked after that rank.
+   */
   readonly #overwrittenAt: Int32Array;
-  /** By return: the state that stands for all unread ones, or NONE. */
+  /** For each return rank, the state that represents all unobservable states, or NONE. */
   readonly #representatives: Int32Array;
   #latest = NONE;
 
@@ -124,7 +130,8 @@ export class UnreadStates {
     const first = newReads.starts[rank + 1]!;
     for (let i = first; i < newReads.starts.at(-1)!; i++) {
       const read = newReads.rows[i]!;
-      // The overwrite is a return, so the reads between two returns are all before it or all after it.
+      // It is safe to stop here. The cut-off is itself a return, so reads invoked between two consecutive returns are
+      // all on the same side of it.
       if (call[read]! > this.#overwrittenAt[rank]!) return false;
       if (i - first === MAX_READS || model.leadsTo(state, classes[read]!)) return true;
     }

@@ -3,22 +3,26 @@ import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
 import type { Problem, Timeline } from './timeline.ts';
 
 /**
- * Prunes the search: a pending write or a crashed call is tried only if it enables another call, which is impossible without it.
- * Otherwise it can wait: the crashed call may never take effect, and the write may be overwritten unobserved (see `Cursor`).
+ * Prunes the search by trying a pending write or a crashed call only when it makes another call possible. Until then
+ * the call can safely be postponed, since a crashed call may never take effect, and a write may be overwritten before
+ * anyone reads it (see `Cursor`).
  */
 export class EnablingCalls {
   readonly #model: MemoizedModel;
   readonly #classes: Int32Array;
   readonly #timeline: Timeline;
   readonly #store: ConfigurationStore;
-  /** The current state, and the classes of the reads and updates that may follow. Overwriting ones need no other call. */
+  /**
+   * The current state, and the classes of the reads and updates that may come next. Overwriting updates are left out,
+   * since they never need another call to enable them.
+   */
   #state = 0;
   readonly #reads: number[] = [];
   readonly #updates: number[] = [];
-  /** Positions of the crashed classes that overwrite, and of the others. */
+  /** Indices into `timeline.crashedClasses`, split into overwriting and other classes. */
   readonly #crashedOverwriting: readonly number[];
   readonly #crashedOthers: readonly number[];
-  /** By class: the overwriting crashed classes that enable it. */
+  /** For each call class, the crashed overwriting classes that enable it. */
   readonly #enablers: (readonly number[] | undefined)[] = [];
   readonly #found: number[] = [];
   readonly #stamps: Int32Array;
@@ -88,7 +92,10 @@ export class EnablingCalls {
     }
   }
 
-  /** An overwriting call leads to the same state from every state, so this is computed only once for each follower. */
+  /**
+   * Finds the crashed overwriting classes that enable `follower`. The result can be cached, because an overwrite
+   * produces the same state whatever the current state is.
+   */
   #enablersOf(follower: number): readonly number[] {
     const isRead = this.#model.readOnly[follower] === true;
     return this.#crashedOverwriting.filter((position) => {
@@ -103,7 +110,7 @@ export class EnablingCalls {
     return this.#model.overwriting[klass] === true;
   }
 
-  /** Whether an update is possible in `next`, and doesn't lead to the same state from `instead`. */
+  /** Whether `update` is possible in state `next`, with a different result than it would have in state `instead`. */
   #allows(next: number, instead: number | undefined, update: number): boolean {
     const outcome = this.#model.step(next, update);
     return outcome !== IMPOSSIBLE && (instead === undefined || outcome !== this.#model.step(instead, update));

@@ -1,21 +1,21 @@
-// Problems that are easier to search than a given one, and linearizable if it is. So a violation in one of them is a
-// violation in the given problem; an order proves nothing.
+// A relaxation is an easier version of a problem that is linearizable whenever the original is. A violation in the
+// relaxation therefore proves a violation in the original, but a valid order proves nothing.
 import { NEVER } from '../call-table.ts';
 import type { Problem } from './timeline.ts';
 
 /** The calls from a completed overwriting call up to a return. */
 export interface Span {
-  /** Row of the overwriting call; `undefined` to begin with the problem. */
+  /** The row of the overwriting call, or `undefined` if the span starts at the beginning of the problem. */
   readonly overwrite: number | undefined;
   /** Position of the last return. */
   readonly end: number;
 }
 
 /**
- * Counts crashed calls by their effect. A crashed `cas [a, v]` becomes one more crashed `write v`, if there is such a
- * write, and the search keeps only `width` lower bounds on the numbers of spent calls, instead of every minimal
- * combination (see `Limit`). This still refutes a history that needs a value more often than its crashed calls can
- * produce it.
+ * Relaxes a problem by grouping crashed calls by their effect and only counting them. A crashed `cas [a, v]` counts as
+ * another crashed `write v`, if there is one. Instead of every minimal combination of used calls, the search keeps only
+ * `width` lower bounds on their counts (see `Limit`). That is still enough to reject a history that needs a value more
+ * often than its crashed calls can produce it.
  */
 export function withCountedCrashes(problem: Problem, width: number): Problem {
   const { model, classes, ret } = problem;

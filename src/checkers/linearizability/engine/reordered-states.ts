@@ -14,7 +14,7 @@ export function hasReorderedStates({ spec, states }: MemoizedModel): boolean {
   return new Set(recent.map((state) => new Fingerprint(state, true).hash)).size < 0.75 * recent.length;
 }
 
-/** The spec of the approximation. */
+/** Wraps a spec so that states which differ only in the order of their entries count as equal. */
 export function ignoringOrder(spec: Spec): Spec {
   return { ...spec, step: (state, call) => spec.step(state, call), key: (state) => new Fingerprint(state, true) };
 }

@@ -10,18 +10,24 @@ import { type Problem, type Timeline, timelineOf } from './timeline.ts';
 /** `linearizable` and `violation` are final. */
 export type SearchState = 'searching' | 'linearizable' | 'violation';
 
-/** Depth first: the configuration that explains the most returns. Breadth first: the one that explains the fewest. */
+/**
+ * Which configuration to expand next. `deep` (depth-first) picks the configuration that has passed the most returns,
+ * and `wide` (breadth-first) picks the one that has passed the fewest.
+ */
 type Direction = 'deep' | 'wide';
 
 const NONE = -1;
 const NO_CLASSES: readonly number[] = [];
 const FIRST_SLICE_STEPS = 4_096;
-/** Depth first is stuck once its steps have grown by this factor without progress. Breadth first must begin at the start. */
+/**
+ * The depth-first search counts as stuck once the step count has grown by this factor without progress. Switching to
+ * breadth-first search is costly, because it has to work forward from the start of the history.
+ */
 const STUCK_FACTOR = 1.25;
 
 /**
- * The inner loops of the search count units of work, each about as expensive as one cached step of the model. A step of
- * the budget is this much work, and the minimum cost of trying a call, so steps are roughly proportional to time.
+ * The number of work units in one budget step. The inner loops count work in units of about one cached model step, and
+ * trying a call costs at least a full budget step. This keeps steps roughly proportional to time.
  */
 const WORK_PER_STEP = 32;
 
@@ -50,7 +56,7 @@ const WORK_PER_STEP = 32;
  */
 export class Search {
   state: SearchState = 'searching';
-  /** The number of returns that can be explained together. */
+  /** The largest number of returns that any configuration has passed. */
   furthest = 0;
   readonly timeline: Timeline;
   readonly #model: MemoizedModel;
@@ -76,7 +82,10 @@ export class Search {
   /** The step count when the depth-first search last reached a new return. */
   #stepsAtProgress = 0;
 
-  /** @param frontier records the configurations after each return; the search then visits all, and ends as `violation` */
+  /**
+   * @param frontier if given, records the configurations after each return. The search then visits every configuration
+   *   instead of stopping at a linearization, so it always ends in the state `violation`.
+   */
   constructor(problem: Problem, timeline: Timeline = timelineOf(problem), frontier?: Frontier) {
     const { model, classes } = problem;
     const { returns, crashedClasses } = timeline;
@@ -90,7 +99,7 @@ export class Search {
     this.#cursor = new Cursor(problem, timeline, frontier);
     this.#frontier = frontier;
     this.#lookahead = model.spec.monotone && new Lookahead(problem, timeline, frontier?.first ?? returns.length);
-    // A frontier must record the states that the object really had.
+    // Don't merge unread states when recording a frontier, which needs the object's actual states.
     if (model.spec.monotone && hasOverwriting && !frontier) this.#unread = new UnreadStates(problem, timeline);
     this.#enabling = new EnablingCalls(problem, timeline, this.#store);
     this.#end = Math.min(returns.length, frontier?.last ?? Infinity);
@@ -146,7 +155,7 @@ export class Search {
     const store = this.#store;
     for (let now = this.steps, end = now + steps; this.state === 'searching' && now < end && this.bytes <= bytes;) {
       const entry = direction === 'deep' ? store.takeLast() : store.takeFirst();
-      // Other searches share the model.
+      // Other searches share the model and its work counter, so charge only for the increase.
       const { work } = this.#model;
       if (entry === NONE) this.state = 'violation';
       else this.#expand(entry);
@@ -167,7 +176,10 @@ export class Search {
     return linearizationAlong(path.reverse(), this.#cursor);
   }
 
-  /** The state after each update of that linearization, by its row. Empty if no step had several next states. */
+  /**
+   * Maps each update's row to the state after it, in the linearization that was found. Empty if every step was
+   * deterministic.
+   */
   choices(): ReadonlyMap<number, unknown> {
     const store = this.#store;
     const choices = new Map<number, unknown>();
@@ -181,7 +193,7 @@ export class Search {
   configurationsAfter(returns: number): Configurations {
     if (this.#frontier === undefined) return { roots: [], skippable: new Set() };
     const configurations = this.#frontier.configurationsAfter(returns, this.#crashed);
-    // Each record is compared with the roots that are kept.
+    // Charge for comparing each recorded configuration with the roots that were kept.
     const size = configurations.roots.reduce((sum, { done }) => sum + 1 + (done.length >>> 2), WORK_PER_STEP);
     this.#work += this.#frontier.countAfter(returns) * size;
     return configurations;
@@ -196,7 +208,7 @@ export class Search {
     this.#work += this.#pendingAt(rank);
     const instead = this.#beforeCrashedCall(entry);
     this.#enabling.moveTo(entry);
-    // The store is LIFO, so the call that returns soonest is added last.
+    // The store is LIFO, so add the most promising call last. That is the call that returns soonest.
     this.#tryCrashedCalls(entry, rank, instead);
     if (store.isIncluded(entry)) return;
     const returning = returns[rank]!;
@@ -228,7 +240,9 @@ export class Search {
     }
   }
 
-  /** Puts the pending updates that are worth trying into the candidates, the soonest return first. Returns their number. */
+  /**
+   * Fills `#candidates` with the pending updates that are worth trying, earliest return first, and returns their count.
+   */
   #collectPending(entry: number, rank: number): number {
     const { returns, pendingUpdates, slots } = this.timeline;
     const stamp = ++this.#stamp;
@@ -250,8 +264,9 @@ export class Search {
   }
 
   /**
-   * Returns the parent of an entry whose last call is a crashed call that no return or read has needed yet. A call that
-   * leads from both entries to the same state doesn't need the crashed call, and is tried from the earlier entry only.
+   * If `entry` was reached by a crashed call that no return or read has needed yet, returns its parent. Otherwise
+   * returns NONE. A call that produces the same state from the entry and from its parent doesn't need the crashed call,
+   * so it is tried only from the parent.
    */
   #beforeCrashedCall(entry: number): number {
     const store = this.#store;
@@ -277,7 +292,7 @@ export class Search {
   }
 
   #linearize(entry: number, next: number, row: number, crashedClass: number): void {
-    // Under a limit, a successor can replace its parent.
+    // In a search with a width limit, an earlier successor may already have replaced this entry.
     if (this.#store.isIncluded(entry)) return;
     const cursor = this.#cursor;
     this.#store.load(entry, cursor);
@@ -315,8 +330,8 @@ interface PathEntry {
 }
 
 /**
- * The linearization that a path stands for: its calls, the read-only ones in between as soon as they are possible, and each
- * overwritten one right before the call that overwrote it.
+ * Expands a search path into a full linearization. Read-only calls are inserted as soon as the state allows them, and
+ * each overwritten call goes right before the call that overwrote it.
  */
 function linearizationAlong(path: readonly PathEntry[], cursor: Cursor): number[] {
   const order: number[] = [];

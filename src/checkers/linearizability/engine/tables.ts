@@ -1,6 +1,6 @@
 /**
- * Numbers tuples of `width` integers from 0 in the order of their first appearance. A hash table with open addressing over one
- * array, so an entry costs no object.
+ * Assigns consecutive ids, starting at 0, to tuples of `width` integers. Uses an open-addressing hash table over a flat
+ * array, to avoid allocating an object per entry.
  */
 export class TupleTable {
   readonly width: number;
@@ -107,7 +107,7 @@ export class PairMemo {
     return UNTRIED;
   }
 
-  /** Sets the value of a pair that has none. */
+  /** Stores a value for a pair, which must not be in the map yet. */
   set(a: number, b: number, value: number): void {
     this.#count++;
     if (this.#count * 2 > this.#entries.length / 3) this.#grow();
@@ -135,8 +135,8 @@ export class PairMemo {
 const MARGIN = 256;
 
 /**
- * Memory of an array that doubles when it is full. A nearly full one counts three times: while it is copied, the old and the new
- * one exist.
+ * The memory to budget for an array that doubles when it is full. A nearly full array counts triple, because the old
+ * and new arrays both exist while it grows.
  */
 export function bytesHeld(array: { readonly byteLength: number }, entries: number, capacity: number): number {
   return entries + MARGIN > capacity ? 3 * array.byteLength : array.byteLength;

@@ -9,13 +9,13 @@ export interface Root {
 }
 
 /**
- * The input of the search, which decides whether the calls can be ordered such that the model allows it and each is
- * inside its interval.
+ * The input of a search. The question is whether the calls have an order that the model allows, with each call taking
+ * effect between its invocation and its return.
  */
 export interface Problem {
   readonly model: MemoizedModel;
   readonly roots: readonly Root[];
-  /** By row: the model's class of the call. Rows are in the order of `call`. */
+  /** Each row's call class in the model. Rows are sorted by invocation. */
   readonly classes: Int32Array;
   readonly call: Int32Array;
   /** NEVER for a crashed call: it takes effect at any time after `call`, or never. */
@@ -27,9 +27,9 @@ export interface Problem {
 }
 
 /**
- * A limit on the configurations that differ only in the crashed calls that they have spent. Their number can grow
- * exponentially. These are the relaxed and restricted decision diagrams of Bergman, Cire, van Hoeve and Hooker,
- * "Discrete optimization with decision diagrams" (2016).
+ * Limits how many configurations may differ only in the crashed calls that they have spent (that is, linearized).
+ * Without a limit, that number can grow exponentially. The two kinds correspond to the relaxed and restricted decision
+ * diagrams of Bergman, Cire, van Hoeve and Hooker, "Discrete optimization with decision diagrams" (2016).
  */
 export type Limit =
   /** Beyond `width`, merges two configurations, keeping only calls spent in both. Only `violation` is conclusive. */
@@ -40,7 +40,10 @@ export type Limit =
    */
   | { readonly kind: 'restricted'; readonly width: number; readonly penalty: number };
 
-/** The rows pending at each return `r`, from `rows[starts[r]]` to before `rows[starts[r + 1]]`, soonest return first. */
+/**
+ * The rows that are pending at each return, sorted by their own returns. The list for return `r` is
+ * `rows.subarray(starts[r], starts[r + 1])`.
+ */
 export interface PendingLists {
   readonly starts: Int32Array;
   readonly rows: Int32Array;
@@ -65,9 +68,9 @@ export interface CrashedClass {
 export interface Timeline {
   /** Rows in the order of their returns. */
   readonly returns: Int32Array;
-  /** By row: its slot; -1 for a crashed call. */
+  /** Each row's slot, or -1 for a crashed call. */
   readonly slots: Int32Array;
-  /** By row: the number of returns before its invocation. */
+  /** For each row, the number of returns that precede its invocation. */
   readonly enters: Int32Array;
   /** The number of 32-bit words that hold a bit for each slot. */
   readonly words: number;

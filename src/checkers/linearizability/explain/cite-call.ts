@@ -55,7 +55,7 @@ export function describeCall(spec: Spec, call: Call): string {
   const request = own ?? (argument === null || argument === undefined ? f : `${f} ${showEnds(argument)}`);
   if (!known) return `${request} of unknown outcome`;
   if (own !== undefined || returnsNothing?.includes(f) === true) return request;
-  // Knossos fills in the argument of a read from its result.
+  // Knossos histories copy a read's result into its argument, so avoid printing the value twice.
   if (readOnly?.includes(f) === true && sameValue(argument, result)) return `${f} → ${showEnds(result)}`;
   if (sameValue(argument, result) && argument !== null) return request;
   return `${request} → ${showEnds(isFields(argument) && isFields(result) ? resultFieldsOf(argument, result) : result)}`;

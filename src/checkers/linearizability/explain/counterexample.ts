@@ -17,8 +17,9 @@ import { nameViolation } from './name-violation.ts';
 import { Oracle } from './oracle.ts';
 import { cutAt, type Subhistory, subhistoryOf } from './subhistory.ts';
 
-// A counterexample may use ORACLE_STEPS plus ORACLE_FACTOR times the proof's steps, from a budget shared by all
-// objects. Once that runs out, each object still gets steps in proportion to its size.
+// Minimising a counterexample may take up to `ORACLE_STEPS`, plus `ORACLE_FACTOR` times the steps that it took to find
+// the violation. These steps come from a budget that all objects share. Each object also gets a small allowance of its
+// own, which grows with its number of calls.
 const ORACLE_STEPS = 8_000_000;
 const ORACLE_FACTOR = 30;
 const OWN_STEPS = 1_000;
@@ -132,7 +133,7 @@ function coreOperation(
   };
 }
 
-/** The smallest subhistory that `found` proves not to be linearizable. */
+/** The starting point for minimisation: the smallest subhistory that `found` shows to be non-linearizable. */
 function startOf(
   model: MemoizedModel,
   calls: CallTable,

@@ -121,7 +121,10 @@ function isCollection({ model }: Subhistory): boolean {
   return Array.isArray(model.spec.initial);
 }
 
-/** The values to which the states are restricted; undefined if they are states that the object really had. */
+/**
+ * If minimisation removed values from the states, lists the values that remain. Returns undefined if the states are
+ * complete.
+ */
 function keptValues(subhistory: Subhistory): Sentence | undefined {
   const { model, valuesBefore, lacksValues } = subhistory;
   const ids = valuesBefore ?? (lacksValues && isCollection(subhistory) ? valuesIn(subhistory) : []);
@@ -140,8 +143,8 @@ function describeStart(subhistory: Subhistory, windowStart: Sentence | undefined
 }
 
 /**
- * The pending updates that had certainly taken effect when a window began. Those that would otherwise explain the
- * failure come first.
+ * Describes the pending updates that must have taken effect before the counterexample's window began. Updates that
+ * could otherwise have explained the failing call are listed first.
  */
 function describeSpent(
   { model, roots }: Subhistory,
@@ -166,7 +169,9 @@ function describeSpent(
     : [...named, sentence`the same is true of ${cite.count(spent.length - MAX_NAMED, 'other operation')}`];
 }
 
-/** The explanation when there are too many possible states: only the call that can't be explained. */
+/**
+ * A fallback explanation for when there are too many possible states to list. It only identifies the impossible call.
+ */
 function explainBriefly(subhistory: Subhistory, citeRow: CiteRow): Explanation {
   const { calls, overwrite } = subhistory;
   let failing = 0;

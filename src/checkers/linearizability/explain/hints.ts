@@ -12,7 +12,10 @@ import type { Call, Spec } from '../spec.ts';
 import { citeStates } from './cite-call.ts';
 import type { FoundViolation } from './counterexample.ts';
 
-/** Each violation costs a scan of the history. A sample is enough, since a wrong option affects most violations. */
+/**
+ * How many violations to examine for hints, at the cost of one history scan each. A sample is enough, since a wrong
+ * option affects most violations.
+ */
 const MAX_EXAMINED = 50;
 
 /** Suggests mistakes in the history or options that could make a correct store appear to fail. */
@@ -89,8 +92,9 @@ function textsOf(value: unknown): readonly string[] {
 }
 
 /**
- * Suggests an initial value if a read returned an unexplained value before any successful update. No other read of the
- * initial state may contradict it, or the hint would hide a violation or cause a new one.
+ * Suggests setting the initial value if a read returned an unexplained value before any update succeeded. The hint is
+ * withheld if another read of the initial state disagrees, because following it would then hide a violation or cause a
+ * new one.
  */
 function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initial: string): string | undefined {
   const [read] = core?.operations ?? [];

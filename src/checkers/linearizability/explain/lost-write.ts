@@ -5,24 +5,23 @@ import type { MemoizedModel } from '../engine/memoized-model.ts';
 import type { Call } from '../spec.ts';
 import type { CiteRow } from './explanation.ts';
 
-/** The specs whose reads return the written values themselves, or lists or texts of them. */
+/** The specs whose reads reveal the written values, either directly or as parts of a list or string. */
 const SPECS: readonly string[] = ['register', 'cas-register', 'key-value', 'append-only-log'];
 
 /** The evidence that an acknowledged update is gone, and was not just missed by one read. */
 type Loss =
   /** Later reads, including the last one, also miss the update. */
   | { readonly kind: 'persistent' }
-  /** The update in `row` was applied to a state without it. */
+  /** The later update in `row` was applied to a state that lacked the lost update. */
   | { readonly kind: 'superseded'; readonly row: number }
-  /** No later read shows it, but a stale replica would look the same. */
+  /** No later read shows the update, but a stale replica could also explain that. */
   | { readonly kind: 'possible' };
 
 /**
- * Looks at the calls after a stale read for the update that it missed. Returns undefined if one of them shows the
- * update, or if it was overwritten too soon to decide.
- *
- * @param read row of the stale read or `cas`
- * @param update row of the acknowledged update
+ * Checks whether the update that a stale read missed was lost for good, by looking for it in later calls. Returns
+ * undefined if a later call shows the update, or if it was overwritten too soon to tell.
+ * @param read the row of the stale read or `cas`
+ * @param update the row of the acknowledged update
  */
 export function findLoss(model: MemoizedModel, table: CallTable, read: number, update: number): Loss | undefined {
   if (!SPECS.includes(model.spec.name) || model.readOnly[model.classAt(table, update)] === true) return undefined;

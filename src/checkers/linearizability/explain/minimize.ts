@@ -9,16 +9,17 @@ import { reduce } from './reduce.ts';
 import { cutAt, problemOf, startAt, type Subhistory, valuesIn } from './subhistory.ts';
 
 /**
- * Maximum size of a counterexample that needs no window. A window must list the possible configurations at its start.
+ * A counterexample with at most this many calls is not cut down to a window (see `minimize`). A window has the drawback
+ * that it must list every possible starting configuration.
  */
 const SMALL = 6;
 /** With more calls than this, finding a window is faster than reducing the whole subhistory. */
 const LARGE = 500;
 /** Maximum number of returns in a window if all windows share one search. */
 const LONGEST_WINDOW = 100;
-/** Maximum number of configurations at the start of a window. More would not explain anything. */
+/** The maximum number of configurations at the start of a window. A longer list would be useless as an explanation. */
 const MAX_CONFIGURATIONS = 1_000;
-/** Number of further windows to try after a small one was found. */
+/** How many more windows to try after finding a small one. */
 const MAX_SMALL_WINDOWS = 5;
 /** Maximum number of overwriting calls to try as a later start. */
 const MAX_STARTS = 8;
@@ -33,7 +34,10 @@ type Proof = Pick<Refutation, 'steps'> & Partial<Pick<Refutation, 'width' | 'ove
 interface Effort {
   readonly oracle: Oracle;
   readonly steps: number;
-  /** If set, windows start in the configurations of a relaxed search of this width. They include all possible ones. */
+  /**
+   * If set, a relaxed search of this width computes each window's starting configurations. The result is a superset of
+   * the configurations that are really possible.
+   */
   readonly width: number | undefined;
 }
 
@@ -50,7 +54,8 @@ interface Effort {
 export function minimize(subhistory: Subhistory, oracle: Oracle, proof: Proof): Subhistory {
   const each = 2 * proof.steps + SLACK_STEPS;
   const effort = { oracle, steps: each, width: proof.width };
-  // If a relaxed search was needed, earlier returns are too hard to decide, or the exact search would have done so.
+  // If the proof needed a relaxed search, don't look for an earlier failing return. The exact search has already found
+  // those returns too hard to decide.
   const isCut = proof.width !== undefined && subhistory.model.spec.monotone === undefined;
   const overwrite = subhistory.calls.find(({ row }) => row === proof.overwrite);
   const proven = overwrite === undefined ? subhistory : startAt(subhistory, overwrite);
@@ -67,7 +72,10 @@ export function minimize(subhistory: Subhistory, oracle: Oracle, proof: Proof): 
   return smallestWindow(cut, later, effort);
 }
 
-/** The subhistory up to the first return that can't be explained; all of it if finding that return takes too long. */
+/**
+ * Truncates the subhistory after the first return that can't be explained. Keeps all returns if finding that one takes
+ * too long.
+ */
 function cutAtFailingReturn(subhistory: Subhistory, oracle: Oracle, steps: number): Subhistory {
   const returns = subhistory.calls.map(({ ret }) => ret).filter((ret) => ret !== NEVER);
   returns.sort((a, b) => a - b);
@@ -87,9 +95,9 @@ function cutAtFailingReturn(subhistory: Subhistory, oracle: Oracle, steps: numbe
 }
 
 /**
- * Moves the start of a subhistory that begins at an overwriting call to the latest one that keeps the violation.
- *
- * @param whole the subhistory that it is a part of, which still has the returns of the calls that overlap its start
+ * If `part` starts at an overwriting call, moves its start to the latest overwrite that still shows the violation.
+ * @param whole the subhistory that `part` was cut from. It still has the returns of the calls that overlap the start of
+ *   `part`.
  */
 function startLater(part: Subhistory, whole: Subhistory, { oracle, steps }: Effort): Subhistory {
   const { model, calls, overwrite } = part;
@@ -133,7 +141,7 @@ function* windowsOf(subhistory: Subhistory, effort: Effort): Generator<Subhistor
   const valuesBefore = subhistory.lacksValues ? valuesIn(subhistory) : undefined;
   const longest = isShared ? Math.min(latest, LONGEST_WINDOW) : latest;
   const shared = isShared ? configurationsAfter(subhistory, latest - longest, latest, effort) : undefined;
-  // Where a relaxed search was needed, crashed updates usually lead to too many growing states to list them.
+  // If the proof needed a relaxed search, crashed updates usually produce too many states to list, so give up early.
   const single = effort.width === undefined ? effort : { ...effort, steps: QUICK_STEPS };
   for (
     let size = 0;
@@ -153,7 +161,7 @@ function windowFrom(subhistory: Subhistory, begin: number, { roots, skippable }:
   const configurations = roots.map(({ state, done }) => ({ state, done: done.map((position) => rows[position]!) }));
   const [first, ...others] = configurations.map(({ done }) => new Set(done));
   const calls = subhistory.calls.flatMap((call, position) => {
-    // A call that took effect in all configurations has nothing left to do.
+    // Drop calls that have already returned, or that have taken effect in every starting configuration.
     if (call.ret <= begin || (first!.has(call.row) && others.every((done) => done.has(call.row)))) return [];
     return [skippable.has(position) ? { ...call, skippable: true } : call];
   });
@@ -161,7 +169,8 @@ function windowFrom(subhistory: Subhistory, begin: number, { roots, skippable }:
 }
 
 /**
- * The possible configurations after a number of returns between `first` and `last`; `undefined` if there are too many.
+ * Returns a function that lists the possible configurations after a given number of returns, from `first` to `last`.
+ * That function returns `undefined` if there are too many configurations.
  */
 function configurationsAfter(
   subhistory: Subhistory,

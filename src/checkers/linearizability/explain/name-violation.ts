@@ -10,15 +10,18 @@ import type { Subhistory } from './subhistory.ts';
 /** The kind of an anomaly. */
 interface ViolationName {
   readonly kind: string;
-  /** Positions of operations that show it but are not in the counterexample: failed writes, and a write that came too late. */
+  /**
+   * The positions of operations that are evidence of the anomaly but are not in the counterexample: failed writes, or a
+   * write that came too late.
+   */
   readonly outside: readonly number[];
 }
 
 /**
- * Names the anomaly of a read that can't be explained, by the write of the returned value: `aborted-read` if that write
- * failed, `future-read` if it came later, `thin-air-read` if there is none, and `stale-read` if it came before.
- *
- * @param suggested name from the polynomial checker
+ * Classifies an impossible read by looking for the write of the value that it returned. The kind is `aborted-read` if
+ * that write failed, `future-read` if it came after the read, `stale-read` if it came before, and `thin-air-read` if
+ * there is no such write.
+ * @param suggested the kind that the polynomial checker reported
  */
 export function nameViolation(
   columns: Columns,
@@ -62,8 +65,8 @@ export function nameViolation(
 }
 
 /**
- * Whether the value that a read returned existed before the read: initially, by an overwriting update, or in an earlier read.
- * If the read can't be explained, the value was overwritten since.
+ * Whether the value that a read returned existed earlier, because it was the initial value, was written, or was
+ * returned by an earlier read. If so, an impossible read must be stale.
  */
 function existedBefore(model: MemoizedModel, calls: CallTable, row: number): boolean {
   const classes = model.classesOf(calls);

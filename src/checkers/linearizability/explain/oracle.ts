@@ -10,8 +10,8 @@ export const STEPS_A_CALL = 4;
 const STEPS_A_SEARCH = 100;
 
 /**
- * Decides whether subhistories are still not linearizable. Returns false if the budget runs out, so that the last
- * proven one is kept.
+ * Tells the minimiser whether a smaller subhistory is still non-linearizable. Answers false once the budget runs out,
+ * so that the minimiser keeps its last proven counterexample.
  */
 export class Oracle implements StepBudget {
   /** The budget for all of the minimization. */
@@ -39,8 +39,9 @@ export class Oracle implements StepBudget {
 }
 
 /**
- * The calls of a subhistory for the polynomial checkers, if it is a history by itself: from the start, without skippable calls.
- * They ignore the results of calls that haven't returned, so they may accept a subhistory that is not linearizable.
+ * Converts a subhistory to a table for the polynomial checkers. Returns undefined if it starts mid-history or has
+ * skippable calls, which those checkers don't support. Note that they ignore the results of calls that haven't
+ * returned, so they may accept a non-linearizable subhistory.
  */
 function tableOf({ model, begin, calls }: Subhistory): CallTable | undefined {
   if (begin >= 0 || calls.some(({ skippable }) => skippable)) return undefined;

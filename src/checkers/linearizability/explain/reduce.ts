@@ -5,10 +5,10 @@ import { type Subhistory, valuesIn, withoutValues } from './subhistory.ts';
 type Removal = (subhistory: Subhistory, pieces: ReadonlySet<number>) => Subhistory;
 
 /**
- * Removes calls that the spec allows to be omitted, such as reads, and separate values as long as the subhistory is not
- * linearizable. Unless the oracle's budget runs out, the result is minimal: none of them can be removed alone.
- *
- * @param steps budget for each decision
+ * Shrinks a subhistory while keeping it non-linearizable. Removes individual values, and calls that the spec allows to
+ * be omitted, such as reads. Unless the oracle's budget runs out, the result is minimal, in that no single value or
+ * omittable call can be removed.
+ * @param steps the budget for each linearizability check
  */
 export function reduce(subhistory: Subhistory, oracle: Oracle, steps: number): Subhistory {
   const { omittable } = subhistory.model;
@@ -65,7 +65,8 @@ function removableValues(subhistory: Subhistory): readonly number[] {
   const { separate } = model;
   if (separate === undefined) return [];
   if (!separate.fromAnyState && (roots.length !== 1 || roots[0]!.state !== model.initial)) return [];
-  // Unless configurations replace it, the overwriting call must stay: it is why earlier calls are irrelevant.
+  // Keep the overwrite that the subhistory starts with, because it justifies ignoring all earlier calls. It is no
+  // longer needed if a window's starting configurations already account for it.
   const kept = overwrite === undefined || begin >= overwrite.ret ? [] : model.valuesOf(overwrite.klass);
   return valuesIn(subhistory).filter((value) => !kept.includes(value));
 }

@@ -23,9 +23,9 @@ export interface ChainPrefix {
 /** A text that no order of the updates produces. */
 interface Impossible {
   readonly anomaly: 'thin-air-read' | 'duplicate' | 'incompatible-order';
-  /** Pieces that prove it. */
+  /** The pieces that prove the anomaly. */
   readonly pieces: readonly string[];
-  /** Other rows that prove it. */
+  /** The rows of other reads that are needed to prove the anomaly. */
   readonly rows: readonly number[];
 }
 
@@ -138,7 +138,7 @@ export class TextPieces {
     this.#longest = sorted.reduce((longest, { length }) => Math.max(longest, length), 0);
   }
 
-  /** `undefined` if a piece is empty or a prefix of another one. */
+  /** Builds a prefix code. Returns `undefined` if a piece is empty or is a prefix of another piece. */
   static of(pieces: readonly string[]): TextPieces | undefined {
     const sorted = [...pieces].sort();
     // In sorted order, the texts with a given prefix directly follow it, so comparing neighbours is enough.
@@ -176,8 +176,8 @@ type Readers = ReadonlyMap<AppendChain, readonly (readonly number[] | undefined)
 const MAX_ASSIGNMENTS = 64;
 
 /**
- * All assignments of rows to appended pieces that the times of the reads allow: exactly one if no piece was appended
- * twice. `undefined` if there are too many.
+ * Lists every way to match the pieces in the chains to the calls that appended them, consistent with the timing of the
+ * reads. There is exactly one way if no piece was appended twice. Returns `undefined` if there are too many.
  */
 export function assignmentsOf(
   calls: CallTable,
@@ -220,7 +220,8 @@ export function assignmentsOf(
 }
 
 /**
- * For each level of a chain, the latest invocation of a read before it, and the earliest return of a read that saw it.
+ * Bounds the time at which each piece of a chain was appended: after the latest invocation of a read that lacks the
+ * piece, and before the earliest return of a read that contains it.
  */
 function windowsOf(
   { call, ret }: CallTable,

@@ -33,7 +33,7 @@ export function checkAppendOnlyLog(calls: CallTable, values: ValueNumbers, initi
   const contradiction = contradictionIn(calls, sequence);
   if (contradiction === undefined) return { kind: 'linearizable', order: sequence };
   const reads = [...contradiction.filter((row) => calls.f[row] === READ), longestRow].filter((row) => row !== NONE);
-  // Minimizing the counterexample finds the entries that matter.
+  // Report all entries. Minimisation later narrows them down to the ones that matter.
   return violation('stale-read', [...appenders.keys()], reads);
 }
 
@@ -59,7 +59,10 @@ function wrongRead(
   return undefined;
 }
 
-/** The entries in their order, each followed by the reads that end with it, then the entries that were never read. */
+/**
+ * Builds the candidate linearization: the appends in log order, each followed by the reads that end with its entry.
+ * Appends that nobody read come last.
+ */
 function sequenceOf(
   calls: CallTable,
   entries: ReadonlyMap<number, readonly number[]>,

@@ -3,8 +3,8 @@ import { assignOpenTakes, barriersOf, itemIntervals, lastBarrierBefore } from '.
 import type { FastOutcome } from './fast-checker.ts';
 
 /**
- * Decides a bag in O(n log n), provided that no item is added twice. An item is taken after it is added, and a take
- * that found nothing needs an instant at which no item was certainly in the bag.
+ * Checks a bag's linearizability in O(n log n), provided that no item is added twice. Each item must be added before it
+ * is taken, and a take that found nothing must overlap an instant at which the bag could have been empty.
  */
 export function checkBag(calls: CallTable, values: ValueNumbers): FastOutcome {
   const collected = itemIntervals(calls, values);

@@ -1,8 +1,8 @@
 const LEVEL_BITS = 5;
 
 /**
- * A set of integers below a bound with fast search for neighbours: one bit for each integer, and one bit for each 32
- * bits of the level below.
+ * A set of bounded integers that can quickly find the next or previous member. The bottom level has one bit per
+ * integer, and each higher level has one bit per 32-bit word of the level below.
  */
 export class BitTree {
   readonly #levels: Int32Array[] = [];

@@ -7,12 +7,13 @@ import { partitionPoint } from '../../../support/binary-search.ts';
 const INSERT = 0;
 
 /**
- * The calls on a collection by item, each inserted once and taken at most once. Times are positions in the history; a
- * missing event has time NEVER and row NONE. Items with an insertion of unknown outcome and no take are omitted.
+ * A collection's calls, grouped by item. Each item is inserted once and taken at most once. Times are history
+ * positions, and a missing event has the time NEVER and the row NONE. An item is omitted if its insertion has an
+ * unknown outcome and nobody took it.
  */
 export interface ItemIntervals {
   readonly count: number;
-  /** Value numbers. */
+  /** Each item's value id. */
   readonly values: Int32Array;
   readonly insertRows: Int32Array;
   readonly takeRows: Int32Array;
@@ -28,7 +29,10 @@ export interface ItemIntervals {
   readonly openTakes: readonly number[];
 }
 
-/** Groups the calls by item, unless the calls on a single item already decide the verdict. */
+/**
+ * Groups the calls by item. Returns an outcome instead if one item's calls already prove a violation or rule out the
+ * fast check.
+ */
 export function itemIntervals(calls: CallTable, values: ValueNumbers): ItemIntervals | FastOutcome {
   const { f, argument, result, call, ret, length } = calls;
   const nothing = values.idOf(null);
@@ -187,8 +191,8 @@ export function barriersBefore(sorted: Int32Array, position: number): number {
 }
 
 /**
- * Assigns the items without a known take to the takes of unknown outcome: the take that was invoked first gets the item
- * whose insertion returned first. Any assignment relaxes the constraints; this one relaxes them most.
+ * Matches items that nobody is known to have taken with takes whose outcome is unknown. The earliest take gets the item
+ * whose insertion returned first. This matching is the most permissive, so no other needs to be tried.
  */
 export function assignOpenTakes(items: ItemIntervals, calls: CallTable): ItemIntervals {
   if (items.openTakes.length === 0) return items;

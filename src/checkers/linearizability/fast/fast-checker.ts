@@ -14,9 +14,11 @@ interface FastLinearizable {
 }
 
 /**
- * The calls are not linearizable, even without all other values and all other read-only calls. One exception: if a
- * string was appended twice, the omitted reads may be needed to distinguish the two, so the calls named here may be
- * linearizable.
+ * A violation, with the values and reads that prove it. The calls remain non-linearizable if all other values and
+ * read-only calls are removed.
+ *
+ * The exception is a string that was appended twice. The removed reads may be needed to tell the two appends apart, so
+ * the remaining calls may be linearizable.
  */
 export interface FastViolation {
   readonly kind: 'violation';
@@ -57,7 +59,7 @@ export function inapplicable(reason: string): FastOutcome {
   return { kind: 'inapplicable', reason };
 }
 
-/** A checker for collections that requires an empty initial collection. */
+/** Wraps a collection checker so that it applies only if the collection starts empty. */
 export function fromEmpty(check: FastChecker): FastChecker {
   return (calls, values, initial) =>
     (initial as readonly unknown[]).length > 0
@@ -79,17 +81,20 @@ interface Blocks {
 type BlockOrder = { readonly order: Int32Array } | { readonly conflict: readonly [number, number] };
 
 /**
- * Orders blocks. Block A comes before B exactly when `first[A] < last[B]`, so two with each before the other are
- * impossible, and without such a pair an order exists: in a shortest cycle of three or more, no block precedes the one
- * two steps ahead, so `first` would decrease all the way around it. This generalises the zones of Gibbons and Korach,
- * "Testing shared memories" (1997).
+ * Orders blocks by real time, or finds two blocks that must each precede the other. Block A must precede B if and only
+ * if `first[A] < last[B]`. This generalises the zones of Gibbons and Korach, "Testing shared memories" (1997).
+ *
+ * Checking pairs is enough. If the shortest cycle had three or more blocks, no block in it would precede the block two
+ * steps ahead. `first` would then have to change in the same direction all the way around the cycle, which is
+ * impossible.
  */
 export function orderBlocks(blocks: Blocks): BlockOrder {
   const { count, first, last } = blocks;
   const forward = forwardByFirst(blocks);
   for (let i = 1; i < forward.length; i++)
     if (first[forward[i]!]! < last[forward[i - 1]!]!) return { conflict: [forward[i - 1]!, forward[i]!] };
-  // A block whose last invocation lies in a forward zone and that is not inside it comes right after the zone.
+  // Give each block a sort time. A block whose last invocation falls in a forward zone goes right after that zone,
+  // unless the zone contains the whole block, which is a conflict.
   const times = new Int32Array(count);
   for (let block = 0; block < count; block++) {
     if (first[block]! < last[block]!) {
@@ -105,13 +110,19 @@ export function orderBlocks(blocks: Blocks): BlockOrder {
   return { order: sortedRows(times) };
 }
 
-/** The forward zones: blocks with `first < last`, which occupy the whole time between. */
+/**
+ * Returns the forward zones, sorted by `first`. A forward zone is a block with `first < last`, so it occupies the whole
+ * interval between those times.
+ */
 function forwardByFirst({ count, first, last }: Blocks): Int32Array {
   const forward = numbersWhere(count, (block) => first[block]! < last[block]!);
   return sortedRows(forward.map((block) => first[block]!)).map((position) => forward[position]!);
 }
 
-/** The numbers below `count` that pass a test. `filter` and `from` of typed arrays take several times the memory. */
+/**
+ * Returns the integers below `count` that pass a test. The typed-array methods `from` and `filter` would use several
+ * times as much memory.
+ */
 function numbersWhere(count: number, passes: (number: number) => boolean): Int32Array {
   const numbers = new Int32Array(count);
   let length = 0;
@@ -206,17 +217,15 @@ export interface StaleReads {
   readonly rows: readonly number[];
   /** The value that had definitely replaced the first stale read's result. */
   readonly newer: number;
-  /**
-   * Reads that prove the replacement, if the writes alone do not: one that returned the old value, or the newer one.
-   */
+  /** Reads of the old or the newer value that are needed to prove the replacement, when the writes alone do not. */
   readonly proof: readonly number[];
 }
 
 /**
- * Finds stale reads in O(n log n): reads of a value that another one had certainly replaced before they began. A value
- * is certainly replaced if the write of the other was invoked after the old value had been read or written, and the
- * other has been read or written itself. This finds most stale reads, but not all, because values with overlapping
- * writes may contradict each other, too.
+ * Finds reads that returned a value which had certainly been replaced before they began, in O(n log n). A value is
+ * confirmed once its write or a read of it returns. Value A has certainly been replaced when a value B is confirmed
+ * whose write began after A was confirmed. This finds most stale reads, but misses those that involve overlapping
+ * writes.
  */
 export function findStaleReads(calls: CallTable, { value, writer, isRead }: Written): StaleReads | undefined {
   const { call, ret, length } = calls;
@@ -233,7 +242,7 @@ export function findStaleReads(calls: CallTable, { value, writer, isRead }: Writ
   const written = numbersWhere(writer.length, (number) => writer[number] !== NONE && shown[number] !== NEVER);
   const invoked = written.map((number) => call[writer[number]!]!);
   const order = sortedRows(invoked);
-  // From each position of that order on, the value that was observed first.
+  // `next[i]` is the value that was observed earliest among `order[i]` and all later writes.
   const next = new Int32Array(order.length);
   for (let place = order.length - 1; place >= 0; place--) {
     const number = written[order[place]!]!;

@@ -33,7 +33,7 @@ export function checkFencedLease(calls: CallTable, values: ValueNumbers, initial
   }
   rows.sort((a, b) => compareIntegers(tokens[a]!, tokens[b]!) || calls.f[a]! - calls.f[b]! || a - b);
   const order = new PointOrder(rows.length);
-  // The latest invocation among the preceding calls, for each of the two sequences.
+  // The most recently invoked call that must precede the next acquisition (`lastAcquire`) and the next use (`lastUse`).
   let lastAcquire = NONE;
   let lastUse = NONE;
   for (const row of rows) {

@@ -31,7 +31,8 @@ export function checkFifoQueue(calls: CallTable, values: ValueNumbers): FastOutc
   if (overtaking !== undefined) return overtaking;
   const barriers = barriersOf(items, calls);
   if ('kind' in barriers) return barriers;
-  // An item belongs after every empty instant before its last invocation, and before all later ones.
+  // The instants at which the queue was empty split time into segments. Each item goes in the segment that contains the
+  // later of its enqueue and dequeue invocations.
   const segments = new Int32Array(items.count);
   for (let item = 0; item < items.count; item++)
     segments[item] = barriersBefore(barriers.sorted, Math.max(items.insertCalls[item]!, items.takeCalls[item]!));
@@ -51,7 +52,7 @@ export function checkFifoQueue(calls: CallTable, values: ValueNumbers): FastOutc
 }
 
 function withEmpties(order: PointOrder, items: ItemIntervals, gaps: Int32Array): Int32Array {
-  // An item enqueued at the very instant of a barrier comes after it.
+  // Place the empty dequeues first, so that they precede any item that is enqueued at the same instant.
   const all = new PointOrder(order.count + gaps.length);
   items.empties.forEach((row, i) => all.place(row, pointInGap(gaps[i]!)));
   order.copyTo(all);
@@ -74,8 +75,9 @@ function findOvertaking(items: ItemIntervals): FastOutcome | undefined {
 }
 
 /**
- * Orders items, segment by segment, so that an item comes first if its insertion (or take) completed before the other's
- * began. Without overtaking such an order exists: an item is next when no remaining item must precede it.
+ * Orders the items of each segment so that A precedes B whenever A's enqueue completed before B's began, and likewise
+ * for their dequeues. It repeatedly picks an item that no remaining item must precede, which always succeeds if no item
+ * overtook another.
  */
 function itemOrder(items: ItemIntervals, segments: Int32Array): Int32Array {
   const { count } = items;
@@ -84,7 +86,7 @@ function itemOrder(items: ItemIntervals, segments: Int32Array): Int32Array {
     const place = sortedRows(rows.map((item) => segments[item]!));
     return place.map((position) => rows[position]!);
   };
-  // An item was enqueued before its enqueue returned, and before its dequeue did.
+  // An item must have been enqueued by the time either its enqueue or its dequeue returned.
   const present = items.insertReturns.map((ret, item) => Math.min(ret, items.takeReturns[item]!));
   const insertCalls = bySegment(items.insertCalls);
   const insertReturns = bySegment(present);

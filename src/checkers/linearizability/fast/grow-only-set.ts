@@ -15,15 +15,18 @@ interface FullRead {
 
 /** An item that was added, possibly several times. */
 interface Item {
-  /** Value number. */
+  /** The item's value id. */
   readonly id: number;
-  /** Rows, in the order of their invocations; the first one inserts it. */
+  /** The rows that added the item, in invocation order. The first one is treated as the actual insertion. */
   readonly adds: number[];
-  /** The first return of a call that proves its presence: an addition, or a read that contains it. */
+  /**
+   * The time from which the item is certainly present: the earliest return of an `add` of it, or of a read that
+   * contains it.
+   */
   certain: number;
-  /** The last invocation of a read that contains it, or NONE. */
+  /** The latest invocation time of any read that contains the item, or NONE. */
   lastRead: number;
-  /** Position, in the order of sizes, of the smallest read that contains it; NONE if there is none. */
+  /** The index of the smallest read that contains the item, with reads sorted by size. NONE if no read contains it. */
   firstRead: number;
 }
 
@@ -74,7 +77,7 @@ function findWrongRead(calls: CallTable, items: readonly Item[], reads: readonly
   const certain = new Float64Array(items.length);
   items.forEach((item, place) => (certain[place] = item.certain));
   const sorted = certain.slice().sort();
-  /** The last read that has an item. */
+  /** For each item, the most recently scanned read that contains it. */
   const seenBy = new Int32Array(items.length).fill(NONE);
   let first: FastViolation | undefined;
   const rows: number[] = [];
@@ -98,7 +101,10 @@ function findWrongRead(calls: CallTable, items: readonly Item[], reads: readonly
     return old === countBelow(sorted, call[row]!) ? undefined : missing(row);
   }
 
-  /** An item missing from a read is lost if no later read contains it either. */
+  /**
+   * Reports a read that lacks an item. The read is merely stale if a later read contains the item. Otherwise the item
+   * is lost.
+   */
   function missing(row: number): FastViolation {
     const absent = items.filter((_, place) => certain[place]! < call[row]! && seenBy[place] !== row);
     const first = absent.reduce((a, b) => (b.certain < a.certain ? b : a));
@@ -145,7 +151,7 @@ function orderBySize(calls: CallTable, items: readonly Item[], reads: readonly F
     const before = latest;
     for (const item of added) {
       const { id, adds, certain } = item;
-      // The item was present before another was added, but some read contains only the other.
+      // `item` was present before the item `before` was added, yet some read contains `before` without `item`.
       if (certain < from) return violation('lost-item', [before!.id, id], [bySize[before!.firstRead]!.row]);
       const [first, ...others] = adds;
       const point = Math.max(from, call[first!]!);

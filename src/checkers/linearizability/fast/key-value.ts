@@ -16,10 +16,10 @@ const PUT = 1;
 const DELETE = 3;
 
 /**
- * Decides a key with `get`, `put` and `append` of texts, provided that each text that was read can be split into
- * written ones in only one way. A read then identifies its `put` and the order of the appends since. Takes O(n log n),
- * and time linear in the length of the reads. A few texts may be appended twice: all assignments of the two rows are
- * tried.
+ * Checks the linearizability of a string key with `get`, `put` and `append`. Each string that was read must split into
+ * written strings in only one way, so that the read identifies its `put` and the order of the appends that followed. If
+ * a few strings were appended twice, every way of matching them to their calls is tried. Takes O(n log n) time, plus
+ * time linear in the total length of the reads.
  */
 export function checkKeyValue(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   if (initial !== null && typeof initial !== 'string') return inapplicable('the initial value is not a string');
@@ -118,7 +118,7 @@ class KeyValueOrder {
   readonly readers: Map<AppendChain, number[][]> = new Map();
   readonly #calls: CallTable;
   readonly #chains: AppendChains;
-  /** Indexed by the row of a read. */
+  /** Maps each read's row to the chain prefix that it returned. */
   readonly #places = new Map<number, ChainPrefix>();
 
   constructor(calls: CallTable, chains: AppendChains) {

@@ -65,7 +65,10 @@ export function checkPriorityQueue(calls: CallTable, values: ValueNumbers): Fast
   return { kind: 'linearizable', order: orderOf(items, priorities, best, taken, empty) };
 }
 
-/** Inserts each item as late as possible: after the last take before its own that it would have prevented. */
+/**
+ * Builds the linearization. Each item is inserted only after the last earlier take that would have been impossible with
+ * the item in the queue.
+ */
 function orderOf(
   items: ItemIntervals,
   priorities: Int32Array,
@@ -104,14 +107,14 @@ function lastBefore(barriers: BitTree, instants: Int32Array, sorted: Int32Array,
 }
 
 /**
- * The gaps between events in which none of the marked items is certainly present. Time is divided into cells at the ends of the
- * items' presence; covered cells are skipped by union-find.
+ * Tracks the gaps between events in which no marked item is certainly in the queue. The endpoints of the items'
+ * presence intervals split time into cells, and a union-find structure skips over covered cells.
  */
 class UncoveredGaps {
   readonly #items: ItemIntervals;
-  /** Ends in order; cell `c` begins at end `c - 1`, cell 0 at the beginning of time. */
+  /** The sorted interval endpoints. Cell `c` starts at `#ends[c - 1]`, and cell 0 at the start of the history. */
   readonly #ends: Int32Array;
-  /** By cell: itself while it is not covered, else a later cell. */
+  /** Union-find links. An uncovered cell points to itself, and a covered cell points to a later cell. */
   readonly #next: Int32Array;
 
   constructor(items: ItemIntervals) {

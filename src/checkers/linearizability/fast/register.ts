@@ -14,10 +14,13 @@ const READ = 0;
 const WRITE = 1;
 
 /**
- * Decides a register with `read`, `write` and `cas` in O(n log n) when no value is written twice. The write of a value and its
- * reads stay together in every linearization, and so do values that `cas` replaced by each other. These blocks are ordered by
- * `orderBlocks` (Gibbons and Korach, "Testing shared memories", 1997, with compare-and-set and unknown outcomes added). Writes of
- * unknown outcome count only if their value was read or replaced.
+ * Checks the linearizability of a register with `read`, `write` and `cas` in O(n log n), provided that no value is
+ * written twice.
+ *
+ * In any linearization, a write is directly followed by the reads of its value, and then by the `cas` that replaced the
+ * value, if any. These calls form a block, and `orderBlocks` orders the blocks. A write with an unknown outcome counts
+ * only if its value was read or replaced. This extends Gibbons and Korach, "Testing shared memories" (1997), with
+ * compare-and-set and unknown outcomes.
  */
 export function checkRegister(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const register = new RegisterCheck(calls, values, values.idOf(initial));
@@ -100,7 +103,8 @@ class RegisterCheck {
     let unwritten = NONE;
     for (let value = 1; value < needed.length; value++) {
       if (needed[value] === 0) continue;
-      // Follows the values that replaced each other back to one that is known to matter.
+      // If a `cas` wrote this value, the value that it replaced was in the register too. Follow the chain of `cas`
+      // calls back until it reaches a value that is already marked.
       let last = value;
       for (;;) {
         const writer = this.#writer[last]!;
@@ -179,7 +183,7 @@ class RegisterCheck {
     return this.#calls.f[row] === READ;
   }
 
-  /** The first stale read, which is nearest to the cause, and the number of stale reads. */
+  /** Reports the earliest stale read, since it is closest to the cause, and lists all stale reads as occurrences. */
   #staleRead(): FastOutcome | undefined {
     const written = { value: this.#value, writer: this.#writer, isRead: (row: number) => this.#isRead(row) };
     const stale = findStaleReads(this.#calls, written);
@@ -225,7 +229,7 @@ class RegisterCheck {
   #contradiction(anomaly: string, pairs: readonly (readonly [number, number])[]): FastOutcome {
     const rows = pairs.flat().filter((row) => row !== NONE);
     const reads = rows.filter((row) => this.#calls.f[row] === READ);
-    // If no row came first, the initial value did.
+    // NONE stands for the initial value, which no call wrote.
     const valueOf = (row: number): number => (row === NONE ? 0 : this.#value[row]!);
     const values = pairs.flatMap(([a, b]) => this.#between(valueOf(a), valueOf(b)));
     return this.#violation(reads.length === 0 ? 'non-linearizable' : anomaly, values, reads);

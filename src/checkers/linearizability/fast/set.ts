@@ -19,16 +19,18 @@ const NO_EFFECT = 4;
 /** One item of the set during the sweep. */
 class Item {
   isIn = 0;
-  /** Pending calls that may still insert or remove it, by their return. */
+  /** The pending calls that may still remove or insert the item, ordered by return time. */
   readonly changes: readonly [takeOut: IntHeap, putIn: IntHeap] = [new IntHeap(), new IntHeap()];
   waiting: number[] = [];
 }
 
 /**
- * Decides a set in O(n log n). If some call reads all items, they may only be added (`checkGrowOnlySet`); otherwise
- * they may be added and removed repeatedly. A sweep over time lets each change take effect as late as possible: when
- * its call returns, or when a call that saw the change returns. Among pending calls, the one that returns first takes
- * effect first.
+ * Checks the linearizability of a set in O(n log n). Histories that read the whole set go to `checkGrowOnlySet`, which
+ * does not support removals.
+ *
+ * Otherwise, items may be added and removed repeatedly. The check sweeps through time and applies each change as late
+ * as possible: when its call returns, or when a call that saw the change returns. Among pending calls, the first to
+ * return takes effect first.
  */
 export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
   if (calls.f.some((f, row) => f === FULL_READ && calls.ret[row] !== NEVER)) return checkGrowOnlySet(calls, values);
@@ -51,7 +53,7 @@ export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
     if (row === undefined) return false;
     done(row);
     item.isIn = 1 - item.isIn;
-    // All pending observers saw the item in its current state.
+    // The waiting calls all observed the state that the item has just entered, so they can take effect now.
     item.waiting.forEach(done);
     item.waiting = [];
     return true;
@@ -104,7 +106,8 @@ function kindsOf(calls: CallTable, values: ValueNumbers): Uint8Array | FastOutco
     if (f[row] === REMOVE && ret[row] !== NEVER && result[row] !== yes && result[row] !== no)
       return inapplicable('remove does not report whether it removed an item');
     if (f[row] !== ADD) continue;
-    // If an `add` doesn't report whether it changed the set, it must have, unless another call inserted the item.
+    // An `add` that doesn't report whether it changed the set is assumed to have inserted its item. That is only safe
+    // if no other call adds the same item.
     const item = numbers.of(argument[row]!);
     const other = adders[item]!;
     adders[item] = row;

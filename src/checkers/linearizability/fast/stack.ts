@@ -19,9 +19,10 @@ const EMPTY = 1;
 const PUSH = 2;
 
 /**
- * Decides a stack in O(n log n) when no item is pushed twice. Instants at which the stack may be empty split it into
- * independent parts. In a part without such an instant some item is pushed first and popped last. It is peeled off, and the
- * rest is decided in the same way (Lee and Mathur, "Efficient decrease-and-conquer linearizability monitoring", 2025).
+ * Checks the linearizability of a stack in O(n log n), provided that no item is pushed twice. The instants at which the
+ * stack may be empty split the history into independent parts. Each part must have a bottom item that is pushed first
+ * and popped last. That item is removed ("peeled"), and the rest is checked in the same way (Lee and Mathur, "Efficient
+ * decrease-and-conquer linearizability monitoring", 2025).
  */
 export function checkStack(calls: CallTable, values: ValueNumbers): FastOutcome {
   const items = itemIntervals(calls, values);
@@ -41,7 +42,10 @@ export function checkStack(calls: CallTable, values: ValueNumbers): FastOutcome 
   return { kind: 'linearizable', order: orderOf(items, calls, peeler, barriers.gaps) };
 }
 
-/** Items in the order in which they were peeled: earlier ones are pushed before, and popped after, later ones of their part. */
+/**
+ * Builds the linearization from the peeling order. Within a part, an item that was peeled earlier is pushed earlier and
+ * popped later.
+ */
 function orderOf(items: ItemIntervals, calls: CallTable, peeler: StackPeeler, gaps: Int32Array): Int32Array {
   const peeled = peeler.peeled;
   const rows: number[] = [];
@@ -93,18 +97,21 @@ class StackPeeler {
   readonly peeled: number[] = [];
   /** Items that can be pushed and popped at one instant, so they constrain nothing. */
   readonly passing: number[] = [];
-  /** By item: the borders of its part when it was peeled. */
+  /** For each item, the borders of the part that it was peeled from. */
   readonly partStart: Int32Array;
   readonly partEnd: Int32Array;
   /** Items that are present for some time. */
   readonly #present: number[] = [];
-  /** By end: its time, and its item. */
+  /** The time and the item of each presence-interval endpoint, in time order. */
   readonly #times: Int32Array;
   readonly #itemAt: Int32Array;
-  /** By item: its two ends. */
+  /** For each item, the indices of the two endpoints of its presence interval. */
   readonly #startOf: Int32Array;
   readonly #endOf: Int32Array;
-  /** By item: FITS_LEFT and FITS_RIGHT. Parts only shrink, so an item that fits keeps fitting. */
+  /**
+   * Flags for each item: FITS_LEFT if it can be pushed first in its part, and FITS_RIGHT if it can be popped last.
+   * Parts only shrink, so a flag never has to be cleared.
+   */
   readonly #fits: Uint8Array;
   readonly #ready: number[] = [];
   readonly #coverage: CoverageTree;
@@ -185,7 +192,7 @@ class StackPeeler {
     this.#fit(partStart, partEnd);
   }
 
-  /** Finds the items that now fit on either side of the parts between two borders. */
+  /** Updates the `#fits` flags for the items of every part between the borders `from` and `to`. */
   #fit(from: number, to: number): void {
     for (let start = from, end = from; start < to; start = end) {
       end = this.#borders.next(start + 1);
@@ -224,7 +231,10 @@ export class MinimumTree {
     for (let node = this.#size - 1; node > 0; node--) this.#update(node);
   }
 
-  /** Removes a position from `from` to before `to` whose key is at most `limit`; -1 when there is none. */
+  /**
+   * Removes the smallest key in the range [`from`, `to`) and returns its position. Returns -1 instead if no key in the
+   * range is at most `limit`.
+   */
   takeAtMost(from: number, to: number, limit: number): number {
     let best = -1;
     const consider = (node: number): void => {
@@ -253,7 +263,7 @@ export class MinimumTree {
 /** A segment tree that counts the intervals over each cell, and reports each cell once when it becomes free. */
 export class CoverageTree {
   readonly #size: number;
-  /** By node: the smallest count below it, without `#added` of the nodes above it. */
+  /** For each node, the smallest count in its subtree, not including its ancestors' `#added` values. */
   readonly #min: Int32Array;
   readonly #added: Int32Array;
 
@@ -266,13 +276,17 @@ export class CoverageTree {
       this.#min[node] = Math.min(this.#min[2 * node]!, this.#min[2 * node + 1]!);
   }
 
-  /** Removes an interval, from cell `from` to before `to`. */
+  /**
+   * Removes an interval that covers the cells [`from`, `to`), and calls `onFree` for each cell that is no longer
+   * covered.
+   */
   uncover(from: number, to: number, onFree: (cell: number) => void): void {
     this.#lower(1, 0, this.#size, from, to);
     this.#report(1, 0, this.#size, 0, onFree);
   }
 
-  // Recursion here is as deep as the tree, the logarithm of the number of cells.
+  // Decrements the counts in [`from`, `to`). Recursion is safe here, since the depth is logarithmic in the number of
+  // cells.
   #lower(node: number, low: number, high: number, from: number, to: number): void {
     if (to <= low || high <= from) return;
     if (from <= low && high <= to) {

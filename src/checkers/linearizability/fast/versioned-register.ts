@@ -19,14 +19,15 @@ interface Version {
   readonly number: Integer;
   /** Row of the update, or NONE for the initial version. */
   readonly writer: number;
-  /** Number of the value that was written. */
+  /** The id of the value that was written. */
   readonly value: number;
   readonly reads: number[];
 }
 
 /**
- * Decides a register whose store numbers its updates, in O(n log n). The numbers define the order, so it must respect
- * real time, each read must match the update of its number, and each `cas` the update before it.
+ * Checks the linearizability of a register whose store gives each update a version number, in O(n log n). The version
+ * order must respect real time, each read must return the value of its version, and each `cas` must expect the value of
+ * the preceding version.
  */
 export function checkVersionedRegister(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const { version, value: first, floor } = initial as Versioned;
@@ -38,7 +39,10 @@ export function checkVersionedRegister(calls: CallTable, values: ValueNumbers, i
   versions.set(floor, { number: floor, writer: NONE, value: values.idOf(first), reads: [] });
   const prove = (anomaly: string, rows: readonly number[], others: readonly number[] = []): FastOutcome =>
     proof(calls, values, [...versions.values()], anomaly, rows, others);
-  /** Updates of unknown outcome by value; NONE once a read has shown the version. */
+  /**
+   * Maps each value to the update with an unknown outcome that wrote it. The entry becomes NONE once a read reveals
+   * that update's version.
+   */
   const openWrites = new Map<number, number>();
   const reads: number[] = [];
   for (let row = 0; row < calls.length; row++) {
@@ -96,18 +100,17 @@ function versionAt({ result }: CallTable, values: ValueNumbers, row: number): un
   return values.valueOf(values.firstOf(result[row]!)) ?? 0;
 }
 
-/** Number of the value that a call wrote or read. */
+/** The id of the value that a call wrote or read. */
 function valueAt({ f, argument, result, ret }: CallTable, values: ValueNumbers, row: number): number {
   if (f[row] === CAS) return values.secondOf(values.secondOf(argument[row]!));
   return values.secondOf(ret[row] === NEVER ? argument[row]! : result[row]!);
 }
 
 /**
- * The violation that some rows prove, in terms of the spec's separate values. An update of unknown outcome gets its
- * version from a read, which must be kept with it.
- *
+ * Builds a violation from the rows that prove it, listing the values and reads that minimisation must keep. For an
+ * update with an unknown outcome, that includes the read that revealed its version.
  * @param rows may contain NONE
- * @param others numbers of further values that the proof needs
+ * @param others the ids of any other values that the proof needs
  */
 function proof(
   calls: CallTable,
@@ -133,7 +136,10 @@ function proof(
   return violation(anomaly, [...needed, ...others], reads);
 }
 
-/** Represents a version that no write reported as a removable value: a read of `value` may belong to it. */
+/**
+ * A placeholder for the version of a write of `value` that never reported one. Minimisation can remove the placeholder
+ * like any other value.
+ */
 export function unseenVersionOf(value: unknown): unknown {
   return ['unseen', value];
 }

@@ -12,8 +12,8 @@ export class CrashedCalls {
   readonly #values: SeparateValues | undefined;
 
   /**
-   * @param values given for a register. Its updates can wait until a pending call involves their value, so the cost of
-   * a step does not grow with the number of crashed calls.
+   * @param values set only for registers. A crashed register update can be ignored until a pending call involves its
+   *   value, so the cost of a step does not grow with the number of crashed calls.
    */
   constructor(values: SeparateValues | undefined) {
     this.#values = values;
@@ -48,7 +48,7 @@ export class CrashedCalls {
 
   /** The classes that may have to take effect before one of the pending calls returns. */
   neededBy(pending: readonly TrackedCall[]): readonly CallClass[] {
-    // Any value can be the reason for a rejection.
+    // A rejection could be caused by any value, so every class is needed while a rejected call is pending.
     if (this.#values === undefined || pending.some(({ invocation }) => invocation.outcome === 'fail'))
       return [...this.#classes.values()];
     const needed = new Set<CallClass>();

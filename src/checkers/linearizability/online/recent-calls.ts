@@ -1,6 +1,9 @@
 import type { Cut, TrackedCall } from './tracked-call.ts';
 
-/** Recently released calls. No verdict depends on them, but explanations cite them. */
+/**
+ * Calls that the monitor has recently finished checking. They no longer affect the verdict, but are kept for a while so
+ * that explanations can cite them.
+ */
 export class RecentCalls {
   #older: TrackedCall[] = [];
   #newer: TrackedCall[] = [];
@@ -11,13 +14,16 @@ export class RecentCalls {
     this.#newer.push(call);
   }
 
-  /** The calls on an object, and the cut after which they are complete; undefined if there are none. */
+  /**
+   * Returns the remembered calls on an object, and the cut since which no call has been forgotten. `cut` is undefined
+   * if there are no calls.
+   */
   on(object: number): { readonly cut: Cut | undefined; readonly calls: readonly TrackedCall[] } {
     const calls = [...this.#older, ...this.#newer].filter((call) => call.object === object);
     return { cut: calls[0]?.since, calls };
   }
 
-  /** Drops the calls that were added before the previous call of this method. */
+  /** Drops the older generation of calls, which were added before the previous `forget()`. */
   forget(): void {
     this.#older = this.#newer;
     this.#newer = [];

@@ -40,19 +40,22 @@ function append(state: unknown, added: unknown): unknown {
 
 function isBeginning(state: unknown, read: unknown): boolean {
   if (typeof state === 'string') return typeof read === 'string' && read.startsWith(state);
-  // Appending to anything else starts a new text.
+  // Appending to a state that is neither a string nor a list starts a new value, so any read may follow.
   if (!Array.isArray(state)) return true;
   return Array.isArray(read) && state.length <= read.length && state.every((item, i) => sameValue(item, read[i]));
 }
 
-/** The value of a deleted key. Removing it also removes every `delete`. */
+/** The value of a deleted key. When minimisation removes this value, every `delete` is removed with it. */
 const NOTHING = null;
 
 /**
- * Separates the texts that were put and appended, if each text that was read can be split into them in only one way.
- * Removing an appended text also removes it from the texts that were read. Removing a `put` text also removes the reads
- * that begin with it; the appends to it then have no reads before the next `put` or `delete`. Removing the deleted
- * value removes the deletes, and the reads of texts that may have been appended after one.
+ * Defines how minimisation removes individual strings from a history. This works only if each string that was read
+ * splits into written strings in exactly one way.
+ *
+ * - Removing an appended string also cuts it out of every read.
+ * - Removing a `put` string also removes the reads that start with it, so later appends go unread until the next `put`
+ *   or `delete`.
+ * - Removing `NOTHING` removes the deletes, and the reads of strings that may have been appended after a delete.
  */
 function separateTexts(calls: readonly Call[], initial: unknown): SeparateValues | undefined {
   if (initial !== null && typeof initial !== 'string') return undefined;
@@ -66,13 +69,15 @@ function separateTexts(calls: readonly Call[], initial: unknown): SeparateValues
     if (typeof argument !== 'string') return undefined;
     (f === 'put' ? puts : appends).add(argument);
   }
-  // Otherwise an empty text could not be distinguished from a missing one once all appended texts are removed.
+  // With deletes and an empty initial string, a read whose pieces were all removed could mean either an empty or a
+  // missing value.
   if (hasDeletes && initial === '') return undefined;
   const hasInitial = initial !== null && initial !== '';
   if (hasInitial && (puts.has(initial) || appends.has(initial))) return undefined;
   const pieces = TextPieces.of([...(hasInitial ? [initial] : []), ...new Set([...puts, ...appends])]);
   if (pieces === undefined) return undefined;
-  // Only appended texts can follow another one. A text that no order of the calls produces is left unchanged.
+  // Every piece after the first must come from an append. Any other string is impossible, so it is not split and stays
+  // unchanged.
   const piecesOf = (text: unknown): readonly string[] => {
     const found = typeof text === 'string' ? (pieces.split(text) ?? []) : [];
     return found.some((piece, i) => i > 0 && !appends.has(piece)) ? [] : found;
@@ -90,7 +95,8 @@ function separateTexts(calls: readonly Call[], initial: unknown): SeparateValues
     without(call, value) {
       if (call.f !== 'get' || value === NOTHING) return undefined;
       const found = piecesOf(call.result);
-      // A text that was put may have been appended, too. Removing the read in both cases makes the order of removals irrelevant.
+      // The same string may have been both put and appended. Remove the read either way, so that the result doesn't
+      // depend on the order of removals.
       if (found.some((piece) => piece === value && puts.has(piece))) return undefined;
       const rest = found.filter((piece) => piece !== value).join('');
       return { ...call, result: rest === '' && initial !== '' ? NOTHING : rest };

@@ -10,7 +10,10 @@ const accesses: Shape = {
   fits: (value) => Array.isArray(value) && value.every(isAccess),
 };
 
-/** Separates the values of each register. Without one, a transaction keeps its other accesses. */
+/**
+ * Lets minimisation remove a single value of a single register. A transaction that accessed the value keeps its other
+ * accesses.
+ */
 const registerValues: SeparateValues = {
   fromAnyState: true,
   of: (call) =>
@@ -49,7 +52,7 @@ export const multiRegister: Spec<Registers> = {
     for (const access of accessesOf(call)) {
       const [action, , value] = access;
       const key = nameOf(access);
-      // Registers may have names like `toString`.
+      // Use `Object.hasOwn`, because a register may have a name like `toString`.
       if (!isRead(action)) after = { ...after, [key]: value };
       else if (call.known && !sameValue(Object.hasOwn(after, key) ? after[key] : null, value)) return [];
     }

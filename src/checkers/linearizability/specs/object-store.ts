@@ -9,7 +9,10 @@ type Entry = readonly [version: unknown, value: unknown];
 
 const ABSENT: Entry = [0, null];
 
-/** `*` is HTTP's wildcard, whose meaning depends on the header, and `"0"` would be taken for a version. */
+/**
+ * Two strings are rejected as likely mistakes: `*` is HTTP's wildcard, whose meaning depends on the header, and `"0"`
+ * would count as a real version, unlike the number 0.
+ */
 const isVersion = (value: unknown): boolean =>
   (typeof value === 'string' && value !== '*' && value !== '0') || (isInteger(value) && value !== 0);
 const isPair = (value: unknown): value is Entry => Array.isArray(value) && value.length === 2;
@@ -20,13 +23,14 @@ const stored: Shape = {
 };
 
 /**
- * One object of a store with opaque versions, such as ETags or generations, which are compared only for equality.
- * `write [expected, value]` and `read` return `[version, value]`; `delete expected` removes the object. An update
- * succeeds only if the object has the expected version, unless that is null. An object that does not exist is
- * `[0, null]`, which a read may also return as `[null, null]` or `null`.
+ * One object in a store with opaque versions, such as ETags or generations, which are compared only for equality.
  *
- * A version may come back, as the hash of a content does. But clients cannot guess one, so a condition never matches a
- * version that no call has returned. Otherwise any write of unknown outcome would excuse a lost update.
+ * `write [expected, value]` and `read` return `[version, value]`, and `delete expected` removes the object. An update
+ * succeeds only if `expected` is null or is the object's current version. A missing object is `[0, null]`, which a read
+ * may also return as `[null, null]` or `null`.
+ *
+ * Versions may repeat, as content hashes do. However, clients cannot guess a version, so `expected` never matches a
+ * version that no call has returned. Without that rule, any write with an unknown outcome could hide a lost update.
  */
 export const objectStore: Spec<Entry> = {
   name: 'object-store',

@@ -3,8 +3,8 @@ import { checkRegister } from '../fast/register.ts';
 import { type Call, exceptFor, existence, pairOf, type SeparateValues, type Spec } from '../spec.ts';
 
 /**
- * Separates the values of a register. Without the value `old`, a `cas [old, new]` becomes a write; without `new`, it is
- * removed.
+ * Defines how minimisation removes a register value. Removing `old` turns a `cas [old, new]` into a plain write, and
+ * removing `new` drops the `cas`.
  */
 const registerValues: SeparateValues = {
   fromAnyState: true,

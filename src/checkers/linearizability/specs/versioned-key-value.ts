@@ -45,7 +45,7 @@ export const versionedKeyValue: Spec<Entry> = {
     if (f === 'get') return sameValue(state, result) ? [state] : [];
     const [expected, value] = argument as Entry;
     const next = add(expected, 1);
-    // A completion that repeats its invocation reports no version.
+    // A completion that just echoes the invocation's value does not report the new version.
     const returned: unknown = Array.isArray(result) && !sameValue(result, argument) ? result[0] : result;
     return state[0] === expected && (!isInteger(returned) || returned === next) ? [[next, value]] : [];
   },

@@ -32,7 +32,10 @@ const byVersion: SeparateValues = {
   without: () => undefined,
 };
 
-/** A `cas` doesn't show which version it replaced, so histories with a `cas` are split as for a plain register. */
+/**
+ * A `cas` doesn't reveal which version it replaced, so histories with a `cas` are minimised by value, like a plain
+ * register's.
+ */
 const byValue: SeparateValues = {
   fromAnyState: true,
   of(call) {
@@ -71,7 +74,8 @@ export const versionedRegister: Spec<Versioned> = {
   takesNothing: ['read'],
   returnsNothing: ['delete'],
   valuesIn(calls) {
-    // A condition depends on the version of another value, and all deletes leave the same one.
+    // Values can't be removed independently if there are conditional updates, which depend on another value's version,
+    // or deletes, which all produce the same version.
     if (calls.some((call) => call.f === 'delete' || expectedBy(call) !== null)) return undefined;
     return calls.some(({ f }) => f === 'cas') ? byValue : byVersion;
   },

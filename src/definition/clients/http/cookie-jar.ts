@@ -9,8 +9,8 @@ interface StoredCookie {
 }
 
 /**
- * The cookies of one application, with the paths and expiry of RFC 6265. `Domain` and `Secure` do not restrict them,
- * since a test reaches the hosts behind the application's domain and TLS proxy.
+ * Stores one application's cookies, following the path and expiry rules of RFC 6265. `Domain` and `Secure` are ignored,
+ * because a test connects directly to the hosts behind the application's domain and TLS proxy.
  */
 export class CookieJar {
   #cookies: readonly StoredCookie[];

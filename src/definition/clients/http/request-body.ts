@@ -8,7 +8,7 @@ const FORM_TYPE = 'application/x-www-form-urlencoded';
 
 /** Merges headers. If a name occurs more than once, the last value wins. */
 export function mergeHeaders(...all: readonly (HttpHeaders | undefined)[]): HttpHeaders {
-  // A `Headers` object has no own fields.
+  // `Object.entries` returns nothing for a `Headers` object, so iterate over it instead.
   const entries = all.flatMap((headers = {}) => (headers instanceof Headers ? [...headers] : Object.entries(headers)));
   return Object.fromEntries(new Map(entries.map((entry) => [entry[0].toLowerCase(), entry])).values());
 }
@@ -38,8 +38,7 @@ export function encodeForm(fields: FormFields): URLSearchParams {
 }
 
 /**
- * The body for `fetch`, and the headers with its type.
- *
+ * Encodes a body for `fetch`, and adjusts the `Content-Type` header to match.
  * @throws TypeError for data that cannot be sent with the given `Content-Type`
  */
 export function encodeBody(

@@ -40,7 +40,8 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
   let url = parseUrl(request.url);
   const { hostname } = url;
   for (let redirects = 0; ; redirects++) {
-    // Test hosts have no domain. Any other name is an external service and receives no cookies.
+    // The test's own hosts have no dot in their names. A redirect to any other host leads to an external service, which
+    // must not receive the cookies.
     const cookies = url.hostname === hostname || !url.hostname.includes('.') ? jar : new CookieJar();
     const sent = typeof body === 'string' || body instanceof URLSearchParams ? String(body) : '(binary)';
     const exchange: Exchange = {

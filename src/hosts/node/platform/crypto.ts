@@ -4,7 +4,7 @@ import { outside, type ProcessContext } from '../process/context.ts';
 import { type AnyFunction, copyModule, noting, refusals, withCallback } from './patch.ts';
 import { bytesOf, createSubtle, KEY_ADVICE } from './subtle.ts';
 
-/** Deterministic functions that have a form with a callback, and one with the suffix `Sync`. */
+/** Deterministic key derivation functions, each with a callback version and a `Sync` version. */
 const DERIVATIONS = ['pbkdf2', 'scrypt', 'hkdf'] as const;
 const RANDOMIZED = [
   'publicEncrypt',
@@ -20,7 +20,7 @@ export function randomFraction({ machine }: ProcessContext): number {
   return ((machine.randomBits() >>> 5) * 2 ** 26 + (machine.randomBits() >>> 6)) / 2 ** 53;
 }
 
-/** The module `crypto` of a process: random numbers come from the seed, and nothing uses the thread pool. */
+/** Creates a simulated process's `crypto` module. Randomness comes from the seed, and nothing uses the thread pool. */
 export function createCrypto(process: ProcessContext, real: typeof Crypto): object {
   const fill = <T extends ArrayBufferView | ArrayBuffer>(target: T, offset = 0, length?: number): T => {
     const unit = 'BYTES_PER_ELEMENT' in target ? Number(target.BYTES_PER_ELEMENT) : 1;
@@ -45,7 +45,8 @@ export function createCrypto(process: ProcessContext, real: typeof Crypto): obje
     (work: AnyFunction) =>
     (...args: unknown[]): unknown =>
       typeof args.at(-1) === 'function' ? withCallback(process, work)(...args) : work(...(args as never[]));
-  // Even a synchronous job creates an asynchronous resource, which would count as real work of the process.
+  // Run outside the simulated process. Even synchronous crypto calls create an async resource, which would be mistaken
+  // for unsimulated work.
   const unobserved =
     (work: AnyFunction) =>
     (...args: never[]): unknown =>

@@ -4,7 +4,10 @@ import { type Patch, patchMethod } from './patch.ts';
 
 const subscribed = new WeakMap<ChannelListener, ChannelListener>();
 
-/** Node has one channel for each name. A subscriber must hear only its own process, and end with it. */
+/**
+ * Node's diagnostics channels are shared by all simulated processes. These patches deliver only a process's own
+ * messages to its subscribers, and unsubscribe them when the process ends.
+ */
 export function diagnosticsChannelPatches(): readonly Patch[] {
   const sample = channel(Symbol('sample'));
   // A channel's prototype changes while it has subscribers.

@@ -41,7 +41,10 @@ function answer(callback: LookupCallback, found: Found): void {
   else callback(null, found.address, found.family);
 }
 
-/** Answers the lookups of `net` and `dgram`. A known name is resolved in a tick, so that it costs no extra event. */
+/**
+ * Handles the DNS lookups made by `net` and `dgram`. A known name resolves on the next tick, which saves a simulation
+ * event.
+ */
 export const LOOKUP_PATCH: Patch = patchMethod(dns, 'lookup', (process, _real, args) => {
   const callback = args.pop() as LookupCallback;
   try {
@@ -51,7 +54,7 @@ export const LOOKUP_PATCH: Patch = patchMethod(dns, 'lookup', (process, _real, a
   }
 });
 
-/** The module `dns` of a process. It knows the hosts of the test and nothing else. */
+/** Creates a simulated process's `dns` module, which resolves only the test's hosts. */
 export function createDns(process: ProcessContext, real: typeof dns): object {
   const addressOf = (name: string, syscall: string): string =>
     process.machine.tcp.lookup(name) ?? notFound(name, syscall);
@@ -75,7 +78,7 @@ export function createDns(process: ProcessContext, real: typeof dns): object {
     });
   };
   const queries = Object.keys(real).filter((name) => /^(resolve|reverse|lookupService)/.test(name));
-  /** The functions that the module shares with its `Resolver`, and that class. */
+  /** Builds the query functions, and a `Resolver` class with the same functions as methods. */
   const queriesWith = (wrap: typeof withCallback | typeof withPromise): object => {
     const methods = {
       ...refusals(process, 'dns', queries, ADVICE),

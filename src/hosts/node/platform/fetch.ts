@@ -3,7 +3,10 @@
 import { fileURLToPath } from 'node:url';
 import type { ProcessContext } from '../process/context.ts';
 
-/** A service that uses a class which this version of Node lacks must fail in the simulation too. */
+/**
+ * Expose only the classes that this Node version has, so that a service that would fail for lack of a class also fails
+ * in the simulation.
+ */
 const CLASSES = [
   'Headers',
   'Request',
@@ -21,7 +24,10 @@ function undiciOf(process: ProcessContext): Undici {
   return process.requireFrom(fileURLToPath(import.meta.url))('undici/index-fetch.js') as Undici;
 }
 
-/** Creates `fetch` and its classes for a process. Many packages look for `fetch`, so only a call loads it. */
+/**
+ * Factories for a process's `fetch` and related classes. Many packages merely check that `fetch` exists, so reading it
+ * doesn't load undici.
+ */
 export const FETCH_GLOBALS: Readonly<Record<string, (process: ProcessContext) => unknown>> = {
   ...Object.fromEntries(CLASSES.map((name) => [name, (process: ProcessContext) => undiciOf(process)[name]])),
   fetch: (process) =>

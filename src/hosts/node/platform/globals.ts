@@ -7,7 +7,7 @@ type Globals = Record<PropertyKey, unknown>;
 
 const TIMER_FUNCTIONS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kind}`, `clear${kind}`]);
 
-/** The globals that differ in a process. Each is created at its first use. */
+/** Factories for the globals that each simulated process has its own copy of. They run on first access. */
 const OWN_GLOBALS: Readonly<Record<string, (process: ProcessContext) => unknown>> = {
   ...Object.fromEntries(TIMER_FUNCTIONS.map((name) => [name, exportOf('timers', name)])),
   ...FETCH_GLOBALS,
@@ -19,7 +19,7 @@ const OWN_GLOBALS: Readonly<Record<string, (process: ProcessContext) => unknown>
   Date: () => SimulatedDate,
   WeakRef: () => StrongRef,
 };
-/** Modules get these as variables, so the real ones can stay as they are. */
+/** These globals are passed to each module as local variables, so the real globals need no patching. */
 const BOUND_ONLY = new Set(['globalThis', 'global', 'Reflect']);
 const realGlobal = globalThis as unknown as Globals;
 let overlaid = new Set<string>();
@@ -70,7 +70,7 @@ function createGlobalObject(globals: Globals): object {
   });
 }
 
-/** Makes a real global variable show the value of the running process. */
+/** Replaces a real global with an accessor that reads and writes the current simulated process's value. */
 function overlay(name: string): void {
   if (overlaid.has(name) || BOUND_ONLY.has(name)) return;
   overlaid.add(name);
@@ -82,7 +82,7 @@ function overlay(name: string): void {
       if (globals !== undefined && name in globals) return globals[name];
       if (real?.get === undefined) return real?.value;
       real = variable(real.get.call(realGlobal));
-      // Node's lazy getters replace themselves.
+      // Reinstall the accessor, because Node's lazy getters overwrite the property when first called.
       Reflect.defineProperty(realGlobal, name, descriptor);
       return real.value;
     },
@@ -96,8 +96,8 @@ function overlay(name: string): void {
 }
 
 /**
- * Runs an action, and gives the process the globals that it has created. Outside strict mode, an assignment to an
- * undeclared variable creates it on the real global object, where other hosts would see it and a crash would not clear it.
+ * Runs `action`, then moves any globals it created into the simulated process. In sloppy mode, assigning to an
+ * undeclared variable creates a real global, which would be visible to other hosts and survive a crash.
  */
 export function claimNewGlobals({ globals }: ProcessContext, action: () => void): void {
   const before = new Set(Object.keys(realGlobal));

@@ -41,7 +41,10 @@ function jobOf(process: ProcessContext, callback: unknown, args?: readonly unkno
   return () => process.invoke(callback as Callback, args);
 }
 
-/** Programs often log a rejected promise. Async hooks have stored ids on it, which would differ in a replay. */
+/**
+ * Hides the ids that async hooks store on a promise. Programs often log rejected promises, and the ids would differ in
+ * a replay.
+ */
 function hideAsyncIds(promise: Promise<unknown>): Promise<unknown> {
   for (const key of Object.getOwnPropertySymbols(promise)) Reflect.defineProperty(promise, key, { enumerable: false });
   return promise;
@@ -50,7 +53,8 @@ function hideAsyncIds(promise: Promise<unknown>): Promise<unknown> {
 const usedStorages = new Set<AsyncLocalStorage<unknown>>();
 
 const PROCESS_PATCHES: readonly Patch[] = [
-  // An error in a job must end the simulated process, and a job of a process that has exited must not run.
+  // Wrap ticks and microtasks so that their errors end only the simulated process, and so that they don't run after it
+  // exits.
   patchMethod(realProcess, 'nextTick', (process, real, [callback, ...args]) => real(jobOf(process, callback, args))),
   patchMethod(globalThis, 'queueMicrotask', (process, real, [callback]) => real(jobOf(process, callback))),
   patchMethod(realProcess, 'emit', function (process, real, args) {
@@ -70,7 +74,8 @@ const PROCESS_PATCHES: readonly Patch[] = [
     return real({ ...config, args: config?.args ?? process.builtin<NodeJS.Process>('process').argv.slice(2) });
   }),
   patchMethod(Math, 'random', randomFraction),
-  // Storages are disabled after the run. Before Node 24, each enabled one slows down every promise of the thread.
+  // Track each AsyncLocalStorage so that it can be disabled after the run. Before Node 24, every enabled storage slows
+  // down all promises in the thread.
   ...['run', 'enterWith'].map((name) =>
     patchMethod(AsyncLocalStorage.prototype as AsyncLocalStorage<unknown>, name, function (_process, real, args) {
       usedStorages.add(this);
@@ -83,8 +88,9 @@ let patches: readonly Patch[] | undefined;
 let isInstalled = false;
 
 /**
- * Patches the objects that all processes share, unless they are patched already. Outside a simulated process, they behave
- * as before. Returns a function that restores their present state, which also undoes the changes of programs.
+ * Patches the built-in objects shared by all simulated processes, unless already patched. Code outside a simulated
+ * process is unaffected. Returns a function that restores the objects, undoing both the patches and any changes made by
+ * the code under test.
  */
 export function installPlatform(): () => void {
   patches ??= [
@@ -103,7 +109,7 @@ export function installPlatform(): () => void {
   if (!wasInstalled) for (const patch of patches) patch.apply();
   isInstalled = true;
   Reflect.set(globalThis, STEP_FUNCTION, step);
-  // Stacks get into messages, so they must not depend on the test runner's settings.
+  // Stack traces end up in messages, so they must not depend on the test runner's settings.
   Object.assign(Error, { stackTraceLimit: 10, prepareStackTrace: undefined });
   realResourceHook.enable();
   return () => {
@@ -119,7 +125,8 @@ export function installPlatform(): () => void {
 
 /** Returns a function that restores an object's current properties. */
 function snapshot(owner: object): () => void {
-  // The real process also has state of its own, such as its exit code and its listeners.
+  // On the real `process`, restore only the patched methods. Its other state, such as the exit code and listeners, must
+  // be kept.
   const keysOf = (): readonly PropertyKey[] =>
     owner === realProcess ? ['nextTick', 'emit', 'cwd'] : Reflect.ownKeys(owner);
   const saved = new Map(keysOf().map((key) => [key, Reflect.getOwnPropertyDescriptor(owner, key)]));

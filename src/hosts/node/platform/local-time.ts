@@ -1,4 +1,5 @@
-// The time zone and the locale of a process come from its own environment. V8 has one of each for all threads.
+// Emulates a time zone and locale for each simulated process, based on its environment variables. V8's own settings are
+// shared by all threads.
 import { memoized } from '../../../support/memoized.ts';
 import { currentProcess, type ProcessContext } from '../process/context.ts';
 import { settingsOf } from './environment.ts';

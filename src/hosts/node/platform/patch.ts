@@ -46,7 +46,7 @@ export function copyModule<T extends object>(real: T, changes: object): T {
 function copyOfExport(real: object, key: string): PropertyDescriptor {
   const { get, value } = Object.getOwnPropertyDescriptor(real, key) as { get?: unknown; value?: unknown };
   if (get === undefined) return variable(value);
-  // Getters load further modules or print deprecation warnings, so they must stay lazy.
+  // Keep getters lazy, because they may load other modules or print deprecation warnings.
   return {
     get: () => outside(() => Reflect.get(real, key) as unknown),
     set(this: object, replacement: unknown) {
@@ -67,7 +67,10 @@ export function defineLazily(owner: object, key: string, compute: () => unknown)
   Object.defineProperty(owner, key, { get: () => set(compute()), set, enumerable: true, configurable: true });
 }
 
-/** Functions and constructors with these names, each of which aborts the run with the advice. */
+/**
+ * Creates stubs for functions and constructors that can't be simulated. Calling a stub aborts the run and shows
+ * `advice`.
+ */
 export function refusals(
   process: ProcessContext,
   module: string,
@@ -92,7 +95,10 @@ export function noting<T extends Record<string, AnyFunction>>(process: ProcessCo
 /** The simulated duration of a job in Node's thread pool. */
 export const THREAD_POOL_MICROS = 50;
 
-/** The callback form of a synchronous function: it works at once, and calls back in a later event. */
+/**
+ * Converts a synchronous function to callback style. The work happens immediately, and the callback runs in a later
+ * event.
+ */
 export function withCallback(process: ProcessContext, work: AnyFunction): (...args: unknown[]) => void {
   return (...args) => {
     const callback = args.pop() as (error: unknown, result?: unknown) => void;

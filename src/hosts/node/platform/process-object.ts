@@ -17,7 +17,7 @@ import { usageFunctions } from './resource-usage.ts';
 import { readUptime } from './time.ts';
 
 const NANOS_PER_SECOND = 1_000_000_000;
-/** The exit code of a process that a signal kills is this plus the signal's number. */
+/** A process killed by a signal exits with 128 plus the signal number. */
 const KILLED = 128;
 const HARMLESS_SIGNALS = /^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH|XFSZ)$/;
 const IDS = ['uid', 'euid', 'gid', 'egid'];
@@ -41,7 +41,8 @@ export function createProcessObject(process: ProcessContext): object {
     env: createEnvironment(process),
     argv: [realProcess.execPath, ...(entry === undefined ? [] : [entry]), ...args],
     execArgv: [],
-    // When Node claims to load TypeScript, frameworks import their configuration without a native transpiler.
+    // Claim TypeScript support, so that frameworks import their configuration directly instead of using a native
+    // transpiler.
     features: Object.create(realProcess.features, { typescript: { value: 'transform' } }) as object,
     title: 'node',
     pid: process.pid,

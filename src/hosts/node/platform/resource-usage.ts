@@ -1,4 +1,4 @@
-// The memory and CPU of a process are constants, since the real ones differ between replays.
+// Simulated processes report constant memory and CPU usage, since real values would differ between replays.
 import realProcess from 'node:process';
 import type * as V8 from 'node:v8';
 import type { ProcessContext } from '../process/context.ts';

@@ -36,7 +36,10 @@ const CLASSES = [
 /** Common modules that all processes share. */
 const MODULES = [buffer, EventEmitter, path, querystring, stream, url, util, zlib];
 
-/** Shared objects that are watched for changes. They are restored after each run, so all runs report alike. */
+/**
+ * Shared objects that are watched for changes. They are restored after each run, so that every run detects the same
+ * changes.
+ */
 export const WATCHED: readonly object[] = [
   JSON,
   Math,

@@ -1,4 +1,5 @@
-// Web Crypto on the synchronous functions of `node:crypto`. The real one works in the thread pool.
+// Implements Web Crypto with the synchronous `node:crypto` functions, because Node's implementation uses the thread
+// pool.
 import real, { type webcrypto } from 'node:crypto';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { outside, type ProcessContext } from '../process/context.ts';
@@ -53,7 +54,7 @@ function deriveBits(algorithm: webcrypto.Pbkdf2Params, key: Key, bits: number): 
   return copyOf(real.pbkdf2Sync(real.KeyObject.from(key).export(), bytesOf(salt), iterations, bits / 8, hashOf(hash)));
 }
 
-/** Node exports public and private keys as DER in the thread pool. */
+/** Exports public and private keys synchronously, since Node would encode them in the thread pool. */
 function exportKey(format: webcrypto.KeyFormat, key: Key): unknown {
   const isDer = (format === 'spki' && key.type === 'public') || (format === 'pkcs8' && key.type === 'private');
   if (!key.extractable || !(isDer || (format === 'raw' && key.type === 'public')))
@@ -77,7 +78,8 @@ export function createSubtle(process: ProcessContext): object {
         throw new DOMException(`Unable to use this key to ${usage}`, 'InvalidAccessError');
       if (usage === 'sign' && ['ECDSA', 'RSA-PSS'].includes(nameOf(algorithm)))
         process.machine.noteLimit('node-openssl-random');
-      // Even a synchronous job creates an asynchronous resource, which would count as real work of the process.
+      // Run outside the simulated process. Even synchronous crypto calls create an async resource, which would be
+      // mistaken for unsimulated work.
       return outside(() => work(...([algorithm, key, ...rest] as never[])));
     };
   const operations = {

@@ -1,4 +1,4 @@
-// Work that Node does in other threads, or after a garbage collection, made part of the simulation.
+// Makes work deterministic that Node would otherwise do on other threads or after garbage collection.
 import realProcess from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import zlib from 'node:zlib';

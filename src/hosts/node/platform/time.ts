@@ -12,7 +12,10 @@ function nowMs(process: ProcessContext): number {
   return Math.floor(process.wallClockMicros() / 1000);
 }
 
-/** The uptime in microseconds, for a program. It counts as work, so that a loop which waits for it is stopped soon. */
+/**
+ * Returns the uptime in microseconds. Each read counts towards the step limit, so that busy-waiting on the clock is
+ * detected quickly.
+ */
 export function readUptime(process: ProcessContext): number {
   step(JOB_STEPS);
   return process.uptimeMicros();

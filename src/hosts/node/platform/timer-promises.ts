@@ -7,7 +7,7 @@ interface Options {
   readonly ref?: boolean;
 }
 
-/** Starts a timer that the signal clears. Returns a function that clears it too. */
+/** Starts a timer that is cancelled when `options.signal` aborts. Returns a function that also cancels it. */
 function startAbortable(
   start: Start,
   ms: number | undefined,

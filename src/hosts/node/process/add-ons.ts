@@ -14,8 +14,8 @@ function hasAddOn(folder: string): boolean {
 }
 
 /**
- * Advice for a failure while these files were being loaded, if one belongs to a native add-on. Its loader often fails
- * first, with an error about something else.
+ * Returns advice for a load failure if any of `files` belongs to a native add-on. The original error is often
+ * misleading, because the add-on's loader tends to fail before it reaches the binary.
  */
 export function addOnAdvice(files: readonly string[]): string | undefined {
   for (const file of files) {

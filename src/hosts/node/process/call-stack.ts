@@ -15,7 +15,7 @@ export function applicationFrames(): string {
     return isUserFile(file) || (file !== platformFile && /[\\/]node_modules[\\/](?!capcheck[\\/])/.test(file));
   };
   const frames = sites.filter(isApplication);
-  // The user's own line matters most, however deep a package has called.
+  // Keep the user's frames even when they are buried under many package frames.
   const shown = frames.filter((site, index) => index < SHOWN_FRAMES || isUserFile(site.getFileName() ?? ''));
   return (shown.length > 0 ? shown : sites)
     .slice(0, 2 * SHOWN_FRAMES)
@@ -26,7 +26,7 @@ export function applicationFrames(): string {
 /** An error as Node prints it, without the frames of the platform and of Node's internals. */
 export function describeError(error: unknown): string {
   const places = [CODE_ROOT.href, fileURLToPath(CODE_ROOT), 'node:internal/', 'node:async_hooks'];
-  // The last frame of an error with fields ends with the brace that opens them.
+  // If the error has extra fields, `inspect` puts their opening brace at the end of the last frame. Keep that brace.
   return stripVTControlCharacters(inspect(error)).replaceAll(/\n +at (.*?)(?= \{$|$)/gm, (frame, place: string) =>
     places.some((each) => place.includes(each)) ? '' : frame,
   );

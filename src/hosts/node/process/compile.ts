@@ -21,7 +21,7 @@ export const MODULE_WORK_MICROS = 500;
 const IMPORT_NOW = 'jitiImportNow';
 const COMMONJS_VARIABLES = ['exports', 'require', 'module', '__filename', '__dirname'];
 const PARAMETERS = `${COMMONJS_VARIABLES.join()},${IMPORT_FUNCTION},${IMPORT_NOW},jitiESMResolve`;
-/** Babel's code for a decorated property works only with a plugin that jiti lacks. */
+/** Detects a decorated property in jiti's output. Such code needs a Babel plugin that jiti lacks. */
 const DECORATED_PROPERTY = /_initializerWarningHelper\(|Definitely assigned fields cannot be initialized/;
 
 interface Translation {
@@ -56,7 +56,7 @@ const commonJs = new Map<string, CompiledModule>();
 const unsaved: (() => void)[] = [];
 const jiti = memoized(() => createJiti(import.meta.url, { interopDefault: false }));
 
-/** Changes with the code that translates, and with the pinned versions of its libraries. */
+/** A cache key that changes whenever the translator's source or its pinned dependencies change. */
 export const translatorVersion: () => string = memoized(() => {
   const urls = new Set([
     import.meta.url,
@@ -84,7 +84,7 @@ export function runsUserCode(): boolean {
 /** @throws SyntaxError with the file and the line */
 export function compileModule(file: string, source: string, options: CompileOptions): CompiledModule {
   hasOwnProgram ||= options.isProgram && !isInstalled(file);
-  // Clients and services often load the same CommonJS, which means the same under all rules.
+  // Plain CommonJS compiles identically under Node's and jiti's rules, so clients and services can share the result.
   if (commonJs.get(file)?.source === source) return commonJs.get(file)!;
   const kind = options.isProgram || !isTypeScript(file) ? options.rules : (`${options.rules} in a test` as const);
   if (!compiled.has(kind)) compiled.set(kind, new Map());
@@ -93,7 +93,10 @@ export function compileModule(file: string, source: string, options: CompileOpti
   return modules.get(file)!;
 }
 
-/** Writes new modules to the cache. After a run, V8's code includes the functions that the run has called. */
+/**
+ * Writes newly compiled modules to the disk cache. Call it after a run, when V8's code cache also covers the functions
+ * that ran.
+ */
 export function saveCompiledModules(): void {
   for (const save of unsaved.splice(0)) save();
 }

@@ -19,11 +19,10 @@ export interface Edit {
 }
 
 /**
- * Makes a script count a step for each turn of a loop and for each promise job that it starts, so that an endless loop
- * throws with its stack, and at the same point in every replay. Also redirects `import()`. Line numbers are kept.
- *
- * @param isAsync whether `await` may occur outside functions
- * @throws SyntaxError with a field `loc`
+ * Instruments a script to count steps for every loop iteration and promise job. An endless loop then throws with a
+ * stack trace, at the same point in every replay. Also redirects `import()`. Line numbers are preserved.
+ * @param isAsync whether top-level `await` is allowed
+ * @throws SyntaxError with a `loc` field
  */
 export function instrument(source: string, isAsync: boolean): string {
   if (!MAY_NEED_CHANGES.test(source)) return source;

@@ -84,7 +84,7 @@ export class ModuleRegistry {
     return evaluation === undefined || this.#isImportedBy(file, module) ? namespace() : evaluation.then(namespace);
   }
 
-  /** Whether the module is waiting for this file, so that waiting for it in turn would never end. */
+  /** Whether `module` is among the importers of `file`. If so, awaiting `module` from `file` would deadlock. */
   #isImportedBy(file: string, module: Module): boolean {
     for (let importer: Module['parent'] = this.Module._cache[file]; importer; importer = importer.parent)
       if (importer === module) return true;
@@ -93,7 +93,7 @@ export class ModuleRegistry {
 
   #namespaceOf(module: Module, importer: string): Exports {
     const exports = Object(module.exports) as Exports;
-    // TypeScript that is compiled to CommonJS trusts the marker of transpiled modules. Node doesn't.
+    // TypeScript compiled to CommonJS honours the `__esModule` marker, but Node doesn't.
     const isEsm =
       this.#esModules.has(module) || (conditionsOf(importer) === 'require' && exports['__esModule'] === true);
     return isEsm ? exports : namespaceOfCommonJs(module.exports);

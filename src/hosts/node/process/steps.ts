@@ -7,12 +7,12 @@ export const STEP_FUNCTION = '__capcheckStep';
 const DEFAULT_MAX_STEPS = 1_000_000_000;
 /** An event with more steps than this would noticeably block a real process. */
 const LONG_STEPS = 100_000_000;
-/** A tick, a promise job or a reading of the clock takes far longer than a turn of a loop. */
+/** The step cost of a tick, promise job or clock read. Each takes far longer than a loop iteration, which costs 1. */
 export const JOB_STEPS = 200;
-/** A write, a file call or a timer takes longer still, and holds memory. */
+/** The step cost of a write, file operation or timer. These are slower than promise jobs, and also hold memory. */
 export const CALL_STEPS = 2_000;
 
-/** The steps until the next check, and the steps that the event has left after that. */
+/** `remaining` counts down to the next check. `reserve` is the rest of the event's step budget. */
 let remaining = 0;
 let reserve = 0;
 let reportProgress: (() => void) | undefined;
@@ -28,7 +28,7 @@ export function resetSteps(maxSteps: number = DEFAULT_MAX_STEPS): void {
   reserve = maxSteps - remaining;
 }
 
-/** Makes all further steps of this event throw, so that no `catch` can keep a process running after its end. */
+/** Makes every later step of this event throw, so that a `catch` block can't keep an exited process running. */
 export function exhaustSteps(): void {
   resetSteps(0);
 }

@@ -11,7 +11,7 @@ const MAX_CALLS = 100;
 /** With more calls than this, only the relevant ones are shown at first. */
 const MAX_UNFOLDED_CALLS = 8;
 const MAX_RELEVANT_CALLS = 7;
-/** Shorter values occur in a statement by chance. */
+/** Shorter input values are ignored, because they could appear in a statement by chance. */
 const MIN_VALUE_LENGTH = 3;
 
 /** A call between two servers, with the message that completed its request. */
@@ -36,7 +36,8 @@ export function callColumnsOf(view: CaseView): readonly CallColumn[] {
   );
   const byOperation = groupBy(sent, ({ message }) => message.operation);
   const all = withNeeded(view).flatMap((cited) => {
-    // A timer that an operation has started may poll for the rest of the run. Work goes on after a timeout, though.
+    // Ignore calls made after the operation completed, since a timer that it started may poll for the rest of the run.
+    // If the operation timed out, keep them: the server may still be working on it.
     const endNanos = cited.invocation?.outcome === 'info' ? Infinity : cited.toNanos;
     const own = (byOperation.get(cited.first.index) ?? []).filter(
       ({ message }) => message.sentMicros * NANOS_PER_MICRO <= endNanos,
@@ -58,7 +59,10 @@ export function callColumnsOf(view: CaseView): readonly CallColumn[] {
     }));
 }
 
-/** The causes, plus a minimal case's other operations (without letters), since the failure needs them all. */
+/**
+ * Returns the operations that caused the violation. A minimal case needs all its operations to fail, so the uncited
+ * ones are included too, without letter labels.
+ */
 function withNeeded(view: CaseView): readonly Cited[] {
   const { failure, history, citations, endNanos } = view;
   const others = (failure?.shrunk?.end === 'minimal' ? history.invocations : [])

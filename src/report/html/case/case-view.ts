@@ -200,7 +200,7 @@ function isNamed(items: unknown): boolean {
   );
 }
 
-/** Maximum client count to test. With more, each process counts as a client. */
+/** The largest count that `clientCount` tries before treating each process as a separate client. */
 const MAX_TRIED = 1000;
 
 interface TimeRange {
@@ -211,9 +211,9 @@ interface TimeRange {
 }
 
 /**
- * The number of clients in a history without topology. In Jepsen's numbering, a process ends with an unknown outcome,
- * and its client continues under its number plus the number of clients. Returns the smallest count that fits or, if
- * none fits, one above all process numbers, so that each process is a client.
+ * Infers the number of clients in a history without a topology. In Jepsen's numbering, after an unknown outcome a
+ * client continues as process `p + clientCount`. Returns the smallest count consistent with that rule. If there is
+ * none, returns the highest process number plus 1, making each process its own client.
  */
 export function clientCount(history: History): number {
   const spans = spansOf(history);
@@ -236,7 +236,10 @@ function spansOf({ invocations }: History): readonly TimeRange[] {
   return [...spans.values()].sort((a, b) => a.process - b.process);
 }
 
-/** Whether each process with a predecessor begins after that one has ended. */
+/**
+ * Whether `count` clients could have produced these processes: each client's next process must start after its previous
+ * process has retired.
+ */
 function fits(spans: readonly TimeRange[], count: number): boolean {
   const latest = new Map<number, TimeRange>();
   const areInTurn = spans.every((span) => {

@@ -36,7 +36,7 @@ export class Citations {
   /** Index of the first entry in the row that contains the entry `index`; undefined if there is no such entry. */
   firstIndexOf(index: number): number | undefined {
     const { operations, pairs } = this.#history;
-    // The index is the position in our own histories. Excerpts of others can lack entries.
+    // In capcheck's histories, an entry's index equals its position. An excerpt of an external history may have gaps.
     const position = operations[index]?.index === index ? index : operations.findIndex((op) => op.index === index);
     const op = operations[position];
     const counterpart = operations[pairs[position] ?? -1];

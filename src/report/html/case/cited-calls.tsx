@@ -121,7 +121,7 @@ function eventRows({ view, columns }: Props): readonly Row[] {
     .slice(0, MAX_EVENTS);
   return [
     ...needed.map((fault) => row(fault.fromNanos, `Fault ${fault.number}:`, faultText(fault, topology))),
-    // A reply is shown with its request, however long a fault has delayed it.
+    // Show when each fault ends, because a reply appears in its request's row even if the fault delayed it.
     ...needed
       .filter(({ fromNanos, toNanos }) => toNanos > fromNanos)
       .map(({ number, toNanos }) => row(toNanos, `Fault ${number} ends.`, '')),

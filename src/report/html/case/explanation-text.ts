@@ -7,7 +7,7 @@ import type { CaseView } from './case-view.ts';
 
 // The sentences of an explanation, for the page and for the console.
 
-/** A fault, condition or operation without which the run was repeated. */
+/** A fault, condition or operation that `explain` removed to test whether the failure needs it. */
 export interface TestedFactor {
   readonly text: string;
   /** Its place on the page. */

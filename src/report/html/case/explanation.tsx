@@ -114,7 +114,10 @@ const pathOf = line<{ readonly x: number; readonly y: number }>(
   ({ y }) => Math.round(y * 10) / 10,
 );
 
-/** The graph of a cycle: each edge leads from a transaction to the one that it must precede, and has the reason. */
+/**
+ * Draws a dependency cycle. Each edge points from a transaction to the transaction it must precede, and is labelled
+ * with the reason.
+ */
 function CycleGraph({ edges, view }: { readonly edges: readonly CycleEdge[]; readonly view: CaseView }): VNode | null {
   const indices = [...new Set(edges.flatMap(({ from, to }) => [from, to]))];
   if (indices.length > MAX_NODES) return null;

@@ -7,7 +7,7 @@ import type { CaseView } from './case-view.ts';
 
 const MAX_ROWS = 30;
 
-/** The changes of files that power losses and failed syncs have discarded, and the syncs that would have saved them. */
+/** Lists the file changes discarded by power losses and failed syncs, and the syncs that would have saved them. */
 export function LostChangesSection({ view }: { readonly view: CaseView }): VNode | null {
   const shrunk = view.failure?.shrunk;
   const decisive = new Set(shrunk?.decisive);

@@ -122,7 +122,9 @@ function OutcomeWord({ outcome }: { readonly outcome: keyof typeof OUTCOME_TEXT 
   );
 }
 
-/** The result of an operation or, without one, its argument; with additional fields of the completion. */
+/**
+ * Formats a successful operation's result and any extra completion fields. For other outcomes, formats the argument.
+ */
 function resultText({ first, invocation }: OperationRow): string {
   if (invocation === undefined) return valueText(first.value);
   const { completion, outcome, invoke } = invocation;
@@ -134,7 +136,10 @@ function resultText({ first, invocation }: OperationRow): string {
 
 const MAX = 1000;
 
-/** Observations of servers (leases, state of replicas …) by name. Expanded if the violation cites one. */
+/**
+ * Server observations, such as leases and replica states, grouped by name. A group starts expanded if the violation
+ * cites any of its entries.
+ */
 export function Observations({ view }: { readonly view: CaseView }): VNode | null {
   const groups = new Map<string, Operation[]>();
   for (const op of view.history.operations) {

@@ -23,8 +23,8 @@ export function allRows({ history }: CaseView): readonly OperationRow[] {
 }
 
 /**
- * The cited rows and those near them: client operations that were open in one of the windows, and faults that began or
- * ended there. At most `max`, with preference for operations concurrent with a cited one.
+ * Returns up to `max` rows around the violation: the cited rows, plus the client operations and fault events within
+ * `windows`. Rows concurrent with a cited operation take priority.
  */
 export function rowsNear(view: CaseView, windows: readonly Window[], max: number): readonly OperationRow[] {
   const ranked = allRows(view)

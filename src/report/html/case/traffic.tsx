@@ -16,7 +16,7 @@ const MAX_OUTPUT_LINES = 2000;
 /** A longer table would bury the sections after it, so only its `LAST_ROWS` are shown at first. */
 const MAX_UNFOLDED_ROWS = 400;
 const LAST_ROWS = 40;
-/** Shorter transit times are usual, and not mentioned. */
+/** A message's transit time is shown only from this threshold up, since shorter times are normal. */
 const LATE_MICROS = 20_000;
 /** Rows of a live run's output that are shown before and after each cited operation. */
 const NEAR_ROWS = 8;
@@ -83,7 +83,8 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
       </tbody>
     </ScrollTable>
   );
-  // The file operations of a database would fill the first table.
+  // If there are very many file operations, as with a database, leave them out of the short table so that they don't
+  // crowd out other rows.
   return (
     <section aria-labelledby="traffic">
       <h2 id="traffic">Requests and output</h2>

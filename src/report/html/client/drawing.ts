@@ -25,7 +25,9 @@ export type ColourName = (typeof COLOUR_NAMES)[number];
 /** The page's current colours, which depend on the light or dark mode. */
 export type Palette = Readonly<Record<ColourName, string>>;
 
-/** The part of a canvas context that arrows and labels need. The diagrams of the docs implement it for SVG. */
+/**
+ * The subset of the canvas API needed to draw arrows and labels. The documentation's diagrams implement it with SVG.
+ */
 export interface Pen {
   strokeStyle: unknown;
   fillStyle: unknown;

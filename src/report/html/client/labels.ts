@@ -12,7 +12,7 @@ interface Box {
 export const LINE = 15;
 const PADDING = 2;
 
-/** Writes all texts of one frame of a picture, so that none overlaps another or the edge. Earlier ones have priority. */
+/** Places a diagram's labels so that they stay inside the frame and don't overlap. Labels added first take priority. */
 export class Labels {
   readonly #drawing: Drawing;
   readonly #frame: Box;

@@ -4,13 +4,16 @@ import type { OperationRow } from '../case/rows.ts';
 import type { Window } from '../timeline/layout.ts';
 import { type PageModel, rowText } from './page-model.ts';
 
-/** The reader's choices: time window, pinned operation, time, filter. All pictures follow them. */
+/**
+ * The reader's current selection: time window, pinned operation, time cursor and filter. Every diagram is drawn from
+ * this state.
+ */
 export class PageState {
   readonly model: PageModel;
   window: Window;
   /** Index of the pinned entry. */
   pinned: number | undefined = undefined;
-  /** The time for pictures of a state. */
+  /** The time cursor: the instant at which state, such as replica values, is shown. */
   cursorNanos: number;
   filter: Filter = NO_FILTER;
   readonly #listeners: (() => void)[] = [];
@@ -24,7 +27,7 @@ export class PageState {
     this.cursorNanos = cited?.toNanos ?? model.view.endNanos;
   }
 
-  /** Calls `listener` before the next frame after a change, once for several changes. */
+  /** Calls `listener` on the next animation frame after a change. Changes within one frame are batched. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
@@ -105,7 +108,7 @@ function laneName(model: PageModel, index: number): string | undefined {
   return place === undefined ? undefined : model.lanes[place.lane]?.name;
 }
 
-/** An operation is visible if it takes more than this fraction (1/60) of the window. */
+/** An operation counts as clearly visible if it spans more than 1/60 of the window. */
 const SMALLEST_SHARE = 60;
 const CLOSE_UP = 8;
 const MIN_NANOS = 40_000_000;
@@ -141,7 +144,7 @@ export function panned(window: Window, share: number, whole: Window): Window {
   return within(shifted(window, (window.toNanos - window.fromNanos) * share), whole);
 }
 
-/** Shortens (factor below 1) or extends a window. The position of `anchorNanos` on the screen doesn't change. */
+/** Zooms in (`factor` below 1) or out, keeping `anchorNanos` at the same screen position. */
 export function zoomed(window: Window, factor: number, anchorNanos: number, whole: Window): Window {
   const length = window.toNanos - window.fromNanos;
   const wanted = Math.min(Math.max(length * factor, SHORTEST_NANOS), whole.toNanos - whole.fromNanos);

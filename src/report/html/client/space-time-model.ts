@@ -16,7 +16,7 @@ export interface Arrow {
   readonly fromColumn: number;
   readonly toColumn: number;
   readonly fromNanos: number;
-  /** Time of arrival or loss; for a message in flight at the end of the run, that end. */
+  /** When the message arrived or was lost. If it was still in flight, the end of the run. */
   readonly toNanos: number;
   readonly delivery: 'delivered' | 'lost' | 'doubled';
   /** Whether it took much longer than usual on this link. */
@@ -41,7 +41,7 @@ export interface NodeMark {
   readonly operation: number;
 }
 
-/** A node's interval for the true time at a clock synchronization, relative to the true time. */
+/** A node's clock uncertainty interval at a clock synchronization, as offsets from the true time. */
 interface Belief {
   readonly column: number;
   readonly nanos: number;
@@ -147,7 +147,7 @@ export class SpaceTimeModel {
     return this.#byOperation.get(index) ?? [];
   }
 
-  /** The arrows that are visible in a window. If there are more than `max`, only every second, third … one. */
+  /** Returns the arrows in a window. If there are more than `max`, returns a sample of one arrow in every `oneIn`. */
   within(
     window: Window,
     max: number,
@@ -158,7 +158,7 @@ export class SpaceTimeModel {
     const end = sentFrom(window.toNanos);
     const oneIn = Math.max(1, Math.ceil((end - first) / max));
     const arrows: Arrow[] = [];
-    // Selects by position among all arrows, so that the same ones are drawn during panning.
+    // Sample by absolute index, so that the same arrows stay visible while panning.
     for (let i = Math.ceil(first / oneIn) * oneIn; i < end; i += oneIn) {
       const arrow = this.arrows[i];
       if (arrow !== undefined && overlaps(arrow, window)) arrows.push(arrow);
@@ -206,8 +206,8 @@ function usualDelays(messages: readonly TracedMessage[]): ReadonlyMap<string, nu
 }
 
 /**
- * Selects groups if there are too many, with preference for those that the checker names and for contested ones.
- * Preferred groups come last, where there is space for text.
+ * Picks up to `MAX_GROUPS` groups to draw, preferring groups that the violation cites or that have rival leaders.
+ * Preferred groups come last, where there is room for a label.
  */
 function groupsOf(leaderships: readonly Leadership[], isCited: IsCited): readonly string[] {
   const groups = [...new Set(leaderships.map(({ group }) => group))].sort();
@@ -272,8 +272,8 @@ function isTouching(one: Window, other: Window): boolean {
 }
 
 /**
- * Leadership by leases. A node extends its lease repeatedly; its last report has the end, which may be earlier if it
- * released the lease.
+ * Derives leadership intervals from `lease` observations. The last observation of a lease determines its end, since the
+ * node may have extended or released it.
  */
 function leasesOf({ operations }: History): readonly Uncontested[] {
   const leases = new Map<string, Uncontested>();
@@ -293,7 +293,10 @@ function leasesOf({ operations }: History): readonly Uncontested[] {
   return [...leases.values()];
 }
 
-/** Leadership by observations that a system declares as such. Each lasts until the next one about its group. */
+/**
+ * Derives leadership intervals from observations that declare a `leadership` field. An interval lasts until the next
+ * such observation for the same group.
+ */
 function declaredLeaderships(
   { operations }: History,
   observations: Vocabulary['observations'],

@@ -108,7 +108,7 @@ function Prefixes({ about, core, prefixes, textOf }: PrefixesProps): VNode {
   );
 }
 
-/** The possible states one return earlier, in words. */
+/** Describes the states that were possible after the previous completion. */
 function beforeText(about: string, before: Prefix | undefined): string {
   return before === undefined
     ? ': no order leads here'
@@ -121,7 +121,7 @@ function pendingAt({ operations }: Core, returned: number): readonly number[] {
   return operations.flatMap(({ call, ret }, i) => (call < now && (ret === undefined || ret > now) ? [i] : []));
 }
 
-/** The possible states before the core, if it begins after the start of the history, in words. */
+/** Describes the states that the object can start in, for a core that begins partway through the history. */
 function beginningText(about: string, { configurations }: Core): string {
   return `Given the earlier operations, ${about} starts as ${statesText(configurations.map(({ state }) => state))}.`;
 }
@@ -216,7 +216,7 @@ function OrderPicture({ core: { operations }, order, textOf }: PictureProps): VN
 
 interface PlacedPoint {
   readonly operation: number;
-  /** Position on the axis. A fraction lies between two events. */
+  /** The position on the axis, as an event index. Fractional values fall between two events. */
   readonly moment: number;
 }
 

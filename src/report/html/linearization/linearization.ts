@@ -15,14 +15,15 @@ const MAX_LINES = 20_000;
 /** Linearization points of a run, or a proof that there are none. */
 export interface Linearization {
   /**
-   * Linearization points: of all operations in a linearizable run, otherwise of the longest partial order of the core.
+   * For a linearizable run, a point for every operation. Otherwise, the points of the core's longest partial
+   * linearization.
    */
   readonly points: readonly Point[];
-  /** A few operations without linearization, and all attempts to order them; undefined for a linearizable run. */
+  /** Undefined for a linearizable run. */
   readonly violation: OrderlessCore | undefined;
 }
 
-/** A few operations without linearization, and all attempts to order them. */
+/** A core (a small set of operations that cannot be linearized) and the failed attempts to order it. */
 export interface OrderlessCore {
   readonly core: Core;
   readonly exploration: Exploration;
@@ -30,7 +31,7 @@ export interface OrderlessCore {
   readonly spec: string;
 }
 
-/** Undefined for a history without a verdict on linearizability, or with an undecided one. */
+/** Returns undefined if linearizability wasn't checked or couldn't be decided. */
 export function linearizationOf(view: CaseView): Linearization | undefined {
   const { history, guarantees, spec, endNanos } = view;
   if (history.operations.length > MAX_LINES) return undefined;
@@ -45,7 +46,7 @@ export function linearizationOf(view: CaseView): Linearization | undefined {
 
 /** A claim's verdicts have no certificates, so recompute the register verdict. */
 function registerVerdict({ history, guarantees, claim }: CaseView): Verdict | undefined {
-  // Without the claim, the page draws the operations that have the default names.
+  // If the claim is unavailable, fall back to a checker that only considers operations with the default names.
   const standard = linearizableRegisters({ ignore: [...new Set(history.invocations.map(({ invoke }) => invoke.f))] });
   const checked = guarantees.find(({ name }) => name === standard.name)?.verdict.verdict;
   if (checked !== 'violated' && checked !== 'holds') return undefined;
@@ -128,7 +129,7 @@ export function pointsOf(order: readonly TimedOperation[], endNanos: number): re
   return order.map(({ index, fromNanos }, i) => {
     now = Math.max(now, fromNanos);
     const until = Math.max(now, latest[i] ?? now);
-    // Operations with the same limit get equal parts of the remaining time.
+    // Operations that share a deadline divide the remaining time equally.
     let sharing = 1;
     while (latest[i + sharing] === latest[i] && (order[i + sharing]?.fromNanos ?? Infinity) <= now) sharing++;
     now += (until - now) / (sharing + 1);
@@ -136,7 +137,7 @@ export function pointsOf(order: readonly TimedOperation[], endNanos: number): re
   });
 }
 
-/** Maximum sizes, for the search and for the reader. */
+/** Limits that keep the search fast and its result readable. */
 const MAX_OPERATIONS = 12;
 const MAX_CONFIGURATIONS = 20_000;
 const MAX_ORDERS = 4;
@@ -148,7 +149,7 @@ export interface Transition {
   readonly state: unknown;
 }
 
-/** An operation that cannot follow an order, by its position in the core. */
+/** An operation that cannot extend a partial linearization. Operations are identified by their position in the core. */
 export interface Blocked {
   readonly operation: number;
   /**
@@ -173,7 +174,7 @@ export interface Prefix {
   readonly states: readonly unknown[];
 }
 
-/** All attempts to order a core without linearization. */
+/** The result of trying every order of a non-linearizable core. */
 export interface Exploration {
   /** The longest partial linearizations, with different last operations. */
   readonly orders: readonly PartialOrder[];
@@ -208,7 +209,7 @@ function configurationsOf({ operations, configurations }: Core, spec: Spec): rea
     const key = `${configuration.done} ${id}`;
     if (known.has(key)) return;
     known.add(key);
-    // Equal states become identical, so that a Set can collect them.
+    // Intern the state, so that a Set can deduplicate equal states.
     all.push({ ...configuration, state: numbers.states[id]!.state });
   };
   for (const { state, done } of configurations) {
@@ -233,13 +234,16 @@ function isDone({ done }: Configuration, operation: number): boolean {
   return (done & (1 << operation)) !== 0;
 }
 
-/** Whether an operation that began after this one returned was linearized already, so that this one cannot follow. */
+/**
+ * Whether it is too late to linearize `operation`, because an operation invoked after it returned has already been
+ * linearized.
+ */
 function isTooLate(operations: readonly CoreOperation[], from: Configuration, operation: number): boolean {
   const end = operations[operation]?.ret;
   return end !== undefined && operations.some(({ call }, other) => call > end && isDone(from, other));
 }
 
-/** An operation that must take effect before this one, since it had returned before this one began. */
+/** Finds an operation that must be linearized first, because it returned before `operation` was invoked. */
 function waitsFor(operations: readonly CoreOperation[], from: Configuration, operation: number): number | undefined {
   const begin = operations[operation]?.call ?? 0;
   const at = operations.findIndex(
@@ -248,7 +252,7 @@ function waitsFor(operations: readonly CoreOperation[], from: Configuration, ope
   return at < 0 ? undefined : at;
 }
 
-/** The orders that explain the most returned operations, each with another last operation. */
+/** Returns the partial linearizations that cover the most completed operations. No two end with the same operation. */
 function longestOrders(
   operations: readonly CoreOperation[],
   all: readonly Configuration[],

@@ -13,7 +13,10 @@ export function comparableCosts(view: ReportView): readonly SystemCost[] {
   return measured.length < 2 ? [] : measured;
 }
 
-/** A mark for each system: the writes that it answered while cut off, against its anomalies. */
+/**
+ * A scatter plot with one point per system: the share of writes answered while cut off from the majority, against the
+ * anomaly rate.
+ */
 export function CapChart({ costs }: { readonly costs: readonly SystemCost[] }): VNode {
   // Two layouts, since the text of a scaled-down picture would be illegible on a phone.
   return (

@@ -111,8 +111,8 @@ interface Comparison {
 }
 
 /**
- * Compares two groups of runs by setting. Only different verdicts count as differences, not different numbers of
- * violations, since the seeds may differ.
+ * Compares two sets of runs, setting by setting. Compares verdicts but not violation counts, because the sets may use
+ * different seeds.
  */
 export function compareRuns(here: readonly RunResult[], there: readonly RunResult[]): Comparison {
   const own = groupBy(here, settingOf);

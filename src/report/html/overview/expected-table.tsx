@@ -101,7 +101,7 @@ export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNod
 
 const MAX_LINKS = 12;
 
-/** Links to the first case by its headline, and to the others by their seeds. */
+/** Links to failure reports. The first link shows the failure's headline, and the rest show their seeds. */
 function CaseLinks({ cases, facts }: Pick<Expected, 'cases' | 'facts'>): VNode {
   return (
     <ul class="cases">

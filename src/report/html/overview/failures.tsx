@@ -99,7 +99,7 @@ interface FailureGroup {
   readonly links: readonly CaseLink[];
 }
 
-/** All such failures, by system and guarantee. */
+/** Groups the failures of correct systems within their fault models by system and guarantee. */
 function failureGroups(view: ReportView): readonly FailureGroup[] {
   const title = (result: RunResult): string => titleOf(view, result);
   const links = groupBy(
@@ -214,7 +214,7 @@ interface Signature {
   runs: number;
 }
 
-/** Numbers of failures with the same system, variant, guarantee and kind of anomaly, the most frequent first. */
+/** Counts failures by system, variant, guarantee and anomaly kind, most frequent first. */
 export function Signatures({ view }: { readonly view: ReportView }): VNode | null {
   const signatures = signaturesOf(view);
   if (signatures.length === 0) return null;

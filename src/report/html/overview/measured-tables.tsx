@@ -143,7 +143,7 @@ interface CountProps {
   readonly isExpected: boolean;
 }
 
-/** A number of violations, with a text if it differs from the claim. */
+/** A table cell with a violation count, plus a warning if the count contradicts the claim. */
 function Count({ count, row, isExpected }: CountProps): VNode {
   if (row.fault === null && count > 0)
     return (

@@ -19,15 +19,15 @@ interface Label {
   readonly anchor: 'start' | 'end';
 }
 
-/** An upper bound for text of 12 pixels, since pages are rendered without fonts. */
+/** An upper bound on character width in 12px text. Font metrics aren't available when the page is generated. */
 const CHARACTER_WIDTH = 7.2;
 const LINE = 16;
 const MARK_RADIUS = 6;
 const GAP = 10;
 
 /**
- * Gives each mark the nearest label position inside a frame that covers no mark and no earlier label. If the frame is
- * full, the label stays beside its mark.
+ * Places each mark's label at the nearest position in the frame that covers no mark or earlier label. If no position is
+ * free, the label goes right beside its mark.
  */
 export function placeLabels<T extends Mark>(
   marks: readonly T[],

@@ -91,8 +91,8 @@ interface Label {
 }
 
 /**
- * The label of an operation. Cited ones always have one, if necessary only their letter; others have one if it fits
- * before the next operation.
+ * Lays out an operation's label. A cited operation is always labelled, even if only its letter fits. Other operations
+ * are labelled only if the text fits before the next operation.
  */
 function labelOf(item: LaneItem, left: number, from: number, until: number, width: number): Label | undefined {
   const start = Math.max(from, left, 1);

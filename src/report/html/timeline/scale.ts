@@ -34,7 +34,7 @@ interface Segment extends Window {
 }
 
 /**
- * A scale that stretches some intervals, so that events of microseconds are visible in a picture of seconds. It
+ * A scale that magnifies selected intervals, so that microsecond events are visible in a diagram spanning seconds. It
  * preserves order and simultaneity.
  */
 export class ElasticScale extends Scale {

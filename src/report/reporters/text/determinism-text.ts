@@ -2,7 +2,7 @@ import type { Nondeterminism, Pair } from '../../../search/determinism/prove-det
 import type { LoggedEvent } from '../../../simulation/digest.ts';
 import { nameSetting } from './reproduce.ts';
 
-/** Enough for the registers at a stop of a supervised thread. */
+/** The longest event text shown. Long enough for the register dump of a stopped thread under the supervisor. */
 const WIDEST = 400;
 
 /** One line, such as `shop under default, seed 3: identical, holds`. */

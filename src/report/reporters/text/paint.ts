@@ -11,7 +11,7 @@ export function paint(colour: keyof typeof CODES, word: string): string {
   return `\u001b[${SEAL};${CODES[colour]}m${word}\u001b[${SEAL}m`;
 }
 
-/** Turns the marks of `paint` into escape sequences of a terminal, and passes all other text through `escape`. */
+/** Converts the markers added by `paint` to terminal escape sequences, and passes all other text through `escape`. */
 export function renderPaint(text: string, escape: (text: string) => string): string {
   // `split` yields text, colour, word, text and so on.
   const parts = text.split(PAINTED);

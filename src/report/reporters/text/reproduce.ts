@@ -27,7 +27,10 @@ export function caseName(request: Omit<PlanRequest, 'operations'>): string {
   return `${fileNameOf(parts.join('-'))}.json`;
 }
 
-/** The command that repeats a run from its seed. It spells out a scenario, which may have no file. */
+/**
+ * Returns the command that replays a run from its seed. A scenario is included as inline JSON, since it may not have
+ * come from a file.
+ */
 export function replayCommand(code: HasSource, request: PlanRequest): string {
   const { system, variant, preset, outsideFaultModel, scenario, seed, operations } = request;
   const faults =

@@ -31,7 +31,8 @@ export function formatScore(heading: string, score: Score, system?: System): str
       const meaning = claim?.tradeoffs.find((tradeoff) => tradeoff.name === name)?.meaning;
       return `  ${name}: ${observed} of ${of} (trade-off${meaning === undefined ? '' : `: ${meaning}`})`;
     });
-  // Without its scope, a CP system that answers or an AP system that refuses seems to contradict its choice.
+  // Print which requests the CAP choice covers. Otherwise a CP system that answers during a partition, or an AP system
+  // that doesn't, seems to contradict its claim.
   const hasScope = claim?.scope !== undefined && score.availabilityCost.minorityOperations > 0;
   // Experiments interrupt requests on purpose, which says nothing about availability.
   const hasClients = system?.runner?.capabilities?.runsExperiments !== true;

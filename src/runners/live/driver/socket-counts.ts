@@ -8,7 +8,7 @@ const current = new AsyncLocalStorage<SocketCounts>();
 const owners = new WeakMap<Socket, SocketCounts>();
 let isInstalled = false;
 
-/** Calls `action`, and adds to `counts` what it does with sockets, now or later. */
+/** Calls `action`, and counts its socket connections and writes in `counts`, including those made asynchronously. */
 export function countingSockets<T>(counts: SocketCounts, action: () => T): T {
   if (!isInstalled) install();
   return current.run(counts, action);
@@ -27,8 +27,8 @@ function install(): void {
 }
 
 /**
- * Clients may share a pool of connections, so a write counts both for the writer and for the socket's owner. Standard
- * output can be a socket too, but has neither a port nor an owner.
+ * Counts a write for both the client that made it and the client that opened the socket, since clients may share a
+ * connection pool. Sockets with neither a port nor an owner, such as standard output, are ignored.
  */
 function countWrite(socket: Socket): void {
   const writer = current.getStore();

@@ -3,7 +3,10 @@ import { existsSync, readFileSync } from 'node:fs';
 const STATES: Readonly<Record<string, TcpSocket['state']>> = { '01': 'established', '0A': 'listening' };
 
 export interface Endpoint {
-  /** IPv4 or `::1`. Other IPv6 addresses keep their last four bytes, which suits wildcard and mapped addresses. */
+  /**
+   * An IPv4 address or `::1`. Other IPv6 addresses are reduced to their last four bytes, which is correct for wildcard
+   * and IPv4-mapped addresses.
+   */
   readonly address: string;
   readonly port: number;
 }

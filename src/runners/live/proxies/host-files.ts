@@ -14,7 +14,10 @@ export interface RouteTable extends Pick<Routing, 'folder' | 'addresses'> {
   readonly routes: Readonly<Record<string, number>>;
   /** Real ports that may appear in the host's command lines. They must not be translated again. */
   readonly realPorts: readonly number[];
-  /** Variables that keep other programs away from foreign servers, but would mislead Node's libraries. */
+  /**
+   * Environment variables that stop non-Node programs from reaching servers outside the test. They would mislead Node's
+   * libraries.
+   */
   readonly guards: Readonly<Record<string, string>>;
 }
 
@@ -48,7 +51,7 @@ export class HostFiles {
     appendFileSync(this.noticesPath, `${JSON.stringify({ ...notice, pid: process.pid })}\n`);
   }
 
-  /** Omits the `listening` and `idle` notices of processes that have exited. */
+  /** Reads the host's notices, except for `listening` and `idle` notices from processes that have exited. */
   readNotices(): readonly Notice[] {
     const lines = readFileSync(this.noticesPath, 'utf8').split('\n').slice(0, -1);
     return lines

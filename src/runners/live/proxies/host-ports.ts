@@ -56,7 +56,7 @@ export class HostPorts {
   update(listeners: readonly OwnedSocket[]): void {
     const isOwn = ({ host, address }: OwnedSocket): boolean =>
       host === this.#host.name || (address === this.#bind && address !== LOOPBACK);
-    // Runtimes and build tools open private ports for their own purposes.
+    // Ignore ephemeral loopback ports, which runtimes and build tools open for their own use.
     const own = listeners.filter(
       (one) => isOwn(one) && one.address !== '::1' && (one.port < FIRST_EPHEMERAL || one.address !== LOOPBACK),
     );
@@ -71,7 +71,8 @@ export class HostPorts {
     const redirected = this.#files.readPorts().get(port);
     if (redirected !== undefined) return { address: LOOPBACK, port: redirected };
     const { addresses, groups } = this.#seen;
-    // Since the last scan, the server may have exited and another process may have taken its port.
+    // Trust the last scan only if the host's processes are unchanged. Otherwise the server may have exited, and another
+    // process may have taken its port.
     if (addresses.has(port) && groups === this.#host.groups.join()) return { address: addresses.get(port)!, port };
     const real = this.#assigned.get(port);
     return real === undefined ? undefined : { address: addresses.get(real) ?? LOOPBACK, port: real };

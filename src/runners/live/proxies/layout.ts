@@ -4,7 +4,10 @@ import { hostsOf, isAtomic, type ServiceTest } from '../../../definition/tests/t
 import { LOOPBACK } from './ports.ts';
 import { hasLoopbackAddresses } from './socket-table.ts';
 
-/** Whether a node is a store whose servers cannot move to other ports, since they tell each other their addresses. */
+/**
+ * Whether a node needs its own IP address. That applies to stores whose servers tell each other their addresses, and so
+ * cannot be moved to other ports.
+ */
 export function needsOwnAddress({ isStore, live }: NodeImplementation): boolean {
   return isStore === true && live?.storePort === undefined;
 }

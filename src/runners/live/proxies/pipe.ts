@@ -13,7 +13,10 @@ const CUT_POLL_MILLIS = 10;
 
 interface PipeOptions {
   readonly to: string;
-  /** The host that opened the connection. It may be slow to find, so only faults and calls ask for it. */
+  /**
+   * Returns the host that opened the connection. The lookup can be slow, so it is only done when a fault or call
+   * tracking needs it.
+   */
   readonly from: () => string;
   readonly server: Endpoint | Front;
   /** Set if the client speaks TLS, and the server does not. */
@@ -161,7 +164,7 @@ export class Pipe {
   }
 }
 
-/** Resets a connection, as far as its state allows. */
+/** Resets a connection, or just destroys the socket if it is not in a state that allows a reset. */
 export function abort(socket: Socket): void {
   if (socket.destroyed || socket.connecting || socket.writableEnded) socket.destroy();
   else socket.resetAndDestroy();

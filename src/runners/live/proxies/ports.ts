@@ -28,14 +28,18 @@ export function canListen(address: string, port: number): boolean {
   return isListening;
 }
 
-/** On macOS, a socket on the wildcard address does not conflict with one on a specific address. */
+/**
+ * Whether a port is free. Both addresses must be tried, because on macOS a wildcard socket does not conflict with a
+ * socket on a specific address.
+ */
 export function isFree(port: number): boolean {
   return canListen(LOOPBACK, port) && canListen(WILDCARD, port);
 }
 
 /**
- * Reserves a port for a server, however long it takes to start or restart. The kernel never assigns the port, and other
- * runs skip it as long as this process listens on the next port up.
+ * Reserves a port that stays available however long its server takes to start or restart. The port is below the
+ * ephemeral range, so the kernel never assigns it. To keep other runs away, this process listens on `port + 1` as a
+ * lock.
  */
 export function reservePort(): number {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {

@@ -39,7 +39,7 @@ function redirectClients(files: HostFiles): void {
 function redirectServers(files: HostFiles): void {
   const listen = Reflect.get(Server.prototype, '_listen2') as Listen;
   const redirected: Listen = function (address, port, family, ...rest) {
-    // A worker of `node:cluster` already has its socket. Unix sockets have the port -1.
+    // Don't redirect `node:cluster` workers, which already have their socket, or Unix sockets, whose port is -1.
     if (this.listening || !(port > 0)) return listen.call(this, address, port, family, ...rest);
     const [backlog] = rest;
     if (files.readTable().realPorts.includes(port)) return listen.call(this, LOOPBACK, port, 4, backlog);
@@ -47,7 +47,7 @@ function redirectServers(files: HostFiles): void {
     const real = this.address() as AddressInfo | null;
     if (real === null) return;
     files.notify({ type: 'listening', port, realPort: real.port });
-    // The program, and `node:cluster`, expect the port that they asked for.
+    // Report the requested port instead of the real one, because that is what the program and `node:cluster` expect.
     Reflect.set(Reflect.get(this, '_handle') as object, 'getsockname', (name: object) => {
       Object.assign(name, real, { port });
       return 0;
@@ -69,7 +69,7 @@ function reportIdleness(files: HostFiles): void {
 }
 
 const path = process.env[HOST_FILES];
-// A worker thread may have an environment of its own.
+// The variable may be missing in a worker thread that was given its own environment.
 if (path !== undefined) {
   const files = new HostFiles(path);
   redirectClients(files);

@@ -16,7 +16,7 @@ export interface OwnedSocket extends Omit<TcpSocket, 'inode'> {
 
 const hasProc = (): boolean => existsSync('/proc/self/net/tcp');
 
-/** Whether each host can have a loopback address of its own, and the sender of a connection to it can be found. */
+/** Whether this machine can give each host its own loopback address, and can tell which host opened a connection. */
 export function hasLoopbackAddresses(): boolean {
   return hasProc() && canListen('127.64.0.1', 0);
 }

@@ -1,9 +1,10 @@
-// Replaces the test's host names and ports in a command line and its environment by real ones. docs/reference/proxies.md
-// lists the forms. A host name is never replaced without its port: 127.0.0.1 with a default port may be the user's own store.
+// Replaces the test's host names and ports with real addresses in a command line and its environment. See
+// docs/reference/proxies.md for the supported forms. A host name is only ever replaced together with its port, because
+// 127.0.0.1 with a default port could be the user's own store.
 import { STORE_PORTS } from '../foreign-stores.ts';
 import { LOOPBACK } from './ports.ts';
 
-/** The run as one process sees it. */
+/** The run's hosts and ports, from the point of view of one process. */
 export interface AddressBook {
   /** The name of the process's own host. */
   readonly self: string;
@@ -21,7 +22,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 const DEFAULT_PORTS = new Map([...STORE_PORTS, ['http', 80], ['ws', 80], ['https', 443], ['wss', 443], ['amqp', 5672]]);
 const LOCAL = /^(|\*|\+|0|0\.0\.0\.0|localhost|127\.0\.0\.1|::1?|\[::1?\])$/i;
-/** Joins arguments, so that they can be parsed like the words of a shell command. */
+/** A private-use character for joining arguments, so that they can be parsed as one command and then split again. */
 const GAP = '\u{e000}';
 
 const NAME = String.raw`(?:[\w.-]+|\[::1?\]|[*+])`;
@@ -40,7 +41,7 @@ const SETTING = new RegExp(
   String.raw`(?<![\w.-])(?<key>-[hp]|[\w.-]*(?:host|hostname|server|port))(?<joint>=["']?|(?<=(?<![\w.])-[\w.-]+)${SPACE}+)(?<value>${NAME}|::)${END}`,
   'giu',
 );
-/** Django's `runserver 8000`, and the `nc -z db 5432` of start scripts. */
+/** Matches a word followed by a port, as in Django's `runserver 8000` or a start script's `nc -z db 5432`. */
 const WORD_AND_PORT = new RegExp(String.raw`(?<=${SPACE})([\w.-]+)(${SPACE}+)(\d{2,5})${END}`, 'gu');
 const BETWEEN_COMMANDS = /(&&|\||\n|[;&]\s(?![\w ]+=))/;
 /** Prefixes of `port` settings that refer to the program's own port. */
@@ -101,7 +102,7 @@ function translateAddresses(text: string, book: AddressBook): string {
   };
   const inUrl = (scheme: string, authority: string): string => {
     const [, name = '', port] = /^(.*?)(?::(\d+))?$/.exec(authority)!;
-    // A service compares its public URL with the Host header of requests.
+    // Leave a service's own public URL unchanged, because the service compares it with each request's Host header.
     if (scheme.startsWith('http') && (name === book.self || (port === undefined && LOCAL.test(name)))) return authority;
     const usual = DEFAULT_PORTS.get(scheme) ?? book.find(name)?.port;
     const real = translate(name, port === undefined ? usual : Number(port));
@@ -115,7 +116,7 @@ function translateAddresses(text: string, book: AddressBook): string {
     const { start, scheme = '', list = '', bare, name = '', port } = rest.at(-1) as Partial<Record<string, string>>;
     if (start !== undefined) return start + list.replaceAll(/[^,]+/g, (one) => inUrl(scheme.toLowerCase(), one));
     if (bare !== undefined) return translate(bare, STORE_PORTS.get('mysql')) ?? all;
-    // `0:30` is more likely a time.
+    // Text like `0:30` is more likely to be a time than an address.
     return name === '0' && Number(port) < 80 ? all : (translate(name, Number(port)) ?? all);
   });
 }
@@ -167,7 +168,10 @@ function translateSettings(settings: readonly Setting[], book: AddressBook, hasS
   }
 }
 
-/** A server's `--port` flag must not be paired with the `host=` in its connection string. */
+/**
+ * Whether two settings are both flags or both `key=value` pairs. This keeps a server's `--port` flag from being paired
+ * with the `host=` in its connection string.
+ */
 function areAlike(a: Setting, b: Setting): boolean {
   return a.key.startsWith('-') === b.key.startsWith('-');
 }

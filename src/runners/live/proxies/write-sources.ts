@@ -1,5 +1,6 @@
-// Tells the driver which source line of a Node service wrote which bytes. Processes append this to a file before each
-// write, so it is there when the bytes arrive. This is slow, so they only do it while the file exists.
+// Tells the driver which source line of a Node service wrote which bytes. Before each socket write, the service appends
+// the source location to a shared file, so the driver has it by the time the bytes arrive. Tracking is slow, so it is
+// only active while that file exists.
 import { createHook } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import { chmodSync, closeSync, constants, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +10,10 @@ import { fileURLToPath } from 'node:url';
 import { SourceTracker } from '../../../support/source-tracker.ts';
 
 const FILE = 'sources.jsonl';
-/** Sockets are left out: they outlive the line that opened them, so they must not pass on its source location. */
+/**
+ * The async resources that inherit their creator's source location. Sockets don't, because they are used long after the
+ * line that opened them.
+ */
 const CONTINUATIONS = new Set(['PROMISE', 'TickObject', 'Microtask', 'Immediate', 'Timeout']);
 
 /** The ports of a connection, and the position of a write in its stream. */
@@ -72,7 +76,10 @@ export class WriteSources {
     chmodSync(this.#path, 0o666);
   }
 
-  /** Splits bytes that a proxy has received into the writes of their sender. `start` is their position in the stream. */
+  /**
+   * Splits the bytes that a proxy received into the sender's original writes, each with its source location. `start` is
+   * the offset of `bytes` in the stream.
+   */
   split(
     socket: Socket,
     start: number,

@@ -17,6 +17,6 @@ export const load: LoadHook = (url, context, next) => {
   const file = pathOf(url);
   if (!isTypeScript(file)) return next(url, context);
   const { code, format } = transpile(file, readFileSync(file, 'utf8'));
-  // Without a source, Node leaves the file to `require`.
+  // Omit `source` for CommonJS files, so that Node loads them through `require`.
   return { format, shortCircuit: true, ...(format === 'module' && { source: code }) };
 };

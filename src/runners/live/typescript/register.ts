@@ -1,4 +1,5 @@
-// Preloaded into a real process, so that it loads TypeScript as a simulated one does: with the project's compiler.
+// Preloaded into real processes, so that they compile TypeScript with the project's own compiler, just as simulated
+// processes do.
 import { readFileSync } from 'node:fs';
 import Module, { register } from 'node:module';
 import { resolveAsTypeScript, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';

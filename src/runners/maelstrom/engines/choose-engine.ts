@@ -33,7 +33,7 @@ function statOf(path: string): ReturnType<typeof statSync> {
   try {
     return statSync(path);
   } catch {
-    // Arguments are arbitrary text.
+    // A program argument may not be a valid path at all.
     return undefined;
   }
 }
@@ -56,9 +56,8 @@ function buildGo(source: string, forced: EngineName | undefined): string {
 }
 
 /**
- * Chooses the engine of a program: WASI for a Go package or a `.wasm` file, else the supervisor where it is available,
- * else real time. Builds the package or the supervisor if necessary.
- *
+ * Chooses the engine that runs a program. Go packages and `.wasm` files use WASI. Other programs use the supervisor if
+ * it is available, and run in real time otherwise. Builds the package or the supervisor if necessary.
  * @throws ProgramFailure if the program is missing or cannot be run, or if the forced engine cannot run it
  */
 export function chooseEngine({ path: named, args }: ProgramSpec, forced?: EngineName): EngineChoice {

@@ -5,7 +5,7 @@ import { ProgramFailure, type ProgramSpec } from '../../../hosts/engine.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 
-/** For files without a `#!` line. */
+/** The interpreter for each file extension, used if a file has no `#!` line. */
 const INTERPRETERS: Readonly<Record<string, readonly string[]>> = {
   '.py': [IS_WINDOWS ? 'python' : 'python3'],
   '.js': [process.execPath],
@@ -16,7 +16,7 @@ const INTERPRETERS: Readonly<Record<string, readonly string[]>> = {
   '.jar': ['java', '-jar'],
 };
 
-/** For source files, which cannot run as they are. */
+/** Advice for source files that must be compiled before they can run. */
 const BUILD_ADVICE: Readonly<Record<string, string>> = {
   '.rs': 'Build it with cargo or rustc, and pass the executable',
   '.java': 'Build it, and pass the .jar file or a script that starts it',
@@ -52,8 +52,8 @@ function shebangOf(content: Buffer): readonly string[] | undefined {
 const isPython = (path: string): boolean => /^python[\d.]*$/.test(basename(path));
 
 /**
- * The real Python behind a launcher such as pyenv's. A launcher takes longer than Python itself, and selects the
- * version by the working directory, which for a node is a temporary folder.
+ * Finds the real Python executable behind a launcher such as pyenv's. Launchers are slower to start than Python itself,
+ * and choose the version from the working directory, which for a node is a temporary folder.
  */
 function skipPythonLauncher(interpreter: string): string {
   if (!isPython(interpreter)) return interpreter;

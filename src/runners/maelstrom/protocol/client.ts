@@ -47,7 +47,7 @@ export class MaelstromClient implements Client {
 
   retryAfter({ f, phase }: PlannedOperation, { type }: Completion, attempt: number): number | undefined {
     if (phase !== 'final' || attempt >= FINAL_ATTEMPTS || isAnswer(type, this.#operations[f]!)) return undefined;
-    // With equal pauses, transactions that conflicted once would conflict at each attempt.
+    // Add jitter. With equal pauses, transactions that conflicted once would conflict on every retry.
     return RETRY_MICROS + this.#connection.host.randomBelow(RETRY_MICROS);
   }
 }

@@ -18,7 +18,7 @@ export class Connection {
   /** Ids start at 1, since libraries treat 0 as a missing id. */
   #lastId = 0;
   #reply: Future<Body> | undefined;
-  /** The latest message since the last request that answers none of this client's requests. */
+  /** The latest message received during the current request whose `in_reply_to` matches no request from this client. */
   #unmatched: Body | undefined;
 
   constructor(host: Host<Message>, wire: Wire, node: string, timeoutMicros: number) {

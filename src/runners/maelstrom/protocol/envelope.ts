@@ -6,8 +6,8 @@ import type { Message } from '../../../simulation/request.ts';
 export type Body = Readonly<Record<string, unknown>>;
 
 /**
- * A Maelstrom message as a one-way message of the kernel. `kind` is the `type` of its body. It travels as text, so that
- * the receiver gets the sender's numbers and key order unchanged.
+ * A Maelstrom message, wrapped as a one-way kernel message whose `kind` is the body's `type`. The message is passed as
+ * text, so that number formats and key order reach the receiver unchanged.
  */
 export interface Envelope extends Message {
   /** The sender according to the message. A node that forwards a request may name the client here. */

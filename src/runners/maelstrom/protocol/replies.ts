@@ -9,7 +9,10 @@ export const MALFORMED_REPLY = 'malformed reply';
 /** A request ended with an error, a malformed reply or a timeout. */
 export class RequestFailure extends Error {
   override readonly name = 'RequestFailure';
-  /** The name of the error code, such as `txn-conflict`; `error 1000` for a program's own; or `malformed reply`. */
+  /**
+   * The name of a standard error code, such as `txn-conflict`, a custom code such as `error 1000`, or `malformed
+   * reply`.
+   */
   readonly code: string;
   readonly isDefinite: boolean;
 
@@ -31,7 +34,7 @@ export function malformed(reply: Body, expected: string): RequestFailure {
 
 /** The failure that a body of type `error` reports. */
 export function failureOf(reply: Body): RequestFailure {
-  // Go's `omitempty` drops the code 0.
+  // Treat a missing code as 0 (timeout), because Go's `omitempty` leaves out zero values.
   const code = reply['code'] ?? ERROR_CODES.timeout.code;
   if (typeof code !== 'number' || !Number.isInteger(code)) return malformed(reply, 'an integer in "code"');
   const details = typeof reply['text'] === 'string' ? abbreviate(reply['text']) : '';
@@ -72,9 +75,9 @@ export function entriesIn(reply: Body, name: string): readonly (readonly [string
 }
 
 /**
- * An integer that is the field `name`, or `value` inside it.
- *
- * @throws RequestFailure for any other value; RangeError beyond 2^53, which the protocol allows but checkers do not
+ * Reads an integer from the field `name`. To check a value nested inside that field, pass it as `value`.
+ * @throws RequestFailure if the value is not an integer, or RangeError if it exceeds 2^53, which the protocol allows
+ *   but the checkers do not
  */
 export function integerIn(reply: Body, name: string, value: unknown = fieldOf(reply, name)): number {
   if (typeof value === 'bigint')

@@ -44,7 +44,7 @@ export class Wire {
   }
 }
 
-/** Maelstrom's rule: the ids of clients, and no others, start with `c`. */
+/** In Maelstrom, an id belongs to a client if and only if it starts with `c`. */
 export function isClientId(id: string): boolean {
   return id.startsWith('c');
 }

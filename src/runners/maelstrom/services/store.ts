@@ -7,7 +7,7 @@ export interface Outcome<Reply> {
 
 /** The state of a key-value service, which decides what each request observes. */
 export interface Store {
-  /** Runs a request of `client`, which is a pure function of the key's value. */
+  /** Applies a client's request to a key. `request` must be a pure function of the key's value. */
   apply<Reply>(client: string, key: string, request: (value: string | undefined) => Outcome<Reply>): Reply;
 }
 
@@ -30,8 +30,8 @@ export function linearizableStore(): Store {
 const KEPT_STATES = 32;
 
 /**
- * Sequentially consistent. A request observes a random state between the client's previous one and the latest. If it
- * would change that state, it runs on the latest instead.
+ * A sequentially consistent store. Each request sees a random state that is no older than the last state its client
+ * saw. A request that would change that state runs on the latest state instead.
  */
 export function sequentialStore(randomBelow: RandomBelow): Store {
   const values = new Map<string, string>();
@@ -77,8 +77,8 @@ interface Version {
 const MISSING: Version = { timestamp: -1, value: undefined };
 
 /**
- * Eventually consistent. A random replica serves each request. Before that, it may receive the key's version with the
- * highest timestamp from another replica.
+ * An eventually consistent store. Each request is served by a random replica, which sometimes first catches up with the
+ * key's newest version.
  */
 export function lastWriteWinsStore(randomBelow: RandomBelow, nowMicros: () => number): Store {
   const keys = new Map<string, { readonly versions: Version[]; writtenMicros: number }>();

@@ -30,12 +30,12 @@ const COMMON_OPTIONS: readonly OptionName[] = ['availability', 'latencyMicros'];
 const KEY_OPTIONS: readonly OptionName[] = ['keyCount', 'maxWritesPerKey'];
 const TXN_OPTIONS: readonly OptionName[] = [...KEY_OPTIONS, 'maxTxnLength', 'consistencyModels'];
 
-/** As in Maelstrom. Messages per operation are comparable only with the same share of reads. */
+/** The same share of reads as in Maelstrom, so that the number of messages per operation is comparable. */
 const READ_PERCENT = 50;
 
 const MIN_LIN_KV_TIMEOUT_MICROS = 1_000_000;
 
-/** By the workload's name in the catalogue. */
+/** Each workload's protocol, keyed by its name in the catalogue. */
 const PROTOCOLS: Readonly<Record<string, Protocol>> = {
   echo: {
     define: (name) => ({
@@ -95,7 +95,8 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
     options: KEY_OPTIONS,
     define(name, options) {
       const { keyCount: partitions, maxWritesPerKey } = keyOptions(options);
-      // The client's final poll continues until it has caught up, and its assign is a request.
+      // One final poll is enough, because this client keeps polling until it has caught up. `assign` is declared as a
+      // read, because it sends a request.
       const workload = workloadNamed(name, { partitions, maxWritesPerKey, finalPolls: 1 });
       const operations = { ...workload.operations, assign: { access: 'read' } } as const;
       // The protocol has no transactions, so this guarantee would always be vacuous.
@@ -118,10 +119,9 @@ export function optionsReadBy(workload: string): readonly string[] {
 }
 
 /**
- * A workload of the catalogue with Maelstrom's messages. It ignores options that it does not read, as Maelstrom does;
- * see `optionsReadBy`.
- *
- * @throws UnknownNameError for an unknown workload or topology; IsolationError for an unknown consistency model;
+ * Builds a catalogue workload that speaks Maelstrom's protocol. As in Maelstrom, options that don't apply to the
+ * workload are ignored (see `optionsReadBy`).
+ * @throws UnknownNameError for an unknown workload or topology, IsolationError for an unknown consistency model, or
  *   RangeError for a number that is out of range
  */
 export function maelstromWorkload(name: string, options: MaelstromOptions = {}): ProgramWorkload {

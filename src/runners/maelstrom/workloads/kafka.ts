@@ -26,7 +26,10 @@ class Session {
   readonly #lastOffsets: Map<string, number>;
   /** The next offset to poll, for each assigned key. */
   #positions = new Map<string, number>();
-  /** Whether the final assign succeeded. Without it, a final poll would not read whole logs, so it reads none. */
+  /**
+   * Whether the final `assign` rewound the consumer. If it didn't, the final poll reads nothing, because a partial read
+   * would be mistaken for the whole log.
+   */
   #isRewound = false;
 
   constructor(connection: Connection, lastOffsets: Map<string, number>) {
@@ -102,7 +105,8 @@ class Session {
     for (const [key, found] of entriesIn(reply, 'msgs')) {
       const pairs: unknown = found ?? [];
       if (!Array.isArray(pairs) || !pairs.every(isPair)) throw malformed(reply, 'lists of [offset, message] in "msgs"');
-      // The position in a key that is not assigned is unknown, so its records would look out of order.
+      // Skip records from keys that are not assigned. The consumer has no position in those keys, so the records would
+      // look out of order.
       if (!positions.has(key)) continue;
       if (!polled.has(key)) polled.set(key, []);
       for (const [first, message] of pairs) {

@@ -6,9 +6,9 @@ export interface MaelstromOptions {
   readonly consistencyModels?: readonly string[];
   /** The number of keys in use at a time. Default: 3. */
   readonly keyCount?: number;
-  /** Default: 4. */
+  /** The maximum number of steps in a transaction. Default: 4. */
   readonly maxTxnLength?: number;
-  /** Default: 16. */
+  /** The maximum number of writes to one key. Default: 16. */
   readonly maxWritesPerKey?: number;
   /** The fraction of requests that must be answered, from 0 to 1. Default: 1 for `echo`, otherwise no limit. */
   readonly availability?: number;
@@ -16,7 +16,10 @@ export interface MaelstromOptions {
   readonly latencyMicros?: number;
 }
 
-/** The key options with their defaults. Three uniform keys collide as often as Maelstrom's ten exponential ones. */
+/**
+ * Applies the defaults for the key options. Three uniformly chosen keys collide as often as Maelstrom's ten
+ * exponentially distributed keys.
+ */
 export function keyOptions({ keyCount = 3, maxWritesPerKey = 16 }: MaelstromOptions): {
   readonly keyCount: number;
   readonly maxWritesPerKey: number;

@@ -24,10 +24,10 @@ export const FINAL_OPERATIONS_MICROS = 150_000_000;
 
 /** A workload for programs that speak Maelstrom's protocol. */
 export interface ProgramWorkload {
-  /** Its guarantees include those that apply to every program. */
+  /** The workload, including the guarantees that apply to every program. */
   readonly workload: Workload;
   readonly tradeoffs: readonly Tradeoff[];
-  /** The requests that each node gets after `init`, also after a restart. */
+  /** The requests that each node receives after `init`. They are sent again after every restart. */
   readonly setup: (nodeIds: readonly string[]) => readonly RequestBody[];
   /** Creates the clients of one run, for `addClients`. Each sends its requests to its `home`. */
   readonly clients: (wire: Wire) => (host: Host<Message>, client: PlannedClient) => Client;
@@ -43,7 +43,9 @@ export interface ProgramWorkloadDefinition extends Partial<Pick<ProgramWorkload,
   readonly availability?: number | undefined;
 }
 
-/** The `sessions` of a workload whose operations are one request each, by `f`. */
+/**
+ * Builds `sessions` for a workload in which every operation is a single request. `messages` is keyed by operation name.
+ */
 export function singleRequests(
   messages: Readonly<Record<string, OperationMessages>>,
 ): ProgramWorkloadDefinition['sessions'] {

@@ -8,11 +8,14 @@ interface Load {
   /** The number of operations before the final ones: `--rate` times `--time-limit`. */
   readonly count: number;
   readonly durationMicros: number;
-  /** The number of clients that perform them. Any other clients perform only final operations. */
+  /** The number of clients that perform regular operations. Any other clients perform only final operations. */
   readonly concurrency: number;
 }
 
-/** Nodes answer in no virtual time, so operations overlap only if they start together. */
+/**
+ * The percentage of operations that start together with the previous one. Nodes answer instantly in virtual time, so
+ * operations would otherwise never overlap.
+ */
 const BURST_PERCENT = 50;
 
 /**
@@ -26,7 +29,8 @@ export function scheduleOperations(
   { count, durationMicros, concurrency }: Load,
 ): readonly PlannedOperation[] {
   const pace = { burstPercent: BURST_PERCENT, burstMicros: 1, spreadMicros: 1_000_000 };
-  // One more gap follows the last operation. Scaling the gaps makes them fill the duration exactly.
+  // Generate random gaps and scale them to fill the duration exactly, leaving room for one more gap after the last
+  // operation.
   const gaps = Array.from({ length: count }, () => stagger(random, pace));
   const scale = durationMicros / gaps.reduce((sum, gap) => sum + gap, pace.spreadMicros / 2);
   let position = 0;

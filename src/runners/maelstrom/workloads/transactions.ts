@@ -36,7 +36,10 @@ export function transactions(name: string, options: MaelstromOptions): ProgramWo
   };
 }
 
-/** Weak levels allow every read to return the initial state, so a node that stores nothing would pass. */
+/**
+ * Returns a reason to call the run vacuous if no transaction read another's write. Weak isolation levels allow every
+ * read to return the initial state, so a node that stores nothing would otherwise pass.
+ */
 function whyIsolated({ invocations }: History): string | undefined {
   const readsOthers = (steps: readonly Step[]): boolean => {
     const own = steps.flatMap(([f, , value]) => (f === 'r' ? [] : [value]));
@@ -47,7 +50,10 @@ function whyIsolated({ invocations }: History): string | undefined {
     : "no transaction read another transaction's write";
 }
 
-/** The reply must repeat the request, with the results of its reads: checkers take the writes from the completion. */
+/**
+ * Checks that a reply repeats the requested steps with the read results filled in, and returns those steps. The writes
+ * must match too, because checkers take them from the completion.
+ */
 function completedSteps(reply: Body, requested: readonly Step[], readsLists: boolean): readonly unknown[] {
   const steps = listIn(reply, 'txn');
   if (steps.length !== requested.length) throw malformed(reply, `as many steps as in ${stringifyJson(requested)}`);

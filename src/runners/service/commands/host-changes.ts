@@ -4,7 +4,10 @@ import { dirname, join } from 'node:path';
 import { HOST_FOLDER } from '../../../hosts/linux/session.ts';
 import { type Image, readImage, writeImage } from '../../../support/folder-image.ts';
 
-/** An absolute path in the host, and its new content: none if it was removed. A folder precedes its entries. */
+/**
+ * An absolute path on the host, with its new content. `image` is undefined if the path was removed. In a list of
+ * changes, a folder comes before its entries.
+ */
 export type Change = readonly [path: string, image?: Image | undefined];
 
 /** Bytecode caches for Python, Ruby's Bootsnap and Node. Each runtime validates its cache against the source. */
@@ -65,7 +68,10 @@ export function writeChanges(root: string, changes: readonly Change[]): void {
   }
 }
 
-/** Each mount point, with the folder in `HOST_FOLDER` that receives its changes, if it is writable and on the disk. */
+/**
+ * Maps each mount point to the folder in `HOST_FOLDER` that stores its changes, or to undefined if the mount is
+ * read-only or not on the disk.
+ */
 function readMounts(root: string): ReadonlyMap<string, string | undefined> {
   const lines = readFileSync(join(dirname(root), 'mountinfo'), 'utf8')
     .trimEnd()
@@ -83,7 +89,10 @@ function readMounts(root: string): ReadonlyMap<string, string | undefined> {
   );
 }
 
-/** Empty if there is no such folder, or if neither this user nor the host can list it. */
+/**
+ * Lists a folder on the real file system. Returns nothing if the folder is missing or unreadable, in which case the
+ * host cannot list it either.
+ */
 function realEntriesOf(folder: string): readonly string[] {
   try {
     accessSync(folder, constants.R_OK | constants.X_OK);

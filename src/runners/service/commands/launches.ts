@@ -17,7 +17,10 @@ function stablePath(): string {
   return [...new Set(folders)].join(delimiter);
 }
 
-/** The environment affects a program's addresses and calls. Inherit little, so that replays match across shells. */
+/**
+ * The few variables that programs inherit. The environment affects a program's memory addresses and system calls, so
+ * inheriting more would make replays differ between shells.
+ */
 export function inheritedEnvironment(): Launch['env'] {
   const inherited = Object.entries(process.env)
     .filter(([name]) => INHERITED.test(name))

@@ -7,7 +7,7 @@ const MEMORY_BYTES = 8 * 2 ** 30;
 
 const lines = (...texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');
 
-/** The parts of the real machine that programs can tell apart. */
+/** Describes the properties of the real machine that supervised programs can still detect. */
 export function describeMachine(): Readonly<Record<string, string>> {
   return { Linux: release(), 'the processor': cpus()[0]?.model ?? 'unknown' };
 }
@@ -20,7 +20,10 @@ function describeProcessors(): string {
   return PROCESSORS.map(describe).join('');
 }
 
-/** Some runtimes, such as Java, take the home folder from here and not from the variable. */
+/**
+ * Builds the host's /etc/passwd. Some runtimes, such as Java, read the home folder from that file instead of from
+ * `HOME`.
+ */
 function describeUsers(home: string): string {
   const others = readFileSync('/etc/passwd', 'utf8').match(/^(?!nobody:).+/gm) ?? [];
   return lines(...others, `nobody:x:65534:65534:nobody:${home}:/bin/sh`);

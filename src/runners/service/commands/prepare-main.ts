@@ -14,7 +14,8 @@ process.env = all;
 const test = await loadTest({ file, exportName, overrides: {} });
 process.env = new Proxy(constant, { get: (_, name: string) => constant[name] ?? all[name] });
 
-// Load time depends on caches, so the hooks wait for a signal. The timer keeps Node alive until it arrives.
+// The time to load the test varies with caching, so wait for a signal before running the hooks. The timer keeps Node
+// alive until then.
 setInterval(() => undefined, 2 ** 30);
 await once(process, 'SIGTERM');
 for (const role of roles) {

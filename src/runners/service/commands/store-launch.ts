@@ -1,4 +1,5 @@
-// A bundled store gets the same arguments and variables from any shell, and wherever it is installed.
+// Starts a bundled store with the same arguments and environment, regardless of the user's shell or where the store is
+// installed.
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import type { LiveRole } from '../../../definition/nodes/live-role.ts';
@@ -21,7 +22,10 @@ function locate(name: string): string | undefined {
   return findProgram(name, home ? [join(home, 'bin'), SEARCH_PATH].join(delimiter) : SEARCH_PATH);
 }
 
-/** CI often sets LD_LIBRARY_PATH for other tools. It is passed on only if it has a library that the program names. */
+/**
+ * Passes LD_LIBRARY_PATH on only if it contains a library that the program refers to. CI systems often set the variable
+ * for unrelated tools.
+ */
 const libraryPathFor = memoized((program: string): Launch['env'] => {
   const { LD_LIBRARY_PATH = '' } = process.env;
   const libraries = LD_LIBRARY_PATH.split(delimiter)
@@ -34,7 +38,8 @@ const libraryPathFor = memoized((program: string): Launch['env'] => {
 
 /** How to start the program of a store, without its own arguments and variables. */
 export function storeLaunch(program: string, { tools = [] }: LiveRole): Omit<Launch, 'cwd'> {
-  // A script finds the rest of its installation by its own path.
+  // Start scripts by their real path rather than through a link, because they use it to find the rest of their
+  // installation.
   const isScript = interpreterOf(program) !== undefined;
   const linked = [...(isScript ? [] : [program]), ...tools.flatMap((name) => locate(name) ?? [])];
   return {

@@ -7,16 +7,16 @@ import { type Engine, LostBatchError } from '../engine.ts';
 import type { RunOutcome } from '../run-batch.ts';
 import { explainRefusal, loadBullmq } from './redis.ts';
 
-/** About a second of work, which limits the number of requests to Redis. */
+/** The number of runs per batch. Batches of about a second of work keep the number of Redis requests low. */
 const BATCH_RUNS = 8;
 
-/** Enough for several hundred threads, while the results waiting in Redis stay small. */
+/** The number of batches in flight. This keeps several hundred threads busy without piling up results in Redis. */
 const WIDTH = 256;
 
 /** Time to wait for the event of a completed job before its state is checked. */
 const WAIT_TIMEOUT_MILLIS = 10_000;
 
-/** Maximum number of events in Redis. Each has the result of a job. */
+/** The maximum number of queue events kept in Redis. Events are large, because they contain job results. */
 const EVENTS_KEPT = 1000;
 
 class InvalidAnswerError extends LostBatchError {}
@@ -24,10 +24,9 @@ class InvalidAnswerError extends LostBatchError {}
 type BatchQueue = Queue<BatchJob, BatchResult>;
 
 /**
- * Runs batches on the workers that are connected to a Redis server. A job's id is a hash of its content. So a job that
- * is requested again, after a restart of the campaign or of Redis, runs only once, or its result is available already.
- *
- * @throws EngineError when the packages are not installed, or Redis doesn't answer
+ * Runs batches on the workers that are connected to a Redis server. A job's id is a hash of its content, so
+ * resubmitting a job after a campaign or Redis restart does not run it twice.
+ * @throws EngineError if the required packages are not installed, or Redis doesn't answer
  */
 export async function bullmqEngine(url: URL, codeVersion: string, onProblem: (text: string) => void): Promise<Engine> {
   const { bullmq, connection } = await loadBullmq(url, onProblem);
@@ -39,7 +38,7 @@ export async function bullmqEngine(url: URL, codeVersion: string, onProblem: (te
   // The connection reports its errors itself.
   queue.on('error', () => undefined);
   events.on('error', () => undefined);
-  // Each pending batch adds a listener.
+  // Remove the listener limit, because every pending batch adds a listener.
   queue.setMaxListeners(0);
   await events.waitUntilReady();
   const watch = new WorkerWatch(queue, codeVersion, onProblem);
@@ -69,7 +68,7 @@ async function performJob(
   events: QueueEvents,
 ): Promise<readonly RunOutcome[]> {
   for (;;) {
-    // Adds nothing if the job exists; adds it again if Redis has lost it.
+    // Adding the job on every attempt restores it if Redis has lost it, and does nothing if it still exists.
     const job = await queue.add('batch', data, { jobId: jobId(data), removeOnFail: false });
     const withdrawal = withdrawOn(signal, job);
     const outcome = await Promise.race([waitFor(job, events), withdrawal.done]);
@@ -109,7 +108,9 @@ export function takeResult(result: unknown, requests: readonly PlanRequest[]): r
 
 type JobOutcome = { readonly result: unknown } | { readonly withdrawn: true } | { readonly lost: string };
 
-/** Waits for a job; undefined if its end is unknown after the timeout, perhaps because its event was missed. */
+/**
+ * Waits for a job to finish. Returns undefined on a timeout, which may just mean that the completion event was missed.
+ */
 async function waitFor(job: Job<BatchJob, BatchResult>, events: QueueEvents): Promise<JobOutcome | undefined> {
   try {
     return { result: await job.waitUntilFinished(events, WAIT_TIMEOUT_MILLIS) };
@@ -176,12 +177,15 @@ class WorkerWatch {
   }
 }
 
-/** The queue between campaigns and workers. Each code version has its own, since their results would differ. */
+/**
+ * The name of the queue between campaigns and workers. Each code version has its own queue, because different versions
+ * produce different results.
+ */
 export function queueName(codeVersion: string): string {
   return `capcheck-${codeVersion}`;
 }
 
-/** A job for a worker. It determines the result. */
+/** A job for a worker. These fields fully determine its result. */
 export interface BatchJob {
   readonly codeVersion: string;
   readonly requests: readonly PlanRequest[];

@@ -40,10 +40,9 @@ export function describeRedisUrl(url: URL): string {
 }
 
 /**
- * Hides the passwords of all addresses in a text.
- *
- * @param words arguments of the command line. An address there ends at the end of the word, whatever characters its
- * password has.
+ * Hides the password of every URL in `text`.
+ * @param words the command-line arguments. A URL in an argument is known to extend to the argument's end, so its
+ *   password is hidden even if it contains spaces or quotes.
  */
 export function redactPasswords(text: string, words: readonly string[] = []): string {
   const redacted = words.reduce((reported, word) => reported.replaceAll(word, () => redactAddress(word)), text);
@@ -79,7 +78,7 @@ export async function loadBullmq(url: URL, onProblem: (text: string) => void): P
   });
   await probe(ioredis.Redis, url);
   const connection = new ioredis.Redis(url.href, { maxRetriesPerRequest: null });
-  // Every reconnection attempt fails with the same message.
+  // Report each error message only once, because every failed reconnection attempt repeats it.
   const reported = new Set<string>();
   const onError = ({ message }: Error): void => {
     if (!reported.has(message)) onProblem(`${describeRedisUrl(url)}: ${message}; retrying.`);
@@ -90,7 +89,7 @@ export async function loadBullmq(url: URL, onProblem: (text: string) => void): P
   return { bullmq, connection, onError };
 }
 
-/** An `EngineError` for a command that Redis rejected; any other error unchanged. */
+/** Converts an error reply from Redis to an `EngineError` with advice. Other errors are returned unchanged. */
 export function explainRefusal(error: unknown, url: URL): unknown {
   if (!(error instanceof Error) || error.name !== 'ReplyError') return error;
   const problem = /\bOOM\b/.test(error.message)
@@ -115,7 +114,8 @@ async function probe(Client: typeof Redis, url: URL): Promise<void> {
   });
   try {
     await client.connect();
-    // For a missing database, ioredis would only report an error event, and use database 0.
+    // Select the database explicitly. If it doesn't exist, ioredis would otherwise just emit an error event and fall
+    // back to database 0.
     await client.select(Number(url.pathname.slice(1)));
   } catch (error) {
     const reported = cause === '' && error instanceof Error ? error.message : cause;

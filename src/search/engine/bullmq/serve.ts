@@ -15,7 +15,7 @@ import { loadBullmq } from './redis.ts';
 export interface ServeOptions {
   readonly url: URL;
   readonly codeVersion: string;
-  /** Must use threads, so that this thread can renew the locks of its jobs in Redis. */
+  /** The engine must run jobs on worker threads, so that the main thread stays free to renew their locks in Redis. */
   readonly engine: Engine;
   /** Ends the worker, after its running jobs. */
   readonly signal: AbortSignal;

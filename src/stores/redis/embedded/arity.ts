@@ -1,6 +1,6 @@
 /**
- * Commands by their number of words, as `COMMAND INFO` gives it: exact if positive, and a minimum if negative. Those
- * that take any number are left out.
+ * Commands grouped by arity, as reported by `COMMAND INFO`: a positive arity is an exact word count, and a negative
+ * arity is a minimum. Commands that accept any count are omitted.
  */
 const COMMANDS_BY_ARITY: Readonly<Record<number, string>> = {
   1: 'reset time lastsave multi exec discard unwatch dbsize randomkey script|kill',
@@ -34,7 +34,10 @@ const ARITY = new Map(
   ),
 );
 
-/** Whether a command passes the only check of its arguments that Redis makes before it queues it in a transaction. */
+/**
+ * Whether a command has a valid argument count. Redis checks nothing else about the arguments before queueing a command
+ * in a transaction.
+ */
 export function hasValidArity(name: string, args: readonly Buffer[]): boolean {
   const arity = ARITY.get(`${name}|${args[0]?.toString('latin1', 0, 20).toLowerCase()}`) ?? ARITY.get(name) ?? -1;
   return arity > 0 ? args.length + 1 === arity : args.length + 1 >= -arity;

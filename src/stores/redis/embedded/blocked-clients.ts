@@ -49,7 +49,10 @@ export interface Waiter<Client> {
   readonly unsubscribe: () => void;
 }
 
-/** The clients that wait for keys. As in Redis, keys take turns in the order of their changes, and clients in the order of their arrival. */
+/**
+ * The clients that are blocked on keys. As in Redis, keys are handled in the order they changed, and each key's clients
+ * in the order they blocked.
+ */
 export class BlockedClients<Client> {
   readonly #waiters = new Map<Client, readonly Waiter<Client>[]>();
   readonly #changed = new Set<string>();

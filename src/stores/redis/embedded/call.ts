@@ -8,7 +8,10 @@ export interface Call {
   readonly name: string;
   readonly args: readonly string[];
   readonly nowMillis: number;
-  /** Executes the command as js-redis-server does, by default with its own arguments. Only this can block or run a script. */
+  /**
+   * Runs js-redis-server's implementation of this command, by default with the original arguments. Unlike `run`, it can
+   * block or run a script.
+   */
   readonly proceed: (args?: readonly string[]) => Library.CommandExecutionResult;
   /** Executes any command as js-redis-server does, and throws its error. */
   readonly run: (name: string, ...args: readonly string[]) => Library.RedisValue;
@@ -16,7 +19,10 @@ export interface Call {
   readonly refuse: (feature: string) => never;
 }
 
-/** By the name of a command: how to execute it as Redis does. A thrown `RedisCommandError` becomes the reply. */
+/**
+ * Overrides, keyed by command name, that make js-redis-server behave like Redis. A thrown `RedisCommandError` becomes
+ * the reply.
+ */
 export type Corrections = Readonly<Record<string, (call: Call) => Library.RedisValue | Library.CommandExecutionResult>>;
 
 /** A hook around each command. The package does not export this type. */

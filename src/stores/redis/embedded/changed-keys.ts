@@ -9,7 +9,10 @@ interface Change {
   readonly expiresAt?: number | undefined;
 }
 
-/** Makes records for js-redis-server, which has no append-only file: each has the new state of the changed keys. */
+/**
+ * Produces persistence records for js-redis-server, which has no append-only file. Each record holds the new state of
+ * the keys that changed.
+ */
 export class ChangedKeys {
   readonly #state: RedisServerState;
   readonly #onRecord: (record: string) => void;
@@ -69,7 +72,7 @@ interface Tagged {
 }
 
 function encode(this: Readonly<Record<string, unknown>>, name: string): unknown {
-  // The second parameter of a replacer has been through `toJSON` already.
+  // Read the original value, because a replacer's second argument has already been through `toJSON`.
   const value = this[name];
   if (Buffer.isBuffer(value)) return { $bytes: value.toString('base64') };
   if (value instanceof Map) return { $map: [...value] };

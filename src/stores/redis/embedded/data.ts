@@ -31,7 +31,7 @@ function smove({
   return source === destination ? run('sismember', source, member) : proceed();
 }
 
-/** An end before the start of the string stands for its first byte. */
+/** Redis clamps an end offset that is before the start of the string to the first byte. */
 function getRange({ name, args: [key = '', start = '', end = ''], run }: Call): RedisValue {
   const part = run(name, key, start, end);
   const isEmpty = Number(start) < 0 && Number(start) > Number(end);

@@ -62,11 +62,12 @@ export function correctedExecutor(
     return 'kind' in result && result.kind !== 'response-stream' ? library.RedisResult.create(result) : result;
   }
 
-  // As in Redis, arguments are parsed when a command runs, not when a transaction queues it. So a bad one does not
-  // discard the transaction, and a time to live begins at EXEC.
+  // As in Redis, parse arguments when a command runs, not when it is queued. An invalid argument therefore doesn't
+  // discard the transaction, and a TTL starts at EXEC.
   executor.plan = (rawName, rawArgs) => {
     const name = rawName.toString().toLowerCase();
-    // Redis may know the command, so an error must not reach a verdict as if it were the service's own.
+    // Abort the run on an unknown command. Real Redis may support it, so an error reply could cause a failure that
+    // isn't the service's fault.
     const definition = executor.getCommandDefinition(name) ?? refuse(`the command ${name.toUpperCase()}`);
     if (!hasValidArity(name, rawArgs)) throw new library.WrongNumberOfArgumentsError(name);
     return {
@@ -79,7 +80,8 @@ export function correctedExecutor(
         try {
           return parse(name, rawArgs).keys;
         } catch {
-          // Only a correction accepts these arguments. The first one is the key.
+          // js-redis-server can't parse these arguments, although our override accepts them. The first argument is the
+          // key.
           return rawArgs.slice(0, 1);
         }
       },

@@ -1,10 +1,17 @@
-// C's `long` has 64 bits in Redis, and 32 in WebAssembly, where larger numbers saturate. Lua's libraries are read-only,
-// so a script gets local variables that hide them.
+// Makes Lua scripts handle large integers as they do in Redis. C's `long` has 64 bits in Redis but only 32 in
+// WebAssembly, where larger numbers saturate. Lua's libraries are read-only, so corrected versions shadow them as local
+// variables.
 
-/** Begins a message of `redis.log` that names a missing feature. Unlike an error, a script cannot catch it. */
+/**
+ * The prefix of a `redis.log` message that reports an unsupported feature. Logging is used because a script could catch
+ * an error.
+ */
 export const REFUSAL = 'unsupported by the embedded engine: ';
 
-/** A double cannot hold every 64-bit integer, so these are computed as a high and a low half. */
+/**
+ * Replaces `string.format`. A double can't hold every 64-bit integer, so large integers are split into high and low
+ * halves.
+ */
 const FORMAT = `function(template, ...)
   local args, i = {...}, 0
   local function convert(flags, width, precision, kind)
@@ -36,7 +43,7 @@ const FORMAT = `function(template, ...)
   return string.format(template, unpack(args, 1, select('#', ...)))
 end`;
 
-/** With a base other than 10, this is C's `strtoul`. */
+/** Replaces `tonumber`, which behaves like C's `strtoul` for bases other than 10. */
 const TO_NUMBER = `function(...)
   local result, text, base = tonumber(...), ...
   base = tonumber(base or 10)
@@ -79,7 +86,9 @@ const CHECKED_STRUCT = `function(original)
   end
 end`;
 
-/** Keyed by the words that show a script needs them, since definitions are recompiled on every call. */
+/**
+ * Each definition is added only to scripts that match its pattern, because definitions are recompiled on every call.
+ */
 const DEFINITIONS: readonly (readonly [RegExp, string])[] = [
   [
     /\bformat\b/,
@@ -113,8 +122,8 @@ const TOKEN =
   /(?:--)?\[(=*)\[[^]*?\]\1\]|--.*|"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|\bfunction\s+[\w.]+\s*:|:\s*format\s*\(|[()]/g;
 
 /**
- * The methods of strings cannot be hidden. So `text:format(x)` becomes a call of `gsub`, which hands the text to the
- * corrected function, and one of `rep`, which drops the second result of `gsub`.
+ * Rewrites `text:format(x)`, since local variables can't shadow string methods. The replacement calls `gsub` to pass
+ * the text to the corrected `format`, then `rep` to drop `gsub`'s second result.
  */
 function withoutFormatMethod(script: string): string {
   const closers: string[] = [];

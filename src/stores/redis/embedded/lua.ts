@@ -23,9 +23,9 @@ interface LuaEngine {
 const REDIS_PROPS = { replicate_commands: { returns: true } };
 
 /**
- * Precedes each script, on its first line. Redis passes a number to a command with 17 digits. The interpreter would keep
- * 14, which is too few for times in microseconds. Of several values that a script returns, only the first counts.
- * Redis hashes a value that is neither a string nor a number as the empty string.
+ * Prepended to the first line of each script to match Redis in three ways. Numbers passed to commands keep 17 digits
+ * (the interpreter's 14 are too few for microsecond timestamps). Only a script's first return value counts. `sha1hex`
+ * treats anything but a string or number as the empty string.
  */
 const PROLOGUE = Buffer.from(
   `local redis = (function(original)
@@ -87,7 +87,7 @@ export async function preloadLua(lua: LuaPackage): Promise<(machine: Machine) =>
     if (reply === null || typeof reply !== 'object' || !('meta' in reply) || reply.meta === undefined) return reply;
     for (const [feature, pattern] of Object.entries(LIMITS))
       if (pattern.test(reply.err.toString())) refuseFeature(current.machine, feature);
-    // An error names the script by its hash.
+    // Errors identify a script by its hash, so report the hash of the original script.
     return { ...reply, meta: { ...reply.meta, sha: createHash('sha1').update(script).digest('hex') } };
   }
 

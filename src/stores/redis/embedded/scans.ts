@@ -1,5 +1,5 @@
-// The cursor of js-redis-server is a position, so an iteration skips elements when earlier ones are deleted. Here,
-// elements are ordered by their hash, and the cursor is the least hash that has not been visited.
+// Corrects the SCAN commands. js-redis-server uses a position as its cursor, so deleting elements mid-scan skips
+// others. This version orders elements by hash, and uses the lowest unvisited hash as the cursor.
 import type { RedisValue } from 'js-redis-server/core';
 import { hashText } from '../../../simulation/hash.ts';
 import { array, bulk, type Call, type Corrections, itemsOf, textOf } from './call.ts';
@@ -17,7 +17,7 @@ const IS_COMPACT: Readonly<Record<string, (texts: readonly string[]) => boolean>
 };
 
 function scan({ name, args, run }: Call): RedisValue {
-  // This rejects invalid arguments.
+  // Run the original command only to validate the arguments.
   run(name, ...args);
   const key = name === 'scan' ? [] : args.slice(0, 1);
   const [cursor, ...options] = args.slice(key.length);

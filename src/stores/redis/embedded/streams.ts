@@ -24,7 +24,7 @@ function hexOf(text: string): string {
   return bytesOf(text).toString('hex');
 }
 
-/** The stored group, whose changes take effect; undefined if the key or the group is missing. */
+/** Returns the stored consumer group (not a copy), or undefined if the key or the group is missing. */
 function groupOf({ context: { db } }: Call, key: string, name: string): Group | undefined {
   return db.updateStream(bytesOf(key), ({ value }) => value.groups.get(hexOf(name)));
 }
@@ -50,7 +50,7 @@ function parseTrim({ args, run }: Call, start: number): { end: number; trim: () 
   const thresholdAt = start + (operator === '~' || operator === '=' ? 2 : 1);
   const end = thresholdAt + (args[thresholdAt + 1]?.toLowerCase() === 'limit' ? 3 : 1);
   const [threshold = '', , limit = DEFAULT_TRIM_LIMIT] = args.slice(thresholdAt, end);
-  // This rejects invalid options before an entry is added. No stream has this key.
+  // Validate the options before adding an entry, by trimming a key that doesn't exist.
   run('xtrim', '\0none', strategy, ...(operator === '~' ? ['~'] : []), ...args.slice(thresholdAt, end));
 
   function trim(): RedisValue {
@@ -141,7 +141,8 @@ export const STREAM_CORRECTIONS: Corrections = {
 
   xclaim({ args, proceed, refuse }) {
     if (args.slice(4).some((word) => /^(force|lastid)$/i.test(word))) refuse('XCLAIM with FORCE or LASTID');
-    // Redis accepts a negative idle time, and an empty list of ids. No entry has the id 0-0.
+    // Redis accepts a negative idle time and an empty id list. Clamp the time to 0, and add the id 0-0, which matches
+    // no entry.
     return proceed(args.toSpliced(3, 1, args[3]!.replace(/^-\d+$/, '0'), '0-0'));
   },
 

@@ -77,7 +77,7 @@ export function modeOf(given: unknown): number {
   return modeOf(Number.parseInt(given, 8));
 }
 
-/** A time of `utimes`: seconds, or a date. */
+/** Converts a `utimes` argument (seconds or a Date) to microseconds. */
 export function microsOf(time: unknown): number {
   if (types.isDate(time)) return 1000 * time.getTime();
   if ((typeof time !== 'string' && typeof time !== 'number') || !Number.isFinite(Number(time)))
@@ -85,7 +85,7 @@ export function microsOf(time: unknown): number {
   return typeof time === 'number' && time < 0 ? 1000 * Date.now() : Math.round(1_000_000 * Number(time));
 }
 
-/** The same memory as a buffer. */
+/** Wraps a typed array or DataView in a Buffer without copying. */
 export function bufferOf(view: unknown, name = 'buffer'): Buffer {
   if (!ArrayBuffer.isView(view)) throw invalidType(name, 'Buffer, TypedArray, or DataView', view);
   return Buffer.from(view.buffer, view.byteOffset, view.byteLength);
@@ -101,7 +101,7 @@ export function bytesOf(data: unknown, encoding: unknown): Buffer {
   return Buffer.from(data, typeof encoding === 'string' && Buffer.isEncoding(encoding) ? encoding : 'utf8');
 }
 
-/** Undefined stands for the current position. */
+/** Parses a file position argument. Returns undefined to mean the current position. */
 export function positionOf(given: unknown): number | undefined {
   return Number.isSafeInteger(given) && Number(given) >= 0 ? Number(given) : undefined;
 }

@@ -27,7 +27,7 @@ interface OpenFile {
 
 const isWritable = (flags: number): boolean => (flags & (O_WRONLY | O_RDWR)) !== 0;
 
-/** The system calls of a process on descriptors. Each is atomic, and throws an `Errno`. */
+/** Simulated system calls on file descriptors. Each call is atomic, and throws an `Errno` on failure. */
 export class DescriptorCalls {
   readonly #process: ProcessContext;
   readonly #mount: Mount;

@@ -55,7 +55,7 @@ export class FileHandle extends EventEmitter {
     return this.#fd;
   }
 
-  /** Waits for the calls that are under way. As in Node, it is bound to its handle. */
+  /** Closes the file once pending calls have finished. As in Node, `close` is bound to its handle. */
   readonly close = async (): Promise<void> => {
     if (this.#closing === undefined) {
       this.#closing = this.#closeWhenIdle();

@@ -5,7 +5,7 @@ import { NameCalls } from './name-calls.ts';
 import { StepRunner } from './step-runner.ts';
 import { type Steps, systemCall } from './steps.ts';
 
-/** The files of one process, and the steps that several functions of `fs` have in common. */
+/** A simulated process's view of the file system, with the building blocks shared by several `fs` functions. */
 export class FileSystem {
   readonly process: ProcessContext;
   readonly names: NameCalls;
@@ -47,7 +47,9 @@ export class FileSystem {
     return systemCall('read', [], () => this.descriptors.read(fd, target, position));
   }
 
-  /** The buffers are read only when the call is made, so a program that reuses them too early writes the wrong bytes. */
+  /**
+   * Reads `buffers` only when the system call runs, so a program that reuses a buffer too early writes the wrong bytes.
+   */
   write(fd: number, buffers: readonly Buffer[], position?: number): Steps<number> {
     return systemCall('write', [], () => this.descriptors.write(fd, Buffer.concat(buffers), position));
   }
@@ -60,7 +62,7 @@ export class FileSystem {
     return systemCall(name, [], () => this.descriptors.sync(fd));
   }
 
-  /** Uses a descriptor, or opens a path for the duration of some steps. */
+  /** Runs `use` with a file descriptor. If `file` is a path, opens the file first and closes it afterwards. */
   *using<T>(file: string | number, flags: number, mode: number, use: (fd: number) => Steps<T>): Steps<T> {
     if (typeof file === 'number') return yield* use(file);
     const fd = yield* this.open(file, flags, mode);

@@ -9,7 +9,7 @@ const MAX_LINKS = 40;
 const MAX_NAME_BYTES = 255;
 const MAX_PATH_BYTES = 4095;
 
-/** The end of a path. Its `name` may be `.` or `..`. */
+/** The result of resolving a path. `name` is the last component, and may be `.` or `..`. */
 export interface Location extends Place {
   readonly inode: Inode | undefined;
   /** The path from the root, with links and dots resolved. */

@@ -1,5 +1,5 @@
-// The modules `fs` and `fs/promises` of a process. Node's own code cannot run on the simulated disk instead: its native
-// functions change with each version, and one that nobody has replaced would write to the real disk.
+// Reimplements `fs` and `fs/promises` on the simulated disk. Patching Node's native bindings instead would be unsafe:
+// they change with every version, and any binding that we missed would write to the real disk.
 import realFs from 'node:fs';
 import { promisify } from 'node:util';
 import type { ProcessContext } from '../../process/context.ts';
@@ -77,7 +77,7 @@ function withCallback({ runner }: FileSystem, name: string, operation: Operation
       else callback(error, value);
     });
   };
-  // A hidden property tells `promisify` the names of several results.
+  // Copy the hidden symbol that tells `promisify` how to name a callback's multiple results.
   const real = Reflect.get(realFs, name) as object;
   for (const key of fields ? Object.getOwnPropertySymbols(real) : []) Reflect.set(start, key, Reflect.get(real, key));
   return Object.defineProperty(start, 'name', { value: name });

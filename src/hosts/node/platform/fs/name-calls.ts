@@ -12,7 +12,10 @@ const isDots = ({ name }: Location): boolean => name === '.' || name === '..';
 const isBelow = ({ trail }: Location, inode: Inode | undefined): boolean =>
   trail.some(({ parent }) => parent === inode);
 
-/** The system calls of a process on paths. Each is atomic, and throws the `Errno` that Linux would find first. */
+/**
+ * Simulated system calls on paths. Each call is atomic. If several errors apply, it throws the `Errno` that Linux
+ * checks for first.
+ */
 export class NameCalls {
   readonly #process: ProcessContext;
   readonly #mount: Mount;
@@ -35,8 +38,8 @@ export class NameCalls {
   }
 
   /**
-   * Notes a limit if the mode of a file denies this access to its owner. The access succeeds, since processes run as
-   * root.
+   * Records a simulation limit if the file's mode denies its owner this access. The access still succeeds, since
+   * simulated processes run as root.
    */
   checkPermission(inode: Inode, wanted: number): void {
     if (wanted & ~(inode.mode >> 6)) this.#process.machine.noteLimit('node-permissions');
@@ -79,7 +82,7 @@ export class NameCalls {
       location,
       'mode' in as ? { ...as, mode: as.mode & 0o7777 & ~this.#process.umask } : as,
     );
-    // An inode that was on a replaced disk may have had the same id.
+    // Clear any stale access time, since an inode on a disk that has since been replaced may have had the same id.
     this.#mount.readMicros.delete(inode.id);
     this.#record(inode, undefined, location);
     return inode;

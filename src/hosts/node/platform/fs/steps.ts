@@ -21,7 +21,9 @@ export type Step =
   | { readonly awaited: unknown }
   | { readonly sleepMillis: number };
 
-/** The code before the first step runs within the program's call, and checks the arguments. */
+/**
+ * An `fs` operation as a generator. The code before its first `yield` runs synchronously and validates the arguments.
+ */
 export type Steps<T = void> = Generator<Step, T, unknown>;
 
 /** Functions of `fs` by name, with the parameters of their blocking form. */

@@ -11,7 +11,10 @@ export const TRANSFERS: Readonly<Record<string, readonly [count: string, buffer:
   writev: ['bytesWritten', 'buffers'],
 };
 
-/** The arguments after the descriptor, with the buffer first: `read` may have it in its options, or have none. */
+/**
+ * Normalizes the arguments after the descriptor so that the buffer comes first. `read` also accepts the buffer as an
+ * option, or no buffer at all.
+ */
 export function withBufferFirst(name: string, args: readonly unknown[]): readonly unknown[] {
   const [first] = args;
   if (name !== 'read' || ArrayBuffer.isView(first) || (first !== undefined && typeof first !== 'object')) return args;

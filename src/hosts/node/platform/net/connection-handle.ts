@@ -20,7 +20,7 @@ interface Request {
   oncomplete(status: number, ...details: unknown[]): void;
 }
 
-/** The handle of a `net.Socket`. It does the work of libuv, and has the receive buffer of the kernel. */
+/** The simulated handle behind a `net.Socket`. It replaces both libuv and the kernel's receive buffer. */
 export class ConnectionHandle extends Handle implements EndpointHandler {
   readonly buffersInput = true;
   bytesRead = 0;
@@ -61,8 +61,8 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     this.updateActivity();
     this.#unregister = this.process.onEnd((hasExited) => {
       if (hasExited) endpoint.close();
-      // C++ holds an HTTP parser until it is closed, and through it the socket and the whole run. It must not be closed
-      // now, because a process can end within a call from its parser.
+      // Native code retains an unclosed HTTP parser, which would leak the socket and the whole run. Close the parser
+      // when the machine stops rather than now, because the process may be exiting from inside a parser callback.
       this.process.machine.onStop(() => this.socket?.parser?.close());
     });
   }
@@ -182,7 +182,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
 
   onError(code: ConnectionErrorCode): void {
     if (this.#connecting !== undefined) return this.#finishConnect(code === 'ENOTFOUND' ? 'ENETUNREACH' : code);
-    // After the peer's end, Linux reports a reset only to a writer.
+    // After the peer's FIN, Linux reports a reset only on write, as EPIPE.
     this.#error = this.#hasPeerEnded && code === 'ECONNRESET' ? 'EPIPE' : code;
     this.#read();
     if (this.#completeWrite !== undefined && this.#endpoint !== undefined)

@@ -17,7 +17,7 @@ const MAX_BYTES = { ipv4: 65_507, ipv6: 65_527 };
 /** The default size of both buffers in Linux, and the most that a program may ask for. */
 const BUFFER_BYTES = 212_992;
 const MIN_BUFFER_BYTES = { receive: 2304, send: 4608 };
-/** About what Linux charges to the receive buffer for a datagram, beside its data. */
+/** The approximate per-datagram overhead that Linux counts against the receive buffer. */
 const OVERHEAD_BYTES = 768;
 
 /** The handle of a `dgram.Socket`; see internals.ts. */
@@ -124,7 +124,7 @@ class DatagramHandle extends Handle {
     this.updateActivity();
   }
 
-  /** Node stops receiving only in order to close. */
+  /** Does nothing, since Node only calls this method just before closing the socket. */
   recvStop(): void {}
 
   close(): void {
@@ -171,7 +171,7 @@ export function createDgram(process: ProcessContext, real: typeof Dgram): object
   const noteMulticast = (): void => process.machine.noteLimit('multicast');
   function Socket(...args: unknown[]): Dgram.Socket {
     const type = (new.target as typeof Socket | undefined) ?? Socket;
-    // The constructor makes a real handle, which has no descriptor yet.
+    // Node's constructor creates a real handle. It has no descriptor yet, and is replaced below.
     const socket = outside(() => Reflect.construct(real.Socket, args, type) as Dgram.Socket & { type: string });
     const state = hiddenField(socket, 'state symbol') as { handle: { close(): void } | null };
     const unused = state.handle;

@@ -1,5 +1,5 @@
-// Node's own `net` and `dgram` run in the simulation. Only their handles, which wrap libuv, are replaced. This file has
-// the conventions between the two sides.
+// The simulation runs Node's own `net` and `dgram` modules, and replaces only their handles (the objects that wrap
+// libuv). This file implements the internal conventions that Node expects of a handle.
 import { AsyncResource } from 'node:async_hooks';
 import { SocketAddress as ParsedAddress } from 'node:net';
 import realProcess from 'node:process';
@@ -87,12 +87,12 @@ export abstract class Handle {
     else this.process.handles.delete(this);
   }
 
-  /** Calls into Node, from an event of the machine. */
+  /** Runs a callback from a simulation event, inside this handle's process and async context. */
   protected enter(action: () => void): void {
     this.process.enter(() => this.#context.runInAsyncScope(action));
   }
 
-  /** Fills in an address as a socket of this family shows it. */
+  /** Writes an address, family and port to `result`. An IPv6 socket reports IPv4 addresses in mapped form. */
   protected describe(name: SocketAddress | undefined, result: object): number {
     if (name === undefined) return statusOf('ENOTCONN');
     const address = this.isIpv6 && !isIpv6(name.address) ? MAPPED + name.address : name.address;

@@ -26,7 +26,7 @@ export function connectSecurely({ machine }: ProcessContext, args: unknown[]): n
   const options = Object.assign({}, address, ...objects) as typeof address & { socket?: net.Socket };
   const socket = markSecure(options.socket ?? net.connect(options));
   const announce = (): void => {
-    // A fake stands for a service whose certificate is not under test.
+    // Don't record the TLS limit when connecting to a fake, since its certificate is not under test.
     if (!machine.tcp.isFake(socket.remoteAddress ?? '')) machine.noteLimit('tls');
     socket.emit('secureConnect');
   };

@@ -1,4 +1,5 @@
-// Passes the writes of a socket to its handle. Node's own way of doing so changes even between minor versions.
+// Forwards socket writes to the simulated handle. This bypasses Node's write path, which changes even between minor
+// versions.
 import { Socket } from 'node:net';
 import { versions } from 'node:process';
 import { stepForWrite } from '../../process/steps.ts';
@@ -30,7 +31,8 @@ function setPendingBytes(socket: Socket, count: number): void {
 }
 
 export const WRITE_PATCHES: readonly Patch[] = [
-  // Steps are counted here, because the writes of an endless loop stay in the stream and never reach the handle.
+  // Count steps here to detect endless write loops. Their data stays buffered in the stream and never reaches the
+  // handle.
   patchMethod(Socket.prototype, 'write', function (_process, real, args) {
     stepForWrite((args[0] as Partial<Buffer> | undefined)?.length ?? 0);
     return real.apply(this, args);
@@ -47,7 +49,7 @@ export const WRITE_PATCHES: readonly Patch[] = [
     const bytes = Array.isArray(data) ? Buffer.concat(data.map(bytesOf)) : bytesOf({ chunk: data, encoding });
     this._pendingData = null;
     this._unrefTimer();
-    // An empty writev does not reach the socket, and so finds no error.
+    // An empty writev never reaches the socket, so it cannot fail.
     if (Array.isArray(data) && bytes.length === 0) return done();
     let hasWaited = false;
     handle.write(bytes, (code) => {

@@ -7,7 +7,7 @@ import { readSource, translatorVersion } from '../compile.ts';
 
 const known = new Map<string, { readonly source: string; readonly names: ReadonlySet<string> }>();
 
-/** Node too ignores a file that it cannot scan or find at this stage. */
+/** Returns `fallback` on any error. Node also ignores files that it can't find or scan while detecting export names. */
 function orElse<T>(fallback: T, compute: () => T): T {
   try {
     return compute();

@@ -38,14 +38,17 @@ interface Registry {
 
 const NODE_LOADS_TYPESCRIPT = Boolean(Reflect.get(process.features, 'typescript'));
 
-/** Loading the real `domain` would change every event emitter of the thread. */
+/**
+ * Returns a built-in module's export names. The names for `domain` are hard-coded, because loading it would alter every
+ * event emitter in the thread.
+ */
 const builtinNames = memoized((url: string) =>
   url === 'node:domain'
     ? ['Domain', 'active', 'create', 'createDomain']
     : Object.keys(createRequire(import.meta.url)(url) as object),
 );
 
-/** The TypeScript that jiti loads under `capcheck live`. */
+/** Whether a file is TypeScript that `capcheck live` would load with jiti, not with the project's compiler. */
 export const needsJiti: (file: string) => boolean = memoized(
   (file: string) => isTypeScript(file) && !outside(() => usesProjectCompiler(file)),
 );
@@ -119,7 +122,7 @@ export class EsmLoader {
     } catch (error) {
       const { url } = error as { url?: string };
       const target = url === undefined ? undefined : targetOf(new URL(url));
-      // The host may have written the file itself.
+      // The file may exist only on the host's simulated disk.
       if (target && (mayBeMissing || mountOf(this.#process).find(target.file) instanceof File)) return target;
       throw error;
     }

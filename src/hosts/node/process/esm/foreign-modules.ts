@@ -47,7 +47,7 @@ export class ValueModule extends ForeignModule {
     if (name === 'default') return () => this.#value;
     if (!this.#names.includes(name)) return undefined;
     const property = Object.getOwnPropertyDescriptor(this.#value, name) ?? {};
-    // Getters load further modules, so they must stay lazy.
+    // Keep getters lazy, because they may load other modules.
     if (!('value' in property)) return () => (this.#value as Exports)[name];
     this.#imported.set(name, property.value);
     return () => this.#imported.get(name);

@@ -1,7 +1,7 @@
-/** Reads the current value of an export. Equal functions mean the same variable. */
+/** A getter for an export's current value. Bindings to the same variable are the same function object. */
 export type Binding = () => unknown;
 
-/** A name is ambiguous if two `export *` give it different variables. */
+/** A name is ambiguous if two `export *` statements resolve it to different variables. */
 export type Resolution = Binding | 'ambiguous' | 'circular' | undefined;
 
 /** The exports that are being resolved, to detect a cycle of re-exports. */
@@ -18,7 +18,7 @@ export abstract class ModuleRecord {
 
   abstract resolveExport(name: string, resolving?: Resolving): Resolution;
 
-  /** Runs the module, unless it has been started. Returns a promise while it waits at its top level. */
+  /** Runs the module unless it has already started. Returns a promise if a top-level `await` is pending. */
   abstract evaluate(): Promise<unknown> | undefined;
 
   /** Node's message for an import that `resolveExport` doesn't find. */

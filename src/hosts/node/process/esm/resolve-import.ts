@@ -1,4 +1,4 @@
-// Node's rules for what an `import` may name.
+// Resolves and validates `import` specifiers by Node's rules.
 import { isBuiltin } from 'node:module';
 import { extname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -27,7 +27,10 @@ export function fileTarget(file: string): Target {
   return { url: isBuiltin(file) ? file : pathToFileURL(file).href, file };
 }
 
-/** Looks among the real files. @throws Node's error, with the `url` of a missing file */
+/**
+ * Resolves an import against the real file system.
+ * @throws the same error as Node. For a missing file, the error has a `url` field.
+ */
 export const resolveImport: (specifier: string, from: string) => Target = memoized(
   (specifier: string, from: string) => {
     const source = resolveAsTypeScript(specifier, from);

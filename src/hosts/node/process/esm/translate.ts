@@ -1,5 +1,6 @@
-// Turns an ES module into the body of a generator function, since a real module can have only one instance per thread.
-// The generator stops before the first statement, with functions hoisted and variables uninitialized, as linking needs.
+// Translates an ES module into a generator function body, so that each simulated process can have its own instance (a
+// real module has one per thread). The generator yields before the first statement, with functions hoisted and
+// variables uninitialized, so that the module can be linked.
 import { createRequire } from 'node:module';
 import type { AnyNode, ExportDefaultDeclaration, Identifier, ImportAttribute, Literal, Program } from 'acorn';
 import type * as EslintScope from 'eslint-scope';
@@ -19,7 +20,10 @@ export interface ModuleRequest {
   readonly attributes: Readonly<Record<string, unknown>>;
 }
 
-/** An export of the module with this index in `requests`; without a name, its namespace. */
+/**
+ * An imported binding: the export `name` of the module `requests[request]`, or that module's namespace if `name` is
+ * undefined.
+ */
 export interface Imported {
   readonly request: number;
   readonly name: string | undefined;
@@ -76,7 +80,9 @@ function isAwait(node: AnyNode): boolean {
   return node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await);
 }
 
-/** The variable of an import holds a function that reads the current value, so each use becomes a call. */
+/**
+ * Rewrites each use of an imported name into a call, because imports are stored as getter functions to keep them live.
+ */
 function expressionEdits(nodes: readonly AnyNode[], references: readonly EslintScope.Reference[]): Edit[] {
   const edits: Edit[] = [];
   const roles = new Map<number, 'shorthand' | 'constructor' | 'export'>();
@@ -90,7 +96,8 @@ function expressionEdits(nodes: readonly AnyNode[], references: readonly EslintS
   for (const [identifier, isWrite] of new Map(references.map((each) => [each.identifier, each.isWrite()]))) {
     const { name, start, end } = identifier as unknown as Identifier;
     const role = roles.get(start);
-    // The name of a function is read-only, so an assignment throws a TypeError, as it must.
+    // Assigning to an import must throw a TypeError. Assigning to the getter's read-only `name` property does just
+    // that.
     const use = isWrite ? `${name}.name` : `${name}()`;
     const text = role === 'shorthand' ? `${name}:${use}` : role === 'constructor' ? `(${use})` : use;
     if (role !== 'export') edits.push({ position: start, length: end - start, text });
@@ -125,7 +132,7 @@ class Declarations {
       this.exports.set(name, this.imports.get(local) ?? this.variables.indexOf(local));
   }
 
-  /** Returns whether the statement only lists names. */
+  /** Records an import, re-export or export list. Returns false for any other statement. */
   #addList(node: AnyNode): boolean {
     if (node.type === 'ImportDeclaration') {
       const request = this.#request(node.source, node.attributes);
@@ -157,7 +164,7 @@ class Declarations {
     const name = isFunction || declaration.type === 'ClassDeclaration' ? declaration.id?.name : undefined;
     this.#localExports.set('default', name ?? DEFAULT);
     if (name === undefined && !isFunction) {
-      // As the value of a property, an anonymous class or function gets the name "default".
+      // Wrap the expression in `{default: …}`, so that an anonymous class or function is named "default".
       this.#replace(start, after(EXPORT_DEFAULT, start), `;const ${DEFAULT}={default:`);
       this.edits.push({ position: this.#source[end - 1] === ';' ? end - 1 : end, text: '}.default;' });
       return;
@@ -165,7 +172,7 @@ class Declarations {
     this.#replace(start, declaration.start, ';');
     if (name !== undefined) return;
     this.edits.push({ position: after(FUNCTION_KEYWORDS, declaration.start), text: ` ${DEFAULT}` });
-    // The module may have a variable named `Object`.
+    // Use `({}).constructor`, because the module may shadow `Object`.
     this.prologue = `({}).constructor.defineProperty(${DEFAULT},"name",{value:"default"});`;
   }
 

@@ -1,11 +1,15 @@
-// Owns the child processes of the real-time engine. Their streams need an event loop, and the simulation blocks its own.
+// A worker thread that owns the real-time engine's child processes. Their streams need a running event loop, and the
+// simulation blocks the event loop of its own thread.
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { parentPort } from 'node:worker_threads';
 import { Phase, type ProcessCommand, type ProcessEvent, type StartRequest } from './messages.ts';
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
 
-/** Delays the program until its guard is running. The first line of input signals that. */
+/**
+ * A command prefix that waits for one line of input before starting the program. The line is sent once the cleanup
+ * shell (see `guardGroup`) is running.
+ */
 const GATE: readonly string[] = HAS_PROCESS_GROUPS ? ['/bin/sh', '-c', 'read -r _ && exec "$0" "$@"'] : [];
 
 function signalGroup(pid: number, signal: NodeJS.Signals): void {
@@ -18,8 +22,8 @@ function signalGroup(pid: number, signal: NodeJS.Signals): void {
 }
 
 /**
- * Starts a shell that kills the group when its input closes, which it does however this process ends. On Windows, Node
- * has the same effect through a job object.
+ * Starts a shell that kills the process group as soon as its stdin closes, which happens no matter how this process
+ * ends. Windows needs no guard, because Node uses a job object for the same purpose.
  */
 function guardGroup(pid: number): ChildProcess | undefined {
   if (!HAS_PROCESS_GROUPS) return undefined;
@@ -51,7 +55,7 @@ function start({ program, folder, port, phase }: StartRequest): void {
   const guard = guardGroup(pid);
   guard?.on('error', fail);
 
-  // A program may close its input. If it has ended, the exit event says so.
+  // Ignore write errors. A program is allowed to close its input, and an exit is reported separately.
   stdin.on('error', () => {});
   if (guard?.pid !== undefined) stdin.write('\n');
   stdout.setEncoding('utf8').on('data', (text: string) => report({ kind: 'stdout', text }));
@@ -61,7 +65,7 @@ function start({ program, folder, port, phase }: StartRequest): void {
     guard?.kill('SIGKILL');
     enter(Phase.ended);
   });
-  // Unlike `exit`, this event follows the last output.
+  // Report the exit on `close`, which unlike `exit` fires only after all output has been read.
   child.on('close', (code, signal) => report({ kind: 'exit', exit: code ?? signal! }));
 
   port.on('message', (command: ProcessCommand) => {

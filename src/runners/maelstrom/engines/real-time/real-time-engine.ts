@@ -12,14 +12,17 @@ import { Phase, type ProcessCommand, type ProcessEvent, type StartRequest } from
 
 /** The interval at which a process's output is collected. */
 const POLL_MICROS = 1000;
-/** A simulation that falls further behind does not catch up, since that would shorten its clients' timeouts. */
+/**
+ * The most that the simulation may lag behind real time. It doesn't try to make up any larger delay, since that would
+ * shorten the clients' timeouts.
+ */
 const MAX_LAG_MICROS = 10_000;
 /** A step returns after this much output, even if the process writes faster than it is collected. */
 const MAX_STEP_CHARACTERS = 2 ** 24;
 /** Only a broken worker thread takes this long. */
 const WORKER_TIMEOUT_MILLIS = 120_000;
 
-/** Shared by all processes of this thread. */
+/** The worker thread that manages all child processes started by this thread. */
 let worker: Worker | undefined;
 
 function startWorker(): Worker {

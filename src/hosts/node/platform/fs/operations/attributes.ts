@@ -33,7 +33,8 @@ function shapeOf(inode: Inode): { type: number; size: number; nlink: number } {
   if (inode instanceof File) return { type: S_IFREG, size: inode.size, nlink };
   if (inode instanceof SymbolicLink) return { type: S_IFLNK, size: Buffer.byteLength(inode.target), nlink };
   if (!(inode instanceof Directory)) return { type: S_IFCHR, size: 0, nlink };
-  // A real directory reports one link, which in overlayfs means that the number of its subdirectories is unknown.
+  // A directory from the real file system reports one link. As in overlayfs, that means an unknown number of
+  // subdirectories.
   const dots =
     typeof inode.id === 'string'
       ? 0
@@ -64,7 +65,7 @@ function statsOf(process: ProcessContext, inode: Inode, isBig: boolean): object 
   return Object.setPrototypeOf(stats, isBig ? BIGINT_STATS : realFs.Stats.prototype) as object;
 }
 
-/** An id of -1 leaves the old one. */
+/** Parses `chown` arguments. An id of -1 means unchanged. */
 function ownerOf(uid: unknown, gid: unknown): Attributes {
   return Object.fromEntries(
     Object.entries({ uid, gid }).filter(([name, id]) => integerOf(name, id, -1, 2 ** 32 - 1) >= 0),
@@ -74,7 +75,7 @@ function ownerOf(uid: unknown, gid: unknown): Attributes {
 const optionOf = (options: unknown, name: string): unknown => (options as Options | undefined)?.[name];
 
 export function attributeOperations({ process, names, descriptors }: FileSystem, form: Form): Operations {
-  /** The functions for a path, for a link itself (`l`) or for a descriptor (`f`). */
+  /** Builds one family of functions: `stat` and friends for paths, `lstat` for links, or `fstat` for descriptors. */
   function family(prefix: '' | 'l' | 'f'): Operations {
     function withInode(name: string, given: unknown, use: (inode: Inode) => unknown): Steps<unknown> {
       const file = prefix === 'f' ? descriptorOf(given) : pathOf(given);

@@ -18,7 +18,7 @@ import {
 import type { FileSystem } from '../file-system.ts';
 import { type Operations, type Steps, systemCall } from '../steps.ts';
 
-/** The most that `readFile`, and the `writeFile` of promises, transfer in one call. */
+/** The maximum bytes per system call in `readFile` and `fs.promises.writeFile`. */
 const CHUNK_BYTES = 512 * 1024;
 const UNKNOWN_SIZE_CHUNK_BYTES = 64 * 1024;
 
@@ -29,7 +29,7 @@ const fileOf = (given: unknown): string | number => (typeof given === 'number' ?
 
 function* checkAborted(signal: AbortSignal | undefined): Steps {
   if (signal?.aborted !== true) return;
-  // An error before the first step would be thrown to the caller. This one must go to the callback.
+  // Yield once so that the abort error goes to the callback. Errors before the first step are thrown synchronously.
   yield { awaited: undefined };
   throwIfAborted(signal);
 }
@@ -57,7 +57,7 @@ export function contentOperations(system: FileSystem, form: Form): Operations {
     const signal = form === 'blocking' ? undefined : options.signal;
     yield* checkAborted(signal);
     const bytes = yield* system.using(fileOf(file), flagsOf(options['flag']), 0o666, function* (fd) {
-      // Node reads no more than the size that it finds first, even if the file grows.
+      // Like Node, read only up to the file's initial size, even if it grows meanwhile.
       let left = yield* systemCall('fstat', [], () => {
         const inode = system.descriptors.inodeOf(fd);
         return inode instanceof File && inode.size > 0 ? inode.size : Infinity;

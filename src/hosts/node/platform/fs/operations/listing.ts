@@ -116,7 +116,7 @@ export function listingOperations(system: FileSystem): Operations {
       const options = optionsOf(settings);
       yield* systemCall('opendir', [path], () => system.names.directory(path));
       const entries = yield* entriesOf(system, path, Boolean(options['recursive']), false);
-      // Only `readdir` sorts. A program must not rely on the order here.
+      // Shuffle the entries. Unlike `readdir`, `opendir` doesn't sort, so programs must not rely on its order.
       const keyed = entries.map((entry) => [system.process.machine.randomBits(), entry] as const);
       keyed.sort(([a, [first]], [b, [second]]) => first.length - second.length || a - b);
       return new Dir(
