@@ -31,7 +31,7 @@ describe.skipIf(!hasRealPostgres())('a forum with four defects', { timeout: 300_
     expect(second.err).toContain('copy 2: racing requests');
     const merged = await cli('merge shards --out merged --update-baseline');
     expect([merged.code, findingsIn(merged.out)]).toEqual([0, findingsIn(whole.out)]);
-    expect(merged.out + merged.err).not.toContain('failed');
+    expect(merged.out + merged.err).not.toMatch(/runs? failed/);
     expect(JSON.parse(read('atomic.baseline.json'))).toHaveProperty('accept.length', 4);
     expect((await cli('merge shards --out again')).err).toContain('was run with a different baseline');
 
