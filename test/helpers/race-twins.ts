@@ -5,6 +5,7 @@ import { simulateVariant } from './simulate-variant.ts';
 
 /** For each service, a part of the headline that its bug must give. */
 export const TWINS: Readonly<Record<string, string>> = {
+  'aborted-poll': 'deposit + poller: lost update in accounts',
   accrual: 'deliver + overview: lost update in planets',
   advisory: 'lost update in parts',
   'attempt-counter': 'lost update in parts',
@@ -61,6 +62,7 @@ export const TWINS: Readonly<Record<string, string>> = {
   'reader-500': 'board + join: unexpected error',
   'reader-total': 'move + total: wrong reply',
   rebuild: 'reset + reset',
+  'rejected-poll': 'empty + poller',
   'refused-but-applied': 'take + take: failed but applied',
   'request-job': 'assign + job of upload',
   reschedule: 'move interrupted',

@@ -5,6 +5,7 @@ import { IS_FULL } from '../helpers/scale.ts';
 
 /** One for each way of scheduling. */
 const SAMPLE = [
+  'aborted-poll',
   'cold-cache',
   'concurrent-batch',
   'deadlock-500',

@@ -148,7 +148,9 @@ const shipUntilDone = () => void ship().catch(() => setTimeout(shipUntilDone, 20
 if (WORKER === 'waiting') await listen('paid', shipUntilDone);
 if (WORKER === 'polling') {
   void repeat(100, ship);
-  void repeat(150, () => query('UPDATE wallets SET balance = balance + 1'));
+  // Without the order, PostgreSQL would lock the rows as they lie on disk, and could deadlock with a transfer.
+  const inOrder = 'SELECT id FROM (SELECT id FROM wallets ORDER BY id FOR UPDATE) AS locked';
+  void repeat(150, () => query(`UPDATE wallets SET balance = balance + 1 WHERE id IN (${inOrder})`));
 }
 if (WORKER === 'locking') {
   void repeat(100, () => withAdvisoryLock(ROOMS, (sql) => sql('DELETE FROM bookings WHERE last_day < 4')));

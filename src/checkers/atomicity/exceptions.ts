@@ -46,7 +46,10 @@ export const EXCEPTIONS: readonly Exception[] = [
   },
   {
     name: 'a poll did nothing',
-    allowsAbsence: ({ actors }, position) => isPoll(actors[position]!) && !actors[position]!.hasWritten,
+    allowsAbsence({ actors }, position) {
+      const actor = actors[position]!;
+      return isPoll(actor) && (!actor.hasWritten || actor.isAborted === true);
+    },
   },
   {
     name: 'a job waited after claiming its work',

@@ -58,6 +58,8 @@ export interface Activity {
   readonly accesses: readonly Access[];
   /** Whether the actor changed data or recorded an effect. */
   readonly hasWritten: boolean;
+  /** Set if every write by the actor failed, or was rolled back after an error such as a deadlock. */
+  readonly isAborted?: true;
   /** Set if the actor ran only because time passed, such as during a slow call or a repair. */
   readonly isLate?: true;
 }

@@ -2,19 +2,21 @@
 import { plainActor } from '../../../checkers/atomicity/experiment.ts';
 import type { Access, FinishedActor, TrialCall } from '../../../checkers/atomicity/trial.ts';
 import { groupBy } from '../../../support/group-by.ts';
-import { type DataCall, mayWrite } from '../data-call.ts';
+import { type DataCall, isDurable, mayWrite } from '../data-call.ts';
 import type { ActiveActor, ActiveCall } from './active-actor.ts';
 import type { Scheduler } from './scheduler.ts';
 
 export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): FinishedActor {
   const { identity, reply, turns, readyTurn, heldTurn, isLate } = active;
+  const calls = dataCallsOf(active, scheduler);
   return {
     ...(reply ?? plainActor(identity!)),
     ...(turns && { turns }),
     ...(readyTurn && { readyTurn }),
     ...(heldTurn && { heldTurn }),
     ...(isLate && { isLate }),
-    accesses: accessesOf(dataCallsOf(active, scheduler)),
+    ...(!active.hasEffects && isAborted(calls) && { isAborted: true }),
+    accesses: accessesOf(calls),
     hasWritten: hasWritten(active, scheduler),
   } as FinishedActor;
 }
@@ -61,6 +63,12 @@ export function hasWritten(active: ActiveActor, scheduler: Scheduler): boolean {
     );
   if (poller?.tickingTables.length === 0 && calls.every(isIdle)) return active.hasEffects;
   return active.hasEffects || calls.some((call) => mayWrite(call) && call.fate !== 'lost' && call.reply?.rows !== 0);
+}
+
+/** Whether a call failed, and no successful call made a write permanent. */
+function isAborted(calls: readonly DataCall[]): boolean {
+  const successes = calls.filter(({ reply }) => !reply?.isError);
+  return successes.length < calls.length && !successes.some((call) => isDurable(call, calls));
 }
 
 function plainCall({ held, turn, occurrence, isGuessed, reply, fate }: ActiveCall): Omit<TrialCall, 'actor'> {
