@@ -8,6 +8,8 @@ const SERVICES = 'bench/atomicity/services/tests.ts';
 const HOLDS = /atomicity +holds.*exit 0$/s;
 const VIOLATED = /atomicity +violated.*exit 1$/s;
 
+const runnerFor = (variant: string) => (variant.startsWith('mariadb') ? runVariant : simulateVariant);
+
 test.for([
   ['never-works', /atomicity +unknown.*broken never succeeded.*409.*exit 2/s],
   ['only-reads', /atomicity +vacuous.*exit [^01]/s],
@@ -27,7 +29,7 @@ test.for([1, 2, 3, 4, 5, 6])('random shards give no false alarm with seed %d', a
 });
 
 test('a counter: a store that is not compared is named', async (context) => {
-  expect(await simulateVariant(context, COUNTER, 'other-store', { needs: ['nats-server'] })).toContain(
+  expect(await runVariant(context, COUNTER, 'other-store', { needs: ['nats-server'] })).toContain(
     'not tested: the data of bus',
   );
 });
@@ -75,7 +77,7 @@ test.for([
   ['redis-waiting', 6],
 ] as const)('the service %s holds', async ([variant, seed], context) => {
   const options = { seed, needs: [serverOf(variant)], env: { CAPCHECK_REDIS: 'server' } };
-  expect(await simulateVariant(context, SERVICES, variant, options)).toMatch(HOLDS);
+  expect(await runnerFor(variant)(context, SERVICES, variant, options)).toMatch(HOLDS);
 });
 
 // With seed 5, the worker has its lock while the data is saved.
@@ -90,5 +92,5 @@ test.for([
 
 test.for(GUARDS)('without the guard $name', async ({ name, variant, operations }, context) => {
   const options = { needs: [serverOf(variant)], env: { WITHOUT: name, OPERATIONS: operations } };
-  expect(await simulateVariant(context, SERVICES, variant, options)).toMatch(VIOLATED);
+  expect(await runnerFor(variant)(context, SERVICES, variant, options)).toMatch(VIOLATED);
 });

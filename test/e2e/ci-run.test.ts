@@ -18,7 +18,11 @@ function repository() {
   writeFileSync(join(cwd, '.ci/steps'), STEPS);
   execFileSync('git', ['init', '--quiet'], { cwd });
   const run = (args: readonly string[], BROKEN = '') => {
-    const { status, stdout } = spawnSync('.ci/run', args, { cwd, env: { ...process.env, BROKEN }, encoding: 'utf8' });
+    const { status, stdout } = spawnSync(join(cwd, '.ci/run'), args, {
+      cwd,
+      env: { ...process.env, BROKEN },
+      encoding: 'utf8',
+    });
     return { status, performed: stdout.match(/(?<=^performed ).*/gm)?.sort() ?? [] };
   };
   return { run, timingOf: (step: string) => readFileSync(join(cwd, `.ci/results/default/${step}.timing`), 'utf8') };

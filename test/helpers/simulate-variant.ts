@@ -24,7 +24,11 @@ interface Options extends Pick<VariantOptions, 'seed' | 'env' | 'needs'> {
   readonly faults?: 'none';
 }
 
-/** Like `runVariant`, for a simulated atomicity test, but without starting the command in a new process. */
+/**
+ * Like `runVariant`, for a simulated atomicity test, but without starting the command in a new process. Use `runVariant`
+ * for stores whose hooks import a client library, such as MariaDB and NATS: only the built simulator redirects those
+ * imports.
+ */
 export async function simulateVariant(
   context: TestContext,
   file: string,
