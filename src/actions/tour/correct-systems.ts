@@ -82,7 +82,7 @@ function describeChoices(scored: readonly Scored[]): readonly string[] {
   if (rows.length === 0) return [];
   return [
     'When a partition splits the network, a system must choose between consistency and availability (the CAP theorem). A CP system stays consistent by refusing requests that cannot reach a majority of its servers. An AP system stays available, but may return stale data.\n\n' +
-      'Each choice below is either "stated" in the case study that the model follows, or "inferred" from its design. The verdict "holds" means that no run violated the choice.',
+      'Each choice below is either "stated" in a case study of the real system, or "inferred" from its design. The verdict "holds" means that no run violated the choice.',
     '',
     ...formatTable(
       [['system', 'company', 'CAP choice', 'verdict', 'what happened to the affected requests'], ...rows],
@@ -138,7 +138,7 @@ function describeProperties(scored: readonly Scored[]): readonly string[] {
       if (result === undefined) return '-';
       if (property.name === 'linearizability' && claim.cap === 'AP')
         scopes.push(
-          `Although ${name} is AP overall, some of its operations are linearizable. That verdict covers only ${result.of}.`,
+          `Although ${name} is AP overall, some of its operations are linearizable. Its linearizability verdict covers only ${result.of}.`,
         );
       return result.verdict === undefined ? 'not run' : paintVerdict(result.verdict);
     });

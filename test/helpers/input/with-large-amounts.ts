@@ -1,4 +1,5 @@
 import { History } from '../../../src/history/history.ts';
+import type { Operation } from '../../../src/history/operation.generated.ts';
 import { SHIFT } from '../linearizability/with-large-integers.ts';
 
 /** Odd, so that a product loses digits as a JavaScript number. */
@@ -10,9 +11,16 @@ const ACCOUNTS: readonly string[] = ['from', 'to'];
 /** A history of a counter or a bank, with each amount and balance multiplied by more than 2^60. */
 export function withLargeAmounts({ operations, hasRealTime }: History): History {
   return new History(
-    operations.map((op) => (typeof op.process === 'string' ? op : { ...op, value: scaled(op.value) })),
+    operations.map((op) =>
+      typeof op.process === 'string' || isRowCount(op) ? op : { ...op, value: scaled(op.value) },
+    ),
     { approximateTime: true, hasRealTime },
   );
+}
+
+/** A counter update may return 1 as a row count, which is not an amount. */
+function isRowCount({ type, f, value }: Operation): boolean {
+  return type !== 'invoke' && ['add', 'increment', 'decrement'].includes(f) && value === 1;
 }
 
 function scaled(value: unknown): unknown {
