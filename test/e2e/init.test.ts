@@ -45,9 +45,17 @@ test.for<[Record<string, string>, string]>([
   [{ schema: 'missing.sql', stores: 'postgres' }, 'does not exist'],
   [{ schema: '.', stores: 'redis' }, 'exactly one SQL database'],
   [{ env: 'KEY' }, 'NAME=VALUE'],
+  [{ port: '3000', env: 'PORT=4000' }, 'contradicts port 3000'],
+  [{ stores: 'redis', env: 'REDIS_URL=redis://localhost:6379' }, 'your own machine'],
   [{ start: ' ' }, 'empty'],
 ])('refuses %j, and writes nothing', async ([flags, message]) => {
   expect(await init(flags)).toMatchObject({ code: 254, err: expect.stringContaining(message), text: undefined });
+});
+
+test('keeps every store if --stores is repeated', async () => {
+  const cwd = writeProject({});
+  await runCliIn(cwd, ['init', '--start=./serve', '--port=80', '--path=/', '--stores=redis', '--stores=postgres']);
+  expect(readFileSync(join(cwd, 'capcheck.ts'), 'utf8')).toMatch(/postgres\(\).*redis\(\)/s);
 });
 
 test('never overwrites a test', async () => {

@@ -37,8 +37,7 @@ export const INIT: CommandDefinition = {
       migrate: migrate.map(toArgv),
       env: Object.fromEntries(env),
     };
-    if (schema !== undefined && service.stores.filter(isSql).length !== 1)
-      throw new UsageError('--schema needs exactly one SQL database in --stores: postgres or mariadb.');
+    checkAnswers(service);
     const folderWords = basename(process.cwd())
       .toLowerCase()
       .match(/[a-z][a-z\d]*/g);
@@ -53,6 +52,21 @@ export const INIT: CommandDefinition = {
     return 0;
   },
 };
+
+/** @throws UsageError if the answers contradict each other */
+function checkAnswers({ schema, stores, port, env }: Service): void {
+  if (schema !== undefined && stores.filter(isSql).length !== 1)
+    throw new UsageError('--schema needs exactly one SQL database in --stores: postgres or mariadb.');
+  if (env['PORT'] !== undefined && Number(env['PORT']) !== port)
+    throw new UsageError(
+      `--env PORT=${env['PORT']} contradicts port ${port}. Leave it out, since init sets PORT for you.`,
+    );
+  const local = stores.find(({ variable }) => /\blocalhost\b|\b127\.0\.0\.1\b|\[::1\]/.test(env[variable] ?? ''));
+  if (local !== undefined)
+    throw new UsageError(
+      `--env ${local.variable} points to your own machine. The test starts its own ${local.name} at ${local.url}, so use that address.`,
+    );
+}
 
 /** Takes each answer from its flag, or else asks until the user gives a valid one. */
 async function collectAnswers({ given, terminal }: CommandInput): Promise<Pick<Service, keyof typeof QUESTIONS>> {

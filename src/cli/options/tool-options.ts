@@ -33,9 +33,8 @@ export interface ToolFlags {
 export const TOOL_OPTIONS: Table<ToolFlags> = {
   start: text('--start <command>', 'the command line that starts the service'),
   port: count('--port <n>', 'the port on which the service listens; also passed to it as $PORT', MAX_PORT),
-  stores: text(
-    '--stores <names>',
-    'a comma-separated list of postgres, mariadb, mongodb, redis, nats and kafka; or none',
+  stores: repeated(
+    text('--stores <names>', 'a comma-separated list of postgres, mariadb, mongodb, redis, nats and kafka; or none'),
   ),
   path: value('--path <path>', 'a GET route that returns 2xx, ideally after querying the stores', (flag, given) => {
     if (!given.startsWith('/')) throw new UsageError(`${flag} must begin with a slash, as in /health; got "${given}".`);
