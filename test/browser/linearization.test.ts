@@ -42,7 +42,7 @@ describe.skipIf(!HAS_CHROMIUM)(
         // The write of 2 is under way, and must have taken effect: it was read.
         ['C: c3 reads 2', '2', 'B: c2 writes 2'],
         // It cannot be undone, so nobody can read 1 again.
-        ['D: c1 reads 1', 'no possible state: before, x could only be 2', 'B: c2 writes 2'],
+        ['D: c1 reads 1', 'no possible state: before this, x could only be 2', 'B: c2 writes 2'],
       ]);
     });
 
