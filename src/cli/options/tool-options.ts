@@ -10,7 +10,7 @@ const MAX_RANGE_SEEDS = 100_000;
 export interface ToolFlags {
   readonly start: string;
   readonly port: number;
-  readonly stores: string;
+  readonly stores: readonly string[];
   readonly path: string;
   readonly schema: string;
   readonly migrate: readonly string[];
