@@ -89,7 +89,7 @@ test('a machine serves one run at a time, and cleans up by itself when its conne
 test('--doctor says what each machine lacks, and unsupported faults are refused by name', async (context) => {
   const machines = await startMachines(context);
   const [doctor, refused] = [machines.live('', ['--doctor']), machines.live('probe', ['--faults', 'crash,power-loss'])];
-  await doctor.exitCode;
+  expect(await doctor.exitCode).toBe(254);
   expect(doctor.output()).toMatch(
     /n1 .*: no\n +missing no-such-store \(make it\)\n.*interface with the address 10\.88\.0\.9/,
   );

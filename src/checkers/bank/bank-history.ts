@@ -52,9 +52,10 @@ export interface BankHistory {
  * Reads the operations `transfer` with `{from, to, amount}` and `balances` (in Jepsen's files `read`) with `{account:
  * balance, …}`.
  *
- * @throws HistoryError for values of another shape
+ * @param accounts all accounts of the bank, if they are known
+ * @throws HistoryError for values of another shape, or a transfer that uses an account outside `accounts`
  */
-export function readBank({ operations, pairs }: History): BankHistory {
+export function readBank({ operations, pairs }: History, accounts?: ReadonlySet<string>): BankHistory {
   const transfers: Transfer[] = [];
   const reads: BalanceRead[] = [];
   const nullRows = new Map<Operation, Row>();
@@ -64,7 +65,12 @@ export function readBank({ operations, pairs }: History): BankHistory {
     const completion = operations[at];
     const outcome = completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
     if (invoke.f === 'transfer' && outcome !== 'fail')
-      transfers.push({ ...transferOf(invoke), outcome, invokedAt, completedAt: outcome === 'ok' ? at : Infinity });
+      transfers.push({
+        ...transferOf(invoke, accounts),
+        outcome,
+        invokedAt,
+        completedAt: outcome === 'ok' ? at : Infinity,
+      });
     if (!READS.includes(invoke.f) || completion?.type !== 'ok') return;
     const rows = rowsOf(completion.value ?? []);
     if (rows === undefined) throw invalidValue(completion, `${BALANCES.expected}, such as cents`);
@@ -101,7 +107,7 @@ function rowsOf(value: unknown): readonly Row[] | undefined {
     const [account, given] = entry;
     // JDBC returns a NUMERIC column as a decimal, which EDN writes as `5M`.
     const balance = isFields(given) ? Number(given['#decimal']) : given;
-    if ((account !== null && !isName(account)) || (balance !== null && !isInteger(balance))) return undefined;
+    if ((account !== null && !isAccountName(account)) || (balance !== null && !isInteger(balance))) return undefined;
     rows.push([account === null ? null : String(account), balance]);
   }
   return rows;
@@ -111,20 +117,25 @@ function isComplete(row: Row): row is readonly [string, Integer] {
   return row[0] !== null && row[1] !== null;
 }
 
-function isName(name: unknown): name is string | Integer {
+export function isAccountName(name: unknown): name is string | Integer {
   return typeof name === 'string' || typeof name === 'number' || typeof name === 'bigint';
 }
 
-function transferOf({ value, index }: Operation): Pick<Transfer, 'from' | 'to' | 'amount'> {
+function transferOf(
+  { value, index }: Operation,
+  accounts?: ReadonlySet<string>,
+): Pick<Transfer, 'from' | 'to' | 'amount'> {
   const { from, to, amount } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  if (isName(from) && isName(to) && isInteger(amount)) return { from: String(from), to: String(to), amount };
-  // Fractional amounts are rejected because floating-point sums aren't exact.
-  const advice = typeof amount === 'number' && !Number.isInteger(amount) ? '; use cents instead of fractions' : '';
-  throw new HistoryError(
-    `invalid transfer ${show(value)}; expected {from, to, amount} with an integer amount${advice}`,
-    {
-      operation: index,
-      field: 'value',
-    },
-  );
+  const invalid = (problem: string): HistoryError =>
+    new HistoryError(`invalid transfer ${show(value)}; ${problem}`, { operation: index, field: 'value' });
+  if (!isAccountName(from) || !isAccountName(to) || !isInteger(amount)) {
+    // Fractional amounts are rejected because floating-point sums aren't exact.
+    const advice = typeof amount === 'number' && !Number.isInteger(amount) ? '; use cents instead of fractions' : '';
+    throw invalid(`expected {from, to, amount} with an integer amount${advice}`);
+  }
+  // The client chose these accounts, so an unlisted one is a mistake in the list, not a bug in the store.
+  const unlisted = accounts && [from, to].find((account) => !accounts.has(String(account)));
+  if (unlisted !== undefined)
+    throw invalid(`the bank has no account ${unlisted}. List all accounts with --accounts (\`accounts\`)`);
+  return { from: String(from), to: String(to), amount };
 }

@@ -28,6 +28,8 @@ export interface BankOptions {
   readonly opening?: Balances;
   /** The sum of all balances. Default: the sum of `opening`, or else it is assumed from the reads. */
   readonly total?: Integer | undefined;
+  /** The only accounts that a read may return. Default: any account. */
+  readonly accounts?: ReadonlySet<string> | undefined;
   /** Whether an account may be overdrawn. Default: false, as in Jepsen. */
   readonly negativeBalances?: boolean;
 }
@@ -57,11 +59,13 @@ const NO_OPENING = `no transfer was lost or repeated, which is checked only with
  * overdrawn. For levels that respect real time, the transfers must explain each balance (see `replayTransfers`). O(n
  * log n) if few transfers are concurrent.
  *
- * @throws HistoryError for balances or transfers of another shape; IsolationError for a level that allows wrong totals
+ * @throws HistoryError for balances or transfers of another shape, or a transfer that uses an unlisted account
+ * @throws IsolationError for a level that allows wrong totals
  */
 export function checkBank(history: History, options: BankOptions = {}): Verdict {
   const requested = parseWorkloadLevel(LEVELS, options.level ?? 'strict-serializable');
-  const bank = readBank(history);
+  const { accounts } = options;
+  const bank = readBank(history, accounts);
   const stated =
     options.total === undefined ? options.opening && totalOf(options.opening) : narrow(BigInt(options.total));
   const witnesses = stated === undefined ? credibleReads(bank) : [];
@@ -77,6 +81,12 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
   for (const read of bank.reads) {
     if (total !== undefined && read.total !== total)
       findings.add('wrong-total', () => ({ ...describeTotal(read, total, witnesses), occurrences }));
+    const unlisted = accounts === undefined ? [] : [...read.balances].filter(([account]) => !accounts.has(account));
+    if (unlisted.length > 0)
+      findings.add(
+        'other-accounts',
+        () => sentence`${citeRead(read)} found an account that the bank does not have: ${citeBalances(unlisted)}`,
+      );
     const overdrawn = options.negativeBalances ? [] : [...read.balances].filter(([, balance]) => balance < 0);
     if (overdrawn.length > 0)
       findings.add(

@@ -31,6 +31,7 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   maxStaleness: 'maxStaleness',
   cache: 'cache',
   total: 'total',
+  accounts: 'accounts',
   negativeBalances: 'negativeBalances',
   atLeastOnce: 'atLeastOnce',
   unordered: 'unordered',

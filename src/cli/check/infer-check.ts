@@ -1,7 +1,11 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { isAccountName } from '../../checkers/bank/bank-history.ts';
 import { utf8Of } from '../../history/bytes.ts';
+import { EdnParser, EdnText } from '../../history/edn/edn-parser.ts';
 import type { Invocation } from '../../history/history.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import { stringifyJson } from '../../history/json/exact-json.ts';
 import { readHistory } from '../../history/read.ts';
 import { isEtcdReport, JEPSEN_FILES, SAVED_HISTORY } from '../../history/run-folder.ts';
 import { openSource } from '../../history/source.ts';
@@ -13,7 +17,7 @@ import type { CheckOptions } from './check-options.ts';
 
 /** Inferred options, with the source of each. */
 export interface InferredCheck {
-  readonly options: Pick<CheckOptions, 'workload' | 'isolation' | 'claim' | 'total'>;
+  readonly options: Pick<CheckOptions, 'workload' | 'isolation' | 'claim' | 'total' | 'accounts'>;
   /** The systems among which `claim` is found. */
   readonly catalog?: Catalog;
   /** The options as flags, and what they were inferred from. */
@@ -30,7 +34,7 @@ const STRICT = 'strict-serializable';
  *
  * @param path from `resolveHistoryPath`
  * @returns undefined if the options specify everything, or nothing can be inferred
- * @throws UsageError for a run that names several isolation levels
+ * @throws UsageError for a run that names several isolation levels, or whose log lists only some of a bank's accounts
  */
 export async function inferCheck(
   path: string,
@@ -38,7 +42,7 @@ export async function inferCheck(
   input: Pick<CommandInput, 'load' | 'terminal'>,
 ): Promise<InferredCheck | undefined> {
   const { spec, isolation, claim, maxStaleness, workload } = given;
-  if (workload === 'bank' && (given.total ?? given.initial) === undefined) return inferTotal(path);
+  if (workload === 'bank') return inferBank(path, given);
   if ((spec ?? isolation ?? claim ?? maxStaleness) !== undefined) return undefined;
   const caseFile = join(dirname(path), 'case.json');
   const namesCheck = (workload ?? given.progress ?? given.requireSuccess ?? given.maxRecovery) !== undefined;
@@ -65,11 +69,39 @@ export async function inferCheck(
   return { options: { workload: found.workload, isolation: level }, assumption: reasons.join('; ') };
 }
 
-/** The `:total-amount` in the test map of a Jepsen run. */
-async function inferTotal(path: string): Promise<InferredCheck | undefined> {
+/** Takes `:total-amount` and `:accounts` from the test map of a Jepsen run, unless flags specify them. */
+async function inferBank(path: string, given: CheckOptions): Promise<InferredCheck | undefined> {
   if (!JEPSEN_FILES.includes(basename(path)) || !existsSync(path)) return undefined;
-  const total = /^[ {]:total-amount (-?\d+)N?[,}\s]/m.exec(await startOfLog(dirname(realpathSync(path))))?.[1];
-  return total === undefined ? undefined : { options: { total }, assumption: `--total ${total}, from jepsen.log` };
+  const log = await startOfLog(dirname(realpathSync(path)));
+  const options: { total?: string; accounts?: string } = {};
+  const total = /^[ {]:total-amount (-?\d+)N?[,}\s]/m.exec(log)?.[1];
+  if (total !== undefined && (given.total ?? given.initial) === undefined) options.total = total;
+  const listing = /^[ {]:accounts\s(?!\s*nil\b)(.*)/ms.exec(log)?.[1];
+  if (listing !== undefined && given.accounts === undefined) {
+    const accounts = parseLoggedList(listing);
+    if (accounts === undefined || accounts.length === 0 || !accounts.every(isAccountName))
+      throw new UsageError(
+        `${path}: :accounts in jepsen.log is not a complete list of names or numbers; specify them, as in --accounts '[0,1,2]'.`,
+      );
+    options.accounts = stringifyJson(accounts);
+  }
+  const flags = Object.entries(options).map(([name, value]) => `--${name} ${value}`);
+  return flags.length === 0 ? undefined : { options, assumption: `${flags.join(' ')}, from jepsen.log` };
+}
+
+/** Parses the EDN collection at the start of `text`. Returns undefined if there is none, or if it is incomplete. */
+function parseLoggedList(text: string): readonly unknown[] | undefined {
+  const source = new EdnText();
+  source.append(text);
+  source.ended = true;
+  try {
+    const list = new EdnParser(source).next();
+    // Clojure prints `...` in place of the items beyond `*print-length*`.
+    return Array.isArray(list) && !list.includes('...') ? list : undefined;
+  } catch (error) {
+    if (error instanceof HistoryError) return undefined;
+    throw error;
+  }
 }
 
 /** The beginning of a run's log, where Jepsen prints the options of the test; empty without a log. */

@@ -2,14 +2,14 @@
 import { isSourceFile } from '../../actions/run/find-modules.ts';
 import { loadTests } from '../../definition/tests/load-test.ts';
 import type { Test } from '../../definition/tests/test.ts';
-import type { Terminal } from '../../report/terminal.ts';
+import { EXIT_USAGE } from '../../report/terminal.ts';
 import { STORE_NAMES, storeFile } from '../../stores/catalogue.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
-import type { CommandDefinition } from '../command.ts';
+import type { CommandDefinition, CommandInput } from '../command.ts';
 import { chooseSeeds } from '../options/campaign-options.ts';
 import { optionNames } from '../options/option.ts';
-import type { OptionName } from '../options/table.ts';
+import { type OptionName, refuseFlags } from '../options/table.ts';
 import { PROGRAM_OPTIONS } from '../options/test-options.ts';
 import { run, RUN, RUN_NAMES } from './run.ts';
 
@@ -28,6 +28,7 @@ export const CAMPAIGN: CommandDefinition<'seeds' | 'resumable'> = {
 };
 
 const SIMULATION_NAMES: readonly OptionName[] = ['bin', 'ops', 'queue', 'logNetSend', 'logNetRecv'];
+const DOCTOR_NAMES: readonly OptionName[] = ['doctor', 'variant', 'module'];
 
 export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
   description:
@@ -42,20 +43,36 @@ export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
     'capcheck live --doctor                           show variants and missing prerequisites',
   ],
   async run(input) {
-    const { args, flags, terminal } = input;
+    const { flags, terminal } = input;
     if (flags.goOverlay !== undefined)
       terminal.out(`${(await import('../../runners/live/clocks.ts')).writeGoOverlay(flags.goOverlay)}\n`);
-    else if (flags.doctor === true) await describeMachine(args[0] ?? flags.module, terminal);
+    else if (flags.doctor === true) return describeMachine(input);
     else return run(input);
     return 0;
   },
 };
 
-async function describeMachine(source: string | undefined, terminal: Terminal): Promise<void> {
-  const { examine } = await import('../../runners/live/doctor.ts');
-  const load = (name: string): Promise<ReadonlyMap<string, Test>> =>
-    loadTests(isSourceFile(name) ? name : storeFile(parseName('store', name, STORE_NAMES)));
-  terminal.out(`${examine(await Promise.all((source === undefined ? STORE_NAMES : [source]).map(load))).join('\n')}\n`);
+/** Prints the report for `--doctor`, and returns the exit code. */
+async function describeMachine({ args, flags, given, terminal }: CommandInput): Promise<number> {
+  const others = (Object.keys(given) as OptionName[]).filter((name) => !DOCTOR_NAMES.includes(name));
+  refuseFlags(given, others, 'cannot be used with --doctor, which does not run the test');
+  const source = args[0] ?? flags.module;
+  const { variant } = flags;
+  if (source === undefined && variant !== undefined)
+    throw new UsageError(
+      '--variant requires a test file or a store, as in: capcheck live etcd --variant serializable --doctor.',
+    );
+  const { examine, missingFor } = await import('../../runners/live/doctor.ts');
+  const load = async (name: string): Promise<ReadonlyMap<string, Test>> => {
+    const tests = await loadTests(isSourceFile(name) ? name : storeFile(parseName('store', name, STORE_NAMES)));
+    if (variant === undefined) return tests;
+    return new Map([[variant, tests.get(parseName('variant', variant, [...tests.keys()]))!]]);
+  };
+  const files = await Promise.all((source === undefined ? STORE_NAMES : [source]).map(load));
+  terminal.out(`${examine(files).join('\n')}\n`);
+  // Few machines have every bundled store, so a missing requirement is an error only for a test that was named.
+  if (source === undefined) return 0;
+  return [...files[0]!.values()].some((test) => missingFor(test).length > 0) ? EXIT_USAGE : 0;
 }
 
 export const MAELSTROM: CommandDefinition<'seeds'> = {

@@ -63,10 +63,10 @@ function parseInteger(given: string): number | undefined {
 }
 
 /** @throws UsageError for invalid JSON */
-export function parseJson(flag: string, given: string): unknown {
+export function parseJson(flag: string, given: string, example = '"x"'): unknown {
   try {
     return parseExactly(given);
   } catch {
-    throw new UsageError(`invalid ${flag} ${given}: expected JSON; strings need quotes, as in ${flag} '"x"'.`);
+    throw new UsageError(`invalid ${flag} ${given}: expected JSON; strings need quotes, as in ${flag} '${example}'.`);
   }
 }

@@ -28,6 +28,7 @@ export interface CheckFlags {
   readonly maxStaleness: NonNullable<WorkloadOptions['maxStaleness']>;
   readonly cache: boolean;
   readonly total: unknown;
+  readonly accounts: unknown;
   readonly negativeBalances: boolean;
   readonly atLeastOnce: boolean;
   readonly unordered: boolean;
@@ -125,6 +126,11 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
     '--total <n>',
     'with --workload bank: the sum of all balances (default: inferred from reads)',
     parseJson,
+  ),
+  accounts: value(
+    '--accounts <json>',
+    'with --workload bank: the only accounts that a read may return, such as [0,1,2]',
+    (flag, given) => parseJson(flag, given, '["a","b"]'),
   ),
   negativeBalances: toggle('--negative-balances', 'with --workload bank: accounts may be overdrawn'),
   atLeastOnce: toggle('--at-least-once', 'with --workload queue or stream: an item may be delivered more than once'),

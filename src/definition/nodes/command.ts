@@ -5,6 +5,7 @@ import { graceOf } from './grace.ts';
 import type { Argv, HostContext, ProcessCommand, RoleContext, RoleHooks, StartContext } from './live-role.ts';
 import { checkMigrations, type MigrationOptions } from './migrations.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
+import { checkRequirements } from './requirements.ts';
 import { checkWorkingFolder } from './working-folder.ts';
 
 type Texts = Readonly<Record<string, string>>;
@@ -101,6 +102,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
   if (!Array.isArray(fixedPorts) || !fixedPorts.every((port) => Number.isInteger(port) && port > 0 && port < 2 ** 16))
     throw new TypeError(`command(): fixedPorts must be a list such as [8000], not ${JSON.stringify(fixedPorts)}`);
   checkMigrations('command()', migrate);
+  checkRequirements('command()', hooks.requires ?? []);
   const commandsOf = (lists: readonly Argv[], context: StartContext): readonly ProcessCommand[] => {
     // Python buffers output to a pipe, so its lines would get the wrong times.
     const common = { PYTHONUNBUFFERED: '1', HOSTNAME: context.host.name, CAPCHECK_DATA: context.host.data };

@@ -161,8 +161,13 @@ export function examine(files: readonly ReadonlyMap<string, Test>[]): readonly s
     const missing = [...new Set(all.flatMap(missingHere))];
     if (missing.length === 0 && all.some((test) => missingFor(test).length > 0))
       missing.push('requirements on the machines below');
+    // A role's command doesn't say what to look for: `prepare` may build the program, and `env` may change the PATH.
+    const unchecked = new Set(
+      all.flatMap(({ nodes }) => Object.keys(nodes).filter((role) => nodes[role]!.live?.requires === undefined)),
+    );
     return [
       `${all[0]!.name.split('/')[0]}: ${missing.length === 0 ? 'yes' : `no, missing ${missing.join(', ')}`}`,
+      ...[...unchecked].map((role) => `  role ${role}: not checked, because it declares no requirements`),
       ...[...variants].flatMap(([variant, test]) => [
         [
           `  --variant ${variant}`,

@@ -1,5 +1,5 @@
 // Transactional workloads that each search for one anomaly.
-import { balancesReadBy, toBalances, totalOf } from '../../checkers/bank/bank-history.ts';
+import { type Balances, balancesReadBy, isAccountName, toBalances, totalOf } from '../../checkers/bank/bank-history.ts';
 import { checkBank } from '../../checkers/bank/check-bank.ts';
 import { checkCausalReverse } from '../../checkers/causal-reverse/check-causal-reverse.ts';
 import { forEachKey } from '../../checkers/core/each-key.ts';
@@ -23,17 +23,22 @@ export interface LevelOptions {
 
 export interface BankWorkloadOptions extends LevelOptions {
   /**
-   * Opening balances by account, as integers. By default, the generator uses accounts 0 to 4, and balances come from a
-   * read that precedes all transfers. If there is no such read, only totals and overdrafts are checked.
+   * Opening balances by account, as integers. By default, they come from a read that precedes all transfers.
+   * If there is no such read, only totals and overdrafts are checked.
    */
   readonly initial?: unknown;
   /** The sum of all balances, as an integer. Default: the sum of `initial`, or else inferred from the reads. */
   readonly total?: number | bigint;
+  /**
+   * All accounts of the bank. A read that returns any other account is a violation. By default, reads may return any
+   * account, and the generator uses the keys of `initial`, or else accounts 0 to 4.
+   */
+  readonly accounts?: readonly (string | number)[];
   /** Whether accounts may be overdrawn. Default: false. */
   readonly negativeBalances?: boolean;
 }
 
-/** The argument of `transfer`. Accounts are the keys of `initial`, or else numbers. */
+/** The argument of `transfer`. Accounts come from `accounts` or the keys of `initial`, or else are numbers. */
 export interface Transfer {
   readonly from: string | number;
   readonly to: string | number;
@@ -49,7 +54,7 @@ const BAD_READS: Guarantee['anomalies'] = {
  * Jepsen's bank workload. `transfer` takes `{ from, to, amount }` and may fail with `insufficient funds`. `read` (or
  * `balances`) returns `{ account: balance, … }`.
  *
- * @throws IsolationError if the level is unknown, the balances are invalid, or `total` is not their sum
+ * @throws IsolationError if the level is unknown, or `initial`, `total` and `accounts` are invalid or inconsistent
  *
  * @example
  * ```ts
@@ -73,6 +78,7 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
     isolation: undefined,
     initial: undefined,
     total: undefined,
+    accounts: undefined,
     negativeBalances: undefined,
   });
   const { isolation, initial, total, negativeBalances = false } = options;
@@ -86,7 +92,8 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
     throw new IsolationError(
       `invalid total ${stringifyJson(total)}; expected an integer, the sum of the initial balances`,
     );
-  const accounts: readonly unknown[] = opening === undefined ? [0, 1, 2, 3, 4] : [...opening.keys()];
+  const accounts = options.accounts === undefined ? undefined : parseAccounts(options.accounts, opening);
+  const candidates: readonly unknown[] = options.accounts ?? (opening ? [...opening.keys()] : [0, 1, 2, 3, 4]);
   return {
     name: 'bank',
     operations: {
@@ -104,12 +111,14 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
           parameters: { negativeBalances },
           anomalies: {
             'wrong-total': 'The balances did not add up to the total.',
-            'other-accounts': 'An account had no name, or appeared or vanished with money that no transfer moved.',
+            'other-accounts':
+              'An account did not belong to the bank, or appeared or vanished with money that no transfer moved.',
             'nil-balance': 'An account had a balance of null.',
             'unexplained-balance': 'A read returned a balance that no order of the transfers explains.',
             'negative-balance': 'An account was overdrawn.',
           },
-          check: (history) => checkBank(history, { level, negativeBalances, total, ...(opening && { opening }) }),
+          check: (history) =>
+            checkBank(history, { level, negativeBalances, total, accounts, ...(opening && { opening }) }),
         }),
         { takesNothing: ['read', 'balances'], returnsNothing: ['transfer'] },
       ),
@@ -117,12 +126,26 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
     generator: (random) => ({
       next() {
         if (random.percent(40)) return ['read', null];
-        const [from, to = from] = random.shuffle(accounts);
+        const [from, to = from] = random.shuffle(candidates);
         return ['transfer', { from, to, amount: random.between(1, 5) }];
       },
       final: () => [['read', null]],
     }),
   };
+}
+
+function parseAccounts(given: unknown, opening: Balances | undefined): ReadonlySet<string> {
+  if (!Array.isArray(given) || given.length === 0 || !given.every(isAccountName))
+    throw new IsolationError(
+      `invalid accounts ${stringifyJson(given)}; expected a list of names or numbers, such as [0, 1, 2]`,
+    );
+  const accounts = new Set(given.map(String));
+  const unlisted = opening && [...opening.keys()].find((account) => !accounts.has(account));
+  if (unlisted !== undefined)
+    throw new IsolationError(
+      `account ${unlisted} has an initial balance, but is not among the accounts ${stringifyJson(given)}`,
+    );
+  return accounts;
 }
 
 /**

@@ -129,7 +129,12 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
     create: keyValue,
     accepts: isTransaction,
   },
-  { name: 'bank', options: ['fs', 'isolation', 'initial', 'total', 'negativeBalances'], create: bank, hasKeys: true },
+  {
+    name: 'bank',
+    options: ['fs', 'isolation', 'initial', 'total', 'accounts', 'negativeBalances'],
+    create: bank,
+    hasKeys: true,
+  },
   { name: 'long-fork', options: ['fs', 'isolation'], create: longFork },
   { name: 'causal-reverse', options: ['fs', 'isolation'], create: causalReverse, hasKeys: true },
   { name: 'g2', options: ['fs', 'isolation'], create: g2, hasKeys: true },

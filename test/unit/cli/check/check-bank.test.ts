@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { historyFrom } from '../../../../src/history/read.ts';
-import { bank, type BankWorkloadOptions } from '../../../../src/workloads/catalogue/anomalies.ts';
+import { Random } from 'capcheck/unstable/simulation';
+import { bank, type BankWorkloadOptions, type Transfer } from '../../../../src/workloads/catalogue/anomalies.ts';
 import { summaryOf } from '../../../helpers/anomalies.ts';
 import { calls, concurrently, jsonLinesOf } from '../../../helpers/calls.ts';
 import { checkContent } from '../../../helpers/check-content.ts';
@@ -74,4 +75,52 @@ test("a Jepsen run's log states the total, unless a flag does", async () => {
   const run = (...flags: string[]) => runCliHere('check', folder, '--workload', 'bank', ...flags);
   expect((await run()).out).toMatch(/95 instead of 100.*assumed: --total 100, from jepsen.log/s);
   expect((await run('--total', '96')).out).toContain('95 instead of 96');
+});
+
+test.each([
+  ['is empty', 'read → [95,5,0]'],
+  ['holds money in every read', 'read → [90,5,5]'],
+])('an unlisted account that %s is a violation', (_, read) => {
+  const records = calls(MOVE, read, read);
+  expect(check(records, { accounts: [0, '1', 2, 3] }).verdict).toBe('holds');
+  expect(check(records, { accounts: [0, 1] })).toMatchObject({
+    anomalies: [3, 5].map((index) => ({ kind: 'other-accounts', operations: [index] })),
+  });
+});
+
+test('an account list that contradicts the transfers or the opening balances is rejected', () => {
+  expect(() => check(calls(MOVE, RIGHT, RIGHT), { accounts: [1, 2] })).toThrow('the bank has no account 0');
+  expect(() => bank({ accounts: [0], initial: [50, 50] })).toThrow('account 1 has an initial balance');
+  expect(() => bank({ accounts: [] })).toThrow('invalid accounts []');
+});
+
+test.each([
+  ['[:a :b :c]', [], 0, '--accounts ["a","b","c"], from jepsen.log'],
+  ['[:a :b]', [], 1, 'an account that the bank does not have'],
+  ['\n ("a"\n  "b")', ['--total', '100'], 1, 'an account that the bank does not have'],
+  ['#{:a :b}', ['--accounts', '["a","b","c"]'], 0, '--total 100, from jepsen.log'],
+  ['nil', [], 0, '--total 100, from jepsen.log'],
+  ['nil', ['--accounts', '[:a :b]'], 254, `as in --accounts '["a","b"]'`],
+  ['[]', [], 254, ':accounts in jepsen.log'],
+  ['[:a :b ...]', [], 254, 'not a complete list'],
+  ['[:a :b', [], 254, 'not a complete list'],
+])('a Jepsen run with :accounts %j and the flags %j exits with %i', async (accounts, flags, code, message) => {
+  const folder = temporaryFolder();
+  writeFileSync(
+    join(folder, 'history.edn'),
+    `{:process 0 :type :invoke :f :transfer :value {:from :a :to :b :amount 5}}
+     {:process 0 :type :ok :f :transfer :value {:from :a :to :b :amount 5}}
+     {:process 0 :type :invoke :f :read}
+     {:process 0 :type :ok :f :read :value {:a 95, :b 5, :c 0}}`,
+  );
+  writeFileSync(join(folder, 'jepsen.log'), `Running test:\n{:accounts ${accounts}\n :total-amount 100}\n`);
+  const result = await runCliHere('check', folder, '--workload', 'bank', ...flags);
+  expect(result.out + result.err).toContain(message);
+  expect(result.code).toBe(code);
+});
+
+test('the generator transfers to every listed account, including accounts without an opening balance', () => {
+  const generator = bank({ accounts: ['a', 'b', 'c'], initial: { a: 100 } }).generator(new Random('accounts'));
+  const transfers = Array.from({ length: 100 }, () => generator.next(0, 0)).filter(([f]) => f === 'transfer');
+  expect(new Set(transfers.map(([, value]) => (value as Transfer).to))).toEqual(new Set(['a', 'b', 'c']));
 });

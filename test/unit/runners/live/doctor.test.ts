@@ -19,3 +19,10 @@ test("the doctor lists a test's missing requirements, how to install them, and i
     '  --variant safe: each write is synced (holds)',
   ]);
 });
+
+test.each(['etcd', null, { package: 'pg' }, { program: 'psql', package: 'pg', install: 'make' }])(
+  'the requirement %j is rejected',
+  (requirement) => {
+    expect(() => command(['server'], { requires: [requirement as never] })).toThrow('requires must be a list of');
+  },
+);
