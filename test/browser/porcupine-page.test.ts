@@ -7,8 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkOperationsVerbose, visualize } from '../../vendor/porcupine-ts/src/index.ts';
 import { twoKeys } from '../../vendor/porcupine-ts/test/histories.ts';
 import { keyValue } from '../../vendor/porcupine-ts/test/models/key-value.ts';
-
-const CHROMIUM = '/usr/bin/chromium';
+import { CHROMIUM, overlapping, type TextBox } from '../helpers/report/browser.ts';
 
 describe.skipIf(!existsSync(CHROMIUM))(`a timeline of porcupine-ts (skipped where there is no ${CHROMIUM})`, () => {
   let browser: Browser;
@@ -46,5 +45,16 @@ describe.skipIf(!existsSync(CHROMIUM))(`a timeline of porcupine-ts (skipped wher
     await page.keyboard.press('Escape');
     expect(await page.locator('#overlay polyline').count()).toBe(2);
     expect(problems).toEqual([]);
+  });
+
+  test('no dot or cross covers a label', async () => {
+    const page = await browser.newPage();
+    await page.setContent(visualize(keyValue, checkOperationsVerbose(keyValue, twoKeys).info));
+    const boxesOf = (selector: string): Promise<TextBox[]> =>
+      page.evaluate(`[...document.querySelectorAll('${selector}')]
+        .map((part) => ({ ...part.getBoundingClientRect().toJSON(), text: part.textContent }))`);
+    const [labels, marks] = [await boxesOf('.box text'), await boxesOf('#overlay :not(polyline)')];
+    expect(marks).not.toEqual([]);
+    expect(marks.flatMap((mark) => overlapping([mark, ...labels]))).toEqual([]);
   });
 });
