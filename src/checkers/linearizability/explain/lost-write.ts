@@ -14,12 +14,12 @@ type Loss =
   | { readonly kind: 'persistent' }
   /** The later update in `row` was applied to a state that lacked the lost update. */
   | { readonly kind: 'superseded'; readonly row: number }
-  /** No later read shows the update, but a stale replica could also explain that. */
+  /** Later reads also miss the update until it is overwritten, but a stale replica could also explain that. */
   | { readonly kind: 'possible' };
 
 /**
  * Checks whether the update that a stale read missed was lost for good, by looking for it in later calls. Returns
- * undefined if a later call shows the update, or if it was overwritten too soon to tell.
+ * undefined if a later call shows the update, or if no later read missed it.
  * @param read the row of the stale read or `cas`
  * @param update the row of the acknowledged update
  */
@@ -54,8 +54,7 @@ export function findLoss(model: MemoizedModel, table: CallTable, read: number, u
   }
   if (isRewritten()) return undefined;
   if (superseding !== undefined) return { kind: 'superseded', row: superseding };
-  if (isLast && reads > 1) return { kind: 'persistent' };
-  return isLast || reads > 1 ? { kind: 'possible' } : undefined;
+  return reads > 1 ? { kind: isLast ? 'persistent' : 'possible' } : undefined;
 
   /** Whether the old value was written again, so that later calls may rightly see it. */
   function isRewritten(): boolean {
@@ -68,7 +67,7 @@ export function findLoss(model: MemoizedModel, table: CallTable, read: number, u
   }
 }
 
-/** Describes a lost write. Returns undefined if the only evidence is a single stale read. */
+/** Describes a lost write. Returns undefined if the loss is only possible. */
 export function describeLoss(loss: Loss, cite: CiteRow, read: number, update: number): Sentence | undefined {
   if (loss.kind === 'possible') return undefined;
   const lost = sentence`${cite(update)} was acknowledged and then lost: ${cite(read)}`;

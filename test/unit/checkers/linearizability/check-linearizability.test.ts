@@ -66,7 +66,7 @@ describe('checkLinearizability', () => {
     });
     if (verdict.verdict !== 'violated') throw new Error(verdict.verdict);
     expect(verdict.anomalies[0].message).toBe(
-      "client 1's read → 1 (operation 4) is stale: client 0's write 2 (operation 2) had completed before it began; no later read shows that write, so it may be lost",
+      "client 1's read → 1 (operation 4) is stale: client 0's write 2 (operation 2) had completed before it began",
     );
     expect(verdict.anomalies[0].steps?.map((step) => step.message)).toEqual([
       'initially the state is null',
