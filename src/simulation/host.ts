@@ -271,7 +271,8 @@ export class Host<in P extends Message = never> {
 
   /**
    * Adds an annotation to the trace of a replay. Checkers don't see it, and it doesn't influence the run. Reports show
-   * `clock` { earliest, latest } (bounds of true time minus own clock, in microseconds) and `state` { key, value }.
+   * `clock` { earliest, latest } (bounds of true time minus own clock, in microseconds), `state` { key, value },
+   * `recovered` { [key]: value } (the whole state after a restart), and the `text` of any other annotation.
    */
   annotate(name: string, valueOf: () => object): void {
     const { trace, nowMicros, setupMicros } = this.#simulation.kernel;

@@ -45,7 +45,7 @@ export interface ReplicaOptions {
  * ```
  */
 export function convergence(options: Omit<ConvergenceOptions, 'kind'> = {}): Guarantee {
-  const { settleMicros, replicas } = options;
+  const { settleMicros, replicas, normalize } = options;
   return {
     name: 'convergence',
     property: { name: 'convergence', of: 'replicas' },
@@ -58,6 +58,7 @@ export function convergence(options: Omit<ConvergenceOptions, 'kind'> = {}): Gua
       'diverged-reads': 'Reads of a key still returned different values after the last write and recovery.',
     },
     check: (history) => checkConvergence(history, options),
+    ...(replicas && { replicas: { comparedIn: (history) => copiesByReport(history, replicas), normalize } }),
   };
 }
 
@@ -99,6 +100,13 @@ export function checkConvergence(history: History, options: ConvergenceOptions =
     withHints(verdict, read.anomalies.length > 0 ? final.hints : []),
     replicas === undefined ? final.assumed : [],
   );
+}
+
+function copiesByReport(history: History, options: ReplicaOptions) {
+  const copies = replicaCopies(history, options);
+  return finalObservations(history, options.observation).map((report) => {
+    return { report, copies: copies.filter(({ source }) => source === report) };
+  });
 }
 
 /**

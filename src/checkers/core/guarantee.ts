@@ -1,6 +1,7 @@
 import type { OperationClass } from '../../history/declarations.ts';
 import type { Conversion } from '../../history/foreign-records.ts';
 import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
 import type { LinearizabilityOptions } from '../linearizability/check-linearizability.ts';
 import type { Spec } from '../linearizability/spec.ts';
@@ -73,6 +74,16 @@ export interface Guarantee {
    * so that another checker can confirm the verdict.
    */
   readonly registersOf?: (history: History) => History;
+  /** For checks that compare replicas: their evidence, which the replica table of a report shows. */
+  readonly replicas?: {
+    /** Each server's report, with the copies that were compared. The value of a missing copy is undefined. */
+    comparedIn(history: History): readonly {
+      readonly report: Operation;
+      readonly copies: readonly { readonly key: unknown; readonly value: unknown }[];
+    }[];
+    /** Maps a value to what is compared. */
+    readonly normalize?: ((value: unknown) => unknown) | undefined;
+  };
 }
 
 /** How reports state the result of a guarantee that tests a CAP choice: `120 requests SITUATION: OUTCOME`. */

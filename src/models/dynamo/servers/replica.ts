@@ -97,6 +97,7 @@ export class ReplicaStore {
   constructor(host: Host) {
     this.#host = host;
     for (const { key, siblings } of host.read<StoreRecord>(STORE)) this.#set(key, siblings);
+    host.annotate('recovered', () => Object.fromEntries(this.keys().map((key) => [key, liveValues(this.get(key))])));
   }
 
   keys(): readonly string[] {

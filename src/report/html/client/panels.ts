@@ -2,6 +2,7 @@ import { extraFields, OUTCOME_TEXT } from '../../../history/text/operation-text.
 import { durationText, instantText, millisText, printable } from '../../../history/text/plain-text.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { valueText } from '../../../history/text/values.ts';
+import { MISSING, type ReplicaChange, type ReplicaRow, replicaRow } from '../case/replicas.ts';
 import type { OperationRow } from '../case/rows.ts';
 import { faultText } from '../faults.ts';
 import { clientName, overlaps } from '../timeline/layout.ts';
@@ -114,20 +115,10 @@ function messagesOf(state: PageState, index: number): readonly Node[] {
 }
 
 const MAX_KEYS = 40;
-const LONGEST_STATE = 160;
 
-interface Change {
-  readonly nanos: number;
-  readonly node: string;
-  readonly key: string;
-  readonly text: string;
-  readonly cause: string;
-  readonly operation: number;
-}
-
-/** A table of each replica's values at the chosen time, and of their changes, from the trace's annotations. */
+/** A table of each replica's values at the chosen time, and of their changes. */
 export function startReplicas(host: HTMLElement, state: PageState): void {
-  const changes = changesOf(state);
+  const changes = state.model.subject.replicas;
   const { isCited } = state.model.view;
   const keys = [...new Set(changes.map(({ key }) => key))].sort();
   keys.sort((a, b) => Number(isCited(b)) - Number(isCited(a)));
@@ -155,13 +146,10 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
     history,
   );
   const draw = (): void => {
-    const held = new Map<string, string>();
-    for (const { nanos, node, key, text } of changes) {
-      if (nanos > state.cursorNanos) break;
-      held.set(`${key}\n${node}`, text);
-    }
     title.textContent = `At ${instantText(state.cursorNanos)}. Select another time in the diagrams above. Keys on which replicas differ are marked.`;
-    body.replaceChildren(...keys.slice(0, MAX_KEYS).map((key) => rowOf(key, nodes, held)));
+    body.replaceChildren(
+      ...keys.slice(0, MAX_KEYS).map((key) => rowOf(key, nodes, replicaRow(changes, key, state.cursorNanos))),
+    );
     const reported = changes.filter(({ key }) => key === select.value);
     history.replaceChildren(
       ...reported.map((change) => {
@@ -176,7 +164,7 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
           'li',
           isPast ? {} : { class: 'quiet' },
           printable(
-            `${instantText(change.nanos)}: ${change.node} holds ${change.text}${because === '' ? '' : ` (${because})`}`,
+            `${instantText(change.nanos)}: ${change.node} ${changeText(change)}${because === '' ? '' : ` (${because})`}`,
           ),
         );
       }),
@@ -192,29 +180,22 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
   draw();
 }
 
-function rowOf(key: string, nodes: readonly string[], held: ReadonlyMap<string, string>): HTMLElement {
-  const values = nodes.map((node) => held.get(`${key}\n${node}`));
-  const differ = new Set(values.filter((value) => value !== undefined && value !== 'null')).size > 1;
+function changeText({ held }: ReplicaChange): string {
+  if (held === null) return 'is no longer a replica';
+  return held.identity === MISSING.identity ? 'lacks it' : `holds ${held.text}`;
+}
+
+function rowOf(key: string, nodes: readonly string[], { copies, differs }: ReplicaRow): HTMLElement {
   const head = element(
     'th',
     { attributes: { scope: 'row' } },
     printable(key),
-    ...(differ ? [element('b', { class: 'bad' }, ' ≠ differ')] : []),
+    ...(differs ? [element('b', { class: 'bad' }, ' ≠ differ')] : []),
   );
   return element(
     'tr',
-    differ ? { class: 'cited' } : {},
+    differs ? { class: 'cited' } : {},
     head,
-    ...values.map((value) => element('td', {}, element('code', {}, printable(value ?? '')))),
+    ...nodes.map((node) => element('td', {}, element('code', {}, printable(copies.get(node) ?? '')))),
   );
-}
-
-function changesOf({ model }: PageState): readonly Change[] {
-  return (model.trace?.annotations ?? []).flatMap(({ name, value, node, micros, cause, operation }) => {
-    if (name !== 'state') return [];
-    const fields = JSON.parse(value) as Readonly<Record<string, unknown>>;
-    const text = JSON.stringify(fields['value'] ?? null);
-    const shown = text.length > LONGEST_STATE ? `${text.slice(0, LONGEST_STATE)}…` : text;
-    return [{ nanos: micros * 1000, node, key: String(fields['key']), text: shown, cause, operation }];
-  });
 }
