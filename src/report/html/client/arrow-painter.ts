@@ -11,7 +11,7 @@ const LOST_SHARE = 0.45;
 /** Minimum length of an arrow with a label. */
 const MIN_ROOM = 30;
 /** Positions along an arrow to try for its label, in order. */
-const LABEL_SHARES = [0.5, 0.32, 0.68];
+const LABEL_SHARES = [0.5, 0.32, 0.68, 0.18, 0.82];
 /** Maximum width of a request or statement. The tooltip and the request table show the full text. */
 const MAX_TEXT_WIDTH = 620;
 /** Distance of a text from the end of its arrow, and the number of lines by which it may move down from there. */
@@ -84,7 +84,12 @@ export class ArrowPainter {
       .map((arrow) => ({ message: arrow.message, line: this.#lineOf(arrow) }))
       .sort((a, b) => rightEnd(a.line).y - rightEnd(b.line).y);
     if (lines.every(({ message }) => message.text === undefined)) {
-      for (const { message, line } of lines) labelOn(line, message.kind, labels);
+      const isShared = new Set(lines.map(({ message }) => message.operation)).size > 1;
+      for (const { message, line } of lines) {
+        const name = isShared ? nameOf(message.operation) : undefined;
+        if (name === undefined || !labelOn(line, `${name}: ${message.kind}`, labels))
+          labelOn(line, message.kind, labels);
+      }
       return;
     }
     for (const { message, line } of lines) {

@@ -45,6 +45,11 @@ export class Labels {
     return this.#frame.right - left;
   }
 
+  /** Keeps later labels away from a rectangle. */
+  avoid(box: Box): void {
+    this.#taken.push(box);
+  }
+
   /** Reserves a rectangle if it is free and inside the frame. Returns true on success. */
   reserve(box: Box): boolean {
     const { left, top, right, bottom } = this.#frame;

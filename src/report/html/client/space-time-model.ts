@@ -37,7 +37,7 @@ export interface NodeMark {
   /** The full text, and a short one for the picture. */
   readonly text: string;
   readonly words: string;
-  /** Index of the invocation that caused it; -1 for none. */
+  /** Index of an observation, or of the invocation that caused an annotation; -1 for none. */
   readonly operation: number;
 }
 
@@ -49,8 +49,8 @@ interface Belief {
   readonly latestNanos: number;
 }
 
-/** Observations and annotations that are drawn as intervals instead of marks. */
-const DRAWN_OTHERWISE: ReadonlySet<string> = new Set(['lease', 'clock']);
+/** Observations and annotations that are drawn as intervals or in the replica table, instead of as marks. */
+const DRAWN_OTHERWISE: ReadonlySet<string> = new Set(['lease', 'clock', 'recovered']);
 
 /** Drawn duration of a lost message, whose arrival time is undefined. */
 const LOST_NANOS = 600 * NANOS;
@@ -104,7 +104,7 @@ export class SpaceTimeModel {
       const targets = isFields(value) && Array.isArray(value['targets']) ? value['targets'].map(String) : [];
       return targets.map((name) => ({ column: columnOf.get(name) ?? -1, fromNanos, toNanos, kind, serverState }));
     });
-    const observed = view.history.operations.flatMap(({ process, f, time, value }) =>
+    const observed = view.history.operations.flatMap(({ index, process, f, time, value }) =>
       typeof process !== 'string' ||
       process === 'nemesis' ||
       DRAWN_OTHERWISE.has(f) ||
@@ -115,8 +115,8 @@ export class SpaceTimeModel {
               column: columnOf.get(process) ?? -1,
               nanos: time,
               text: clipped(`${f} ${plainValue(value)}`, MAX_CHARACTERS),
-              words: `${f} ${plainValue(value)}`,
-              operation: -1,
+              words: counterWords(f),
+              operation: index,
             },
           ],
     );
@@ -230,7 +230,7 @@ function beliefOf(mark: TracedAnnotation, columnOf: ReadonlyMap<string, number>)
 function markText({ name, value, cause }: TracedAnnotation): string {
   const fields = JSON.parse(value) as Readonly<Record<string, unknown>>;
   const because = cause === '' ? '' : ` (by ${cause})`;
-  if (name === 'log' || name === 'file') return String(fields['text']).trim();
+  if (typeof fields['text'] === 'string') return fields['text'].trim();
   return name === 'state'
     ? `${String(fields['key'])} becomes ${JSON.stringify(fields['value'])}${because}`
     : `${name} ${value}${because}`;
@@ -238,7 +238,7 @@ function markText({ name, value, cause }: TracedAnnotation): string {
 
 function markWords({ name, value }: TracedAnnotation): string {
   const fields = JSON.parse(value) as Readonly<Record<string, unknown>>;
-  if (name === 'log' || name === 'file') return String(fields['text']).trim();
+  if (typeof fields['text'] === 'string') return fields['text'].trim();
   return name === 'state' ? `${String(fields['key'])} = ${JSON.stringify(fields['value'])}` : `${name} ${value}`;
 }
 

@@ -4,7 +4,6 @@ import { overlaps, type Window } from '../timeline/layout.ts';
 import { type Labels, LINE } from './labels.ts';
 import type { Scale } from '../timeline/scale.ts';
 import type { Gap, Leadership, NodeMark, SpaceTimeModel } from './space-time-model.ts';
-import { FONT } from './drawing.ts';
 import type { Surface } from './surface.ts';
 
 /** Coordinates of a space-time diagram. */
@@ -15,6 +14,8 @@ interface Grid {
   readonly bottom: number;
   readonly labels: Labels;
   xOf(column: number): number;
+  /** A short name for an operation or a cited observation. */
+  readonly nameOf: (operation: number) => string | undefined;
 }
 
 export const LEADERSHIP = 7;
@@ -52,9 +53,7 @@ function drawLeadership(
   leadership: Leadership,
   grid: Grid,
 ): void {
-  const left = leadershipLeft(model, leadership, grid.xOf(model.columnOf(leadership.node)));
-  const top = Math.max(grid.top, grid.scale.at(leadership.fromNanos));
-  const tall = Math.max(3, Math.min(grid.bottom, grid.scale.at(leadership.toNanos)) - top);
+  const { left, top, tall } = stripOf(model, leadership, grid);
   context.fillStyle = palette[leadership.isContested ? 'bad' : 'observed'];
   context.globalAlpha = leadership.isContested ? 0.45 : 0.3;
   context.fillRect(left, top, LEADERSHIP, tall);
@@ -62,27 +61,35 @@ function drawLeadership(
   context.strokeStyle = context.fillStyle;
   context.lineWidth = leadership.isContested ? 1.5 : 1;
   context.strokeRect(left + 0.5, top + 0.5, LEADERSHIP - 1, Math.max(2, tall - 1));
-  const isNarrow = grid.xOf(1) - grid.xOf(0) < NARROW;
-  if (isNarrow || tall < READABLE || hasNeighbour(model, leadership)) return;
-  const text = `leads ${leadership.group}, ${leadership.under}`;
-  const shown = grid.labels.widthOf(text) <= tall - 8 ? text : grid.labels.fit(leadership.group, tall - 8);
-  const box = {
-    left: left + LEADERSHIP,
-    right: left + LEADERSHIP + 20,
-    top,
-    bottom: top + 4 + grid.labels.widthOf(shown),
-  };
-  if (!grid.labels.reserve(box)) return;
-  context.save();
-  context.font = FONT;
-  context.textBaseline = 'alphabetic';
-  context.translate(left + LEADERSHIP + 8, top + 4);
-  context.rotate(Math.PI / 2);
-  context.lineWidth = 3;
-  context.strokeStyle = palette.ground;
-  context.strokeText(shown, 0, 2);
-  context.fillText(shown, 0, 2);
-  context.restore();
+}
+
+/** Writes along the strips that have room. Call it after the arrows are drawn, so that none crosses the text. */
+export function labelLeaderships({ context, palette }: Surface, model: SpaceTimeModel, grid: Grid): void {
+  if (grid.xOf(1) - grid.xOf(0) < NARROW) return;
+  for (const leadership of model.leaderships.filter((one) => overlaps(one, grid.window))) {
+    const strip = stripOf(model, leadership, grid);
+    if (strip.tall < READABLE || hasNeighbour(model, leadership)) continue;
+    const text = `leads ${leadership.group}, ${leadership.under}`;
+    const room = strip.tall - 8;
+    const shown = grid.labels.widthOf(text) <= room ? text : grid.labels.fit(leadership.group, room);
+    const [left, top, length] = [strip.left + LEADERSHIP + 1, strip.top + 2, grid.labels.widthOf(shown)];
+    if (!grid.labels.reserve({ left, right: left + LINE, top, bottom: top + length })) continue;
+    context.save();
+    context.fillStyle = palette.ground;
+    context.fillRect(left, top, LINE, length);
+    context.fillStyle = palette[leadership.isContested ? 'bad' : 'observed'];
+    context.textBaseline = 'middle';
+    context.translate(left + LINE / 2, top + 2);
+    context.rotate(Math.PI / 2);
+    context.fillText(shown, 0, 0);
+    context.restore();
+  }
+}
+
+function stripOf(model: SpaceTimeModel, leadership: Leadership, grid: Grid) {
+  const left = leadershipLeft(model, leadership, grid.xOf(model.columnOf(leadership.node)));
+  const top = Math.max(grid.top, grid.scale.at(leadership.fromNanos));
+  return { left, top, tall: Math.max(3, Math.min(grid.bottom, grid.scale.at(leadership.toNanos)) - top) };
 }
 
 /** Whether another strip covers the place of this one's text, or has its own text there. */
@@ -133,17 +140,25 @@ function drawBeliefs({ context, palette }: Surface, model: SpaceTimeModel, { sca
 
 const HALF = 5;
 const MAX_CHARACTERS = 30;
+/** The number of lines by which the label of a selected mark may move down. */
+const MAX_SHIFT = 4;
 /** Maximum number of labels, for readability. */
 const MAX_LABELS = 60;
 
-/** Draws observations and annotations as diamonds, labelled if there is room. Selected operations get priority. */
+/** Draws observations and annotations as diamonds, and labels those of the selected operations. */
 export function drawMarks(surface: Surface, model: SpaceTimeModel, grid: Grid, chosen: ReadonlySet<number>): void {
-  const { fromNanos, toNanos } = grid.window;
-  const shown = model.marks.filter(({ nanos }) => fromNanos <= nanos && nanos <= toNanos);
+  const shown = marksIn(model, grid.window);
   const isChosen = ({ operation }: NodeMark): boolean => chosen.has(operation);
   for (const mark of shown) drawDiamond(surface, mark, grid, isChosen(mark));
-  const inTurn = [...shown.filter(isChosen), ...shown.filter((mark) => !isChosen(mark))];
-  for (const mark of inTurn.slice(0, MAX_LABELS)) addWords(mark, grid);
+  for (const { column, nanos } of shown) {
+    const [x, y] = [grid.xOf(column), grid.scale.at(nanos)];
+    grid.labels.avoid({ left: x - HALF, right: x + HALF, top: y - 1, bottom: y + 1 });
+  }
+  for (const mark of shown.filter(isChosen).slice(0, MAX_LABELS)) addChosenWords(surface, model, mark, grid);
+}
+
+function marksIn({ marks }: SpaceTimeModel, { fromNanos, toNanos }: Window): readonly NodeMark[] {
+  return marks.filter(({ nanos }) => fromNanos <= nanos && nanos <= toNanos);
 }
 
 function drawDiamond(
@@ -168,8 +183,37 @@ function drawDiamond(
   context.stroke();
 }
 
-/** To the left of the column, since leadership strips are on its right. */
-function addWords({ column, nanos, words }: NodeMark, { labels, scale, xOf }: Grid): void {
-  const text = clipped(words, MAX_CHARACTERS);
-  labels.add(text, xOf(column) - HALF - 2 - labels.widthOf(text), scale.at(nanos), 'observed');
+/** The distance from a column to the right edge of its leadership strips. */
+function stripsWidth(model: SpaceTimeModel, column: number): number {
+  return HALF + model.groupsOf(model.columns[column] ?? '').length * (LEADERSHIP + LEADERSHIP_GAP);
+}
+
+/** Labels the other marks if the text fits to the left of their column, where it hides nothing of another node. */
+export function labelOtherMarks(model: SpaceTimeModel, grid: Grid, chosen: ReadonlySet<number>): void {
+  const { labels, scale, xOf } = grid;
+  const others = marksIn(model, grid.window).filter(({ operation }) => !chosen.has(operation));
+  for (const { column, nanos, words } of others.slice(0, MAX_LABELS)) {
+    const text = clipped(words, MAX_CHARACTERS);
+    const left = xOf(column) - HALF - 2 - labels.widthOf(text);
+    if (left > xOf(column - 1) + stripsWidth(model, column - 1)) labels.add(text, left, scale.at(nanos), 'observed');
+  }
+}
+
+/** Labels a mark on either side of its column. If the label has to move down, a line leads to it. */
+function addChosenWords({ context, palette }: Surface, model: SpaceTimeModel, mark: NodeMark, grid: Grid): void {
+  const { labels } = grid;
+  const name = grid.nameOf(mark.operation);
+  const text = `${name === undefined ? '' : `${name}: `}${clipped(mark.words, MAX_CHARACTERS)}`;
+  const [x, y] = [grid.xOf(mark.column), grid.scale.at(mark.nanos)];
+  const [before, after] = [x - HALF - 2, x + stripsWidth(model, mark.column) + 2];
+  for (let middle = Math.min(y, grid.bottom - LINE / 2); middle <= y + MAX_SHIFT * LINE; middle += LINE / 5) {
+    const isBefore = labels.add(text, before - labels.widthOf(text), middle, 'observed');
+    if (!isBefore && !labels.add(text, after, middle, 'observed')) continue;
+    context.strokeStyle = palette.observed;
+    context.beginPath();
+    context.moveTo(x, y);
+    context.lineTo(isBefore ? before : after, middle);
+    context.stroke();
+    return;
+  }
 }

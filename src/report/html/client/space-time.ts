@@ -7,7 +7,14 @@ import { type PageState, pin, zoomed } from './page-state.ts';
 import { uncitedCauses } from '../case/relevant.ts';
 import { ElasticScale } from '../timeline/scale.ts';
 import { type Arrow, type Leadership, SpaceTimeModel } from './space-time-model.ts';
-import { drawMarks, drawNodes, LEADERSHIP, leadershipLeft } from './space-time-painter.ts';
+import {
+  drawMarks,
+  drawNodes,
+  labelLeaderships,
+  labelOtherMarks,
+  LEADERSHIP,
+  leadershipLeft,
+} from './space-time-painter.ts';
 import { FONT } from './drawing.ts';
 import { listen, Surface } from './surface.ts';
 import { step } from './timeline.ts';
@@ -175,11 +182,17 @@ class SpaceTimePicture {
       bottom: this.#height,
       labels,
       xOf: (column: number): number => this.#xOf(column),
+      nameOf: (operation: number) => this.#nameOf(operation),
     };
     drawNodes(surface, this.#model, grid);
     painter.drawChosen(own.slice(0, -this.#maxStretched), latest);
-    painter.label(latest, labels, (operation) => this.#nameOf(operation));
+    // The content of a message says more than a mark, and a mark says more than the kind of a message.
+    const hasContent = latest.some(({ message }) => message.text !== undefined);
+    if (hasContent) painter.label(latest, labels, grid.nameOf);
     drawMarks(surface, this.#model, grid, chosen);
+    if (!hasContent) painter.label(latest, labels, grid.nameOf);
+    labelLeaderships(surface, this.#model, grid);
+    labelOtherMarks(this.#model, grid, chosen);
     labels.draw();
     context.restore();
     this.#drawHeads(surface);
