@@ -57,8 +57,7 @@ describe('capcheck tour', () => {
     const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
     const rows = rowsOf(between(index, '<table', '</table>')).slice(1);
     expect(rows).toHaveLength(SYSTEMS.length);
-    for (const cell of rows.flatMap((row) => row.slice(2, 7)))
-      expect(cell).toMatch(/^not claimed$|^✓ holds (injected bug )?for /);
+    for (const cell of rows.flatMap((row) => row.slice(2, 7))) expect(cell).toMatch(/^$|^✓ holds for /);
     for (const row of between(index, '<tbody', '</tbody>').split('</tr>'))
       for (const [link] of row.matchAll(/href="case-[^"]*/g))
         expect(link).toContain(`case-${/system-([\w-]+)\.html/.exec(row)?.[1]}-`);

@@ -54,7 +54,7 @@ export function extraFields(operation: Operation): Readonly<Record<string, unkno
 const COUNTER = /^(?:attempts|retries|throttled)$/;
 
 /**
- * Formats extra fields as text: `commit timestamp 5.852162 s, replica n3`. Omits false and empty fields. Fields that
+ * Formats extra fields as text: `commit timestamp 5.852162 s, replica n3`. Omits false, null and empty fields. Fields that
  * the general checkers read have their own wording.
  *
  * @param isSimulated whether timestamps count from the simulated epoch
@@ -64,13 +64,13 @@ export function extraText(fields: Readonly<Record<string, unknown>>, isSimulated
     .filter(
       ([name, value]) => name !== 'client' && name !== 'key' && (name === 'sent' ? value === false : value !== false),
     )
-    .filter(([, value]) => !Array.isArray(value) || value.length > 0)
+    .filter(([, value]) => value !== null && (!Array.isArray(value) || value.length > 0))
     .map(([name, value]) => {
       if (name === 'unasked' || name === 'sent') return 'no request was sent';
       if (name === 'node') return phrase`served by ${value}`;
-      if (name === 'underLease' && Array.isArray(value)) return `under ${listText(value.map(leaseText))}`;
+      if (name === 'underLease' && Array.isArray(value)) return `under ${listText([...new Set(value.map(leaseText))])}`;
       if (value === true) return counterWords(name).replace(/^is |\?$/g, '');
-      if (isSimulated && /Timestamps?$/.test(name) && value !== null) {
+      if (isSimulated && /Timestamps?$/.test(name)) {
         const stamps = [value].flat().map(Number).map(stampText);
         return `${countedWords(stamps.length, name)} ${listText(stamps)}`;
       }

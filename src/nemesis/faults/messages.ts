@@ -96,7 +96,7 @@ export const LOSS: MessageFault<'loss'> = disturbing({
   share: [20_000, 300_000],
   micros: [0, 0],
   disturb: (perMillion) => ({ lossPerMillion: perMillion }),
-  describe: (fault) => `${percentText(fault)} of the messages to and from ${fault.who} are lost.`,
+  describe: (fault) => `The network loses ${percentText(fault)} of the messages to and from ${fault.who}.`,
 });
 
 export const DUPLICATION: MessageFault<'duplication'> = disturbing({
@@ -108,7 +108,7 @@ export const DUPLICATION: MessageFault<'duplication'> = disturbing({
   share: [50_000, MILLION / 2],
   micros: [0, 0],
   disturb: (perMillion) => ({ duplicatePerMillion: perMillion }),
-  describe: (fault) => `${percentText(fault)} of the messages to and from ${fault.who} arrive twice.`,
+  describe: (fault) => `The network duplicates ${percentText(fault)} of the messages to and from ${fault.who}.`,
 });
 
 export const REORDERING: MessageFault<'reordering'> = disturbing({
@@ -120,7 +120,7 @@ export const REORDERING: MessageFault<'reordering'> = disturbing({
   share: [100_000, MILLION / 2],
   micros: [1_000, 20_000],
   disturb: (perMillion, micros) => ({ reorderPerMillion: perMillion, reorderMicros: micros }),
-  describe: (fault) => `${percentText(fault)} of the messages to and from ${fault.who} are overtaken by later ones.`,
+  describe: (fault) => `The network reorders ${percentText(fault)} of the messages to and from ${fault.who}.`,
 });
 
 export const DELAY: MessageFault<'delay'> = disturbing({

@@ -3,6 +3,7 @@ import { renderToStaticMarkup } from 'preact-render-to-string';
 import type { Exercised, VerdictKind } from '../../checkers/core/verdict.ts';
 import { type GuaranteeTerms, termsText } from '../../history/text/guarantee-terms.ts';
 import { clipped, countedWords, countText, printable } from '../../history/text/plain-text.ts';
+import { shownCounters } from '../counters.ts';
 import type { SystemFacts } from './report-view.ts';
 import { STYLESHEET } from './stylesheet.ts';
 
@@ -95,9 +96,9 @@ export function CapMark({ system }: { readonly system: SystemFacts | undefined }
  * Shows a check's main counter, such as `412 reads`. The other counters are mainly for experts, so they are collapsed.
  */
 export function ExercisedList({ exercised }: { readonly exercised: Exercised }): VNode {
-  const [main, ...others] = Object.entries(exercised)
-    .filter(([, count]) => count > 0)
-    .map(([name, count]) => `${countText(count)} ${countedWords(count, name)}`);
+  const [main, ...others] = shownCounters(exercised).map(
+    ([name, count]) => `${countText(count)} ${countedWords(count, name)}`,
+  );
   if (others.length === 0) return <span>{main ?? 'nothing'}</span>;
   return (
     <details class="value">

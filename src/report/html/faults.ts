@@ -36,6 +36,22 @@ export function faultText(
   return miss === undefined ? text : `${text} It may have had no effect, since ${miss}.`;
 }
 
+const NEMESIS_EVENTS: Readonly<Record<string, string>> = {
+  topology: 'The run begins.',
+  final: 'The recovery time is over, and the final operations begin.',
+};
+
+/** A nemesis entry that does not start a fault, in one sentence. */
+export function nemesisText(entry: Operation, faults: readonly FaultInterval[]): string {
+  const ended = faults.filter(({ stop }) => stop?.index === entry.index).map(({ number }) => String(number));
+  if (ended.length > 0) return ended.length === 1 ? `Fault ${ended[0]} ends.` : `Faults ${listText(ended)} end.`;
+  if (entry.f === 'heal')
+    return isFields(entry.value) && 'core' in entry.value
+      ? 'Faults end, except the permanent ones.'
+      : 'All faults end.';
+  return Object.hasOwn(NEMESIS_EVENTS, entry.f) ? NEMESIS_EVENTS[entry.f]! : foreignText(entry.f, entry.value);
+}
+
 /** Describes a fault of another tool or a later version by its kind and recorded value. */
 function foreignText(kind: string, value: unknown): string {
   const [tag, grudge] = Array.isArray(value) ? (value as readonly unknown[]) : [];

@@ -1,12 +1,13 @@
 import { type ComponentChildren, Fragment, type VNode } from 'preact';
 import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
 import type { FaultInterval } from '../../../history/fault-intervals.ts';
+import { isNemesis } from '../../../history/fault-names.ts';
 import { extraFields, extraText } from '../../../history/text/operation-text.ts';
 import { formatPart } from '../../../history/text/part.ts';
 import { asSentence, clipped, countOf, durationText, listText, words } from '../../../history/text/plain-text.ts';
 import type { Explanation } from '../../../search/explain/explanation.ts';
 import { caseCommand } from '../../command-line.ts';
-import { faultText } from '../faults.ts';
+import { faultText, nemesisText } from '../faults.ts';
 import { clientName, overlaps } from '../timeline/layout.ts';
 import { type CaseView, causesOf, isNeeded, momentText } from './case-view.ts';
 import type { Cited } from './citations.ts';
@@ -124,7 +125,7 @@ function UntestedFaults({ view }: { readonly view: CaseView }): VNode | null {
 }
 
 function faultSteps(view: CaseView): readonly StoryEntry[] {
-  const reported = requiredFaults(view);
+  const reported = requiredFaults(view).filter(({ start }) => view.citations.of(start) === undefined);
   const [first] = reported;
   if (first === undefined) return [];
   if (reported.length <= MAX_FAULTS) return reported.map((fault) => faultStep(view, fault));
@@ -150,24 +151,32 @@ function faultSteps(view: CaseView): readonly StoryEntry[] {
 }
 
 function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
+  return {
+    atNanos: fault.fromNanos,
+    content: (
+      <Line view={view} atNanos={fault.fromNanos}>
+        <FaultSentence view={view} fault={fault} />
+      </Line>
+    ),
+  };
+}
+
+function FaultSentence({ view, fault }: { readonly view: CaseView; readonly fault: FaultInterval }): VNode {
   const { fromNanos, toNanos, stop, number } = fault;
   const length = view.isTimed
     ? durationText(Math.round((toNanos - fromNanos) / 1000))
     : `until ${momentText(view, toNanos)}`;
-  return {
-    atNanos: fromNanos,
-    content: (
-      <Line view={view} atNanos={fromNanos}>
-        <a class="fault-number" href={`#fault-${number}`}>
-          Fault {number}
-        </a>{' '}
-        {clipped(faultText(fault, view.topology), TEXT_LENGTH)}{' '}
-        {toNanos > fromNanos && (
-          <span class="quiet">{stop === undefined ? 'It lasts until the end of the run.' : `It lasts ${length}.`}</span>
-        )}
-      </Line>
-    ),
-  };
+  return (
+    <>
+      <a class="fault-number" href={`#fault-${number}`}>
+        Fault {number}
+      </a>{' '}
+      {clipped(faultText(fault, view.topology), TEXT_LENGTH)}{' '}
+      {toNanos > fromNanos && (
+        <span class="quiet">{stop === undefined ? 'It lasts until the end of the run.' : `It lasts ${length}.`}</span>
+      )}
+    </>
+  );
 }
 
 /**
@@ -185,7 +194,13 @@ function groupAlike(view: CaseView, cited: readonly Cited[], faults: readonly St
   for (const one of cited) {
     const last = groups.at(-1);
     const isParted = faults.some(({ atNanos }) => atNanos > (last?.[0].first.time ?? 0) && atNanos < one.first.time);
-    if (last !== undefined && !isParted && contentOf(view, last[0]) === contentOf(view, one)) last.push(one);
+    if (
+      last !== undefined &&
+      !isParted &&
+      !isNemesis(one.first.process) &&
+      contentOf(view, last[0]) === contentOf(view, one)
+    )
+      last.push(one);
     else groups.push([one]);
   }
   return groups;
@@ -275,6 +290,9 @@ interface OperationProps {
 
 function OperationSentence({ view, operation }: OperationProps): VNode {
   const { first, invocation } = operation;
+  const started = view.faults.find(({ start }) => start.index === first.index);
+  if (started !== undefined) return <FaultSentence view={view} fault={started} />;
+  if (isNemesis(first.process)) return <>{nemesisText(first, view.faults)}</>;
   const meanwhile = meanwhileOf(view, operation);
   if (invocation === undefined)
     return (

@@ -22,14 +22,11 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
   const hasChoices = systems.some(({ claim }) => claim.cap !== undefined);
   const hasProperties = systems.some(({ claim }) => claim.guarantees.some(propertyOf));
   const properties = hasProperties ? PROPERTIES : [];
-  const caption = 'Runs without injected bugs, within the fault model. Click a verdict to see its evidence';
-  const hasBugs = properties.some((property) => caughtBy(view, property).some(isInjected));
+  const caption =
+    'Runs without injected bugs, within the fault model. A system has verdicts only for what it claims. Click one to see its evidence.';
   return (
     <section id="systems">
-      <ScrollTable
-        caption={hasBugs ? `${caption}, or “injected bug” to see an anomaly that the check caught.` : `${caption}.`}
-        class="systems stacked"
-      >
+      <ScrollTable caption={caption} class="systems stacked">
         <thead>
           <tr>
             <th scope="col">system</th>
@@ -93,8 +90,7 @@ interface Row {
 
 function ChoiceCell({ view, name, score }: Row): VNode | null {
   const system = view.factsOf(name);
-  if (system === undefined) return null;
-  if (system.claim.cap === undefined) return <span class="quiet">not claimed</span>;
+  if (system?.claim.cap === undefined) return null;
   const verdict = score.runs === 0 ? undefined : checkChoice(system.claim, score).verdict;
   return (
     <>
@@ -111,20 +107,19 @@ function PropertyCell({ view, name, score, property }: Row & { readonly property
   const system = view.factsOf(name);
   if (system === undefined) return null;
   const result = checkProperty(property, system.claim, score);
-  if (result === undefined) return <span class="quiet">not claimed</span>;
+  if (result === undefined) return null;
   const wantsInjected = result.verdict !== 'violated';
   const example = caughtBy(view, property).find(
     (link) => link.failure.result.system === name && isInjected(link) === wantsInjected,
   );
   return (
     <>
-      <Evidence name={name} section={property.name} verdict={result.verdict} />{' '}
+      <Evidence name={name} section={property.name} verdict={result.verdict} /> <small>for {result.of}</small>{' '}
       {example !== undefined && (
         <a class="example" href={example.page}>
-          {wantsInjected ? 'injected bug' : 'anomaly'}
+          {wantsInjected ? '(see a caught bug)' : '(see the anomaly)'}
         </a>
-      )}{' '}
-      <small>for {result.of}</small>
+      )}
     </>
   );
 }

@@ -1,6 +1,7 @@
 import pc from 'picocolors';
 import type { Exercised, VerdictKind } from '../../../checkers/core/verdict.ts';
 import { countedWords } from '../../../history/text/plain-text.ts';
+import { shownCounters } from '../../counters.ts';
 import { paint } from './paint.ts';
 
 /** A verdict, coloured if the terminal supports it. */
@@ -9,13 +10,9 @@ export function paintVerdict(verdict: VerdictKind): string {
   return pc.isColorSupported ? paint(colours[verdict], verdict) : verdict;
 }
 
-/** These describe how a checker worked rather than what was tested, so only JSON and HTML reports show them. */
-const INTERNAL_COUNTERS: readonly string[] = ['polynomialKeys', 'searchedKeys', 'searchSteps'];
-
 /** Such as `1234 reads, 56 writes`: how often a guarantee was exercised, in the checker's order and without zeros. */
 export function describeExercised(exercised: Exercised): string {
-  return Object.entries(exercised)
-    .filter(([what, times]) => times > 0 && !INTERNAL_COUNTERS.includes(what))
+  return shownCounters(exercised)
     .map(([what, times]) => `${times} ${countedWords(times, what)}`)
     .join(', ');
 }

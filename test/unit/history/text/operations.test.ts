@@ -136,3 +136,9 @@ test('a timestamp is a time of the run only in a simulation', () => {
   expect(extraText({ commitTimestamp: 1_000_250_000 }, true)).toBe('commit timestamp 0.250000 s');
   expect(extraText({ commitTimestamp: 1_000_250_000 }, false)).toBe('commit timestamp 1000250000');
 });
+
+test('extra fields leave out what is null, and name a lease once', () => {
+  expect(extraText({ node: 'n1', server: null }, true)).toBe('served by n1');
+  const underLease = [1, 2].map((at) => ({ group: 'g2', ballot: 131, at }));
+  expect(extraText({ underLease }, true)).toBe('under ballot 131 of g2');
+});

@@ -41,6 +41,16 @@ test('the page names system, choice, guarantee, seed, preset and the command tha
   expect(text).toContain('npx capcheck replay reports/cases/spanner-unsafe-snapshot-17.json');
 });
 
+test('cited entries of the nemesis read as sentences', () => {
+  const { run, result, caseFile } = lostAdditionCase();
+  const entries = run.history.nemesis().filter(({ f }) => f.endsWith('-power-loss') || f === 'heal');
+  const anomaly = { kind: 'outage', ...sentence`Nothing worked.`, operations: entries.map(({ index }) => index) };
+  const html = casePage(caseOf(result, run.history, 'no-lost-addition', [anomaly], caseFile), DYNAMO);
+  const story = textOf(between(html, '<ol class="story-steps">', '</ol>'));
+  expect(story).toMatch(/AFault 3 Power lost on n5.*BFault 3 ends\..*CAll faults end\./);
+  expect(story).not.toContain('nemesis');
+});
+
 test('the version of the code is named where it is known', () => {
   expect(textOf(STALE_READ)).not.toContain('Code version');
   expect(textOf(casePage({ ...staleReadCase(), codeVersion: '0.1.0+ab12' }, SPANNER))).toContain(

@@ -160,7 +160,7 @@ test.each<[string, string, object]>([
     'delay',
     { targets: ['n1', 'n2', 'n3', 'n4', 'n5'], perMillion: 1_000_000, micros: 40_000 },
   ],
-  ['21 % of the messages to and from n2 are lost.', 'loss', { targets: ['n2'], perMillion: 210_000 }],
+  ['The network loses 21 % of the messages to and from n2.', 'loss', { targets: ['n2'], perMillion: 210_000 }],
   [
     'A leap second is inserted on n1 and n2, as a step back on n2, smeared on the others.',
     'leap-second',

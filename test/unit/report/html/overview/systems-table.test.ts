@@ -39,8 +39,8 @@ test('a row has the company, the choice, and a cell for each property', () => {
     '○ vacuous CP inferred',
     '✓ holds for single keys',
     'not run for transactions',
-    'not claimed',
-    'not claimed',
+    '',
+    '',
   ]);
 });
 
@@ -68,10 +68,10 @@ test('a cell links a bug that its check caught, but never that of another system
       .slice(1)
       .map((row) => row.slice(2, 4)),
   ).toEqual([
-    ['✓ holds injected bug for single keys', '✓ holds for transactions'],
+    ['✓ holds for single keys (see a caught bug)', '✓ holds for transactions'],
     ['✓ holds for single keys', '✓ holds for transactions'],
   ]);
-  expect(table).toContain('href="case-spanner-unsafe-snapshot-split-brain-17.html">injected bug');
+  expect(table).toContain('href="case-spanner-unsafe-snapshot-split-brain-17.html">(see a caught bug)');
 });
 
 test('a cell does not link a page that is about another guarantee of the same run', () => {
@@ -81,7 +81,7 @@ test('a cell does not link a page that is about another guarantee of the same ru
   const guarantees = ['linearizable-registers', 'external-consistency'].map((name) => ({ name, verdict }));
   const both = { ...failure, result: { ...failure.result, claimResult: { ...claimResult, guarantees } } };
   const [, row] = rowsOf(tableOf([SYSTEM], [sampleResult()], [both]));
-  expect(row?.filter((cell) => cell.includes('injected bug'))).toHaveLength(1);
+  expect(row?.filter((cell) => cell.includes('caught bug'))).toHaveLength(1);
 });
 
 test('a choice that covers only some requests names them', () => {
@@ -89,17 +89,17 @@ test('a choice that covers only some requests names them', () => {
   expect(rowsOf(tableOf([{ ...SYSTEM, claim }], [sampleResult()], []))[1]?.[1]).toContain('only for writes');
 });
 
-test('the page of a system folds all counters but the first', () => {
-  const result = resultWith({ 'linearizable-registers': { ...HOLDS, exercised: { reads: 9, polynomialKeys: 56 } } });
-  expect(renderReport([SYSTEM], [result], [])[0]?.html).toContain(
-    '<summary>9 reads</summary> 56 polynomial keys</details>',
-  );
+test('the page of a system folds all counters but the first, and omits those about the checker', () => {
+  const result = resultWith({
+    'linearizable-registers': { ...HOLDS, exercised: { reads: 9, writes: 4, polynomialKeys: 56 } },
+  });
+  expect(renderReport([SYSTEM], [result], [])[0]?.html).toContain('<summary>9 reads</summary> 4 writes</details>');
 });
 
 test('a violated cell links its own anomaly, not an injected bug', () => {
   const failure = staleReadCase({ variant: null, seed: 99 });
   const table = tableOf([SYSTEM], [failure.result], [staleReadCase(), failure]);
-  expect(table).toContain('href="case-spanner-split-brain-99.html">anomaly');
+  expect(table).toContain('href="case-spanner-split-brain-99.html">(see the anomaly)');
 });
 
 test('a test without a choice and without these properties has only its own guarantees', () => {
