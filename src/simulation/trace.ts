@@ -151,6 +151,12 @@ export class Trace {
     this.#origin = { operation: message.operation, cause: message.kind };
   }
 
+  /** Replaces the kind of each message of a model by its name, if it has one. */
+  nameMessages(nameOf: (kind: string, body: unknown) => string | undefined): void {
+    for (const [message, { body }] of this.payloads)
+      Object.assign(message, { kind: nameOf(message.kind, body) ?? message.kind });
+  }
+
   /** Moves all messages back in time by a duration, and all annotations to time 0. */
   advance(micros: number): void {
     for (const message of this.messages) {

@@ -1,7 +1,10 @@
+import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { casePage } from '../../src/report/html/page-html.ts';
 import { renderReport } from '../../src/report/html/write-report.ts';
+import { packageFile } from '../../src/support/package-files.ts';
+import { readCase, simulatePlan, systemNamed } from '../helpers/bundled.ts';
 import { CHROMIUM, HAS_CHROMIUM, overflowOf, overlapping, type TextBox, useReport } from '../helpers/report/browser.ts';
 import { hostilePages } from '../helpers/report/hostile-pages.ts';
 import { RACE_TEXTS, raceCase } from '../helpers/report/race-case.ts';
@@ -14,6 +17,12 @@ const RESULTS = [sampleResult(), sampleDynamoResult(), ...CASES.map(({ result })
 const PAGES = renderReport(SAMPLE_SYSTEMS, RESULTS, CASES);
 const HOSTILE = hostilePages().map(({ file, html }) => ({ file: `hostile-${file}`, html }));
 const RACE = { file: 'race.html', html: casePage(raceCase(), undefined) };
+const CROWDED = ['kafka/unclean-election', 'stripe/check-then-set-key'].map((name) => {
+  const caseFile = fileURLToPath(packageFile(`histories/${name}.case.json`));
+  const { plan } = readCase(caseFile);
+  const failure = { caseFile, ...simulatePlan(plan, { trace: true }) };
+  return { file: `${plan.system}.html`, html: casePage(failure, systemNamed(plan.system)) };
+});
 const STALE_READ = 'case-spanner-unsafe-snapshot-split-brain-17.html';
 
 /** Redraws the message diagram, and returns the ink of each text that it writes. */
@@ -37,7 +46,7 @@ function textsOfDiagram(page: Page): Promise<TextBox[]> {
 }
 
 describe.skipIf(!HAS_CHROMIUM)(`in a browser (skipped where there is no ${CHROMIUM})`, () => {
-  const visit = useReport(() => [...PAGES, ...HOSTILE, RACE]);
+  const visit = useReport(() => [...PAGES, ...HOSTILE, RACE, ...CROWDED]);
 
   /** A case with the still picture that readers see without the script. */
   async function visitStill(width = 1440): Promise<Page> {
@@ -74,6 +83,22 @@ describe.skipIf(!HAS_CHROMIUM)(`in a browser (skipped where there is no ${CHROMI
       expect(await overflowOf(page)).toBe(0);
     },
   );
+
+  test("in a crowded diagram, the label of an observation doesn't cross the column of another node", async () => {
+    const texts = await textsOfDiagram(await visit('kafka.html'));
+    const columns = texts.filter(({ text }) => /^n\d$/.test(text)).map(({ left, right }) => (left + right) / 2);
+    const labels = texts.filter(({ text }) => /^(?:partition.state|restarted.replica)/.test(text));
+    expect(labels).not.toEqual([]);
+    expect(labels.filter(({ left, right }) => columns.some((x) => left < x && x < right))).toEqual([]);
+    expect(overlapping(texts)).toEqual([]);
+  });
+
+  test('the marks of the cited operations all have a label, even in the first column and at one instant', async () => {
+    const texts = await textsOfDiagram(await visit('stripe.html'));
+    const steps = texts.flatMap(({ text }) => /^[AB]: (?:claims|looks up(?=.*unused))/.exec(text) ?? []);
+    expect(steps.toSorted()).toEqual(['A: claims', 'A: looks up', 'B: claims', 'B: looks up']);
+    expect(overlapping(texts)).toEqual([]);
+  });
 
   test.each(HOSTILE.map(({ file }) => file))('%s: hostile keys and values do nothing', async (file) => {
     const page = await visit(file);
@@ -114,7 +139,7 @@ describe.skipIf(!HAS_CHROMIUM)(`in a browser (skipped where there is no ${CHROMI
     const page = await visit('index.html');
     await page
       .locator('.systems')
-      .getByRole('link', { name: /injected bug|anomaly/ })
+      .getByRole('link', { name: /caught bug|anomaly/ })
       .first()
       .click();
     expect(await page.locator('h1').innerText()).toContain('already been overwritten');

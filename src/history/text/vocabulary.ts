@@ -44,6 +44,11 @@ export interface ObservationDeclaration {
 export interface Vocabulary {
   readonly operations: Readonly<Record<string, OperationDeclaration>>;
   readonly observations?: Readonly<Record<string, ObservationDeclaration>>;
+  /**
+   * For a model whose kinds of messages cover several purposes: the name under which reports show a message, by its
+   * `kind`. Default: the kind.
+   */
+  readonly messages?: Readonly<Record<string, { describe(message: unknown): string }>>;
   /** The fields that hold times, in the values of operations, observations and broken invariants: `{ until: 'timestamp' }`. */
   readonly units?: Units;
 }

@@ -71,6 +71,7 @@ interface OwnedQuarter {
 
 function describeShard({ quarters }: { quarters: readonly OwnedQuarter[] }, isCited: IsCited): string {
   const listed = quarters.flatMap(({ drivers }) => drivers);
+  if (listed.length === 0) return 'lists no drivers';
   const cited = listed
     .filter(({ driver }) => isCited(driver))
     .map(({ driver, version }) => `${driver} at version ${version}`);

@@ -27,7 +27,7 @@ export const VARIANTS: readonly VariantDefinition<ExpiryConfig>[] = [
       },
       class extends Decider {
         protected override reserve(order: Reserve, isSoldOut: boolean) {
-          return checked.has(order) ? this.take(order) : super.reserve(order, isSoldOut);
+          return isSoldOut && checked.has(order) ? this.take(order) : super.reserve(order, isSoldOut);
         }
       },
     ],

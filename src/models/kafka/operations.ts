@@ -26,7 +26,7 @@ export const VOCABULARY: Vocabulary = {
   observations: {
     lease: LEASE,
     'in-sync-replicas': {
-      describe: ({ partition, inSync }: Fields) => phrase`counts ${inSync} as in sync for ${partition}`,
+      describe: describeInSync,
       leadership: { group: 'partition', label: 'inSync' },
     },
     'partition-state': {
@@ -42,6 +42,17 @@ export const VOCABULARY: Vocabulary = {
     },
   },
 };
+
+interface InSync {
+  readonly partition: string;
+  readonly inSync: readonly string[];
+  readonly ends?: Readonly<Record<string, number>>;
+}
+
+function describeInSync({ partition, inSync, ends = {} }: InSync): string {
+  const replicas = inSync.map((name) => (name in ends ? `${name} (log end ${ends[name]})` : name));
+  return `counts ${listText(replicas)} as in sync for ${partition}`;
+}
 
 /** Number of records shown on each side of a cited offset. */
 const CONTEXT = 2;

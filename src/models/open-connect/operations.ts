@@ -18,7 +18,11 @@ export const VOCABULARY: Vocabulary = {
   },
   observations: {
     placement: {
-      describe: (files: Fields) => `lists the files of ${listText(Object.keys(files))}`,
+      describe(files: Readonly<Record<string, readonly string[]>>, isCited) {
+        const cited = Object.entries(files).filter(([appliance]) => isCited(appliance));
+        const lists = cited.map(([appliance, urls]) => `${listText(urls.toSorted()) || 'no files'} for ${appliance}`);
+        return lists.length === 0 ? undefined : `lists ${lists.join('; ')}`;
+      },
     },
   },
 };

@@ -75,6 +75,7 @@ export const VOCABULARY: Vocabulary = {
     write: { access: 'write', ...DATABASE },
     txn: { access: 'write', readSteps: ['r'], ...DATABASE },
   },
+  messages: { transact: { describe: ({ procedure }: Fields) => String(procedure) } },
   observations: {
     lease: LEASE,
     backlog: BACKLOG,

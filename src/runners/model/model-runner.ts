@@ -67,6 +67,7 @@ function runModel(plan: Plan, context: RunContext, timeout: StepTimeout): RunOut
       timeout.run(() => system.build(simulation, plan));
       checkClients(plan, simulation);
       phases({ renewsTimeLimit: true, drive: (batches) => runInSlices(batches, timeout, maxSteps) });
+      kernel.trace?.nameMessages((kind, body) => system.claim.messages?.[kind]?.describe(body));
     };
     withOverrides(system.overridesOf?.(plan.variant) ?? [], (uncalled) => {
       withGuards(run, () => simulation.kernel.digest.events);

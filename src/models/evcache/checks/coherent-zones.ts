@@ -15,7 +15,7 @@ import {
 export const COHERENT_ZONES: Guarantee = {
   name: 'coherent-zones',
   property: { name: 'convergence', of: 'cached values' },
-  promise: 'After recovery, no two copies of a cache have different values for a key, although some may have none.',
+  promise: 'After recovery, all copies of a cache that have an entry for a key agree on its value, or on its deletion.',
   evidence: 'white-box',
   anomalies: { 'incoherent-copies': 'Two copies of a cache still had different values for a key after recovery.' },
   check: (history) =>

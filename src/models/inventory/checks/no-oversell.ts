@@ -3,12 +3,13 @@ import {
   Findings,
   type Guarantee,
   type History,
+  type Sentence,
   sentence,
   type Verdict,
   verdictOf,
   withEvidence,
 } from 'capcheck/unstable/checkers';
-import { holdIntervals } from './hold-intervals.ts';
+import { type HoldInterval, holdIntervals } from './hold-intervals.ts';
 import { totalOf } from './readings.ts';
 import { readStockHistory } from './stock-history.ts';
 
@@ -37,11 +38,7 @@ export function checkNoOversell(history: History): Verdict {
     const { item } = last.booking;
     const present = byItem.get(item)!.filter(({ from, until }) => from <= last.from && last.from < until);
     const max = stock.get(item) ?? Infinity;
-    const taken = present.reduce((sum, { booking }) => sum + booking.units, 0);
-    if (taken <= max) continue;
-    const held = present.map(({ booking }) => sentence`${booking.units} in ${booking.reservation}`);
-    const text = sentence`When ${last.grant} completed, ${cite.count(taken, 'unit')} of ${cite.key(item)} were reserved or sold, with a stock of ${max}: ${cite.list(held)}.`;
-    findings.add('oversold', () => withEvidence(text, ...present.map(({ grant }) => grant)));
+    if (unitsOf(present) > max) findings.add('oversold', () => describeOversell(last, present, max));
   }
   for (const { read, reading } of readings) {
     const taken = totalOf(reading.reserved) + totalOf(reading.sold);
@@ -61,4 +58,21 @@ export function checkNoOversell(history: History): Verdict {
     exercised,
     intervals.length === 0 || stock.size === 0 ? 'nothing was reserved, or no request states the stock' : undefined,
   );
+}
+
+function unitsOf(holds: readonly HoldInterval[]): number {
+  return holds.reduce((sum, { booking }) => sum + booking.units, 0);
+}
+
+/** If the last reservation would have fitted without those that were granted while it ran, cites only that race. */
+function describeOversell(last: HoldInterval, present: readonly HoldInterval[], stock: number): Sentence {
+  const item = cite.key(last.booking.item);
+  const racing = present.filter(({ from }) => from > last.grant.invoke.index);
+  const taken = unitsOf(present);
+  const left = stock - taken + unitsOf(racing);
+  if (left >= last.booking.units)
+    return sentence`${cite.list(racing.map(({ grant }) => grant))} ran concurrently and took ${cite.count(unitsOf(racing), 'unit')}, when ${item} had only ${left} of its ${stock} left.`;
+  const held = present.map(({ booking }) => sentence`${booking.units} in ${booking.reservation}`);
+  const text = sentence`When ${last.grant} completed, ${cite.count(taken, 'unit')} of ${item} were reserved or sold, with a stock of ${stock}: ${cite.list(held)}.`;
+  return withEvidence(text, ...present.map(({ grant }) => grant));
 }

@@ -27,7 +27,15 @@ export class KafkaClient extends Component<SessionContext & { isWorker: boolean 
     if (this.isWorker) this.#worker.subscribe();
   }
 
-  perform(operation: PlannedOperation): Task<Completion> {
+  *perform(operation: PlannedOperation): Task<Completion> {
+    const { doubted } = this.#session;
+    doubted.clear();
+    const completion = yield* this.#dispatch(operation);
+    if (doubted.size === 0) return completion;
+    return { ...completion, extra: { resentAfterUnknownOutcomeAt: [...doubted], ...completion.extra } };
+  }
+
+  #dispatch(operation: PlannedOperation): Task<Completion> {
     switch (operation.f) {
       case 'send':
         return this.#send(operation);

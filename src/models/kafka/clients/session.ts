@@ -44,6 +44,8 @@ export class Session extends Component<SessionContext> {
   readonly #connector = new Connector();
   /** The server for requests without a known leader. */
   #bootstrap = this.home;
+  /** The brokers that may have stored records which this session then sent again. */
+  readonly doubted: Set<string> = new Set();
 
   /** Deadline of an operation. Some clients use a shorter one during faults. */
   deadlineOf(operation: PlannedOperation): number {
@@ -62,18 +64,22 @@ export class Session extends Component<SessionContext> {
   ): Task<Answer<ReplyTo<ClientMessage, K>>> {
     let server = this.#leaders.get(about) ?? this.#bootstrap;
     let failure: Refused | Unsure = { status: 'refused', why: 'no leader was found', mayRetry: true };
+    let unsureAt: string | undefined;
     for (let i = 1; this.host.now() < deadline; i++) {
       this.host.sometimes('kafka: a client retries', i > 1);
       const timeout = Math.min(this.config.tryTimeoutMicros, deadline - this.host.now());
-      const reply = yield* this.host.call(server, message(this.#connector.next(server)), timeout);
+      const request = message(this.#connector.next(server));
+      if (request.kind === 'produce' && unsureAt !== undefined) this.doubted.add(unsureAt);
+      const reply = yield* this.host.call(server, request, timeout);
       if (isOk(reply)) {
         this.#leaders.set(about, server);
         return reply;
       }
       if (reply?.status === 'reconnect') {
-        if (this.#connector.reconnect(server, reply)) failure = CUT_OFF;
+        if (this.#connector.reconnect(server, reply)) [failure, unsureAt] = [CUT_OFF, server];
         continue;
       }
+      if (reply === undefined || reply.status === 'unsure') unsureAt = server;
       failure = worse(failure, reply);
       if (reply?.status === 'refused' && !reply.mayRetry)
         return failure.status === 'unsure' ? { ...failure, isRefusedNow: true } : failure;

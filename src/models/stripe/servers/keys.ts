@@ -108,6 +108,7 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
    */
   *open(argument: ClaimArgument): Task<Claim> {
     const { key, order, request, attempt } = argument;
+    this.tx.annotate(() => `claims ${key}`);
     const payment: Payment = { id: `${ID_PREFIXES[order.type]}_${attempt}`, order, createdAt: this.now };
     const error = yield* new Payments(this.tx).open(payment);
     const token = { token: payment.id, issuedAt: this.now };
@@ -128,7 +129,9 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
    */
   *lookUp(argument: ClaimArgument): Task<Claim> {
     const row = yield* this.tx.get<KeyRow>(KEYS, argument.key);
-    return row === undefined || this.#isForgotten(row) ? { status: 'absent' } : this.match(row, argument);
+    const isAbsent = row === undefined || this.#isForgotten(row);
+    this.tx.annotate(() => `looks up ${argument.key}: ${isAbsent ? 'unused' : 'used'}`);
+    return isAbsent ? { status: 'absent' } : this.match(row, argument);
   }
 
   protected match(row: KeyRow, { order, request, attempt }: ClaimArgument): Claim {

@@ -253,6 +253,11 @@ export class Transaction {
     this.snapshot = manager.commits;
   }
 
+  /** Marks a step of this transaction in the message diagram of reports. */
+  annotate(describe: () => string): void {
+    this.#manager.host.annotate('step', () => ({ text: describe() }));
+  }
+
   /** `SELECT` by primary key. The table determines the type of the row. */
   *get<R>(table: string, id: string): Task<R | undefined> {
     yield* this.#execute();

@@ -19,6 +19,20 @@ test('the message lists the reservations and their units', () => {
   );
 });
 
+test('reservations that raced for the last units are the only ones cited', () => {
+  const race = shop(5)
+    .perform(0, 'reserve', reserve('r1'), reserved('r1'))
+    .invoke(1, 'reserve', reserve('r2'))
+    .invoke(2, 'reserve', reserve('r3'))
+    .complete(1, 'ok', reserved('r2'))
+    .complete(2, 'ok', reserved('r3'));
+  const verdict = checkNoOversell(race.history());
+  expect(messageOf(verdict)).toMatch(
+    /r2.* and .*r3.* ran concurrently and took 4 units, when a had only 3 of its 5 left/,
+  );
+  expect(verdict.verdict === 'violated' && verdict.anomalies[0].operations).toHaveLength(4);
+});
+
 test('units that were given back, or whose time may be over, are free for others', () => {
   const held = (): ReturnType<typeof shop> => shop(3).perform(0, 'reserve', reserve('r1'), reserved('r1'));
   const cancelled = held().invoke(0, 'cancel', ending('r1')).perform(1, 'reserve', reserve('r2'), reserved('r2'));
