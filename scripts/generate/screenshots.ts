@@ -13,7 +13,7 @@ const MAX_BYTES = 300_000;
 /** Each image shows a page that the command wrote, from the top of one element to the bottom of another. */
 const SHOTS = [
   { image: 'index', page: /^index/, from: 'header', to: 'table.systems' },
-  { image: 'case', page: /^case-spanner-/, from: '.opening .card', to: '[aria-labelledby=timeline]' },
+  { image: 'case', page: /^case-spanner-/, from: '.opening .card', to: '[aria-labelledby=code]' },
   { image: 'messages', page: /^case-spanner-/, from: '#space-time', to: '[aria-labelledby=space-time]' },
   { image: 'order', page: /case-synod-.*html$/, from: '#linearization', to: '[aria-labelledby=linearization]' },
 ] as const;

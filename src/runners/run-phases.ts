@@ -94,6 +94,7 @@ export function runPhases(
   }
   const deviations = plan.deviations && new Deviations(simulation, plan.deviations, options.deviable);
   kernel.hooks = deviations;
+  kernel.observer = options.observer;
   let closeInspector: (() => void) | undefined;
   let misses: readonly Miss[] = [];
   let ending: Ending | undefined;

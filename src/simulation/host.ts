@@ -135,11 +135,21 @@ export class Host<in P extends Message = never> {
 
   /** Waits for a duration on the node's own oscillator. */
   sleep(micros: number): Wait<void> {
+    this.#simulation.kernel.observer?.act(
+      this.#simulation.kernel.nowMicros,
+      this.name,
+      `sleeps for ${micros / 1000} ms`,
+    );
     return new SleepWait(this.#simulation.kernel, micros);
   }
 
   /** Waits until everything written so far to the named logs is durable, or to all logs if none is named. */
   sync(...logs: readonly string[]): Wait<true | undefined> {
+    this.#simulation.kernel.observer?.act(
+      this.#simulation.kernel.nowMicros,
+      this.name,
+      `syncs ${logs.join(' and ') || 'its disk'}`,
+    );
     return this.wait(this.#node.disk.sync(...logs), Infinity, 'the disk to sync');
   }
 
@@ -171,11 +181,13 @@ export class Host<in P extends Message = never> {
   }
 
   append(log: string, record: unknown): void {
+    this.#simulation.kernel.observer?.act(this.#simulation.kernel.nowMicros, this.name, `appends to ${log}`, record);
     this.#node.disk.append(log, record);
     this.#checkWrite(log);
   }
 
   replace(log: string, records: readonly unknown[]): void {
+    this.#simulation.kernel.observer?.act(this.#simulation.kernel.nowMicros, this.name, `replaces ${log}`, records);
     this.#node.disk.replace(log, records);
     this.#checkWrite(log);
   }
@@ -190,10 +202,12 @@ export class Host<in P extends Message = never> {
     const call = this.#servedCall;
     if (call === undefined || this.#node.isFailing) return;
     const isSynced = this.#node.disk.watchSync(log);
-    // The check runs at reply time, when the stack no longer shows the assertion, so report the request and log
-    // instead.
+    // The check runs at reply time, when the stack no longer shows the assertion. Capturing a stack for every request
+    // is slow, so only a traced replay does.
+    const origin = this.#simulation.kernel.trace && new Error();
     (call.replyChecks ??= []).push(() => {
-      if (!isSynced()) this.#break('a reply waits for the sync of its record', () => ({ request: call.kind, log }));
+      if (!isSynced())
+        this.#break('a reply waits for the sync of its record', origin, () => ({ request: call.kind, log }));
     });
   }
 
@@ -275,8 +289,9 @@ export class Host<in P extends Message = never> {
    * `recovered` { [key]: value } (the whole state after a restart), and the `text` of any other annotation.
    */
   annotate(name: string, valueOf: () => object): void {
-    const { trace, nowMicros, setupMicros } = this.#simulation.kernel;
+    const { trace, observer, nowMicros, setupMicros } = this.#simulation.kernel;
     if (trace === undefined) return;
+    observer?.act(nowMicros, this.name, `notes its ${name}`, asPlainData(valueOf));
     trace.annotate(nowMicros, this.name, name, this.now() - CLOCK_START_MICROS - setupMicros - nowMicros, valueOf());
   }
 
@@ -290,15 +305,14 @@ export class Host<in P extends Message = never> {
    * @param details returns values for the report, and is called only on failure
    */
   always(condition: boolean, invariant: string, details?: () => object): void {
-    if (condition || this.#broken.has(invariant)) return;
-    const { operations, stacks } = this.#simulation.recorder;
-    stacks.set(operations.length, new Error().stack ?? '');
-    this.#break(invariant, details);
+    if (!condition && !this.#broken.has(invariant)) this.#break(invariant, new Error(), details);
   }
 
-  #break(invariant: string, details?: () => object): void {
+  #break(invariant: string, origin: Error | undefined, details?: () => object): void {
     if (this.#broken.has(invariant)) return;
     this.#broken.add(invariant);
+    const { operations, stacks } = this.#simulation.recorder;
+    stacks.set(operations.length, origin?.stack ?? '');
     const value: BrokenInvariant = { invariant, ...(details && { details: asPlainData(details) }) };
     this.observe(BROKEN_INVARIANT, value);
   }

@@ -1,3 +1,4 @@
+import type { ActionObserver } from './action-observer.ts';
 import { Call } from './call.ts';
 import { type Disturbance, disturbedArrivals } from './disturbance.ts';
 import { mix } from './hash.ts';
@@ -14,6 +15,7 @@ interface NetworkKernel {
   readonly nowMicros: number;
   readonly random: KeyedRandom;
   readonly trace: Trace | undefined;
+  readonly observer: ActionObserver | undefined;
   readonly serving: unknown;
   share<T>(value: T): T;
   nextLabel(): number;
@@ -125,12 +127,14 @@ export class Network {
   /** Sends a message. If a call is given, the receiver can reply to it. */
   send(from: Node, to: Node, message: Message, call?: Call): void {
     this.#kernel.share(message);
+    this.#kernel.observer?.act(this.#kernel.nowMicros, from.name, `sends ${message.kind} to ${to.name}`, message);
     this.#transmit(EventKind.Deliver, from, to, message, call);
   }
 
   /** Sends the reply to a call. */
   #reply(from: Node, call: Call, value: unknown): void {
     this.#kernel.share(value);
+    this.#kernel.observer?.act(this.#kernel.nowMicros, from.name, `answers ${call.caller.name}'s ${call.kind}`, value);
     // Skip the durability checks for a duplicated request, since we can't tell which copy wrote the record.
     if (call.deliveries === 1) call.replyChecks?.forEach((check) => check());
     this.#transmit(EventKind.Reply, from, call.caller, value, call);

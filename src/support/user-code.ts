@@ -13,9 +13,13 @@ const IMPORT_OF_ASSERT = /from ['"](node:)?assert(\/strict)?['"]/;
 /**
  * The exports of a JavaScript or TypeScript file.
  *
+ * @param aliases files that replace entries of this package, by import specifier
  * @throws ModuleError if it is missing, or fails while it is loaded
  */
-export async function importFile(path: string): Promise<Readonly<Record<string, unknown>>> {
+export async function importFile(
+  path: string,
+  aliases: Readonly<Record<string, string>> = {},
+): Promise<Readonly<Record<string, unknown>>> {
   if (!existsSync(path)) throw new ModuleError(`file not found: "${path}".`);
   addUserFile(resolve(path));
   // Lets the module import this package without installing it.
@@ -23,7 +27,11 @@ export async function importFile(path: string): Promise<Readonly<Record<string, 
     Object.entries(publicEntries()).map(([specifier, entry]) => [specifier, fileURLToPath(entryFile(entry))]),
   );
   try {
-    const loader = createJiti(import.meta.url, { alias, interopDefault: false, ...assertionOptions() });
+    const loader = createJiti(import.meta.url, {
+      alias: { ...alias, ...aliases },
+      interopDefault: false,
+      ...assertionOptions(),
+    });
     const code = readFileSync(path, 'utf8');
     const imported = importedValues(code);
     if (imported.length > 0) requireExports(await loader.import('capcheck'), imported);

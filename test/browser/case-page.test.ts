@@ -17,6 +17,16 @@ describe.skipIf(!HAS_CHROMIUM)(`samples in a browser (skipped where there is no 
     expect(await page.locator('.overview').count()).toBe(0);
   });
 
+  test('the details are folded, and a link opens the section that it leads to', async () => {
+    const page = await visit(REFUSAL, { isFolded: true });
+    expect(await axeViolations(page)).toEqual([]);
+    const [code, faults] = [page.locator('.listing').first(), page.locator('ol.faults')];
+    expect([await code.isVisible(), await faults.isVisible()]).toEqual([true, false]);
+    await page.locator('.story a.fault-number').first().click();
+    await faults.waitFor();
+    expect(await page.locator('.fold[open]').count()).toBe(1);
+  });
+
   test('a pinned operation and an open message list also pass axe', async () => {
     const page = await explore(CART, PHONE);
     await page.locator('.story a.letter').first().click();

@@ -33,8 +33,11 @@ describe('capcheck tour', () => {
   });
 
   test('names an exaggerated setting only if the case needs it', () => {
-    expect(toured.out).toMatch(/stale data.*exaggerates the clock uncertainty/);
-    expect(toured.out).not.toContain('clock difference between regions');
+    const pageOf = (system: string): string =>
+      readFileSync(join(cwd, new RegExp(`reports/case-${system}-.*html`).exec(toured.out)![0]), 'utf8');
+    expect(pageOf('spanner')).toMatch(/This case depends on an <a [^>]*>exaggerated setting<\/a>: clock uncertainty/);
+    expect(pageOf('dynamodb')).not.toContain('This case depends on');
+    expect(toured.out).not.toContain('exaggerates');
   });
 
   test('says which requests of dynamodb are available', () => {
@@ -84,9 +87,7 @@ describe('capcheck tour', () => {
     for (const [, headline = '', name, command = ''] of found) {
       const { plan, shrunk } = readCase(join(cwd, `reports/cases/${name}.json`));
       expect(shrunk?.end).toBe('minimal');
-      expect(headline).toMatch(
-        plan.faults.length === 0 ? /; no fault was required, but the model exaggerates .*\.$/ : /; triggered by .*\.$/,
-      );
+      expect(headline).toMatch(plan.faults.length === 0 ? /; no fault was required\.$/ : /; triggered by .*\.$/);
       expect(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8').includes(`>${headline}</h1>`)).toBe(true);
       expect((await runCliIn(cwd, command.split(' '))).out).toContain(headline);
     }

@@ -63,7 +63,8 @@ describe('under the supervisor', () => {
     const explained = await capcheck(
       suggested('explain', shrunk.out).replace(' --bin', ' --futures 1 --workers 1 --bin'),
     );
-    expect(explained.out).toContain('Causal chain');
+    expect(explained.out).toContain('Required (the run passes without it)');
+    expect(explained.out).not.toContain('correct code');
     expect(explained.out).not.toContain('caveats');
     expect(await capcheck(`replay ${CASE}.json`)).toMatchObject({
       code: 254,

@@ -5,7 +5,7 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 test('the example of external consistency in the README shows one client that misses the commit of another', async () => {
   const command = 'run spanner --variant no-commit-wait --workers 1';
   const { out } = await runCliHere(...command.split(' '), '--out', temporaryFolder());
-  expect(out).toContain('no fault was required, but the model exaggerates the clock uncertainty');
+  expect(out).toContain('; no fault was required.');
   expect(out).toMatch(/stale-read: T\d+ \((c\d+), .* to key (\S+), .* before T\d+ \((?!\1)c\d+, .* read key \2 as /);
 });
 

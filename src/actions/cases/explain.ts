@@ -10,10 +10,12 @@ import { type OpenedCase, canExplain, chooseFailure } from '../../search/cases/r
 import { chooseProber } from '../../search/engine/choose-engine.ts';
 import { explainPlan } from '../../search/explain/explain-plan.ts';
 import { explanationPath } from '../../search/explain/explanation.ts';
+import { loadReference } from '../../search/explain/load-reference.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { keepingViolation } from '../keep-violation.ts';
 import { loadFailureCase } from '../run/load-failure.ts';
+import { diagnose } from './diagnose.ts';
 
 interface ExplainOptions {
   /** The guarantee whose violation to explain. Default: the case's own guarantee. */
@@ -21,6 +23,8 @@ interface ExplainOptions {
   /** The number of steps at which the probability of the failure is estimated, and the number of runs for each. */
   readonly rerunSteps: number;
   readonly futures: number;
+  /** The path of the correct code. Default: the system without its variant. */
+  readonly against?: string;
   /** The file to write. Default: beside the case. */
   readonly explanation?: string;
   readonly workers?: number;
@@ -30,6 +34,7 @@ interface ExplainOptions {
 /** Finds out what a failure requires, prints it, and adds it to the failure report. Returns the exit code. */
 export async function explainCase(opened: OpenedCase, options: ExplainOptions, terminal: Terminal): Promise<number> {
   const { path, system, catalog, recorded } = opened;
+  const reference = options.against === undefined ? undefined : await loadReference(system, options.against);
   const failure = isExact(system) ? await loadFailureCase(opened) : undefined;
   if (failure === undefined || !canExplain(system, failure.run))
     throw new UsageError(
@@ -43,6 +48,7 @@ export async function explainCase(opened: OpenedCase, options: ExplainOptions, t
   const search = {
     signature,
     prober,
+    reference,
     futures: options.futures,
     steps: options.rerunSteps,
     shrunk: recorded.shrunk,
@@ -60,7 +66,7 @@ export async function explainCase(opened: OpenedCase, options: ExplainOptions, t
   writeAtomically(file, text);
   const reported = { ...failure, explanation };
   const page = await keepingViolation(reported.result.claimResult.verdict, terminal, () =>
-    writeCasePage(file, reported, system),
+    writeCasePage(file, diagnose(system, reported), system),
   );
   const headline = [failureHeadline(reported, system), ...noteLines(reported.result.claimResult.caveats)].join('\n');
   const words = `${headline}\n${formatExplanation(explanation, caseViewOf(reported, system))}explanation: ${file}\nreport: ${page ?? 'not written'}\n`;

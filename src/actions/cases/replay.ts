@@ -25,6 +25,7 @@ import { UsageError } from '../../support/usage-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { keepingViolation } from '../keep-violation.ts';
 import { failureOfCase } from '../run/load-failure.ts';
+import { diagnose } from './diagnose.ts';
 import { type Replayed, replayPlan, type Subject, type ReplayOptions } from './replay-plan.ts';
 
 interface ReplayReportOptions extends Omit<ReplayOptions, 'isTraced'> {
@@ -70,7 +71,7 @@ export async function replayAndReport(
   const writePage = async (directory: string): Promise<string> => {
     // Save the case, since the failure report suggests commands that need it.
     if (givenCase === undefined && isViolated(shown.result)) await saveCase(system, caseFile, shown);
-    return writeReportPage(directory, failure, system);
+    return writeReportPage(directory, diagnose(system, failure), system);
   };
   const page =
     pages === undefined
@@ -97,7 +98,11 @@ function writeTrace(path: string, { trace }: Run): void {
   writeAtomically(path, trace.messages.map((message) => `${JSON.stringify(message)}\n`).join(''));
 }
 
-function failureOf({ system, opened, request }: Subject, shown: CheckedRun, caseFile: string): FailureCase {
+function failureOf(
+  { system, opened, request }: Subject,
+  shown: CheckedRun,
+  caseFile: string,
+): FailureCase & CheckedRun {
   if (opened !== undefined) return failureOfCase(opened, shown, explanationBeside(opened.path).explanation);
   return {
     ...shown,

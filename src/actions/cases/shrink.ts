@@ -25,6 +25,7 @@ import { UsageError } from '../../support/usage-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { ATTEMPTS_FOLDER } from '../folders.ts';
 import { keepingViolation } from '../keep-violation.ts';
+import { diagnose } from './diagnose.ts';
 
 interface ShrinkOptions extends Pick<ShrinkCaseOptions, 'maxRuns' | 'maxTime' | 'attempts' | 'workers'> {
   /** The guarantee that the smaller case must violate. Default: the case's own guarantee. */
@@ -83,7 +84,7 @@ export async function shrinkAndReport(opened: OpenedCase, options: ShrinkOptions
     historyFile: fileBeside(caseFile, 'history.jsonl'),
     headline: failureHeadline(reported, system),
     scenario,
-    page: await keepingViolation(verdict, terminal, () => writeCasePage(caseFile, reported, system)),
+    page: await keepingViolation(verdict, terminal, () => writeCasePage(caseFile, diagnose(system, reported), system)),
     reproduce: caseCommand(system, 'replay', caseFile),
     ...(caveats.length > 0 && { caveats }),
   };

@@ -30,6 +30,7 @@ import { findAnomaly, isExampleOf } from '../../search/shrink/signature.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
+import { diagnose } from '../cases/diagnose.ts';
 import { ShrinkBudget } from './shrink-budget.ts';
 
 /** The saved runs, one for each group. */
@@ -59,7 +60,7 @@ interface SavedCase {
   /** The result of the run saved in `caseFile`. */
   readonly result: RunResult;
   /** The run to show in the report: the shrunk run if there is one, otherwise the original. */
-  readonly shown: FailureCase;
+  readonly shown: FailureCase & CheckedRun;
 }
 
 /**
@@ -101,7 +102,9 @@ export async function keepFailures(
       );
     }
   }
-  const shown = [...cases.values()].flatMap((saved) => saved?.shown ?? []);
+  const shown = [...cases.values()].flatMap((saved) =>
+    saved ? [diagnose(systemNamed(options.systems, saved.result.system), saved.shown)] : [],
+  );
   return { groups: groups.flatMap((group) => kept.get(group) ?? []), shown, broken };
 }
 

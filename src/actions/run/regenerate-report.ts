@@ -11,6 +11,7 @@ import { CASE_FILE } from '../../search/cases/saved-run.ts';
 import { explanationBeside, explanationPath } from '../../search/explain/explanation.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { UsageError } from '../../support/usage-error.ts';
+import { diagnose } from '../cases/diagnose.ts';
 import { isAboutInput } from '../input-errors.ts';
 import { loadFailureCase } from './load-failure.ts';
 import { caseFilesIn, readMeasured, readOther, storedResults, type Tolerance } from './stored-files.ts';
@@ -65,7 +66,7 @@ export async function regenerateReport(
           `capcheck: ${path} no longer reproduces its recording; it was recorded by code version ${recorded.codeVersion}.\n`,
         );
       systems.set(system.name, system);
-      failures.push(failure);
+      failures.push(diagnose(system, failure));
     });
   const results = stored?.results ?? failures.map(({ result }) => result);
   if (results.length === 0 && failures.length === 0 && damaged.length > 0) return EXIT_USAGE;

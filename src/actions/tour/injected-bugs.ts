@@ -17,6 +17,7 @@ import { simulatePlan } from '../../search/plans/run-plan.ts';
 import { recall, type RecallOptions } from '../../search/recall/recall.ts';
 import type { Detection } from '../../search/recall/recall-task.ts';
 import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
+import { diagnose } from '../cases/diagnose.ts';
 
 /**
  * Cases are shrunk as in `run`, but with a budget large enough to finish, since only a fully shrunk case shows the
@@ -79,7 +80,7 @@ function keepFound(system: System, directory: string, detection: Detection): Fai
   const caseFile = join(directory, 'cases', caseName(plan));
   makeFolderFor(caseFile);
   writeCase(caseFile, { ...caseOf(system, checked), shrunk });
-  return { caseFile, codeVersion: codeVersion(system), result: checked.result, run: checked.run, shrunk };
+  return diagnose(system, { ...checked, caseFile, codeVersion: codeVersion(system), shrunk });
 }
 
 /**

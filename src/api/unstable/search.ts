@@ -13,6 +13,7 @@ export type { CheckedRun } from '../../search/plans/check-run.ts';
 export { type DrawOptions, drawPlan } from '../../search/plans/draw-plan.ts';
 export { type Engine, inPlaceEngine, threadEngine } from '../../search/engine/engine.ts';
 export { type ExplainOptions, explainPlan } from '../../search/explain/explain-plan.ts';
+export type { Comparison, Diagnosis } from '../../search/explain/diagnosis.ts';
 export type { Explanation } from '../../search/explain/explanation.ts';
 export type { RunOutcome } from '../../search/engine/run-batch.ts';
 export { runPlan, simulate, simulatePlan } from '../../search/plans/run-plan.ts';

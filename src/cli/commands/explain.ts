@@ -8,13 +8,16 @@ import { openCase, refuseSearchFlags } from '../options/open-case.ts';
 export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
   description:
     'Finds the faults, operations and conditions that a failure requires by rerunning the case without each one. Also ' +
-    'shows the step at which the failure became likely, the messages that led to the wrong response, and how the ' +
-    'nearest passing run differs. Requires an exact simulation, and works best on a case minimized by `capcheck shrink`.',
+    'shows the step at which the failure became likely and, for a model, the first action that differs from the ' +
+    'correct code. Requires an exact simulation, and works best on a case minimized by `capcheck shrink`.',
   argument: ['<case>', 'path to a case file'],
-  options: ['guarantee', 'futures', 'rerunSteps', 'explanation', 'workers', 'json', 'module', 'bin'],
+  options: ['against', 'guarantee', 'futures', 'rerunSteps', 'explanation', 'workers', 'json', 'module', 'bin'],
   defaults: { futures: String(DEFAULT_LIKELIHOOD.futures), rerunSteps: String(DEFAULT_LIKELIHOOD.steps) },
   slowDefaults: { futures: '4', rerunSteps: '6' },
-  examples: ['capcheck explain reports/cases/CASE.shrunk.json'],
+  examples: [
+    'capcheck explain reports/cases/CASE.shrunk.json',
+    'capcheck explain CASE.shrunk.json --against ../last-release',
+  ],
   run: explain,
 };
 

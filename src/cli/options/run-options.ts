@@ -148,6 +148,7 @@ export interface CaseFlags {
   readonly futures: number;
   readonly rerunSteps: number;
   readonly explanation: string;
+  readonly against: string;
 }
 
 export const CASE_OPTIONS: Table<CaseFlags> = {
@@ -166,6 +167,10 @@ export const CASE_OPTIONS: Table<CaseFlags> = {
   maxRuns: count('--max-runs <n>', 'maximum number of plans to try', MAX_RUNS),
   futures: count('--futures <n>', 'number of reruns after each step, each with new random choices', 10_000),
   rerunSteps: count('--rerun-steps <n>', 'maximum number of steps to rerun from', 1_000),
+  against: text(
+    '--against <path>',
+    'the correct code of a model: its module, or a copy of its project (default: the system without its variant)',
+  ),
   explanation: text(
     '--explanation <file>',
     'output file for the JSON explanation (default: next to CASE, with .explain in its name)',

@@ -1,4 +1,4 @@
-import type { ComponentChildren, VNode } from 'preact';
+import { type ComponentChildren, createContext, type VNode } from 'preact';
 import { renderToStaticMarkup } from 'preact-render-to-string';
 import type { Exercised, VerdictKind } from '../../checkers/core/verdict.ts';
 import { type GuaranteeTerms, termsText } from '../../history/text/guarantee-terms.ts';
@@ -50,6 +50,40 @@ export function renderDocument(
     </html>
   );
   return printable(`<!doctype html>\n${renderToStaticMarkup(page)}\n`);
+}
+
+const IsFolded = createContext(false);
+
+/** Folds the sections among its children. */
+export function Folded({ children }: { readonly children: ComponentChildren }): VNode {
+  return <IsFolded.Provider value>{children}</IsFolded.Provider>;
+}
+
+interface SectionProps {
+  readonly id: string;
+  readonly title: string;
+  readonly children: ComponentChildren;
+}
+
+/** A part of a page with a heading. Inside `Folded`, only the heading shows until it is clicked. */
+export function Section({ id, title, children }: SectionProps): VNode {
+  const heading = <h2 id={id}>{title}</h2>;
+  return (
+    <section aria-labelledby={id}>
+      <IsFolded.Consumer>
+        {(isFolded) =>
+          isFolded ? (
+            <details class="fold">
+              <summary>{heading}</summary>
+              {children}
+            </details>
+          ) : (
+            [heading, children]
+          )
+        }
+      </IsFolded.Consumer>
+    </section>
+  );
 }
 
 interface ScrollTableProps {

@@ -1,8 +1,9 @@
 import type { VNode } from 'preact';
 import type { Plan } from '../../definition/plan.ts';
 import type { Exaggeration } from '../../definition/systems/original.ts';
-import { ScrollTable } from './document.tsx';
-import type { SystemFacts } from './report-view.ts';
+import { listText } from '../../history/text/plain-text.ts';
+import { ScrollTable, Section } from './document.tsx';
+import type { FailureCase, SystemFacts } from './report-view.ts';
 
 /**
  * Returns the settings that a model exaggerates to make rare events frequent. If `plan` is given, omits settings that
@@ -12,11 +13,30 @@ export function exaggerationsOf(system: SystemFacts | undefined, plan?: Plan): r
   return (system?.original?.exaggerations ?? []).filter((one) => plan === undefined || one.appliesTo?.(plan) !== false);
 }
 
+interface NeededProps {
+  readonly failure: FailureCase;
+  readonly system: SystemFacts | undefined;
+}
+
+/** Names the exaggerations that a failure needs: those that shrinking has tried to turn off, without success. */
+export function NeededExaggerations({ failure: { run, shrunk }, system }: NeededProps): VNode | null {
+  const needed = exaggerationsOf(system, run.plan).filter((one) => 'appliesTo' in one && 'without' in one);
+  if (shrunk?.end !== 'minimal' || needed.length === 0) return null;
+  const texts = needed.map(
+    ({ setting, value, real }) => `${setting} (${value}${real === undefined ? '' : `; in reality ${real}`})`,
+  );
+  return (
+    <p class="quiet">
+      This case depends on {needed.length === 1 ? 'an ' : ''}
+      <a href="#exaggerations">exaggerated {needed.length === 1 ? 'setting' : 'settings'}</a>: {listText(texts)}.
+    </p>
+  );
+}
+
 export function Exaggerations({ rows }: { readonly rows: readonly Exaggeration[] }): VNode | null {
   if (rows.length === 0) return null;
   return (
-    <section aria-labelledby="exaggerations">
-      <h2 id="exaggerations">Exaggerated settings</h2>
+    <Section id="exaggerations" title="Exaggerated settings">
       <p class="quiet">
         A run has few servers, clients and keys, short timeouts, and far more faults than production. The frequency of
         an anomaly here says nothing about the real system.
@@ -41,6 +61,6 @@ export function Exaggerations({ rows }: { readonly rows: readonly Exaggeration[]
           ))}
         </tbody>
       </ScrollTable>
-    </section>
+    </Section>
   );
 }

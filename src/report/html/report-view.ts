@@ -7,6 +7,7 @@ import type { Claim } from '../../definition/systems/claim.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import type { BoundaryRow } from '../../search/campaign/boundary.ts';
+import type { Diagnosis } from '../../search/explain/diagnosis.ts';
 import type { Explanation } from '../../search/explain/explanation.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import type { VariantRecall } from '../../search/recall/recall.ts';
@@ -58,6 +59,8 @@ export interface FailureCase {
   readonly shrunk?: ShrunkFrom;
   /** Result of `capcheck explain`, if there is one. */
   readonly explanation?: Explanation;
+  /** For a model: the code of its variant, and the first difference from the correct code. */
+  readonly diagnosis?: Diagnosis;
   readonly run: Pick<Run, 'history' | 'plan' | 'engines' | 'trace' | 'output' | 'isSimulated' | 'unreplayable'>;
 }
 

@@ -31,7 +31,7 @@ body {
   font: 1rem/1.55 system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, sans-serif;
   overflow-wrap: break-word;
 }
-main { max-width: 76rem; margin: 0 auto; padding: 2rem 1.25rem 5rem; }
+main { max-width: 76rem; margin: 0 auto; padding: 1.5rem 1.25rem 3rem; }
 h1, .sentence { font-family: ui-serif, Charter, "Iowan Old Style", "Source Serif 4", Georgia, serif; }
 h1 { font-size: 2rem; line-height: 1.25; margin: .25rem 0 1rem; font-weight: 600; text-wrap: pretty; overflow-wrap: anywhere; }
 h1.sentence { font-size: 1.9rem; line-height: 1.25; max-width: 46rem; }
@@ -42,7 +42,7 @@ h1.sentence { font-size: 1.9rem; line-height: 1.25; max-width: 46rem; }
 .diff del { color: var(--good); text-decoration: none; }
 .diff ins { color: var(--bad); text-decoration: none; }
 h1 a { font-weight: 600; }
-h2 { font-size: 1.2rem; margin: 3rem 0 .75rem; padding-top: .6rem; border-top: 1px solid var(--strong-rule); }
+h2 { font-size: 1.2rem; margin: 1.75rem 0 .5rem; padding-top: .6rem; border-top: 1px solid var(--strong-rule); }
 h3 { font-size: 1rem; margin: 1.5rem 0 .4rem; }
 p, ul, ol, dl { max-width: 46rem; margin: .6rem 0; }
 a { color: var(--link); text-underline-offset: .15em; text-decoration-thickness: from-font; }
@@ -73,6 +73,23 @@ button.link { border: 0; padding: 0; background: none; color: var(--link); text-
 .story-steps .when { color: var(--quiet); font-variant-numeric: tabular-nums; }
 .story-steps .verdict-step { border-bottom: 0; color: var(--bad); font-weight: 600; }
 .story-steps .verdict-step .when, .story-steps q { font-weight: 400; color: var(--ink); }
+.need { display: block; font-size: .9rem; color: var(--quiet); font-style: italic; }
+.place { color: var(--quiet); }
+.change p, p.change { max-width: none; }
+.change summary, .help summary { font-size: .9rem; padding: .1rem 0; }
+pre.listing { margin: .4rem 0; padding: .5rem .8rem; background: var(--raised); border-radius: 4px; line-height: 1.3; }
+.listing code { overflow-wrap: normal; }
+.listing [data-line]::before { content: attr(data-line); display: inline-block; min-width: 3ch; margin-right: 2ch; text-align: right; color: var(--quiet); }
+.difference { display: grid; grid-template-columns: 7.5rem minmax(0, 1fr); gap: .4rem 1rem; max-width: none; }
+.change + h3 { margin-top: 1rem; }
+.difference dt { font-weight: 600; }
+.difference dd { margin: 0; }
+.frame { font-size: .85rem; color: var(--quiet); }
+.details:has(.fold) { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 17rem), 1fr)); gap: 0 1.5rem; margin-top: 1.5rem; }
+.details > section:has(> .fold[open]) { grid-column: 1 / -1; }
+.fold > summary { border-top: 1px solid var(--rule); }
+.fold > summary h2 { display: inline; margin: 0; padding: 0; border: 0; font-size: 1rem; }
+.fold[open] { margin-bottom: 1.5rem; }
 .downloads { list-style: none; padding: 0; display: flex; flex-wrap: wrap; gap: .6rem 1.5rem; max-width: none; }
 .copy-status { font-size: .875rem; color: var(--good); margin-left: .6rem; }
 .terms { display: block; font: 400 .8rem/1.4 system-ui, sans-serif; color: var(--quiet); }
@@ -108,7 +125,7 @@ summary { cursor: pointer; padding: .35rem 0; color: var(--link); }
   h1.sentence { font-size: 1.4rem; }
   button:not(.link), select, input[type="search"] { min-height: 2.5rem; min-width: 2.5rem; }
   .filters fieldset label, .kinds label { display: inline-flex; align-items: center; min-height: 2.5rem; }
-  .facts > div { grid-template-columns: 1fr; gap: 0; }
+  .facts > div, .difference { grid-template-columns: minmax(0, 1fr); gap: 0; }
   .story-steps > li { grid-template-columns: 1.7rem minmax(0, 1fr); }
   .story-steps > li > :last-child { grid-column: 2; }
 }

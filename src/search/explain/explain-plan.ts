@@ -11,6 +11,7 @@ import { evidenceOf } from '../shrink/probe.ts';
 import { inPlaceProber, type Prober } from '../shrink/prober.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import { findAnomaly, type Signature } from '../shrink/signature.ts';
+import { compareCode, type Reference } from './compare-code.ts';
 import type {
   ConditionNecessity,
   Explanation,
@@ -18,8 +19,6 @@ import type {
   LikelihoodPoint,
   OperationNecessity,
 } from './explanation.ts';
-import { linksOf } from './links.ts';
-import { findNearestPassing, type PassingPlan } from './nearest-passing.ts';
 
 /** Options of an explanation. */
 export interface ExplainOptions extends Partial<LikelihoodBudget> {
@@ -29,6 +28,8 @@ export interface ExplainOptions extends Partial<LikelihoodBudget> {
   readonly prober?: Prober;
   /** The record of shrinking, if the plan was shrunk. */
   readonly shrunk?: ShrunkFrom | undefined;
+  /** For a model: the correct code. Default: the system without its variant, if the plan has one. */
+  readonly reference?: Reference | undefined;
   /** Called after each run with the number of runs so far. */
   readonly onRun?: (runs: number) => void;
 }
@@ -42,18 +43,15 @@ export async function explainPlan(
   plan: Plan,
   options: ExplainOptions,
 ): Promise<Explanation | undefined> {
-  const { signature, prober = inPlaceProber(system), shrunk } = options;
-  const { run, result } = simulatePlan(system, plan, { trace: true });
+  const { signature, prober = inPlaceProber(system), shrunk, reference } = options;
+  const { run, result } = simulatePlan(system, plan);
   const anomaly = findAnomaly(result.claimResult, signature);
   if (anomaly === undefined) return undefined;
   let runs = 0;
-  const passingFutures: PassingPlan[] = [];
   const shows: Shows = async (candidate) => {
     const { evidence } = await prober.probe({ plan: candidate, signature, isControlled: false });
-    options.onRun?.(++runs);
-    const { reseed } = candidate;
-    if (evidence === undefined && reseed !== undefined)
-      passingFutures.push({ plan: candidate, change: { kind: 'other-future', ...reseed } });
+    runs++;
+    options.onRun?.(runs);
     return evidence !== undefined;
   };
   const best: Best = { plan, ...evidenceOf(system, run, anomaly) };
@@ -68,20 +66,9 @@ export async function explainPlan(
     { ...DEFAULT_LIKELIHOOD, ...options },
     shows,
   );
-  const removals: PassingPlan[] = [
-    ...faults
-      .filter(({ isNecessary }) => isNecessary)
-      .map(({ fault }): PassingPlan => {
-        return { plan: withoutFault(plan, fault), change: { kind: 'without-fault', id: fault.id } };
-      }),
-    ...(operations ?? [])
-      .filter(({ isNecessary }) => isNecessary)
-      .map(({ operation: { id } }): PassingPlan => {
-        return { plan: withoutOperation(best, id), change: { kind: 'without-operation', id } };
-      }),
-  ];
+  const hasReference = reference !== undefined || (plan.variant !== null && system.runner === undefined);
   return {
-    format: 'capcheck-explanation/1',
+    format: 'capcheck-explanation/2',
     codeVersion: codeVersion(system),
     system: plan.system,
     variant: plan.variant,
@@ -95,17 +82,9 @@ export async function explainPlan(
     operations,
     likelihood,
     jump: steepestRise(likelihood),
-    links: linksOf(run, anomaly.operations),
-    nearestPassing: findNearestPassing(system, run, [...removals, ...latest(passingFutures, likelihood)]),
+    comparison: hasReference ? compareCode(system, plan, signature.guarantee, reference) : null,
     runs,
   };
-}
-
-/** The passing run that stays identical to the failing run for longest. */
-function latest(futures: readonly PassingPlan[], likelihood: readonly LikelihoodPoint[]): readonly PassingPlan[] {
-  const last = likelihood.findLast(({ showing, futures: drawn }) => showing < drawn);
-  const candidates = futures.filter(({ plan }) => plan.reseed?.atMicros === last?.atMicros);
-  return candidates.toSorted((a, b) => (a.plan.reseed?.salt ?? 0) - (b.plan.reseed?.salt ?? 0)).slice(0, 1);
 }
 
 /** Whether a plan shows the anomaly. */

@@ -1,10 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { ValidateFunction } from 'ajv';
+import { isFields } from '../../history/text/values.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import { compileSchema, COUNTS, fields, kinds, listOf } from '../../support/schemas.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { parseJson, validateFile } from '../cases/case-file.ts';
 import type { Signature } from '../shrink/signature.ts';
+import type { Comparison } from './diagnosis.ts';
 
 /** A fault, and whether the anomaly disappears when that fault is removed. */
 export interface FaultNecessity {
@@ -37,50 +39,12 @@ export interface LikelihoodPoint {
   readonly showing: number;
 }
 
-/** One event in the chain from the faults to the anomaly. Times are microseconds since the start. */
-export type CausalEvent =
-  | { readonly kind: 'line'; readonly atMicros: number; readonly line: number }
-  | {
-      readonly kind: 'message';
-      readonly atMicros: number;
-      readonly from: string;
-      readonly to: string;
-      readonly message: string;
-      /** Arrival of the first copy; null for a lost message. */
-      readonly arrivedMicros: number | null;
-    }
-  | {
-      readonly kind: 'state';
-      readonly atMicros: number;
-      readonly node: string;
-      readonly name: string;
-      /** As JSON. */
-      readonly value: string;
-    };
-
-/** Comparison of a passing run with the failing one. */
-export interface NearestPassing {
-  /**
-   * The change that makes the run pass: a removed fault or operation, by id, or new random decisions from a time on.
-   */
-  readonly change:
-    | { readonly kind: 'without-fault'; readonly id: number }
-    | { readonly kind: 'without-operation'; readonly id: number }
-    | { readonly kind: 'other-future'; readonly atMicros: number; readonly salt: number };
-  /** Number of equal messages before the first difference. */
-  readonly sharedMessages: number;
-  /** The first different message, as text; null if a run ended before it. */
-  readonly firstMessage: { readonly failing: string | null; readonly passing: string | null };
-  /** The first different completion of a client's operation, as text. */
-  readonly firstAnswer: { readonly failing: string | null; readonly passing: string | null };
-}
-
 /**
  * The explanation of a failure as plain data: the output of `capcheck explain --json`, and the file `NAME.explain.json`
  * beside a case. A change that breaks readers needs a new `format`.
  */
 export interface Explanation {
-  readonly format: 'capcheck-explanation/1';
+  readonly format: 'capcheck-explanation/2';
   readonly codeVersion: string;
   readonly system: string;
   readonly variant: string | null;
@@ -101,8 +65,8 @@ export interface Explanation {
   readonly likelihood: readonly LikelihoodPoint[];
   /** The index in `likelihood` at which the probability rises most steeply, or null if it never rises. */
   readonly jump: number | null;
-  readonly links: readonly CausalEvent[];
-  readonly nearestPassing: NearestPassing | null;
+  /** The first difference from the correct code. Null if there is no correct code to compare with. */
+  readonly comparison: Comparison | null;
   /** Number of runs for this explanation. */
   readonly runs: number;
 }
@@ -113,24 +77,28 @@ export function explanationPath(casePath: string): string {
 }
 
 /**
- * Reads the explanation saved next to a case. Returns `{ explanation }` for spreading, or `{}` if there is none.
- * @throws CaseError if the file is not an explanation in the current format
+ * Reads the explanation saved next to a case. Returns `{ explanation }` for spreading, or `{}` if there is none, or
+ * if an earlier version wrote it.
+ * @throws CaseError if the file is not an explanation
  */
 export function explanationBeside(casePath: string): { readonly explanation?: Explanation } {
   const path = explanationPath(casePath);
   if (!existsSync(path)) return {};
   const expected = 'the output of `capcheck explain`';
+  const content = parseJson(path, readFileSync(path, 'utf8'), expected);
+  if (isFields(content) && content['format'] === 'capcheck-explanation/1') return {};
   compiled ??= compileSchema<Explanation>(SCHEMA, 'case', 'scenario');
-  return { explanation: validateFile(path, parseJson(path, readFileSync(path, 'utf8'), expected), compiled, expected) };
+  return { explanation: validateFile(path, content, compiled, expected) };
 }
 
 let compiled: ValidateFunction<Explanation> | undefined;
 
 const PLAN = 'capcheck/case.schema.json#/definitions/plan/properties';
-const DIFFERENCE = fields({ failing: 'string|null', passing: 'string|null' });
+const PLACE = { name: 'string', place: 'string' };
+const ACTION = { ...fields({ text: 'string', value: 'string', stack: listOf(fields(PLACE)) }), nullable: true };
 
 const SCHEMA = fields({
-  format: { const: 'capcheck-explanation/1' },
+  format: { const: 'capcheck-explanation/2' },
   codeVersion: 'string',
   system: 'string',
   variant: 'string|null',
@@ -149,23 +117,16 @@ const SCHEMA = fields({
   },
   likelihood: listOf(fields({ atMicros: 'number', line: 'integer|null', futures: 'integer', showing: 'integer' })),
   jump: 'integer|null',
-  links: listOf(
-    kinds({
-      line: { atMicros: 'number', line: 'integer' },
-      message: { atMicros: 'number', from: 'string', to: 'string', message: 'string', arrivedMicros: 'number|null' },
-      state: { atMicros: 'number', node: 'string', name: 'string', value: { type: 'string', format: 'json' } },
-    }),
-  ),
-  nearestPassing: {
-    ...fields({
-      change: kinds({
-        'without-fault': { id: 'integer' },
-        'without-operation': { id: 'integer' },
-        'other-future': { atMicros: 'number', salt: 'number' },
-      }),
-      sharedMessages: 'integer',
-      firstMessage: DIFFERENCE,
-      firstAnswer: DIFFERENCE,
+  comparison: {
+    ...kinds({
+      differs: {
+        reference: 'string|null',
+        atMicros: 'number',
+        own: ACTION,
+        correct: ACTION,
+        suspects: listOf(fields({ ...PLACE, isInEvent: 'boolean', isChanged: 'boolean' })),
+      },
+      inconclusive: { reference: 'string|null', reason: 'string' },
     }),
     nullable: true,
   },

@@ -66,7 +66,8 @@ export async function passesWithoutBug(system: System, plan: Plan, { guarantee }
   return verdict === 'holds' || verdict === 'vacuous';
 }
 
-function checkOne(system: System, run: Run, guarantee: string): ClaimResult {
+/** Checks one guarantee, and those that every claim implies. */
+export function checkOne(system: System, run: Run, guarantee: string): ClaimResult {
   const guarantees = claimFor(system, run).guarantees.filter(({ name }) => name === guarantee);
   return checkClaim(run.history, { guarantees, tradeoffs: [] });
 }

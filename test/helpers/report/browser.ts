@@ -13,6 +13,8 @@ export const HAS_CHROMIUM = existsSync(CHROMIUM);
 export interface Screen {
   readonly width?: number;
   readonly colorScheme?: 'light' | 'dark';
+  /** Whether to leave the folded sections closed, as a reader finds them. By default they are opened. */
+  readonly isFolded?: boolean;
 }
 
 /** Loads a page of the report from scratch, in the one tab of the suite. `target` may have a fragment. */
@@ -50,7 +52,7 @@ export function useReport(pages: () => readonly ReportPage[] | Promise<readonly 
     expect(problems.splice(0)).toEqual([]);
   });
   afterAll(() => browser.close());
-  return async (target, { width = 1440, colorScheme = 'light' } = {}) => {
+  return async (target, { width = 1440, colorScheme = 'light', isFolded = false } = {}) => {
     const url = new URL(target, home);
     // A URL that differs only in its fragment would not load the page again.
     if (url.hash !== '') await page.goto('about:blank');
@@ -58,6 +60,7 @@ export function useReport(pages: () => readonly ReportPage[] | Promise<readonly 
     await page.emulateMedia({ colorScheme });
     await page.goto(url.href);
     if (withRun.has(target.replace(/#.*/, ''))) await page.waitForSelector('html.ready');
+    if (!isFolded) await page.evaluate(`dispatchEvent(new Event('beforeprint'))`);
     return page;
   };
 }

@@ -1,4 +1,5 @@
 import { fileURLToPath } from 'node:url';
+import { diagnose } from '../../../src/actions/cases/diagnose.ts';
 import { composeRecall } from '../../../src/actions/recall/recall-document.ts';
 import type { PlanRequest } from '../../../src/definition/plan.ts';
 import type { FailureCase, Measured } from '../../../src/report/html/report-view.ts';
@@ -63,11 +64,8 @@ async function keptCase(name: string): Promise<FailureCase> {
   const caseFile = `histories/${name}.case.json`;
   const path = fileURLToPath(new URL(`../../../${caseFile}`, import.meta.url));
   const recorded = readCase(path);
-  return {
-    ...(await loadFailureCase({ system: systemNamed(recorded.plan.system), path, recorded })),
-    caseFile,
-    codeVersion: 'sample',
-  };
+  const system = systemNamed(recorded.plan.system);
+  return { ...diagnose(system, await loadFailureCase({ system, path, recorded })), caseFile, codeVersion: 'sample' };
 }
 
 function wholeCase(): FailureCase {

@@ -4,7 +4,7 @@ import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
 import { shownKind } from '../../../checkers/core/invariants.ts';
 import { countOf, durationText, words } from '../../../history/text/plain-text.ts';
 import { capabilitiesOf } from '../../../runners/runner-of.ts';
-import { ExercisedList, ScrollTable, Terms, VerdictMark } from '../document.tsx';
+import { ExercisedList, ScrollTable, Section, Terms, VerdictMark } from '../document.tsx';
 import { faultGroupOf, faultText } from '../faults.ts';
 import { type CaseView, momentText } from './case-view.ts';
 import { CitedSentence } from './cited-sentence.tsx';
@@ -16,8 +16,7 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
   const { result, run, codeVersion } = failure;
   const promise = witness === undefined ? undefined : findGuarantee(witness.guarantee, claim)?.promise;
   return (
-    <section aria-labelledby="facts">
-      <h2 id="facts">Case details</h2>
+    <Section id="facts" title="Case details">
       <dl class="facts">
         <Fact name="System">
           {result.system}
@@ -53,7 +52,7 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
           {view.isSimulated && `, ${countOf(result.events, 'simulated event')}`}
         </Fact>
       </dl>
-    </section>
+    </Section>
   );
 }
 
@@ -69,8 +68,7 @@ function Fact({ name, children }: { readonly name: string; readonly children: Co
 /** The verdict on every guarantee. */
 export function Verdicts({ view }: { readonly view: CaseView }): VNode {
   return (
-    <section aria-labelledby="verdicts">
-      <h2 id="verdicts">All verdicts</h2>
+    <Section id="verdicts" title="All verdicts">
       <ScrollTable caption="Verdicts, and how often each guarantee was exercised" class="stacked">
         <thead>
           <tr>
@@ -99,7 +97,7 @@ export function Verdicts({ view }: { readonly view: CaseView }): VNode {
           ))}
         </tbody>
       </ScrollTable>
-    </section>
+    </Section>
   );
 }
 
@@ -129,8 +127,7 @@ export function FaultList({ view }: { readonly view: CaseView }): VNode | null {
   const { faults, topology, healNanos } = view;
   if (faults.length === 0 && view.failure === undefined) return null;
   return (
-    <section aria-labelledby="faults">
-      <h2 id="faults">Faults</h2>
+    <Section id="faults" title="Faults">
       {faults.length === 0 ? (
         <p>There were no faults in this run.</p>
       ) : (
@@ -157,6 +154,6 @@ export function FaultList({ view }: { readonly view: CaseView }): VNode | null {
             ? 'A partition cuts off a client together with its local server.'
             : 'Faults do not affect client and service links.')}
       </p>
-    </section>
+    </Section>
   );
 }

@@ -8,7 +8,7 @@ import { asSentence, countOf, durationText, listText, printable, words } from '.
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { caseCommand } from '../../command-line.ts';
 import { CapMark, Terms, VerdictMark } from '../document.tsx';
-import { exaggerationsOf } from '../exaggerations.tsx';
+import { NeededExaggerations } from '../exaggerations.tsx';
 import { describeClientView } from '../faults.ts';
 import { systemPageName } from '../page-names.ts';
 import { type CheckedHistory, type FailureCase, isViolated, type SystemFacts } from '../report-view.ts';
@@ -31,7 +31,6 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const standing = standingOf(result, system, view.faults.length > 0);
   const name = result.system;
   const columns = callColumnsOf(view);
-  const exaggerated = exaggerationsOf(system, failure.run.plan);
   const remarks = (
     <>
       {(witness !== undefined || result.claimResult.verdict === 'holds') && (
@@ -40,6 +39,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
         </p>
       )}
       <Notes view={view} claimResult={result.claimResult} />
+      <NeededExaggerations failure={failure} system={system} />
     </>
   );
   return (
@@ -65,20 +65,6 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
           <dd>
             {name} <CapMark system={system} />
           </dd>
-          {exaggerated.length > 0 && <dt>Settings</dt>}
-          {exaggerated.length > 0 && (
-            <dd>
-              <a href="#exaggerations">{exaggerated.length} exaggerated</a>
-              {exaggerated
-                .filter((one) => failure.shrunk !== undefined && one.appliesTo !== undefined)
-
-                .map(({ setting, value }) => (
-                  <span key={setting} class="terms">
-                    {setting}: {value}
-                  </span>
-                ))}
-            </dd>
-          )}
           {witness !== undefined && <dt>Guarantee</dt>}
           {witness !== undefined && (
             <dd>

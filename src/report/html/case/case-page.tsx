@@ -1,7 +1,8 @@
-import type { VNode } from 'preact';
+import { Fragment, type VNode } from 'preact';
 import { analysisOf } from '../../../checkers/atomicity/atomicity.ts';
 import { measureProgress, type Progress } from '../../../checkers/progress/measure-progress.ts';
 import { words } from '../../../history/text/plain-text.ts';
+import { Folded } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { ExperimentsPage } from '../experiments/experiments-page.tsx';
 import { linearizationOf } from '../linearization/linearization.ts';
@@ -13,6 +14,7 @@ import { windowsAround } from '../timeline/layout.ts';
 import { CaseFacts, FaultList, Verdicts } from './case-facts.tsx';
 import { CaseHeader, HistoryHeader } from './case-header.tsx';
 import { type CaseView, caseViewOf } from './case-view.ts';
+import { CodeSection } from './code-section.tsx';
 import { ExplainSection } from './explain-section.tsx';
 import { Explanation } from './explanation.tsx';
 import { LostChangesSection } from './lost-changes.tsx';
@@ -20,7 +22,7 @@ import { Observations, Operations } from './operations.tsx';
 import { ProgressSection } from './progress-section.tsx';
 import { relevantIntervals } from './relevant.ts';
 import { Story } from './story.tsx';
-import { SpaceTime, Timelines } from './timelines.tsx';
+import { Replicas, SpaceTime, Timelines } from './timelines.tsx';
 import { Traffic } from './traffic.tsx';
 
 /** The content of the HTML report for a run or a history. */
@@ -85,27 +87,35 @@ function pageOf(
 ): PageContent {
   const windows = windowsAround(relevantIntervals(view, view.citations.cited));
   const linearization = linearizationOf(view);
+  // The details of a violation wait until the reader asks. A page without one has nothing else to show.
+  const Details = view.witness === undefined ? Fragment : Folded;
   const body = (
     <main id="content">
       {header}
       <Story view={view} />
       <LostChangesSection view={view} />
-      <Timelines view={view} windows={windows} />
-      <SpaceTime view={view} />
-      <Traffic view={view} />
+      <CodeSection view={view} />
       <Explanation view={view} />
       {linearization?.violation !== undefined && (
         <LinearizationSection view={view} violation={linearization.violation} />
       )}
-      <ExplainSection view={view} />
-      <Plots view={view} />
-      <Operations view={view} windows={windows} />
-      <FaultList view={view} />
-      {progress !== undefined && <ProgressSection progress={progress} />}
-      <Observations view={view} />
-      {(view.failure !== undefined || view.witness !== undefined) && <Verdicts view={view} />}
-      <Exaggerations rows={exaggerationsOf(view.system, view.failure?.run.plan)} />
-      <CaseFacts view={view} />
+      <Timelines view={view} windows={windows} />
+      <SpaceTime view={view} />
+      <div class="details">
+        <Details>
+          <Replicas view={view} />
+          <Traffic view={view} />
+          <ExplainSection view={view} />
+          <Plots view={view} />
+          <Operations view={view} windows={windows} />
+          <FaultList view={view} />
+          {progress !== undefined && <ProgressSection progress={progress} />}
+          <Observations view={view} />
+          {(view.failure !== undefined || view.witness !== undefined) && <Verdicts view={view} />}
+          <Exaggerations rows={exaggerationsOf(view.system, view.failure?.run.plan)} />
+          <CaseFacts view={view} />
+        </Details>
+      </div>
     </main>
   );
   return { title, body, data: packSubject({ checked, system: view.system, points: linearization?.points ?? [] }) };

@@ -1,40 +1,35 @@
 import { scaleLinear } from 'd3-scale';
 import { curveStepAfter, line } from 'd3-shape';
 import type { VNode } from 'preact';
-import { countOf, instantText, shareText } from '../../../history/text/plain-text.ts';
-import type { Explanation, LikelihoodPoint, CausalEvent, NearestPassing } from '../../../search/explain/explanation.ts';
+import { countOf, shareText } from '../../../history/text/plain-text.ts';
+import type { Explanation, LikelihoodPoint } from '../../../search/explain/explanation.ts';
 import type { PlanSize, ShrunkFrom } from '../../../search/shrink/shrunk-from.ts';
-import { ScrollTable, ValueCell } from '../document.tsx';
+import { Section } from '../document.tsx';
 import { PLOT, PlotFrame, TimeScale } from '../plots/frame.tsx';
 import { activePeriods } from '../timeline/active-periods.ts';
 import { round } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
-import { changeClause, droppedText, entrySentence, linkSentence, testedFactors } from './explanation-text.ts';
+import { droppedText, entrySentence, testedFactors } from './explanation-text.ts';
 
 interface ExplainProps {
   readonly view: CaseView;
 }
 
-/**
- * Results of shrinking and explaining: necessary faults and operations, likelihood over time, the nearest passing run.
- */
+/** Results of shrinking and explaining: necessary faults and operations, and likelihood over time. */
 export function ExplainSection({ view }: ExplainProps): VNode | null {
   const { explanation, shrunk } = view.failure ?? {};
   if (explanation === undefined && shrunk === undefined) return null;
   return (
-    <section aria-labelledby="explain">
-      <h2 id="explain">What the failure requires</h2>
+    <Section id="explain" title="What the failure requires">
       {shrunk !== undefined && <Shrunk shrunk={shrunk} />}
       {explanation !== undefined && (
         <>
           <Necessary view={view} explanation={explanation} />
           <LikelihoodPlot view={view} explanation={explanation} />
-          <Links view={view} links={explanation.links} />
-          <NearestPassingRun nearest={explanation.nearestPassing} />
           <p class="quiet">Based on {countOf(explanation.runs, 'run')} of this plan, each with one change.</p>
         </>
       )}
-    </section>
+    </Section>
   );
 }
 
@@ -68,67 +63,6 @@ function Necessary({ view, explanation }: ExplainProps & { readonly explanation:
       )}
       {dropped !== '' && <p class="quiet">Removed by shrinking: {dropped}.</p>}
     </>
-  );
-}
-
-const MAX = 60;
-
-/** The causal steps from the faults to the anomaly, sorted by time. */
-function Links({ view, links }: { readonly view: CaseView; readonly links: readonly CausalEvent[] }): VNode | null {
-  if (links.length === 0) return null;
-  return (
-    <details>
-      <summary>Causal chain, {countOf(links.length, 'step')}</summary>
-      <ol class="steps">
-        {links.slice(0, MAX).map((link, i) => (
-          <li key={i} class={link.kind === 'message' && link.arrivedMicros === null ? 'bad' : undefined}>
-            <span class="when">{instantText(link.atMicros * 1000)}</span> {linkSentence(view, link)}
-          </li>
-        ))}
-      </ol>
-      {links.length > MAX && <p class="quiet">{countOf(links.length - MAX, 'more step')} not shown.</p>}
-    </details>
-  );
-}
-
-/** Compares the failing run with the passing run that stays identical to it for longest. */
-function NearestPassingRun({ nearest }: { readonly nearest: NearestPassing | null }): VNode | null {
-  if (nearest === null) return null;
-  const { change, sharedMessages, firstMessage, firstAnswer } = nearest;
-  return (
-    <>
-      <p>
-        The nearest passing run is this run {changeClause(change)}. The first {countOf(sharedMessages, 'message')} are
-        the same in both.
-      </p>
-      <ScrollTable caption="Where the two runs diverge">
-        <thead>
-          <tr>
-            <th scope="col">first difference</th>
-            <th scope="col">this run</th>
-            <th scope="col">passing run</th>
-          </tr>
-        </thead>
-        <tbody>
-          <Difference name="message" texts={firstMessage} />
-          <Difference name="response to a client" texts={firstAnswer} />
-        </tbody>
-      </ScrollTable>
-    </>
-  );
-}
-
-function Difference({ name, texts }: { readonly name: string; readonly texts: NearestPassing['firstAnswer'] }): VNode {
-  return (
-    <tr>
-      <th scope="row">{name}</th>
-      <td>
-        <ValueCell text={texts.failing ?? 'nothing more'} />
-      </td>
-      <td>
-        <ValueCell text={texts.passing ?? 'nothing more'} />
-      </td>
-    </tr>
   );
 }
 

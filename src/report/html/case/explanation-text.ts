@@ -1,7 +1,8 @@
-import type { OutputLine } from '../../../history/text/output-lines.ts';
-import { clipped, durationText, instantText, listText, words } from '../../../history/text/plain-text.ts';
-import { plainValue, shown } from '../../../history/text/values.ts';
-import type { Explanation, CausalEvent, NearestPassing } from '../../../search/explain/explanation.ts';
+import { clipped, instantText, listText, words } from '../../../history/text/plain-text.ts';
+import { shown } from '../../../history/text/values.ts';
+import type { Comparison, DifferingAction, Suspect } from '../../../search/explain/diagnosis.ts';
+import type { Explanation } from '../../../search/explain/explanation.ts';
+import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { countOfFaults, faultText } from '../faults.ts';
 import type { CaseView } from './case-view.ts';
 
@@ -59,25 +60,24 @@ function operationFactors(view: CaseView, { operations }: Explanation): readonly
   });
 }
 
-const LONGEST_STATE = 120;
-
-/** A causal step, without its time. */
-export function linkSentence(view: CaseView, link: CausalEvent): string {
-  if (link.kind === 'line') return entrySentence(view, link.line);
-  if (link.kind === 'state' && link.name === 'log')
-    return `${link.node} logs: ${clipped((JSON.parse(link.value) as OutputLine).text.trim().replaceAll('\n', ' | '), LONGEST_STATE)}`;
-  if (link.kind === 'state')
-    return `${link.node} records ${link.name}: ${clipped(plainValue(JSON.parse(link.value)), LONGEST_STATE)}`;
-  const { from, to, message, atMicros, arrivedMicros } = link;
-  const delivery = arrivedMicros === null ? 'lost' : `arrives after ${durationText(arrivedMicros - atMicros)}`;
-  return `${from} → ${to}: ${message}, ${delivery}`;
+/** Why a comparison with the correct code shows nothing. */
+export function inconclusiveText({ reference, reason }: Extract<Comparison, { kind: 'inconclusive' }>): string {
+  return `${reference === null ? 'The system without its variant' : `The reference ${reference}`} ${reason}.`;
 }
 
-/** How the nearest passing run differs from the failing one; follows `this run`. */
-export function changeClause(change: NearestPassing['change']): string {
-  if (change.kind === 'without-fault') return 'without one of the faults';
-  if (change.kind === 'without-operation') return 'without one of the operations';
-  return `up to ${instantText(change.atMicros * 1000)}, with different random choices from then on`;
+export function differenceTitle({ reference, atMicros }: Extract<Comparison, { kind: 'differs' }>): string {
+  const correct = reference === null ? 'the correct code' : `the correct code in ${reference}`;
+  return `First difference from ${correct}, at ${instantText(atMicros * NANOS_PER_MICRO)}`;
+}
+
+/** What one version does at the first difference. */
+export function actionText(action: DifferingAction | null): string {
+  return action?.text ?? 'does nothing at this point';
+}
+
+/** What is known about a function that may have caused the first difference. */
+export function suspectText({ isChanged, isInEvent }: Suspect): string {
+  return `${isChanged ? 'changed, ' : ''}${isInEvent ? 'ran in this event' : 'ran earlier'}`;
 }
 
 const LONGEST = 200;

@@ -5,6 +5,7 @@ import type { Anomaly, CycleEdge } from '../../../checkers/core/verdict.ts';
 import { operationText } from '../../../history/text/operation-text.ts';
 import { clipped, countOf, countText, words } from '../../../history/text/plain-text.ts';
 import { cite, sentence } from '../../../history/text/sentence.ts';
+import { Section } from '../document.tsx';
 import type { CaseView } from './case-view.ts';
 import { sentenceText } from './citation-text.ts';
 import { CitedSentence } from './cited-sentence.tsx';
@@ -21,8 +22,7 @@ export function Explanation({ view }: { readonly view: CaseView }): VNode | null
   const { assumed = [] } = verdict;
   if (cycle === undefined && steps.length + others.length + assumed.length === 0) return null;
   return (
-    <section aria-labelledby="explanation">
-      <h2 id="explanation">Why this is wrong</h2>
+    <Section id="explanation" title="Why this is wrong">
       {cycle !== undefined && <Cycle edges={cycle} view={view} />}
       {cycle === undefined && steps.length > 0 && (
         <ol class="steps">
@@ -47,7 +47,7 @@ export function Explanation({ view }: { readonly view: CaseView }): VNode | null
           )}
         </details>
       )}
-    </section>
+    </Section>
   );
 }
 

@@ -1,7 +1,6 @@
 import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
 import { listText, words } from '../../../history/text/plain-text.ts';
-import { exaggerationsOf } from '../exaggerations.tsx';
 import { nounsOfFault } from '../faults.ts';
 import type { SystemFacts } from '../report-view.ts';
 import { neededFaults, type ReportedFailure, type Witness, witnessOf } from './case-view.ts';
@@ -15,7 +14,7 @@ export function failureHeadline(failure: ReportedFailure, system: SystemFacts | 
   const witness = witnessOf(failure, system);
   if (witness === undefined) return 'No guarantee was violated in this run.';
   const what = violationSentence(witness, system?.claim, failure.run.isSimulated);
-  const cause = causeText(failure, system) ?? incidentText(failure.result, system);
+  const cause = causeText(failure) ?? incidentText(failure.result, system);
   return cause === undefined ? what : `${what.replace(/\.$/, '')}; ${cause}.`;
 }
 
@@ -38,7 +37,7 @@ export function violationSentence(
 }
 
 /** For example, `triggered by a partition and 2 crashes`, if each fault was tested. Undefined if nothing is known. */
-function causeText(failure: ReportedFailure, system: SystemFacts | undefined): string | undefined {
+function causeText(failure: ReportedFailure): string | undefined {
   const {
     run: { plan },
     explanation,
@@ -53,10 +52,5 @@ function causeText(failure: ReportedFailure, system: SystemFacts | undefined): s
   });
   const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary).map(({ name }) => name);
   const causes = [...faults, ...conditions];
-  if (causes.length > 0) return `triggered by ${listText(causes)}`;
-  // Mention any exaggerated settings, so that readers don't assume the failure is equally likely in a realistic setup.
-  const exaggerated = exaggerationsOf(system, plan);
-  if (exaggerated.length === 0) return 'no fault was required';
-  const drawn = exaggerated.filter((one) => one.appliesTo !== undefined).map(({ setting }) => `the ${setting}`);
-  return `no fault was required, but the model exaggerates ${listText(drawn) || 'some settings'}`;
+  return causes.length > 0 ? `triggered by ${listText(causes)}` : 'no fault was required';
 }

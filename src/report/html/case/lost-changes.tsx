@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { describeSync, type LostChanges, lostChangesOf } from '../../../history/lost-changes.ts';
 import { millisText, printable } from '../../../history/text/plain-text.ts';
 import { adviseOnFileSystem } from '../../../search/shrink/shrunk-from.ts';
-import { ScrollTable } from '../document.tsx';
+import { ScrollTable, Section } from '../document.tsx';
 import type { CaseView } from './case-view.ts';
 
 const MAX_ROWS = 30;
@@ -15,8 +15,7 @@ export function LostChangesSection({ view }: { readonly view: CaseView }): VNode
   if (all.length === 0) return null;
   const omitted = all.length > MAX_ROWS ? `: the first ${MAX_ROWS} of ${all.length}; see the history for the rest` : '';
   return (
-    <section aria-labelledby="lost-writes">
-      <h2 id="lost-writes">Lost writes</h2>
+    <Section id="lost-writes" title="Lost writes">
       {decisive.size > 0 && <p>The failure disappears if any change marked as decisive survives.</p>}
       {adviseOnFileSystem(shrunk).map((advice) => (
         <p key={advice}>{advice}</p>
@@ -47,7 +46,7 @@ export function LostChangesSection({ view }: { readonly view: CaseView }): VNode
           ))}
         </tbody>
       </ScrollTable>
-    </section>
+    </Section>
   );
 }
 

@@ -3,7 +3,7 @@ import type { Operation } from '../../../history/operation.generated.ts';
 import { extraFields, OUTCOME_TEXT } from '../../../history/text/operation-text.ts';
 import { countOf, millisText } from '../../../history/text/plain-text.ts';
 import { valueText } from '../../../history/text/values.ts';
-import { ScrollTable, ValueCell } from '../document.tsx';
+import { ScrollTable, Section, ValueCell } from '../document.tsx';
 import type { Window } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
 import { type OperationRow, rowsNear } from './rows.ts';
@@ -19,8 +19,7 @@ interface OperationsProps {
 export function Operations({ view, windows }: OperationsProps): VNode {
   const near = rowsNear(view, windows, Math.max(MAX_NEAR, view.citations.cited.length));
   return (
-    <section aria-labelledby="operations">
-      <h2 id="operations">Operations</h2>
+    <Section id="operations" title="Operations">
       {near.length > 0 && (
         <OperationTable view={view} rows={near} caption="Cited operations and concurrent events" prefix="near" />
       )}
@@ -31,7 +30,7 @@ export function Operations({ view, windows }: OperationsProps): VNode {
       <div id="history-place" />
       <h3>Downloads</h3>
       <ul id="downloads-place" class="downloads" />
-    </section>
+    </Section>
   );
 }
 
@@ -148,8 +147,7 @@ export function Observations({ view }: { readonly view: CaseView }): VNode | nul
   }
   if (groups.size === 0) return null;
   return (
-    <section aria-labelledby="observations">
-      <h2 id="observations">Server observations</h2>
+    <Section id="observations" title="Server observations">
       {[...groups].map(([f, lines]) => (
         <details key={f} open={lines.some((line) => view.citations.of(line) !== undefined)}>
           <summary>
@@ -158,7 +156,7 @@ export function Observations({ view }: { readonly view: CaseView }): VNode | nul
           <ObservationTable view={view} f={f} lines={lines} />
         </details>
       ))}
-    </section>
+    </Section>
   );
 }
 

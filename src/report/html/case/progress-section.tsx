@@ -1,14 +1,13 @@
 import type { VNode } from 'preact';
 import type { Progress } from '../../../checkers/progress/measure-progress.ts';
 import { progressNotes, progressTables } from '../../../checkers/progress/progress-text.ts';
-import { ScrollTable } from '../document.tsx';
+import { ScrollTable, Section } from '../document.tsx';
 
 /** The outcomes of each kind of operation, and the recovery from each fault. */
 export function ProgressSection({ progress }: { readonly progress: Progress }): VNode | null {
   if (progress.operations.length === 0) return null;
   return (
-    <section aria-labelledby="progress">
-      <h2 id="progress">Progress</h2>
+    <Section id="progress" title="Progress">
       {progressNotes(progress).map((note) => (
         <p key={note}>Note: {note}.</p>
       ))}
@@ -35,6 +34,6 @@ export function ProgressSection({ progress }: { readonly progress: Progress }): 
           </tbody>
         </ScrollTable>
       ))}
-    </section>
+    </Section>
   );
 }

@@ -1,7 +1,7 @@
 import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import type { Invocation } from '../../../history/history.ts';
 import { isCallFault } from '../../../nemesis/faults/catalogue.ts';
-import type { Window } from '../timeline/layout.ts';
+import { overlaps, type Window } from '../timeline/layout.ts';
 import { type CaseView, isNeeded } from './case-view.ts';
 
 /** Runs up to this size, such as most shrunk ones, are described in full. */
@@ -16,10 +16,7 @@ export function relevantIntervals(view: CaseView, cited: readonly Window[]): rea
   if (cited.length === 0) return [];
   return [
     ...cited,
-    ...uncitedCauses(view).map(({ invoke, completion = invoke }) => ({
-      fromNanos: invoke.time,
-      toNanos: completion.time,
-    })),
+    ...uncitedCauses(view).map(intervalOf),
     ...requiredFaults(view).map(({ fromNanos }) => ({ fromNanos, toNanos: fromNanos })),
   ];
 }
@@ -60,6 +57,21 @@ export function relatedOperations(view: CaseView): readonly Invocation[] {
   const isExplained = citations.cited.length > 1 && citations.cited.some(({ invocation }) => invocation !== undefined);
   const related = isSmall ? others : named.length > 0 ? named : isExplained ? [] : lastRelated(view, others);
   return tried === undefined || tried === null ? related : others.filter(({ invoke }) => needed.has(invoke.index));
+}
+
+/** The related operations whose part in the violation is not evident, since they use none of the keys that it names. */
+export function unrelatedOperations(view: CaseView): readonly Invocation[] {
+  return relatedOperations(view).filter((invocation) => !view.wording.keys(invocation).some(view.isCited));
+}
+
+/** The required faults that are not active during any operation of the story. */
+export function unrelatedFaults(view: CaseView): readonly FaultInterval[] {
+  const intervals = [...view.citations.cited, ...relatedOperations(view).map(intervalOf)];
+  return requiredFaults(view).filter((fault) => !intervals.some((interval) => overlaps(fault, interval)));
+}
+
+function intervalOf({ invoke, completion = invoke }: Invocation): Window {
+  return { fromNanos: invoke.time, toNanos: completion.time };
 }
 
 function lastRelated(view: CaseView, others: readonly Invocation[]): readonly Invocation[] {

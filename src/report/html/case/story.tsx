@@ -1,10 +1,13 @@
 import { type ComponentChildren, Fragment, type VNode } from 'preact';
 import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
+import { INVARIANTS, isBrokenInvariant } from '../../../checkers/core/invariants.ts';
 import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import { isNemesis } from '../../../history/fault-names.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
 import { extraFields, extraText } from '../../../history/text/operation-text.ts';
 import { formatPart } from '../../../history/text/part.ts';
 import { asSentence, clipped, countOf, durationText, listText, words } from '../../../history/text/plain-text.ts';
+import type { Need } from '../../../search/explain/diagnosis.ts';
 import type { Explanation } from '../../../search/explain/explanation.ts';
 import { caseCommand } from '../../command-line.ts';
 import { faultText, nemesisText } from '../faults.ts';
@@ -31,7 +34,12 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
   if (cited.length === 0) return null;
   const faults = faultSteps(view);
   const alike = groupAlike(view, cited, faults);
-  const steps = [...faults, ...alike.slice(0, MAX_STEPS).map((group) => citedStep(view, group)), ...otherSteps(view)];
+  const steps = [
+    ...faults,
+    ...invariantStep(view),
+    ...alike.slice(0, MAX_STEPS).map((group) => citedStep(view, group)),
+    ...otherSteps(view),
+  ];
   steps.sort((a, b) => a.atNanos - b.atNanos);
   return (
     <section aria-labelledby="story" class="story">
@@ -75,6 +83,33 @@ function neededConditions({ failure }: CaseView): Explanation['conditions'] {
   return failure?.explanation?.conditions.filter(({ isNecessary }) => isNecessary) ?? [];
 }
 
+/** The first broken invariant, which is usually closer to the bug than the anomaly, unless the anomaly cites it. */
+function invariantStep(view: CaseView): readonly StoryEntry[] {
+  const first = view.history.operations.find(isBrokenInvariant);
+  if (first === undefined || view.citations.of(first) !== undefined) return [];
+  const operation = { first, invocation: undefined, fromNanos: first.time, toNanos: first.time };
+  const content = (
+    <Line view={view} atNanos={first.time}>
+      <OperationSentence view={view} operation={operation} />
+    </Line>
+  );
+  return [{ atNanos: first.time, content }];
+}
+
+/** The source line that asserted a broken invariant. */
+function Assertion({ view, entry }: { readonly view: CaseView; readonly entry: Operation }): VNode | null {
+  const verdict = view.guarantees.find(({ name }) => name === INVARIANTS.name)?.verdict;
+  const anomalies = verdict?.verdict === 'violated' ? verdict.anomalies : [];
+  const source = anomalies.find(({ operations }) => operations[0] === entry.index)?.source;
+  return source === undefined ? null : <code class="place">{source} </code>;
+}
+
+/** Why shrinking has kept an operation or a fault that looks unrelated. */
+function Needed({ view, part }: { readonly view: CaseView; readonly part: Omit<Need, 'reason'> }): VNode | null {
+  const need = view.failure?.diagnosis?.needs.find(({ kind, id }) => kind === part.kind && id === part.id);
+  return need === undefined ? null : <span class="need">{need.reason}</span>;
+}
+
 function otherSteps(view: CaseView): readonly StoryEntry[] {
   return relatedOperations(view)
     .slice(-MAX_STEPS)
@@ -87,6 +122,7 @@ function otherSteps(view: CaseView): readonly StoryEntry[] {
         <Line view={view} atNanos={invoke.time}>
           {name !== undefined && `${name} by `}
           <OperationSentence view={view} operation={operation} />
+          <Needed view={view} part={{ kind: 'operation', id: invoke.index }} />
         </Line>
       );
       return { atNanos: invoke.time, content };
@@ -175,6 +211,7 @@ function FaultSentence({ view, fault }: { readonly view: CaseView; readonly faul
       {toNanos > fromNanos && (
         <span class="quiet">{stop === undefined ? 'It lasts until the end of the run.' : `It lasts ${length}.`}</span>
       )}
+      <Needed view={view} part={{ kind: 'fault', id: fault.id ?? -1 }} />
     </>
   );
 }
@@ -260,7 +297,8 @@ function GroupSentence({ view, group }: { readonly view: CaseView; readonly grou
       <b>{listText(names)}</b>
       {one.invocation !== undefined && (isEach ? ', once each:' : ':')} {clipped(contentOf(view, one), TEXT_LENGTH)}
       {!isEach && `, ${group.length === 2 ? 'twice' : `${group.length} times`}${names.length > 1 ? ' in total' : ''}`}
-      {times.length > 1 && ` (at ${listText(times)})`}. <Remarks remarks={[meanwhileOf(view, one)]} />
+      {times.length > 1 && ` (at ${listText(times)})`}. <Assertion view={view} entry={one.first} />
+      <Remarks remarks={[meanwhileOf(view, one)]} />
     </>
   );
 }
@@ -298,6 +336,7 @@ function OperationSentence({ view, operation }: OperationProps): VNode {
     return (
       <>
         <b>{String(first.process)}</b> {clipped(contentOf(view, operation), TEXT_LENGTH)}.{' '}
+        <Assertion view={view} entry={first} />
         <Remarks remarks={[meanwhile]} />
       </>
     );

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { isLivelock } from '../../../history/livelock.ts';
 import { countOf, instantText, listText } from '../../../history/text/plain-text.ts';
+import { Section } from '../document.tsx';
 import { Legend, type RowSizes } from '../timeline/lane-view.tsx';
 import { lanesOf, panelsOf, type Window } from '../timeline/layout.ts';
 import { layoutOf, PANEL_GAP, Patterns, PLOT_WIDTH, Timeline } from '../timeline/timeline.tsx';
@@ -31,8 +32,7 @@ export function Timelines({ view, windows }: TimelinesProps): VNode {
     </>
   );
   return (
-    <section aria-labelledby="timeline">
-      <h2 id="timeline">Timeline</h2>
+    <Section id="timeline" title="Timeline">
       <Patterns />
       {windows.length > 0 && (
         <figure class={isFolded ? 'still' : windows.length > 1 ? 'still optional' : 'still fallback'}>
@@ -61,7 +61,7 @@ export function Timelines({ view, windows }: TimelinesProps): VNode {
       )}
       <aside id="pin-place" class="pin" aria-label="The pinned operation" aria-live="polite" hidden />
       <Legend />
-    </section>
+    </Section>
   );
 }
 
@@ -83,22 +83,23 @@ const SAMPLES = [
   { class: 'gap', d: 'M12 2H22V16H12Z', meaning: 'the node was down or paused' },
 ] as const;
 
-/** Messages between nodes, and the state of replicas, for runs with a trace. The page's script draws both. */
+/** Messages between nodes, for runs with a trace. The page's script draws them. */
 export function SpaceTime({ view: { trace, history } }: { readonly view: CaseView }): VNode | null {
   if (trace === undefined) return null;
   return (
-    <>
-      <section aria-labelledby="space-time">
-        <h2 id="space-time">Messages between nodes</h2>
+    <Section id="space-time" title="Messages between nodes">
+      {history.operations.some(isLivelock) && (
+        <p class="quiet">A livelock sends too many to show, so only the first and last are kept.</p>
+      )}
+      <div id="space-time-place" class="picture" />
+      <details class="help">
+        <summary>How to read this diagram</summary>
         <p class="quiet">
           This diagram covers the same time range as the timeline, with one column per node and time running downwards.
           It highlights the pinned operation's messages. If nothing is pinned, it highlights the operations behind the
           violation (or all operations, in a small service run). The blue edge marks where time is stretched to show
           individual messages.
-          {history.operations.some(isLivelock) &&
-            ' A livelock sends too many to show, so only the first and last are kept.'}
         </p>
-        <div id="space-time-place" class="picture" />
         <ul class="legend">
           {SAMPLES.map(({ class: name, d, meaning }) => (
             <li key={meaning}>
@@ -109,13 +110,17 @@ export function SpaceTime({ view: { trace, history } }: { readonly view: CaseVie
             </li>
           ))}
         </ul>
-      </section>
-      {trace.annotations.some(({ name }) => name === 'state') && (
-        <section aria-labelledby="replicas">
-          <h2 id="replicas">Replica state</h2>
-          <div id="replicas-place" />
-        </section>
-      )}
-    </>
+      </details>
+    </Section>
+  );
+}
+
+/** The state of the replicas, if the nodes annotate it. The page's script draws it. */
+export function Replicas({ view: { trace } }: { readonly view: CaseView }): VNode | null {
+  if (trace?.annotations.some(({ name }) => name === 'state') !== true) return null;
+  return (
+    <Section id="replicas" title="Replica state">
+      <div id="replicas-place" />
+    </Section>
   );
 }

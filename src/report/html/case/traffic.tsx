@@ -5,7 +5,7 @@ import { clipped, countOf, durationText, millisText, printable } from '../../../
 import { capabilitiesOf } from '../../../runners/runner-of.ts';
 import type { TracedMessage, TracedRun } from '../../../simulation/trace.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
-import { ScrollTable } from '../document.tsx';
+import { ScrollTable, Section } from '../document.tsx';
 import { faultText } from '../faults.ts';
 import { type CaseView, causesOf } from './case-view.ts';
 import { deploymentEvents, versionedNames } from './deployment.ts';
@@ -86,8 +86,7 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   // If there are very many file operations, as with a database, leave them out of the short table so that they don't
   // crowd out other rows.
   return (
-    <section aria-labelledby="traffic">
-      <h2 id="traffic">Requests and output</h2>
+    <Section id="traffic" title="Requests and output">
       {capabilitiesOf(view.system ?? {}).canInspect && (
         <p class="quiet">
           To stop in a debugger at one of these times, add <code>--inspect TIME</code> to the replay command.
@@ -111,7 +110,7 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
       ) : (
         table(rows, caption)
       )}
-    </section>
+    </Section>
   );
 }
 
@@ -168,8 +167,7 @@ function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: re
   const summary =
     output.length === all.length ? `All ${lines}` : `${output.length} of ${lines}; see the "logs" folder for the rest`;
   return (
-    <section aria-labelledby="traffic">
-      <h2 id="traffic">Server output</h2>
+    <Section id="traffic" title="Server output">
       {near.length < rows.length ? (
         <>
           {table(near, cited.length > 0 ? 'Around the operations behind the violation' : 'The last lines')}
@@ -181,7 +179,7 @@ function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: re
       ) : (
         table(rows, summary)
       )}
-    </section>
+    </Section>
   );
 }
 

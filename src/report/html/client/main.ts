@@ -15,6 +15,7 @@ const OPERATION_LINK = /^#(?:op|near)-(\d+)$/;
 
 async function start(): Promise<void> {
   addCopyButtons();
+  openFoldsOnDemand();
   const rowFilter = document.getElementById('row-filter-place');
   if (rowFilter !== null) startRowFilter(rowFilter);
   const packed = document.getElementById('run-data')?.textContent ?? null;
@@ -31,6 +32,21 @@ async function start(): Promise<void> {
   startDownloads(placeOf('downloads-place'), state.model);
   followLinks(state);
   document.documentElement.classList.add('ready');
+}
+
+/** Opens the folded section that a link leads to, and all of them for printing. */
+function openFoldsOnDemand(): void {
+  const reveal = (hash: string): void => {
+    const fold = document.getElementById(hash.slice(1))?.closest<HTMLDetailsElement>('.fold');
+    if (fold) fold.open = true;
+  };
+  document.addEventListener('click', ({ target }) => {
+    if (target instanceof Element) reveal(target.closest('a[href^="#"]')?.getAttribute('href') ?? '');
+  });
+  addEventListener('beforeprint', () => {
+    for (const fold of document.querySelectorAll<HTMLDetailsElement>('.fold')) fold.open = true;
+  });
+  reveal(location.hash);
 }
 
 /** Pins an operation when a link to it is clicked. */

@@ -5,7 +5,7 @@ import { sameValue } from '../../../history/canonical.ts';
 import { clipped, countOf, words } from '../../../history/text/plain-text.ts';
 import { found, shown, shownKey } from '../../../history/text/values.ts';
 import type { CaseView } from '../case/case-view.ts';
-import { ScrollTable } from '../document.tsx';
+import { ScrollTable, Section } from '../document.tsx';
 import type { OrderlessCore, PartialOrder, Prefix } from './linearization.ts';
 
 interface SectionProps {
@@ -22,8 +22,7 @@ export function LinearizationSection({ view, violation }: SectionProps): VNode {
   const textOf = (operation: number): string => sayingOf(view, core.operations[operation]);
   const about = core.key === undefined ? 'the object' : shownKey(core.key);
   return (
-    <section aria-labelledby="linearization">
-      <h2 id="linearization">Why no linearization exists</h2>
+    <Section id="linearization" title="Why no linearization exists">
       <p>
         If {about} were a linearizable {words(spec)}, each operation would take effect at one instant between its
         invocation and its completion. These {countOf(core.operations.length, 'operation')} have no such order, whatever
@@ -43,7 +42,7 @@ export function LinearizationSection({ view, violation }: SectionProps): VNode {
         </details>
       ))}
       <Prefixes about={about} core={core} prefixes={prefixes} textOf={textOf} />
-    </section>
+    </Section>
   );
 }
 

@@ -7,6 +7,7 @@ import { Cluster } from '../../../checkers/core/cluster/cluster.ts';
 import { declarationsOf } from '../../../history/declarations.ts';
 import type { Outcome } from '../../../history/history.ts';
 import { countOf, countText, durationText, shareText } from '../../../history/text/plain-text.ts';
+import { Section } from '../document.tsx';
 import type { CaseView } from '../case/case-view.ts';
 import { activePeriods } from '../timeline/active-periods.ts';
 import { lengthOf, round, totalLength, type Window } from '../timeline/layout.ts';
@@ -26,8 +27,7 @@ export function Plots({ view }: { readonly view: CaseView }): VNode | null {
   const x = new TimeScale(activePeriods(view));
   const idleMicros = Math.round((view.endNanos - totalLength(x.periods)) / 1000);
   return (
-    <section aria-labelledby="plots">
-      <h2 id="plots">Metrics</h2>
+    <Section id="plots" title="Metrics">
       <p class="quiet">
         Shaded bands mark faults.
         {x.periods.length > 1 &&
@@ -41,7 +41,7 @@ export function Plots({ view }: { readonly view: CaseView }): VNode | null {
         {isLong && <StalenessPlot view={view} x={x} />}
         <ClockPlot view={view} x={x} />
       </div>
-    </section>
+    </Section>
   );
 }
 

@@ -1,15 +1,17 @@
 import { clipped, instantText } from '../../../history/text/plain-text.ts';
-import type { Explanation, NearestPassing } from '../../../search/explain/explanation.ts';
+import type { Comparison, DifferingAction } from '../../../search/explain/diagnosis.ts';
+import type { Explanation } from '../../../search/explain/explanation.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { type CaseView, witnessText } from '../../html/case/case-view.ts';
 import {
-  changeClause,
+  actionText,
   droppedText,
   entrySentence,
-  linkSentence,
+  differenceTitle,
+  inconclusiveText,
+  suspectText,
   testedFactors,
 } from '../../html/case/explanation-text.ts';
-import { count } from './words.ts';
 
 const BAR_LENGTH = 20;
 const MAX_VALUE_LENGTH = 120;
@@ -36,11 +38,7 @@ export function formatExplanation(explanation: Explanation, view: CaseView): str
       'Probability of the failure when the run continues from a step with new random choices',
       likelihoodText(explanation, view),
     ),
-    ...section(
-      'Causal chain',
-      explanation.links.map((link) => `${instantText(link.atMicros * NANOS_PER_MICRO)}  ${linkSentence(view, link)}`),
-    ),
-    ...section('Nearest passing run', nearestText(explanation.nearestPassing)),
+    ...comparisonText(explanation.comparison),
     '',
   ].join('\n');
 }
@@ -61,17 +59,18 @@ function likelihoodText({ likelihood, jump }: Explanation, view: CaseView): read
   });
 }
 
-function nearestText(nearest: NearestPassing | null): readonly string[] {
-  if (nearest === null) return [];
-  const { change, firstMessage, firstAnswer, sharedMessages } = nearest;
-  const difference = (name: string, { failing, passing }: NearestPassing['firstAnswer']): readonly string[] => [
-    `the first ${name} that differs`,
-    `  in this run: ${clipped(failing ?? 'none', MAX_VALUE_LENGTH)}`,
-    `  in the passing run: ${clipped(passing ?? 'none', MAX_VALUE_LENGTH)}`,
+function comparisonText(comparison: Comparison | null): readonly string[] {
+  if (comparison === null) return [];
+  if (comparison.kind === 'inconclusive') return ['', inconclusiveText(comparison)];
+  const { own, correct, suspects } = comparison;
+  const version = (name: string, action: DifferingAction | null): readonly string[] => [
+    `${name}: ${actionText(action)} ${action?.value ?? ''}`.trimEnd(),
+    ...(action?.stack ?? []).map((frame) => `    at ${frame.name} (${frame.place})`),
   ];
-  return [
-    `this run ${changeClause(change)}; the first ${count(sharedMessages, 'message')} are the same in both`,
-    ...difference('message', firstMessage),
-    ...difference('response to a client', firstAnswer),
-  ];
+  return section(differenceTitle(comparison), [
+    ...version('this code', own),
+    ...version('the correct code', correct),
+    ...(suspects.length === 0 ? [] : ['functions to look at:']),
+    ...suspects.map((suspect) => `    ${suspect.name} (${suspect.place}): ${suspectText(suspect)}`),
+  ]);
 }

@@ -18,8 +18,7 @@ test('explain describes what is required and what is not, and writes a document'
     'Required (the run passes without it):',
     'Not required (the run still fails without it):',
     'Probability of the failure when the run continues from a step with new random choices:',
-    'Causal chain:',
-    'Nearest passing run:',
+    expect.stringMatching(/^First difference from the correct code, at [\d.]+ s:$/),
   ]);
   const [necessary = '', spare = ''] = text.split('Not required');
   expect(necessary).toContain('clock uncertainty: the run passes when every server knows the true time exactly');
@@ -30,7 +29,7 @@ test('explain describes what is required and what is not, and writes a document'
   expect(headline).toMatch(/; triggered by .*clock uncertainty.*\.$/);
   expect(readFileSync(out.replace('.json', '.html'), 'utf8')).toContain(`>${headline}</h1>`);
   const document = JSON.parse(readFileSync(out, 'utf8')) as Explanation;
-  expect(document.format).toBe('capcheck-explanation/1');
+  expect(document.format).toBe('capcheck-explanation/2');
   const printed = await runCliHere('explain', CASE, ...effort, '--json');
   expect(JSON.parse(printed.out)).toEqual(document);
 });

@@ -53,22 +53,15 @@ describe('spanner without commit wait, shrunk', () => {
     expect(jump).not.toBeNull();
   });
 
-  test('is linked by messages on behalf of its operations, in the order of time', () => {
-    const { links, anomaly } = explanation;
-    const lines = links.flatMap((link) => (link.kind === 'line' ? [link.line] : []));
-    expect(lines).toEqual(expect.arrayContaining([...anomaly.operations]));
-    const kinds = links.flatMap((link) => (link.kind === 'message' ? [link.message] : []));
-    expect(kinds).toContain('commit');
-    expect(kinds).toContain('accept');
-    const times = links.map(({ atMicros }) => atMicros);
-    expect(times).toEqual(times.toSorted((a, b) => a - b));
-  });
-
-  test('has a nearest passing run that diverges at a message', () => {
-    const { nearestPassing } = explanation;
-    expect(nearestPassing?.sharedMessages).toBeGreaterThan(0);
-    expect(nearestPassing?.firstMessage.failing).not.toBe(nearestPassing?.firstMessage.passing);
-    expect(nearestPassing?.firstAnswer.failing).not.toBe(nearestPassing?.firstAnswer.passing);
+  test('first differs from the correct code where the commit wait is missing', () => {
+    expect(explanation.comparison).toMatchObject({
+      kind: 'differs',
+      reference: null,
+      correct: {
+        text: expect.stringContaining('sleeps'),
+        stack: expect.arrayContaining([expect.objectContaining({ name: 'TabletReplica.commitWait' })]),
+      },
+    });
   });
 });
 

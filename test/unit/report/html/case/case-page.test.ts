@@ -201,15 +201,38 @@ test("an anomaly's own headline replaces the description of its kind", () => {
 const LEASE = { setting: 'lease', value: '1 s', reason: 'More failovers.' };
 
 test.each([
-  ['', []],
-  [', but the model exaggerates some settings', [LEASE, { ...LEASE, setting: 'cache size', appliesTo: () => false }]],
-  [', but the model exaggerates the cache size', [LEASE, { ...LEASE, setting: 'cache size', appliesTo: () => true }]],
-])('a headline ends with "no fault was required%s"', (ending, exaggerations) => {
+  ['that every run has', LEASE, 'minimal', false],
+  [
+    'that shrinking has turned off',
+    { ...LEASE, appliesTo: (): boolean => false, without: { lease: 10 } },
+    'minimal',
+    false,
+  ],
+  [
+    'that shrinking may not have tried',
+    { ...LEASE, appliesTo: (): boolean => true, without: { lease: 10 } },
+    'budget',
+    false,
+  ],
+  ['that shrinking had to keep', { ...LEASE, appliesTo: (): boolean => true, without: { lease: 10 } }, 'minimal', true],
+] as const)('whether the opening names an exaggerated setting %s', (_, exaggeration, end, isNamed) => {
   const failure = staleReadCase();
   const plan = { ...failure.run.plan, faults: [] };
-  const shrunk = shrunkFrom(plan, { plan, runs: 1, end: 'minimal' }, { guarantee: '', kind: '' });
-  const system = { ...SPANNER!, original: { company: 'Acme', choice: 'stated' as const, exaggerations } };
-  expect(failureHeadline({ ...failure, run: { plan, isSimulated: true }, shrunk }, system)).toContain(
-    `; no fault was required${ending}.`,
+  const shrunk = shrunkFrom(plan, { plan, runs: 1, end }, { guarantee: '', kind: '' });
+  const system = {
+    ...SPANNER!,
+    original: { company: 'Acme', choice: 'stated' as const, exaggerations: [exaggeration] },
+  };
+  const reported = { ...failure, run: { ...failure.run, plan }, shrunk };
+  expect(failureHeadline(reported, system)).toMatch(/; no fault was required\.$/);
+  expect(between(casePage(reported, system), '<header', '</header>').includes('lease (1 s)')).toBe(isNamed);
+});
+
+test('folds the details of a violation, but not what happened or its timeline', () => {
+  const html = casePage(staleReadCase(), SPANNER);
+  const folded = everyMatch(html, /<details class="fold"><summary><h2 id="([\w-]+)"/g);
+  expect(folded).toEqual(expect.arrayContaining(['operations', 'faults', 'verdicts', 'facts']));
+  expect(everyMatch(html, /<h2 id="([\w-]+)"/g).filter((id) => !folded.includes(id))).toEqual(
+    expect.arrayContaining(['story', 'timeline']),
   );
 });

@@ -1,0 +1,57 @@
+import type { Plan } from '../../definition/plan.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { type CaseView, caseViewOf } from '../../report/html/case/case-view.ts';
+import { unrelatedFaults, unrelatedOperations } from '../../report/html/case/relevant.ts';
+import type { FailureCase } from '../../report/html/report-view.ts';
+import { compareCode } from '../../search/explain/compare-code.ts';
+import type { Need } from '../../search/explain/diagnosis.ts';
+import { withoutFault, withoutOperation } from '../../search/explain/explain-plan.ts';
+import { variantChanges } from '../../search/explain/variant-code.ts';
+import { whyNeeded } from '../../search/explain/why-needed.ts';
+import type { CheckedRun } from '../../search/plans/check-run.ts';
+import { evidenceOf } from '../../search/shrink/probe.ts';
+
+/** The runs with other random delays that a page may use in all, and for one operation or fault. */
+const TIMINGS = { all: 16, each: 8 };
+/** A shrunk case with more unrelated parts than this is too large for a line on each. */
+const MAX_NEEDS = 12;
+
+/**
+ * Adds a model's code and its first difference from the correct code to a failure, for its page. This takes a few more
+ * runs, which only a model can afford. A comparison that `explain` has made with the same code is kept.
+ */
+export function diagnose<Failure extends FailureCase & CheckedRun>(system: System, failure: Failure): Failure {
+  const { run, explanation, codeVersion } = failure;
+  const { variant } = run.plan;
+  const view = caseViewOf(failure, system);
+  const changes = variant === null ? [] : variantChanges(system, variant);
+  if (view.witness === undefined || system.runner !== undefined)
+    return { ...failure, diagnosis: { changes, comparison: null, needs: [] } };
+  const explained = explanation?.codeVersion === codeVersion ? explanation?.comparison : null;
+  const comparison = explained ?? (variant === null ? null : compareCode(system, run.plan, view.witness.guarantee));
+  const needs = failure.shrunk?.end === 'minimal' ? findNeeds(system, failure, view) : [];
+  return { ...failure, diagnosis: { changes, comparison, needs } };
+}
+
+function findNeeds(system: System, { run }: CheckedRun, view: CaseView): readonly Need[] {
+  const { guarantee, anomaly } = view.witness!;
+  const { plan } = run;
+  const best = { plan, ...evidenceOf(system, run, anomaly) };
+  const idAt = new Map([...run.invokedAt].map(([id, index]) => [index, id]));
+  const removals: (readonly [Omit<Need, 'reason'>, Plan])[] = [
+    ...unrelatedOperations(view)
+      .filter(({ invoke }) => idAt.has(invoke.index))
+      .map(
+        ({ invoke: { index } }) =>
+          [{ kind: 'operation', id: index }, withoutOperation(best, idAt.get(index)!)] as const,
+      ),
+    ...plan.faults
+      .filter(({ id }) => unrelatedFaults(view).some((fault) => fault.id === id))
+      .map((fault) => [{ kind: 'fault', id: fault.id }, withoutFault(plan, fault)] as const),
+  ];
+  if (removals.length > MAX_NEEDS) return [];
+  const cited = view.citations.cited.map(({ first }) => first);
+  const failure = { run, signature: { guarantee, kind: anomaly.kind }, cited, isCited: view.isCited };
+  const timings = Math.min(TIMINGS.each, Math.floor(TIMINGS.all / removals.length));
+  return removals.map(([part, without]) => ({ ...part, reason: whyNeeded(system, failure, without, timings) }));
+}

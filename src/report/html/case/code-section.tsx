@@ -1,0 +1,112 @@
+import type { VNode } from 'preact';
+import type {
+  CodePlace,
+  Comparison,
+  DifferingAction,
+  Listing,
+  VariantChange,
+} from '../../../search/explain/diagnosis.ts';
+import { Section } from '../document.tsx';
+import type { CaseView } from './case-view.ts';
+import { actionText, differenceTitle, inconclusiveText, suspectText } from './explanation-text.ts';
+
+/** Where the bug is: what a variant changes, and the first action that differs from the correct code. */
+export function CodeSection({ view }: { readonly view: CaseView }): VNode | null {
+  const { changes = [], comparison = null } = view.failure?.diagnosis ?? {};
+  if (changes.length === 0 && comparison === null) return null;
+  return (
+    <Section id="code" title="The bug in the code">
+      {changes.map((change, i) => (
+        <Change key={i} change={change} />
+      ))}
+      {comparison !== null && <Difference comparison={comparison} />}
+    </Section>
+  );
+}
+
+function Change({ change: { name, own, correct } }: { readonly change: VariantChange }): VNode {
+  if (typeof own === 'string' && typeof correct === 'string')
+    return (
+      <p class="change">
+        This variant sets <code>{name}</code> to <code class="bad">{own}</code> instead of{' '}
+        {correct === 'undefined' ? 'leaving it unset' : <code>{correct}</code>}.
+      </p>
+    );
+  return (
+    <div class="change">
+      <p>
+        This variant replaces <code>{name}</code> <Place of={own} />
+      </p>
+      <Code of={own} />
+      <details>
+        <summary>
+          The correct code <Place of={correct} />
+        </summary>
+        <Code of={correct} />
+      </details>
+    </div>
+  );
+}
+
+function Place({ of }: { readonly of: Listing | string }): VNode | null {
+  return typeof of === 'string' ? null : <code class="place">{of.place}</code>;
+}
+
+function Code({ of }: { readonly of: Listing | string }): VNode {
+  return (
+    <pre class="listing scroll" tabindex={0}>
+      <code>
+        {typeof of === 'string'
+          ? of
+          : of.lines.map((line, i) => <span key={i} data-line={of.firstLine + i}>{`${line}\n`}</span>)}
+      </code>
+    </pre>
+  );
+}
+
+function Difference({ comparison }: { readonly comparison: Comparison }): VNode {
+  if (comparison.kind === 'inconclusive') return <p>{inconclusiveText(comparison)}</p>;
+  const { own, correct, suspects } = comparison;
+  return (
+    <>
+      <h3>{differenceTitle(comparison)}</h3>
+      <dl class="difference">
+        <dt class="bad">this code</dt>
+        <Action action={own} />
+        <dt>correct code</dt>
+        <Action action={correct} />
+        {suspects.length > 0 && <dt>look at</dt>}
+        {suspects.length > 0 && (
+          <dd>
+            {suspects.map((suspect) => (
+              <div key={suspect.place}>
+                <Frame {...suspect} /> <span class="quiet">{suspectText(suspect)}</span>
+              </div>
+            ))}
+          </dd>
+        )}
+      </dl>
+    </>
+  );
+}
+
+function Action({ action }: { readonly action: DifferingAction | null }): VNode {
+  return (
+    <dd>
+      {actionText(action)} {action?.value && <code>{action.value}</code>}
+      {action?.stack.map((frame, i) => (
+        <div key={i} class="frame">
+          {i === 0 ? 'in' : 'from'} <Frame {...frame} />
+        </div>
+      ))}
+    </dd>
+  );
+}
+
+function Frame({ name, place }: CodePlace): VNode {
+  return (
+    <>
+      <code>{name}</code> <code class="place">{place}</code>
+    </>
+  );
+}

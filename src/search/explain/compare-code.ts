@@ -1,0 +1,219 @@
+// Replays a failing plan on two versions of a model, and finds the first action that differs. A run depends only on its
+// code and its plan, so that action is the first visible effect of the bug.
+import { readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import type { Plan } from '../../definition/plan.ts';
+import type { Run } from '../../definition/run.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { BROKEN_INVARIANT } from '../../history/broken-invariant.ts';
+import { clipped } from '../../history/text/plain-text.ts';
+import { isFields, valueText } from '../../history/text/values.ts';
+import { framesOf, isInModel, originOf, placeText } from '../../support/source-positions.ts';
+import { simulate } from '../plans/run-plan.ts';
+import { checkOne } from '../shrink/probe.ts';
+import type { CodePlace, Comparison, DifferingAction, Suspect } from './diagnosis.ts';
+import { type CallCounts, countCalls } from './running-code.ts';
+import { functionAt } from './source-code.ts';
+
+/** Another version of a system, which is believed to be correct. */
+export interface Reference {
+  /** As the user typed it. */
+  readonly path: string;
+  readonly system: System;
+}
+
+const MAX_FRAMES = 3;
+const MAX_SUSPECTS = 5;
+const MAX_VALUE_LENGTH = 200;
+/** Deep enough to get past the harness to the model's frames. */
+const STACK_DEPTH = 40;
+
+/** Compares a plan that violates `guarantee` with the reference or, by default, the system without its variant. */
+export function compareCode(system: System, plan: Plan, guarantee: string, given?: Reference): Comparison {
+  const reference = given?.path ?? null;
+  const inconclusive = (reason: string): Comparison => ({ reference, kind: 'inconclusive', reason });
+  const failing = { system, plan };
+  const correct = { system: given?.system ?? system, plan: { ...plan, variant: null } };
+  let theirs: Recording;
+  let failsToo: boolean;
+  try {
+    theirs = record(correct);
+    const { guarantees } = checkOne(correct.system, theirs.run, guarantee);
+    failsToo = guarantees.some(({ name, verdict }) => name === guarantee && verdict.verdict === 'violated');
+  } catch (error) {
+    return inconclusive(`cannot run this case: ${(error as Error).message.split('\n')[0]}`);
+  }
+  const ours = record(failing);
+  // The report shows a broken invariant anyway, so it counts only if nothing else differs.
+  const [own, right] =
+    firstDifference(withoutInvariants(ours.actions), withoutInvariants(theirs.actions)) ??
+    firstDifference(ours.actions, theirs.actions) ??
+    [];
+  const first = own ?? right;
+  if (first === undefined)
+    return inconclusive(`acts exactly like this code${failsToo ? `, and also violates ${guarantee}` : ''}`);
+  if (failsToo) return inconclusive(`also violates ${guarantee} in this case`);
+  const isSameKind = own?.text === right?.text;
+  const describe = (version: Version, action?: NodeAction, other?: NodeAction): DifferingAction | null =>
+    action === undefined
+      ? null
+      : {
+          text: action.text,
+          value: clipped(differingFields(action.value, isSameKind ? other?.value : undefined), MAX_VALUE_LENGTH),
+          stack: stackAt(version, action.index),
+        };
+  // If this code omits the action, the bug is in the last thing that the node did.
+  const event =
+    own?.event ??
+    ours.events.findLastIndex(({ micros, node }, i) => i === 0 || (micros <= first.micros && node === first.node));
+  return {
+    reference,
+    kind: 'differs',
+    atMicros: first.micros,
+    own: describe(failing, own, right),
+    correct: describe(correct, right, own),
+    suspects: given === undefined ? [] : findSuspects(failing, correct, event),
+  };
+}
+
+interface Version {
+  readonly system: System;
+  readonly plan: Plan;
+}
+
+interface NodeEvent {
+  readonly micros: number;
+  readonly node: string;
+}
+
+interface NodeAction extends NodeEvent {
+  /** Indices into `Recording.actions` and `Recording.events`. */
+  readonly index: number;
+  readonly event: number;
+  readonly text: string;
+  readonly value: unknown;
+}
+
+interface Recording {
+  readonly run: Run;
+  readonly events: readonly NodeEvent[];
+  readonly actions: readonly NodeAction[];
+}
+
+/** The hooks get the index of an event before it runs, and of an action while the model's code is on the stack. */
+function record(
+  { system, plan }: Version,
+  hooks: Partial<Record<'onEvent' | 'onAction', (index: number) => void>> = {},
+): Recording {
+  // The first event stands for the start of all nodes.
+  hooks.onEvent?.(0);
+  const events: NodeEvent[] = [{ micros: 0, node: '' }];
+  const actions: NodeAction[] = [];
+  const run = simulate(system, plan, {
+    trace: true,
+    observer: {
+      beginEvent(micros, node = '') {
+        hooks.onEvent?.(events.length);
+        events.push({ micros, node });
+      },
+      act(micros, node, text, value) {
+        const index = actions.length;
+        hooks.onAction?.(index);
+        const actor = node ?? events.at(-1)!.node;
+        actions.push({ index, micros, node: actor, event: events.length - 1, text: `${actor} ${text}`, value });
+      },
+    },
+  });
+  return { run, events, actions };
+}
+
+function withoutInvariants(actions: readonly NodeAction[]): readonly NodeAction[] {
+  return actions.filter(({ text }) => !text.endsWith(BROKEN_INVARIANT));
+}
+
+/** The first pair of actions that differ. One is undefined if its version simply omits the other. */
+function firstDifference(
+  ours: readonly NodeAction[],
+  theirs: readonly NodeAction[],
+): readonly [own: NodeAction | undefined, right: NodeAction | undefined] | undefined {
+  let at = 0;
+  while (isSame(ours[at], theirs[at])) at++;
+  const [own, right] = [ours[at], theirs[at]];
+  if (own === undefined || right === undefined) return own === right ? undefined : [own, right];
+  const order =
+    own.micros - right.micros ||
+    (own.node === right.node ? 0 : own.event - right.event) ||
+    Number(isSame(own, theirs[at + 1])) - Number(isSame(right, ours[at + 1]));
+  return [order > 0 ? undefined : own, order < 0 ? undefined : right];
+}
+
+function isSame(a: NodeAction | undefined, b: NodeAction | undefined): boolean {
+  return a !== undefined && a.micros === b?.micros && a.text === b.text && isDeepStrictEqual(a.value, b.value);
+}
+
+/** A value as text, without the parts that it shares with `other`. */
+function differingFields(value: unknown, other: unknown): string {
+  const isComparable = isFields(value) ? isFields(other) : Array.isArray(value) && Array.isArray(other);
+  if (!isComparable) return value === undefined ? '' : valueText(value);
+  const [own, others] = [value, other] as [Record<string, unknown>, Record<string, unknown>];
+  const parts = Object.keys(own).map((key) => {
+    if (isDeepStrictEqual(own[key], others[key])) return '…';
+    return `${Array.isArray(value) ? '' : `${key}: `}${differingFields(own[key], others[key]) || 'undefined'}`;
+  });
+  const text = parts.filter((part, i) => part !== '…' || parts[i - 1] !== '…').join(', ');
+  return Array.isArray(value) ? `[${text}]` : `{${text}}`;
+}
+
+/** Replays a version to capture the stack of one action, since capturing all of them would be slow. */
+function stackAt(version: Version, wanted: number): readonly CodePlace[] {
+  const { stackTraceLimit } = Error;
+  let origin: Error | undefined;
+  const onAction = (index: number): void => {
+    if (index !== wanted) return;
+    Error.stackTraceLimit = STACK_DEPTH;
+    origin = new Error('the rest of the run is not needed');
+    Error.stackTraceLimit = stackTraceLimit;
+    throw origin;
+  };
+  try {
+    record(version, { onAction });
+  } catch (error) {
+    if (origin === undefined) throw error;
+  }
+  return framesOf(origin?.stack ?? '')
+    .map((frame) => originOf(frame))
+    .filter(isInModel)
+    .map((line) => ({ line, around: functionAt(line) }))
+    .filter(({ around }, i, all) => around !== undefined && around !== all[i - 1]?.around)
+    .slice(0, MAX_FRAMES)
+    .map(({ line, around }) => ({ name: around!.name, place: placeText(line) }));
+}
+
+/**
+ * Lists the functions that ran in an event, the least often called first. Only changed code can make the runs differ,
+ * so functions whose source the reference lacks come before all others, even if they ran in an earlier event.
+ */
+function findSuspects(failing: Version, correct: Version, event: number): readonly Suspect[] {
+  const [theirs, ...periods] = countCalls((split) => {
+    record(correct);
+    split();
+    const onEvent = (index: number): void => {
+      if (index === event || index === event + 1) split();
+    };
+    record(failing, { onEvent });
+  });
+  const [before = new Map(), during = new Map()]: CallCounts[] = periods;
+  const files = new Set([...theirs!.keys()].map(({ file }) => file));
+  const correctSource = [...files].map((file) => readFileSync(file, 'utf8').replaceAll('\r', '')).join('\n');
+  return [...new Set([...during.keys(), ...before.keys()])]
+    .map((source) => ({
+      source,
+      calls: periods.reduce((sum, counts) => sum + (counts.get(source) ?? 0), 0),
+      isInEvent: during.has(source),
+      isChanged: !correctSource.includes(source.lines.join('\n')),
+    }))
+    .filter(({ isInEvent, isChanged }) => isInEvent || isChanged)
+    .sort((a, b) => +b.isChanged - +a.isChanged || +b.isInEvent - +a.isInEvent || a.calls - b.calls)
+    .slice(0, MAX_SUSPECTS)
+    .map(({ source, isInEvent, isChanged }) => ({ name: source.name, place: placeText(source), isInEvent, isChanged }));
+}

@@ -1,0 +1,37 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, isAbsolute, join, resolve } from 'node:path';
+import type { System } from '../../definition/systems/system.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { importFile } from '../../support/user-code.ts';
+import type { Reference } from './compare-code.ts';
+
+/**
+ * Loads another version of a model.
+ *
+ * @param path a module that exports it, or a folder with a copy of its project or of its own folder
+ * @throws UsageError or ModuleError if the system is not a model, or `path` has no system of that name
+ */
+export async function loadReference({ name, runner, source }: System, path: string): Promise<Reference> {
+  if (runner !== undefined) throw new UsageError(`--against compares two versions of a model, and ${name} is not one.`);
+  const file = statSync(path, { throwIfNoEntry: false })?.isDirectory() ? moduleIn(path, name, source?.module) : path;
+  // The reference systems share their parts, and the bug may be in one of those.
+  const parts = ['..', '../..'].map((up) => resolve(file, up, 'parts/index.ts')).find((one) => existsSync(one));
+  const isBundled = source?.module === undefined;
+  const exports = await importFile(file, isBundled && parts !== undefined ? { 'capcheck/unstable/parts': parts } : {});
+  const system = Object.values(exports)
+    .flat()
+    .find((value): value is System => Reflect.get(Object(value), 'name') === name && 'build' in Object(value));
+  if (system === undefined) throw new UsageError(`--against: ${file} exports no system named ${name}.`);
+  return { path, system };
+}
+
+/** @param module the user's own module; undefined for a reference system */
+function moduleIn(folder: string, name: string, module: string | undefined): string {
+  const names =
+    module === undefined
+      ? [join('src', 'models', name, 'system.ts'), join(name, 'system.ts'), 'system.ts']
+      : [...(isAbsolute(module) ? [] : [module]), basename(module)];
+  const found = names.map((one) => join(folder, one)).find((one) => existsSync(one));
+  if (found !== undefined) return found;
+  throw new UsageError(`--against: ${folder} has no ${names[0]}; name the module that exports ${name}.`);
+}

@@ -1,0 +1,73 @@
+// Translates positions in running code into lines of source files. The playground runs this in a browser, so it cannot
+// import modules of Node.
+import type { SourceMap } from 'node:module';
+import { memoized } from './memoized.ts';
+import { modelFrames } from './stack-frames.ts';
+
+/** A line of a file, counted from 1. */
+export interface SourceLine {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** A position in running code. `file` is a path or a URL, and columns count from 1. */
+interface Position extends SourceLine {
+  readonly column: number;
+}
+
+/** A line of a V8 stack trace. */
+export interface Frame extends Position {
+  readonly name: string;
+}
+
+const FRAME = /^ +at (?:(.*?) \()?(.+):(\d+):(\d+)\)?$/gm;
+
+/** The frames of a stack trace, innermost first. Empty in a browser. */
+export function framesOf(stack: string): readonly Frame[] {
+  if (typeof process === 'undefined') return [];
+  return [...stack.matchAll(FRAME)].map(([, name = '', file = '', line, column]) => {
+    return { name, file, line: Number(line), column: Number(column) };
+  });
+}
+
+/**
+ * Follows the source map of a built file, since Node does so only with `--enable-source-maps`.
+ *
+ * @param mapUrl the script's `sourceMappingURL`, if known. Default: the map beside the file.
+ */
+export function originOf({ file: place, line, column }: Position, mapUrl = ''): SourceLine {
+  const file = pathOf(place);
+  const entry = sourceMapOf(mapUrl.startsWith('data:') ? mapUrl : `${file}.map`)?.findEntry(line - 1, column - 1);
+  if (entry === undefined || !('originalSource' in entry)) return { file, line };
+  const { resolve } = process.getBuiltinModule('node:path');
+  return { file: resolve(file, '..', pathOf(entry.originalSource)), line: entry.originalLine + 1 };
+}
+
+const sourceMapOf = memoized((place: string): SourceMap | undefined => {
+  const { existsSync, readFileSync } = process.getBuiltinModule('node:fs');
+  const isInline = place.startsWith('data:');
+  if (!isInline && !existsSync(place)) return undefined;
+  const bytes = isInline ? Buffer.from(place.slice(place.indexOf(',') + 1), 'base64') : readFileSync(place);
+  return new (process.getBuiltinModule('node:module').SourceMap)(JSON.parse(bytes.toString()));
+});
+
+function pathOf(place: string): string {
+  return place.startsWith('file:') ? process.getBuiltinModule('node:url').fileURLToPath(place) : place;
+}
+
+/** Whether a source line belongs to a model, rather than to Node, a library or the harness. */
+export function isInModel({ file, line }: SourceLine): boolean {
+  return modelFrames(` at ${file}:${line}:1`).length > 0;
+}
+
+/** Such as `src/server.ts:12`. The path is relative to the working directory, if the file is inside it. */
+export function placeText({ file, line }: SourceLine): string {
+  const { relative, sep } = process.getBuiltinModule('node:path');
+  try {
+    const path = relative('.', file);
+    return `${path.startsWith(`..${sep}`) ? file : path}:${line}`;
+  } catch {
+    // The working directory was deleted. Fall back to the absolute path rather than failing the run.
+    return `${file}:${line}`;
+  }
+}

@@ -1,0 +1,125 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { entryFile, PROGRAMS } from '../../src/support/package-files.ts';
+import { between, textOf } from '../helpers/report/html.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const CORRECT = readFileSync(new URL('../fixtures/tickets.ts', import.meta.url), 'utf8');
+/** The server loses its count in a restart, but its first wrong action comes later, in another function. */
+const BUGGY = CORRECT.replace('.at(-1) ?? 0', '.at(0) ?? 0');
+
+const cwd = temporaryFolder(afterAll);
+const lineOf = (text: string): number => CORRECT.split('\n').findIndex((line) => line.includes(text)) + 1;
+
+function capcheck(command: string): { code: number | null; out: string } {
+  const args = [fileURLToPath(entryFile(PROGRAMS.command)), ...command.split(' '), '--workers', '1'];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+  return { code: status, out: stdout + stderr };
+}
+
+/** Finds and shrinks a failure, and returns the text of its page. */
+function pageOf(flags: string, out: string): string {
+  expect(capcheck(`run ${flags} --faults power-flicker --bail --out ${out}`).code).toBe(1);
+  const page = readdirSync(join(cwd, out)).find((name) => name.startsWith('case-'))!;
+  return readFileSync(join(cwd, out, page), 'utf8');
+}
+
+beforeAll(() => {
+  mkdirSync(join(cwd, 'good'));
+  writeFileSync(join(cwd, 'good/tickets.ts'), CORRECT);
+  writeFileSync(join(cwd, 'tickets.ts'), BUGGY);
+});
+
+describe("the page of a variant of a user's system", () => {
+  const codeOf = (variant: string): string =>
+    textOf(between(pageOf(`good/tickets.ts --variant ${variant}`, variant), '<h2 id="code"', '</section>'));
+
+  test('lists the override, and the method that it replaces', () => {
+    expect(codeOf('forgets')).toContain(
+      `This variant replaces Counter.restore good/tickets.ts:${lineOf('override restore')} ` +
+        'override restore(): number { return 0; } ' +
+        `The correct code good/tickets.ts:${lineOf('  restore(): number')} restore(): number { return this.#host.read`,
+    );
+  });
+
+  test('shows both values of a setting, and the first action that it changes', () => {
+    const code = codeOf('stands-still');
+    const frame = `in Counter.next good/tickets.ts:${lineOf('.append(')}`;
+    expect(code).toContain('This variant sets step to 0 instead of 1.');
+    expect(code).toContain(`this code n1 appends to ids 0 ${frame}`);
+    expect(code).toContain(`correct code n1 appends to ids 1 ${frame}`);
+  });
+});
+
+describe('explain --against', () => {
+  let explain: (flags: string) => ReturnType<typeof capcheck>;
+  let caseFile: string;
+
+  beforeAll(() => {
+    expect(pageOf('tickets.ts', 'reports')).not.toContain('<h2 id="code"');
+    caseFile = join(
+      'reports/cases',
+      readdirSync(join(cwd, 'reports/cases')).find((name) => name.endsWith('.shrunk.json'))!,
+    );
+    explain = (flags) => capcheck(`explain ${caseFile} --module tickets.ts --futures 1 --rerun-steps 2${flags}`);
+  });
+
+  test.each(['good/tickets.ts', 'good'])('%s leads to the changed function, although it ran earlier', (path) => {
+    const { code, out } = explain(` --against ${path}`);
+    expect(code).toBe(1);
+    const line = lineOf('.append(');
+    expect(out).toMatch(new RegExp(`this code: n1 appends to ids 2\\n +at Counter.next \\(tickets.ts:${line}\\)`));
+    expect(out).toMatch(
+      new RegExp(`the correct code: n1 appends to ids 3\\n +at Counter.next \\(good/tickets.ts:${line}\\)`),
+    );
+    expect(out.split('functions to look at:\n')[1]).toMatch(
+      new RegExp(
+        `^ +Counter.restore \\(tickets.ts:${lineOf('  restore(): number')}\\): changed, ran earlier\\n.*: ran in this event\\n`,
+      ),
+    );
+    const page = readFileSync(join(cwd, caseFile.replace(/json$/, 'html')), 'utf8');
+    expect(textOf(page)).toContain(`First difference from the correct code in ${path}`);
+  });
+
+  test('promises nothing without a reference', () => {
+    expect(explain('').out).not.toMatch(/correct code|reference/);
+  });
+
+  test.each([
+    ['acts exactly like this code, and also violates', 1, BUGGY],
+    ['also violates unique-ids in this case', 1, CORRECT.replace('step: 1', 'step: 0')],
+    ['cannot run this case: broken', 1, CORRECT.replace('return id;', "throw new Error('broken');")],
+    ['exports no system named tickets', 254, CORRECT.replace("name: 'tickets'", "name: 'coupons'")],
+    ['cannot load other.ts', 254, `${CORRECT}\n}`],
+  ])('says: %s', (message, code, source) => {
+    writeFileSync(join(cwd, 'other.ts'), source);
+    expect(explain(' --against other.ts')).toMatchObject({ code, out: expect.stringContaining(message) });
+  });
+
+  test('ignores an explanation of the previous format', () => {
+    writeFileSync(join(cwd, caseFile.replace(/json$/, 'explain.json')), '{"format":"capcheck-explanation/1"}');
+    expect(explain('').code).toBe(1);
+  });
+});
+
+test.each([
+  ['assertAgreed', "host.assertAgreed('log', 0, host.name);"],
+  ['assertSynced', "host.append('log', 1), host.assertSynced('log', 1);"],
+])('a failed %s names its caller', (name, assertion) => {
+  const source = CORRECT.replace('this.#step = step;', assertion).replace('this.#last += this.#step', '++this.#last');
+  writeFileSync(join(cwd, `${name}.ts`), source);
+  const { out } = capcheck(`run ${name}.ts --faults none --seeds 1 --out ${name}`);
+  expect(out).toContain(`Asserted at ${name}.ts:${lineOf('this.#step = step;')}`);
+});
+
+test('the page of a reply that did not wait for its sync names the line that asserted it', () => {
+  writeFileSync(
+    join(cwd, 'hasty.ts'),
+    CORRECT.replace('yield* this.#host.sync();', "this.#host.assertDurableReply('ids');"),
+  );
+  const story = textOf(between(pageOf('hasty.ts', 'hasty'), '<ol class="story-steps">', '</ol>'));
+  expect(story).toMatch(new RegExp(`a reply waits for the sync of its record\\S* hasty.ts:${lineOf('.sync()')}`));
+});
