@@ -23,6 +23,7 @@ const blurred: ReadonlySet<string> = new Set([
   'key-value, repeated texts',
   'key-value, confusable texts',
   'versioned-register with conditions',
+  'versioned-register, all operations with conditions',
 ]);
 
 describe('a core of a single-value object has at most six operations', () => {

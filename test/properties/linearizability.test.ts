@@ -1,11 +1,21 @@
 import { describe, expect, test } from 'vitest';
-import { type SpecName, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specNames, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { compareWithBruteForce } from '../helpers/linearizability/compare-with-brute-force.ts';
+import { Random } from '../helpers/linearizability/random.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';
 import { scaled } from '../helpers/scale.ts';
 
 const HISTORIES_PER_SPEC = scaled(10_000);
 const MIN_SHARE = 0.1;
+
+// A polynomial checker may be wrong only where calls that it supports meet calls that it doesn't.
+test.each(specNames)('one subject mixes all operations of %s', (name) => {
+  const random = new Random(1);
+  const mixes = subjects
+    .filter(({ spec }) => spec === name)
+    .map(({ subject }) => new Set(Array.from({ length: 500 }, (_, unique) => subject.request(random, unique).f)));
+  expect(mixes).toContainEqual(new Set(specOf(name).operations));
+});
 
 describe('every verdict and certificate agrees with brute force', () => {
   test.each(subjects)('$name', ({ spec, subject }) => {

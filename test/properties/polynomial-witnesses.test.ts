@@ -19,11 +19,11 @@ const MIN_VIOLATIONS = scaled(25);
 /** Strings that are appended twice may be distinguished by reads that the witness omits. */
 const blurred: ReadonlySet<string> = new Set(['key-value, repeated texts', 'key-value, confusable texts']);
 
-/** Its polynomial checker hardly ever applies. */
-const SEARCHED = 'counter, updates with results';
+/** Their polynomial checker hardly ever applies. */
+const searched: ReadonlySet<string> = new Set(['counter, updates with results', 'counter, up and down with results']);
 
 const decidable = subjects.filter(
-  ({ spec, name }) => specOf(spec).fast !== undefined && !blurred.has(name) && name !== SEARCHED,
+  ({ spec, name }) => specOf(spec).fast !== undefined && !blurred.has(name) && !searched.has(name),
 );
 
 describe('the calls that a polynomial checker cites are not linearizable by themselves', () => {

@@ -1,4 +1,4 @@
-import type { SpecName } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
 import { conditionalSubject } from './conditional-subject.ts';
 import type { Subject } from './random-history.ts';
 import type { Random } from './random.ts';
@@ -99,6 +99,27 @@ const versionedCasSubject = (distinct: number): Subject<readonly [number, unknow
     return [Math.max(0, version - random.below(2)), f === 'read' ? random.pick([value, 0, 1]) : value];
   },
 });
+
+/** Any operation of a versioned register. Deletes and expected versions are rare, since one of them forces a search. */
+const mixedVersionedSubject: Subject<readonly [version: number, value: unknown, revision?: number]> = {
+  initial: [0, null],
+  request(random, unique) {
+    if (random.chance(10)) return { f: 'delete', argument: null };
+    const { f, argument } = versionedCasSubject(3).request(random, unique);
+    const expected = f !== 'read' && random.chance(10) ? random.below(3) : null;
+    return { f, argument: [expected, (argument as readonly unknown[])[1]] };
+  },
+  answer(state, request, random) {
+    const [version, value, revision = version] = state;
+    if (request.f === 'read') return { state, result: [version, value] };
+    if (request.f === 'delete') return { state: [0, null, revision], result: null };
+    const [expected] = request.argument as readonly unknown[];
+    const answer = versionedCasSubject(3).answer([revision, value], request, random);
+    return answer.failed === true || (expected ?? version) !== version ? { state, result: null, failed: true } : answer;
+  },
+  wrong: (random, request, result) =>
+    request.f === 'delete' ? result : versionedCasSubject(3).wrong(random, request, result),
+};
 
 const conditionalPutSubject: Subject<readonly [number, unknown]> = {
   initial: [0, null],
@@ -305,6 +326,38 @@ const ticketSubject: Subject<number> = {
   wrong: (random, { f }, result) => (f === 'increment' ? result : random.below(5)),
 };
 
+/** Most amounts are 1, so the first calls often meet the precondition of the polynomial checker, and a later one doesn't. */
+const upAndDownSubject: Subject<number> = {
+  ...atomicCounterSubject,
+  request(random) {
+    const f = random.pick(
+      random.chance(60) ? ['increment-and-get', 'decrement-and-get'] : specOf('counter').operations,
+    );
+    return { f, argument: f === 'read' ? null : random.pick([1, 1, 1, 1, 0, 2]) };
+  },
+  wrong: (random, { f }, result) => (f === 'read' || f.includes('get') ? random.below(4) - 1 : result),
+};
+
+const semaphoreSubject: Subject<number> = {
+  initial: 1,
+  request: (random) => ({ f: random.pick(['acquire', 'acquire', 'release']), argument: null }),
+  answer(permits, { f }, random) {
+    if (f === 'release') return { state: permits + 1, result: null };
+    return { state: Math.max(0, permits - 1), result: null, failed: permits === 0 && random.chance(70) };
+  },
+  wrong: (_random, _request, result) => result,
+};
+
+/** Any operation of a set, where some additions report whether they changed it and others don't. */
+const mixedSetSubject: Subject<readonly unknown[]> = {
+  ...setSubject(false),
+  request(random) {
+    const f = random.pick(['add', 'add', 'remove', 'contains', 'read']);
+    return { f, argument: f === 'read' ? null : random.below(3) };
+  },
+  answer: (items, request, random) => setSubject(random.chance(30)).answer(items, request, random),
+};
+
 const uniqueIdsSubject: Subject<number> = {
   initial: 0,
   request: () => ({ f: 'generate', argument: null }),
@@ -374,4 +427,27 @@ export const subjects: readonly { readonly spec: SpecName; readonly name: string
   { spec: 'append-only-log', name: 'append-only-log', subject: logSubject() },
   { spec: 'append-only-log', name: 'append-only-log, repeated entries', subject: logSubject(2) },
   { spec: 'cas-register', name: 'cas-register, three values', subject: registerSubject(['read', 'write', 'cas'], 3) },
+  { spec: 'counter', name: 'counter, up and down with results', subject: upAndDownSubject },
+  { spec: 'semaphore', name: 'semaphore', subject: semaphoreSubject },
+  { spec: 'set', name: 'set, all operations', subject: mixedSetSubject },
+  {
+    spec: 'versioned-register',
+    name: 'versioned-register, all operations with conditions',
+    subject: mixedVersionedSubject,
+  },
+  {
+    spec: 'stack',
+    name: 'stack, repeated items',
+    subject: collectionSubject('push', 'pop', (items) => items.length - 1, 4),
+  },
+  {
+    spec: 'priority-queue',
+    name: 'priority-queue, repeated items',
+    subject: collectionSubject('insert', 'delete-min', smallest, 4),
+  },
+  {
+    spec: 'bag',
+    name: 'bag, repeated items',
+    subject: collectionSubject('add', 'take', (items, random) => random.below(items.length), 4),
+  },
 ];

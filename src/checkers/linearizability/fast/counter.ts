@@ -19,6 +19,7 @@ export function checkCounter(calls: CallTable, values: ValueNumbers, initial: un
   const numbers = new Float64Array(length);
   /** Maps each value that an increment returned to that increment's row. */
   const pinned = new Map<number, number>();
+  let hasLostUpdate = false;
   for (let row = 0; row < length; row++) {
     const name = COUNTER_OPERATIONS[f[row]!]!;
     const amount = f[row] === READ ? 1 : amountOf(name, values.valueOf(argument[row]!));
@@ -28,9 +29,11 @@ export function checkCounter(calls: CallTable, values: ValueNumbers, initial: un
     if (!isInteger(sum)) return inapplicable(`a counter is read as ${canonicalText(sum)}`);
     numbers[row] = Number(add(sum, -initial));
     if (f[row] === READ) continue;
-    if (numbers[row]! < 1 || pinned.has(numbers[row]!)) return violation('lost-update', [], []);
+    hasLostUpdate ||= numbers[row]! < 1 || pinned.has(numbers[row]!);
     pinned.set(numbers[row]!, row);
   }
+  // A repeated sum proves nothing until all amounts are known to be 1, since a later row may be a decrement.
+  if (hasLostUpdate) return violation('lost-update', [], []);
   let count = 0;
   const order: number[] = [];
   const isDone = new Uint8Array(length);

@@ -25,6 +25,18 @@ describe('what a polynomial checker leaves to the search, and why', () => {
   test.each<readonly [spec: SpecName, reason: string, calls: readonly string[]]>([
     ['register', 'the initial value null is written', ['write null → null']],
     ['counter', 'a counter is incremented by 2', ['add 2 → 2']],
+    // The first calls would be a violation if all later ones were increments by 1.
+    [
+      'counter',
+      'a counter is incremented by -1',
+      [
+        '1 invoke increment-and-get 1',
+        'increment-and-get 1 → 1',
+        'decrement-and-get 1 → 0',
+        '1 ok increment-and-get 1',
+      ],
+    ],
+    ['counter', 'a counter is incremented by -5', ['1 invoke get-and-add 1', 'add -5 → -5', '1 ok get-and-add -5']],
     ['fifo-queue', 'item 1 is inserted twice', ['enqueue 1 → 1', 'enqueue 1 → 1']],
     ['stack', 'a pop of unknown outcome may have taken some of the remaining items', ['push 1 → 1', '1 invoke pop']],
     [
