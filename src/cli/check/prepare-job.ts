@@ -2,6 +2,7 @@ import type { Job } from '../../actions/check/check-files.ts';
 import type { LiveInput } from '../../actions/check/live-input.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
+import { convertingErrors } from '../../checkers/linearizability/spec-hints/by-key.ts';
 import { progressOf } from '../../checkers/progress/measure-progress.ts';
 import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
@@ -94,14 +95,8 @@ async function loadSpec(path: string): Promise<Spec> {
       `${path}: no spec found; expected a default export, as in: export default { name, operations, initial, step };`,
     );
   requireFields(path, 'spec', exported, { name: 'string', operations: 'array', step: 'function' });
-  const spec = exported as Spec;
-  const step: Spec['step'] = (state, call) => {
-    try {
-      return spec.step(state, call);
-    } catch (error) {
-      // Convert the spec's TypeErrors, which `checkGuarantees` would otherwise report as an invalid history.
-      throw error instanceof TypeError ? new UsageError(error.message + placeInUserCode(error)) : error;
-    }
-  };
-  return { ...spec, step };
+  // Convert the spec's TypeErrors, which `checkGuarantees` would otherwise report as an invalid history.
+  return convertingErrors(exported as Spec, (error) =>
+    error instanceof TypeError ? new UsageError(error.message + placeInUserCode(error)) : error,
+  );
 }

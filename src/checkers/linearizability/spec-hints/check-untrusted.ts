@@ -1,10 +1,12 @@
 import type { Columns } from '../../../history/columns.ts';
 import { ValueNumbers } from '../call-table.ts';
 import { checkObjects, type ObjectCheckOptions, type ObjectVerdicts, type ObjectViolation } from '../check-objects.ts';
+import { componentsOf } from '../components.ts';
 import type { Partition } from '../partition.ts';
 import type { Spec } from '../spec.ts';
 import { HintError } from '../states.ts';
-import { confirmingSearch } from './confirm-violation.ts';
+import { isWrittenByKey } from './by-key.ts';
+import { confirmByComponent, confirmingSearch } from './confirm-violation.ts';
 import { withoutHints } from './without-hints.ts';
 
 /**
@@ -17,6 +19,11 @@ const PROPOSAL_FACTOR = 4;
  * and hide an easy violation elsewhere.
  */
 const FIRST_ROUND_SHARE = 1 / 2;
+/**
+ * The fraction of the budget for confirming a violation in a whole object that a `footprint` has split. That search
+ * multiplies the configurations of all components, so it usually ends either soon or never.
+ */
+const UNSPLIT_SHARE = 1 / 10;
 
 /**
  * Like {@link checkObjects}, for a spec whose hints may be wrong. We check with the hints first, and then confirm the
@@ -51,12 +58,25 @@ export function checkUntrusted(
   function confirmViolations(proposed: ObjectVerdicts): ObjectVerdicts {
     if (proposed.violations.length === 0) return proposed;
     const values = new ValueNumbers(columns.values);
-    const callsByKey = new Map(partitions.map(({ key, calls }) => [key, calls]));
+    const objects = new Map(partitions.map((partition) => [partition.key, partition]));
+    const split = new Map(
+      [...new Set(proposed.violations.map(({ key }) => key))].flatMap((key) => {
+        const components = spec.footprint === undefined ? [] : componentsOf(objects.get(key)!, spec, values);
+        return components.length > 1 ? [[key, components]] : [];
+      }),
+    );
+    const isOpaque = split.size > 0 && !isWrittenByKey(spec, options.initial);
     let steps = 0;
     const isConfirmed = ({ key, end }: ObjectViolation, budget: number): boolean => {
       if (budget <= 0) return false;
-      const search = confirmingSearch(spec, options.initial, values, callsByKey.get(key)!, end);
-      const state = search.decide(budget, options.memoryBytes);
+      const limit = steps + budget;
+      if (split.has(key) && !isOpaque) {
+        const found = confirmByComponent(spec, { ...options, stepBudget: budget }, values, split.get(key)!, end);
+        steps += found.steps;
+        if (found.isViolated) return true;
+      }
+      const search = confirmingSearch(spec, options.initial, values, objects.get(key)!.calls, end);
+      const state = search.decide(limit - steps, options.memoryBytes);
       steps += search.steps;
       if (state === 'linearizable')
         throw HintError.contradiction(spec, 'step allows an order that the search has ruled out');
@@ -67,11 +87,13 @@ export function checkUntrusted(
     const latestFirst = proposed.violations.toSorted((a, b) => b.end - a.end);
     const firstByKey = new Map(latestFirst.map((violation) => [violation.key, violation]));
     const suspects = proposed.violations.filter((violation) => firstByKey.get(violation.key) === violation);
-    const allSteps = options.stepBudget + PROPOSAL_FACTOR * proposed.steps;
+    const allSteps = options.stepBudget * (isOpaque ? UNSPLIT_SHARE : 1) + PROPOSAL_FACTOR * proposed.steps;
     const fairShare = (FIRST_ROUND_SHARE * allSteps) / suspects.length;
     const easy = suspects.length === 1 ? [] : suspects.filter((one) => isConfirmed(one, fairShare));
     const violations = easy.length > 0 ? easy : suspects.filter((one) => isConfirmed(one, allSteps - steps));
-    const unconfirmed = suspects.filter((one) => !violations.includes(one)).map((one) => whyUnconfirmed(one, hints));
+    const unconfirmed = suspects
+      .filter((one) => !violations.includes(one))
+      .map((one) => whyUnconfirmed(one, hints, isOpaque));
     return {
       ...proposed,
       violations,
@@ -81,10 +103,13 @@ export function checkUntrusted(
   }
 }
 
-function whyUnconfirmed({ anomaly }: ObjectViolation, hints: string): string {
+function whyUnconfirmed({ anomaly }: ObjectViolation, hints: string, isOpaque: boolean): string {
   const condition = hints === '' ? 'step never compares objects by identity' : `the spec's hints (${hints}) are true`;
   return (
     `the history is not linearizable if ${condition}, but the budget ran out before step alone could confirm that. ` +
+    (isOpaque
+      ? 'A `footprint` is quick to confirm if step only looks up `state[key]`, and returns `[state]` or `[{ ...state, [key]: value }]`. '
+      : '') +
     'If you are sure, pass --trust-hints (`trustHints`); otherwise raise --steps and --memory. ' +
     `The suspected violation: ${anomaly.message}`
   );

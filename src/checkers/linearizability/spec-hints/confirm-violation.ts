@@ -1,13 +1,17 @@
-import type { CallTable, ValueNumbers } from '../call-table.ts';
+import type { BudgetOptions } from '../budgets.ts';
+import { type CallTable, NEVER, NONE, type ValueNumbers } from '../call-table.ts';
+import type { Component } from '../components.ts';
 import { Decision } from '../engine/decision.ts';
 import { MemoizedModel } from '../engine/memoized-model.ts';
 import { Search } from '../engine/search.ts';
-import { cutAt, problemOf, subhistoryOf } from '../explain/subhistory.ts';
+import { cutAt, problemOf, type Subhistory, subhistoryOf } from '../explain/subhistory.ts';
 import type { Call, Spec } from '../spec.ts';
 import { HintError, isReadOnly, isSameState, keyed } from '../states.ts';
+import { ANY_KEY, traceKeys } from './by-key.ts';
 import { withoutHints } from './without-hints.ts';
 
 const PROBE = 'probe of ';
+const DEAD_END = 'dead end of the search';
 /**
  * The budget per call for `holdInAllStates`, in units of `MemoizedModel.work`. About ten steps of a spec with a small
  * state.
@@ -32,18 +36,72 @@ export function confirmingSearch(
 ): Search | Decision {
   const model = new MemoizedModel(withProbes(spec, initial), values, initial);
   const whole = subhistoryOf(model, calls);
-  const probed = whole.calls.flatMap((one) => {
+  const prefix = probedPrefix(whole, end);
+  if (holdInAllStates(model, PROOF_WORK_PER_CALL * calls.length)) return new Decision(problemOf(cutAt(whole, end)));
+  return new Search(problemOf({ ...whole, calls: prefix }));
+}
+
+/**
+ * Confirms a violation by searching each component of an object on its own, up to the history position `end`. The spec
+ * must be written by key (see `isWrittenByKey`).
+ *
+ * Searching only the suspected component would not be sound: with a false `footprint`, any other call might change what
+ * the component reads. So we search all components, each until it has no configuration left, and trace which keys their
+ * calls really touch. Suppose that no key is touched by two components, and take any legal order of the whole object.
+ * By induction on its calls, each component's keys hold what they would hold after that component's calls alone: the
+ * next call then finds the values that it found in the component's search, touches the same keys, and leaves all other
+ * keys alone. The order would therefore contain a legal order of each component, so there is none if a component has
+ * none. The `footprint` only proposes the components; the argument does not depend on it.
+ *
+ * @returns `isViolated` is false if the components share a key, all have an order, or the budget runs out
+ */
+export function confirmByComponent(
+  spec: Spec,
+  { initial, stepBudget, memoryBytes }: { readonly initial: unknown } & Required<BudgetOptions>,
+  values: ValueNumbers,
+  components: readonly Component[],
+  end: number,
+): { readonly isViolated: boolean; readonly steps: number } {
+  const owners = new Map<unknown, Component | undefined>([[ANY_KEY, undefined]]);
+  let isShared = false;
+  let isViolated = false;
+  let steps = 0;
+  for (const component of components) {
+    const claim = (key: unknown): void => {
+      isShared ||= owners.has(key) && owners.get(key) !== component;
+      owners.set(key, component);
+    };
+    const step = (state: unknown, call: Call): readonly unknown[] => {
+      traceKeys(spec, state, call, claim);
+      return spec.step(state, call);
+    };
+    const model = new MemoizedModel(withProbes({ ...spec, step }, initial), values, initial);
+    const whole = subhistoryOf(model, component.partition.calls);
+    // A last call that never succeeds keeps the search from stopping at the first order that it finds.
+    const time = Math.min(end, NEVER - 2);
+    const klass = model.classOf({ f: DEAD_END, argument: null, result: null, known: true });
+    const calls = [...probedPrefix(whole, time), { row: NONE, klass, call: time, ret: time + 1, skippable: false }];
+    const search = new Search(problemOf({ ...whole, calls }));
+    const state = search.decide(stepBudget - steps, memoryBytes);
+    steps += search.steps;
+    if (state === 'searching' || isShared) return { isViolated: false, steps };
+    isViolated ||= calls[search.timeline.returns[search.furthest]!]!.ret <= time;
+  }
+  return { isViolated, steps };
+}
+
+/** The calls up to the history position `end`, with their probes. */
+function probedPrefix({ model, calls }: Subhistory, end: number): Subhistory['calls'] {
+  const probed = calls.flatMap((one) => {
     if (!model.readOnly[one.klass] && !model.overwriting[one.klass]) return [one];
     const call = model.calls[one.klass]!;
     return [{ ...one, klass: model.classOf({ ...call, f: PROBE + call.f }), skippable: true }, one];
   });
-  if (holdInAllStates(model, PROOF_WORK_PER_CALL * calls.length)) return new Decision(problemOf(cutAt(whole, end)));
   // Don't use `cutAt` here. It would treat pending calls as crashed, and the search would then try them even in states
   // from before they began.
-  const prefix = probed
+  return probed
     .filter(({ call, ret, klass }) => call < end && (ret <= end || !model.readOnly[klass]))
     .map((one) => (one.ret > end ? { ...one, skippable: true } : one));
-  return new Search(problemOf({ ...whole, calls: prefix }));
 }
 
 /**
@@ -78,13 +136,13 @@ function withProbes(spec: Spec, initial: unknown): Spec {
   };
   return {
     ...plain,
-    operations: [...spec.operations, ...spec.operations.map((f) => PROBE + f)],
+    operations: [...spec.operations, ...spec.operations.map((f) => PROBE + f), DEAD_END],
     changesNothing: (call) => !isProbe(call) && isReadOnly(spec, call),
     readOnly: spec.readOnly ?? [],
     overwriting: spec.overwriting ?? [],
     step(state, call) {
       if (!isProbe(call)) return plain.step(state, call);
-      verify(state, { ...call, f: call.f.slice(PROBE.length) });
+      if (call.f !== DEAD_END) verify(state, { ...call, f: call.f.slice(PROBE.length) });
       return [];
     },
   };

@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module';
 import type * as Acorn from 'acorn';
 import type { AnyNode, Options, Program } from 'acorn';
+import { nodesOf } from '../../../support/syntax-tree.ts';
 import { JOB_STEPS, STEP_FUNCTION } from './steps.ts';
 
 /** The function that replaces `import()`. jiti's output uses the same name. */
@@ -34,18 +35,6 @@ export function parse(source: string, options: Partial<Options>): Program {
   // Loaded here, since a run whose modules are cached doesn't need it.
   const { Parser } = createRequire(import.meta.url)('acorn') as typeof Acorn;
   return Parser.parse(source, { ecmaVersion: 'latest', ...options });
-}
-
-/** The nodes of a tree, parents first. A node that `includes` rejects is left out with its children. */
-export function nodesOf(program: Program, includes: (node: AnyNode) => boolean = () => true): AnyNode[] {
-  const nodes: AnyNode[] = [program];
-  const add = (value: unknown): void => {
-    if (Array.isArray(value)) value.forEach(add);
-    else if (typeof value === 'object' && value !== null && 'type' in value && includes(value as AnyNode))
-      nodes.push(value as AnyNode);
-  };
-  for (const node of nodes) add(Object.values(node));
-  return nodes;
 }
 
 /** Insertions at one position keep their order, and come before a replacement there. */

@@ -4,7 +4,8 @@
 import { createRequire } from 'node:module';
 import type { AnyNode, ExportDefaultDeclaration, Identifier, ImportAttribute, Literal, Program } from 'acorn';
 import type * as EslintScope from 'eslint-scope';
-import { applyEdits, type Edit, nodesOf, parse, stepEdits } from '../instrument.ts';
+import { nodesOf } from '../../../../support/syntax-tree.ts';
+import { applyEdits, type Edit, parse, stepEdits } from '../instrument.ts';
 
 /** The parameter through which the generator gets `declare` and `import.meta`. */
 export const HOST = '__capcheckModule';
