@@ -1,5 +1,6 @@
 import { isPlainObject, narrow, sameValue } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { type Integer, isInteger } from '../core/operations/integer.ts';
 import { type CallShape, describeUncheckedResult, type Signatures } from '../core/operations/signatures.ts';
@@ -34,6 +35,10 @@ const FIELDS: Readonly<Record<string, (value: unknown) => boolean>> = {
   ttlMillis: (value) => typeof value === 'number' && value >= 0,
 };
 
+const ownerIn = (argument: unknown): unknown => (isPlainObject(argument) ? (argument['owner'] ?? null) : argument);
+const hasInteger = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null ? Object.values(value).some(hasInteger) : asToken(value) !== null;
+
 const REQUEST: CallShape = {
   argument: {
     expected: 'its owner, { owner, ttlMillis } or null',
@@ -49,7 +54,11 @@ const REQUEST: CallShape = {
         ? Object.entries(value).every(([name, field]) => field === null || FIELDS[name]?.(field) !== false)
         : value === null || value === true || isOwner(value),
   },
-  repeats: (argument, result) => typeof result !== 'string' || result === argument || /^(ok|\d+)$/i.test(result),
+  repeats(argument, result) {
+    const owner = ownerIn(argument);
+    if (isPlainObject(result)) return owner === null || (result['owner'] ?? owner) === owner;
+    return typeof result !== 'string' || result === owner || /^(ok|\d+)$/i.test(result);
+  },
 };
 
 export const LEASE_SIGNATURES: Signatures = { shapes: { acquire: REQUEST, renew: REQUEST, release: REQUEST } };
@@ -58,18 +67,21 @@ export const LEASE_SIGNATURES: Signatures = { shapes: { acquire: REQUEST, renew:
  * Reads the requests from a history that matches {@link LEASE_SIGNATURES}. A request without an owner inherits its
  * process's last owner. If no request specifies an owner, each process counts as a separate owner.
  *
- * @throws HistoryError if the history has owners, but they don't link releases to grants
+ * @throws HistoryError if the history has owners, but they don't link releases to grants, or if a
+ *   grant may have a token under another name
  */
 export function readLeaseRequests(history: History): { requests: readonly LeaseRequest[]; assumed: readonly string[] } {
   const calls = history.of('acquire', 'renew', 'release');
   const resultOf = ({ outcome, completion }: Invocation): unknown => (outcome === 'ok' ? completion!.value : null);
   const isGrant = ({ invoke, outcome }: Invocation): boolean => invoke.f !== 'release' && outcome === 'ok';
   // Jepsen's completions echo the argument by default, so a numeric owner could be mistaken for a token.
-  const returnsTokens = calls.some(
-    (call) => call.invoke.f === 'acquire' && !sameValue(call.invoke.value, resultOf(call) ?? call.invoke.value),
-  );
+  const returnsTokens = calls.some((call) => {
+    const [argument, result] = [call.invoke.value, resultOf(call)];
+    return call.invoke.f === 'acquire' && ![null, argument, ownerIn(argument)].some((echo) => sameValue(echo, result));
+  });
   const given = calls.map((call): Fields => {
     const [argument, result] = [call.invoke.value, resultOf(call)];
+    if (isGrant(call)) rejectMisnamedToken(call.completion!);
     const asked: Fields = isPlainObject(argument) ? argument : { owner: argument as Owner | null };
     const answered: Fields = isPlainObject(result)
       ? result
@@ -115,4 +127,16 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
     ...unread.map((name) => `the field "${name}" of a result is an annotation`),
   ];
   return { requests, assumed };
+}
+
+/** Ignoring a token would hide a violation, so a result with an unexplained integer must say what its token is. */
+function rejectMisnamedToken(grant: Operation): void {
+  const { value } = grant;
+  if (!isPlainObject(value) || 'token' in value) return;
+  const name = Object.keys(value).find((field) => !Object.hasOwn(FIELDS, field) && hasInteger(value[field]));
+  if (name !== undefined)
+    throw invalidValue(
+      grant,
+      `the fencing token in the field "token". If "${name}" holds it, rename that field; otherwise add "token": null`,
+    );
 }

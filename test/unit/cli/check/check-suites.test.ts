@@ -52,6 +52,14 @@ test.each([
   ['--workload lease --ttl 1s', calls(granted(0, 'a', 1), 'release times out', granted(1, 'b', 2)), 0, 'holds'],
   ['--workload lease --ttl 1s', calls(granted(0, 'a', 1), '7: release times out', granted(1, 'b', 2)), 0, 'holds'],
   ['--workload lock --ttl 0', calls(granted(0, 'a', 1), granted(1, 'b', 1)), 1, 'stale-token'],
+  [LEASE, calls("acquire {'owner':'a','ttlMillis':500} → 'a'", "1: acquire 'b'"), 1, 'double-grant'],
+  [LEASE, calls("acquire {'owner':2} → 2", "release {'owner':2} → 2", "1: acquire {'owner':1} → 1"), 0, 'holds'],
+  [LEASE, calls("acquire {'owner':'a'} → 'b'"), 254, 'does not match the argument'],
+  [LEASE, calls("acquire 'a' → {'owner':'b'}"), 254, 'does not match the argument'],
+  [LEASE, calls("acquire 'a' → {'owner':'a','fence':6}"), 254, 'If "fence" holds it, rename that field'],
+  [LEASE, calls("acquire 'a'", "renew 'a' → {'header':{'revision':'6'}}"), 254, 'If "header" holds it'],
+  [LEASE, calls("acquire 'a' → {'token':null,'tries':2}", "release 'a' → {'deleted':1}", "acquire 'b'"), 0, '"tries"'],
+  [LEASE, calls("acquire 'a' → {'node':'n1'}", "release 'a'", "acquire 'b'"), 0, '"node" of a result is an annotation'],
   ['--workload leased-lock', calls('acquire'), 254, 'requires --ttl'],
 ])('%#: check %s', async (flags, records, code, text) => {
   const { out, err, ...result } = await checkContent('h.jsonl', jsonLinesOf(timed(records)), ...flags.split(' '));
