@@ -17,7 +17,7 @@ import type { CheckOptions } from './check-options.ts';
 
 /** Inferred options, with the source of each. */
 export interface InferredCheck {
-  readonly options: Pick<CheckOptions, 'workload' | 'isolation' | 'claim' | 'total' | 'accounts'>;
+  readonly options: Pick<CheckOptions, 'workload' | 'isolation' | 'claim' | 'total' | 'accounts' | 'negativeBalances'>;
   /** The systems among which `claim` is found. */
   readonly catalog?: Catalog;
   /** The options as flags, and what they were inferred from. */
@@ -26,11 +26,23 @@ export interface InferredCheck {
 
 const TRANSACTIONAL: readonly unknown[] = ['txn-list-append', 'txn-rw-register'];
 
+/**
+ * The workloads that Jepsen's library supplies with their checkers, so that a name means the same in every test. Each
+ * has the weakest level at which we find what Jepsen's checker finds. Its bank, for example, allows stale reads.
+ */
+const JEPSEN_LEVELS: Readonly<Record<string, string>> = {
+  bank: 'snapshot-isolation',
+  'long-fork': 'snapshot-isolation',
+  'causal-reverse': 'strict-serializable',
+};
+
+const RECOGNIZED: readonly string[] = [...MAELSTROM_WORKLOADS, ...Object.keys(JEPSEN_LEVELS)];
+
 /** The guarantee of etcd, and Maelstrom's default level. */
 const STRICT = 'strict-serializable';
 
 /**
- * Infers what to check for a capcheck run, a Maelstrom run or an etcd robustness report, unless the options specify it.
+ * Infers what to check for a capcheck run, a Jepsen or Maelstrom run or an etcd robustness report, unless the options specify it.
  *
  * @param path from `resolveHistoryPath`
  * @returns undefined if the options specify everything, or nothing can be inferred
@@ -58,18 +70,26 @@ export async function inferCheck(
   const found = workload === undefined ? await inferWorkload(path, folder, log) : { workload, source: undefined };
   if (found === undefined) return undefined;
   const reasons = found.source === undefined ? [] : [`--workload ${found.workload}, from ${found.source}`];
-  if (!TRANSACTIONAL.includes(found.workload))
-    return { options: { workload: found.workload }, assumption: reasons[0]! };
+  const isMaelstrom = TRANSACTIONAL.includes(found.workload);
+  const usual = isMaelstrom ? STRICT : JEPSEN_LEVELS[found.workload];
+  if (usual === undefined) return { options: { workload: found.workload }, assumption: reasons[0]! };
 
   const levels = /^[ {]:consistency-models\s+[[(]([^\])]*)/m.exec(log)?.[1]?.match(/[^\s:]+/g) ?? [];
   if (levels.length > 1)
-    throw new UsageError(`${path}: the run was tested for ${levels.join(', ')}; select one with --isolation.`);
-  const [level = STRICT] = levels;
-  reasons.push(`--isolation ${level}, ${levels.length === 0 ? "Maelstrom's default" : 'from jepsen.log'}`);
-  return { options: { workload: found.workload, isolation: level }, assumption: reasons.join('; ') };
+    throw new UsageError(
+      `${path}: the run was tested for ${levels.join(', ')}; select one with ${isMaelstrom ? '' : `--workload ${found.workload} `}--isolation.`,
+    );
+  const [level = usual] = levels;
+  const byDefault = isMaelstrom ? "Maelstrom's default" : "as in Jepsen's checker";
+  reasons.push(`--isolation ${level}, ${levels.length === 0 ? byDefault : 'from jepsen.log'}`);
+  const bank = found.workload === 'bank' ? await inferBank(path, given) : undefined;
+  return {
+    options: { workload: found.workload, isolation: level, ...bank?.options },
+    assumption: [...reasons, bank?.assumption ?? []].flat().join('; '),
+  };
 }
 
-/** Takes `:total-amount` and `:accounts` from the test map of a Jepsen run, unless flags specify them. */
+/** Takes `:total-amount`, `:accounts` and `:negative-balances?` from the test map of a Jepsen run, unless flags specify them. */
 async function inferBank(path: string, given: CheckOptions): Promise<InferredCheck | undefined> {
   if (!JEPSEN_FILES.includes(basename(path)) || !existsSync(path)) return undefined;
   const log = await startOfLog(dirname(realpathSync(path)));
@@ -86,7 +106,13 @@ async function inferBank(path: string, given: CheckOptions): Promise<InferredChe
     options.accounts = stringifyJson(accounts);
   }
   const flags = Object.entries(options).map(([name, value]) => `--${name} ${value}`);
-  return flags.length === 0 ? undefined : { options, assumption: `${flags.join(' ')}, from jepsen.log` };
+  const mayOverdraw = /^[ {]:negative-balances\? true\b/m.test(log) && given.negativeBalances === undefined;
+  if (mayOverdraw) flags.push('--negative-balances');
+  if (flags.length === 0) return undefined;
+  return {
+    options: { ...options, ...(mayOverdraw && { negativeBalances: true }) },
+    assumption: `${flags.join(' ')}, from jepsen.log`,
+  };
 }
 
 /** Parses the EDN collection at the start of `text`. Returns undefined if there is none, or if it is incomplete. */
@@ -119,13 +145,10 @@ async function inferWorkload(
   log: string,
 ): Promise<{ readonly workload: string; readonly source: string } | undefined> {
   // Another Jepsen test may use the same operations as a Maelstrom workload, but with different guarantees.
-  const logged = /^[ {]:workload :([\w-]+)/m.exec(log)?.[1];
-  if (logged !== undefined)
-    return MAELSTROM_WORKLOADS.includes(logged) ? { workload: logged, source: 'jepsen.log' } : undefined;
+  const logged = /^[ {]:workload [:"]([\w-]+)/m.exec(log)?.[1];
+  if (logged !== undefined) return RECOGNIZED.includes(logged) ? { workload: logged, source: 'jepsen.log' } : undefined;
   // Runs are stored in store/WORKLOAD/TIME.
-  const named = [folder, dirname(folder)]
-    .map((one) => basename(one))
-    .find((name) => MAELSTROM_WORKLOADS.includes(name));
+  const named = [folder, dirname(folder)].map((one) => basename(one)).find((name) => RECOGNIZED.includes(name));
   if (named !== undefined) return { workload: named, source: 'the directory name' };
   const workload = inferFromOperations((await readHistory(path)).invocations);
   return workload === undefined ? undefined : { workload, source: 'the operations' };

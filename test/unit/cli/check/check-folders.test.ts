@@ -76,6 +76,51 @@ describe('a Maelstrom run', () => {
     },
   );
 
+  describe("a workload of Jepsen's library is recognized", () => {
+    const transfer = ['transfer', '{:from 0, :to 1, :amount 2}'] as const;
+    const check = (content: string, ...options: readonly string[]) =>
+      runCliHere('check', folderWith({ 'history.edn': content, 'jepsen.log': `{${options.join('\n ')}}\n` }));
+
+    test.each([':bank', '"bank"'])('with the total of the bank: %s', async (name) => {
+      const { code, out } = await check(
+        history(transfer, ['read', 'nil', '{0 7, 1 2}']),
+        ':total-amount 10',
+        `:workload ${name}`,
+      );
+      expect(out).toMatch(/wrong-total.*--workload bank, from jepsen.log.*--total 10, from jepsen.log/s);
+      expect(code).toBe(1);
+    });
+
+    test('a bank may be read stale, unless the log names a level that forbids it', async () => {
+      const opening = ['read', 'nil', '{0 10, 1 0}'] as const;
+      const stale = history(opening, transfer, ['read', 'nil', '{0 8, 1 2}'], opening);
+      expect((await check(stale, ':workload :bank')).code).toBe(0);
+      expect((await check(stale, ':workload :bank', ':consistency-models [:strict-serializable]')).code).toBe(1);
+    });
+
+    test('a bank may be overdrawn if the log says so', async () => {
+      const overdrawn = history(transfer, ['read', 'nil', '{0 -1, 1 2}']);
+      const options = [':workload :bank', ':total-amount 1'];
+      expect((await check(overdrawn, ...options)).code).toBe(1);
+      expect((await check(overdrawn, ...options, ':negative-balances? true')).code).toBe(0);
+    });
+
+    test.each([
+      [
+        'long-fork',
+        history(
+          ['txn', '[[:w 0 1]]'],
+          ['txn', '[[:w 1 1]]'],
+          ['txn', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 1] [:r 1 nil]]'],
+          ['txn', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 nil] [:r 1 1]]'],
+        ),
+      ],
+      ['causal-reverse', history(['write', '1'], ['write', '2'], ['read', 'nil', '[2]'])],
+    ])('%s', async (name, content) => {
+      expect((await check(content, `:workload :${name}`)).code).toBe(1);
+    });
+  });
+
   test('an option replaces the inference', async () => {
     const run = folderWith({ 'history.edn': staleTransaction, 'jepsen.log': log('txn-list-append', ':serializable') });
     const { code, out } = await runCliHere('check', run, '--isolation', 'strict-serializable');
