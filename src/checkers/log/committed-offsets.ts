@@ -7,7 +7,7 @@ import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { verdictOf } from '../core/verdict.ts';
-import { stepsOf } from './steps.ts';
+import { partitionsOf, stepsOf } from './steps.ts';
 
 /** A record of a partition that an operation sent or polled. */
 interface Mention {
@@ -41,7 +41,7 @@ export const COMMITTED_OFFSETS: Guarantee = {
     for (const assign of history.of('assign').filter(({ outcome }) => outcome === 'ok')) {
       const result = resultOf(assign);
       const listing = new Map(Object.entries(Object(result['committed']) as Record<string, number>));
-      for (const partition of assign.invoke.value as readonly string[]) {
+      for (const partition of partitionsOf(assign)) {
         const listed = listing.get(partition);
         const earlier = (commits.get(partition) ?? []).filter(({ operation }) => operation.invoke.index < result.index);
         const highest = earlier.reduce((max, { offset }) => Math.max(max, offset), -Infinity);

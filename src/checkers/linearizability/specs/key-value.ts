@@ -1,4 +1,4 @@
-import { sameValue } from '../../../history/canonical.ts';
+import { canonicalText, sameValue } from '../../../history/canonical.ts';
 import { TextPieces } from '../fast/append-chains.ts';
 import { checkKeyValue } from '../fast/key-value.ts';
 import { type Call, exceptFor, existence, type SeparateValues, type Spec } from '../spec.ts';
@@ -33,7 +33,7 @@ export const keyValue: Spec = {
 };
 
 function append(state: unknown, added: unknown): unknown {
-  if (typeof state === 'string') return `${state}${String(added)}`;
+  if (typeof state === 'string') return state + (typeof added === 'string' ? added : canonicalText(added));
   if (Array.isArray(state)) return [...(state as readonly unknown[]), added];
   return typeof added === 'string' ? added : [added];
 }

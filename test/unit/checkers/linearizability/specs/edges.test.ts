@@ -66,6 +66,12 @@ const edges: readonly Edge[] = [
     forbidden: 'get null → 5',
   },
   {
+    what: 'an object is appended to a text as JSON',
+    spec: 'key-value',
+    allowed: ['put "a" → "a"', 'append {"toString":1} → null', 'get null → "a{\\"toString\\":1}"'],
+    forbidden: 'get null → "a"',
+  },
+  {
     what: 'the text "null" is not nothing',
     spec: 'key-value',
     allowed: ['put "null" → "null"', 'get null → "null"'],
