@@ -12,7 +12,7 @@ const RUN_NAME = /^\d{8}T\d/;
 
 /** The history file of a run that capcheck has saved, and the name of its folder: `seed-3`, or `seed-3.2` for a repeat. */
 export const SAVED_HISTORY = 'history.jsonl';
-const SAVED_RUN_NAME = /^seed-\d+(\.\d+)?$/;
+export const SAVED_RUN_NAME: RegExp = /^seed-\d+(\.\d+)?$/;
 
 const ETCD_CLIENT = /^client-\d+$/;
 const ETCD_FILE = 'operations.json';

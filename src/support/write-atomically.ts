@@ -13,7 +13,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 export class WriteError extends Error {
   override readonly name = 'WriteError';
 
-  constructor(path: string, problem: string, cause: unknown) {
+  constructor(path: string, problem: string, cause?: unknown) {
     super(`cannot write ${path}: ${problem}.`, { cause });
   }
 

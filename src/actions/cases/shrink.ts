@@ -22,7 +22,7 @@ import { adviseOnFileSystem, type ShrunkFrom } from '../../search/shrink/shrunk-
 import { shrunkFile } from '../../search/shrink/shrunk-run.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
 import { UsageError } from '../../support/usage-error.ts';
-import { writeAtomically } from '../../support/write-atomically.ts';
+import { writeOwnFile } from '../../support/own-files.ts';
 import { ATTEMPTS_FOLDER } from '../folders.ts';
 import { keepingViolation } from '../keep-violation.ts';
 import { diagnose } from './diagnose.ts';
@@ -74,7 +74,7 @@ export async function shrinkAndReport(opened: OpenedCase, options: ShrinkOptions
   const caveats = [...ofRun, ...adviseOnFileSystem(how)];
   const scenarioFile = `${caseFile.replace(/\.json$/, '')}.txt`;
   const scenario = describeEvents(caseViewOf(reported, system), how.signature);
-  writeAtomically(scenarioFile, `${scenario.join('\n')}\n`);
+  writeOwnFile(scenarioFile, 'scenario', `${scenario.join('\n')}\n`);
   const document: ShrinkDocument = {
     verdict,
     codeVersion: codeVersion(system),

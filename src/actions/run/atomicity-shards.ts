@@ -18,7 +18,7 @@ import { codeVersion } from '../../search/cases/code-version.ts';
 import { type PackedRun, packRun, parseRun } from '../../search/cases/confirm-failure.ts';
 import { settingOf } from '../../search/plans/setting.ts';
 import { UsageError } from '../../support/usage-error.ts';
-import { writeAtomically } from '../../support/write-atomically.ts';
+import { writeOwnFile } from '../../support/own-files.ts';
 import type { Finished } from './finish.ts';
 import { performRuns } from './perform-runs.ts';
 
@@ -48,7 +48,7 @@ export function saveShard(system: System, run: Run, directory: string, terminal:
     baselineHash: hashBaseline(system),
     run: packRun(run),
   };
-  writeAtomically(path, JSON.stringify(content));
+  writeOwnFile(path, 'shard', JSON.stringify(content));
   terminal.err(`results for \`capcheck merge\`: ${path}\n`);
 }
 

@@ -33,6 +33,7 @@ import type { RunResult } from '../../search/plans/run-result.ts';
 import type { Setting } from '../../search/plans/setting.ts';
 import { adviseOnFileSystem } from '../../search/shrink/shrunk-from.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
 import { keepFailures, type KeepOptions, keepOthers } from './keep-failures.ts';
@@ -116,7 +117,6 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     (canaryReport?.caseFile === null ? 'the canary was not detected' : undefined);
   const isReported =
     directory !== null && results !== undefined && (finished.isReportWanted === true || groups.length > 0);
-  if (isReported) writeResults(join(directory, RESULTS_FILE), results, incomplete);
   const reported = [...(results ?? []), ...injected.map(({ result }) => result)];
   const settings = tally.settings.map(({ setting, tally: own }) =>
     scoreSetting(
@@ -150,9 +150,11 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   // If any system's runs tested nothing, the overall verdict is vacuous, even if the other systems pass.
   const isVacuous = overall === 'holds' && scores.some(({ score }) => score.verdict === 'vacuous');
   const report = isReported
-    ? await keepingViolation(overall, terminal, () =>
-        writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete),
-      )
+    ? await keepingViolation(overall, terminal, () => {
+        refuseForeignReport(directory);
+        writeResults(join(directory, RESULTS_FILE), results, incomplete);
+        return writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete);
+      })
     : null;
   const analysis =
     planned === 1 &&
@@ -181,6 +183,12 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
         ? null
         : await keepingViolation(overall, terminal, () => writeRunPage(systems, lastRun)),
   };
+}
+
+/** @throws WriteError if the main files of a report would replace files of the user */
+export function refuseForeignReport(directory: string): void {
+  refuseForeignFile(join(directory, 'index.html'), 'page');
+  refuseForeignFile(join(directory, RESULTS_FILE), 'results');
 }
 
 /** Writes a saved run's report into its folder. */

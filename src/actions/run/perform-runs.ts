@@ -5,7 +5,7 @@ import type { Terminal } from '../../report/terminal.ts';
 import type { Catalog } from '../../runners/catalog.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { systemsOf } from '../../search/campaign/choose-settings.ts';
-import type { Results } from '../../search/campaign/memory-results.ts';
+import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
 import { bullmqEngine } from '../../search/engine/bullmq/bullmq-engine.ts';
 import {
   chooseQueue,
@@ -20,7 +20,7 @@ import { prepareDirectory } from '../../support/prepare-directory.ts';
 import type { Shard } from '../../support/shard.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { DEFAULT_DIRECTORY, RUNS_FOLDER } from '../folders.ts';
-import type { Finished } from './finish.ts';
+import { type Finished, refuseForeignReport } from './finish.ts';
 import { type Limits, runWithProgress } from './run-with-progress.ts';
 
 /** The default numbers of seeds: in general, and for slow runners. */
@@ -61,6 +61,7 @@ export async function performRuns(
   const isPerSystem = (catalog.arrays?.size ?? 0) > 0;
   const limits = { ...options, isPerSystem, stopsIfBroken: mayBlock || isRealTime };
   const isReportWanted = options.out !== undefined;
+  if (isReportWanted && results instanceof MemoryResults) refuseForeignReport(directory);
   const finished = {
     systems: catalog.systems,
     results,

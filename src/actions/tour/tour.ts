@@ -7,7 +7,7 @@ import { MemoryResults } from '../../search/campaign/memory-results.ts';
 import { chooseWorkers, localEngine } from '../../search/engine/choose-engine.ts';
 import { tuneV8ForFewRuns } from '../../search/engine/engine.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
-import { reportProblems, summarize } from '../run/finish.ts';
+import { refuseForeignReport, reportProblems, summarize } from '../run/finish.ts';
 import { runWithProgress } from '../run/run-with-progress.ts';
 import { chooseTourSettings, describeSystems } from './correct-systems.ts';
 import { findInjectedBugs } from './injected-bugs.ts';
@@ -28,6 +28,7 @@ export async function tour(catalog: Catalog, options: TourOptions, terminal: Ter
   const { seeds, out: directory } = options;
   const settings = chooseTourSettings(catalog);
   prepareDirectory(directory);
+  refuseForeignReport(directory);
   tuneV8ForFewRuns();
   // Both parts of the tour share the same threads, since recompiling the systems would take as long as running one
   // part.

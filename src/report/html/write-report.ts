@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RunResult } from '../../search/plans/run-result.ts';
+import { refuseForeignFile, writeOwnFile } from '../../support/own-files.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { indexPage } from './overview/index-page.tsx';
 import { systemPage } from './overview/system-page.tsx';
@@ -31,8 +32,9 @@ export async function writeReport(
   measured: Measured = {},
 ): Promise<{ readonly index: string }> {
   await mkdir(directory, { recursive: true });
-  for (const { file, html } of renderReport(systems, results, failures, measured))
-    writeAtomically(join(directory, file), html);
+  const pages = renderReport(systems, results, failures, measured);
+  for (const { file } of pages) refuseForeignFile(join(directory, file), 'page');
+  for (const { file, html } of pages) writeAtomically(join(directory, file), html);
   return { index: join(directory, 'index.html') };
 }
 
@@ -45,7 +47,7 @@ export async function writeReport(
  */
 export function writeCasePage(besideFile: string, failure: FailureCase, system: SystemFacts): string {
   const file = `${besideFile.replace(/(\.(?:case|explain))?\.json$/, '')}.html`;
-  writeAtomically(file, casePage(failure, system, { isAlone: true }));
+  writeOwnFile(file, 'page', casePage(failure, system, { isAlone: true }));
   return file;
 }
 
@@ -57,7 +59,7 @@ export function writeCasePage(besideFile: string, failure: FailureCase, system: 
  */
 export function writeReportPage(directory: string, failure: FailureCase, system: SystemFacts): string {
   const file = join(directory, casePageName(failure.result));
-  writeAtomically(file, casePage(failure, system, { isAlone: true }));
+  writeOwnFile(file, 'page', casePage(failure, system, { isAlone: true }));
   return file;
 }
 
@@ -73,7 +75,7 @@ export function writeReportPage(directory: string, failure: FailureCase, system:
 export async function writeHistoryPage(directory: string, checked: CheckedHistory): Promise<string> {
   await mkdir(directory, { recursive: true });
   const file = join(directory, historyPageName(checked.name));
-  writeAtomically(file, historyPage(checked));
+  writeOwnFile(file, 'page', historyPage(checked));
   return file;
 }
 

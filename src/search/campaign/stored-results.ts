@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { writeAtomically } from '../../support/write-atomically.ts';
+import { writeOwnFile } from '../../support/own-files.ts';
 import { CaseError } from '../cases/case-file.ts';
 import type { RunResult } from '../plans/run-result.ts';
 import { RunNumbers } from './campaign.ts';
@@ -25,7 +25,7 @@ export function writeResults(path: string, results: readonly RunResult[], incomp
     ...results.map((result) => ({ kind: 'result', ...result })),
     ...(incomplete === undefined ? [] : [{ kind: 'incomplete', reason: incomplete }]),
   ];
-  writeAtomically(path, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+  writeOwnFile(path, 'results', lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
 }
 
 /**

@@ -16,7 +16,7 @@ import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import { compileSchema } from '../../support/schemas.ts';
 import { parseName, UnknownNameError } from '../../support/unknown-name-error.ts';
-import { writeAtomically } from '../../support/write-atomically.ts';
+import { writeOwnFile } from '../../support/own-files.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import type { Signature } from '../shrink/signature.ts';
@@ -112,7 +112,7 @@ export function isEdited({ plan, planHash }: CaseFile): boolean | undefined {
 
 /** Writes a case file atomically. */
 export function writeCase(path: string, content: CaseFile): void {
-  writeAtomically(path, `${JSON.stringify(content, undefined, 1)}\n`);
+  writeOwnFile(path, 'case', `${JSON.stringify(content, undefined, 1)}\n`);
 }
 
 /**

@@ -4,14 +4,15 @@ import { excerptOf, formatOutput, isErrorLine } from '../../history/text/last-ou
 import { formatLogLine, type OutputLine } from '../../history/text/output-lines.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
-import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
+import { writeOwnFile } from '../../support/own-files.ts';
+import { makeFolderFor } from '../../support/write-atomically.ts';
 
 /** Writes a file for each host into the subfolder `logs`, and returns their paths. */
 export function writeLogs(directory: string, output: readonly OutputLine[]): readonly string[] {
   return [...groupBy(output, ({ node }) => node)].map(([node, lines]) => {
     const path = join(directory, 'logs', `${node}.log`);
     makeFolderFor(path);
-    writeAtomically(path, lines.map((line) => `${formatLogLine(line)}\n`).join(''));
+    writeOwnFile(path, 'log', lines.map((line) => `${formatLogLine(line)}\n`).join(''));
     return path;
   });
 }

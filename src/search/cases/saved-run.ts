@@ -11,11 +11,13 @@ import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { readHistory } from '../../history/read.ts';
+import { SAVED_RUN_NAME } from '../../history/run-folder.ts';
 import { outputOf } from '../../history/text/output-lines.ts';
 import { countOf, fileNameOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
+import { refuseForeignFile, writeOwnFile } from '../../support/own-files.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';
 import { completeRun } from '../plans/run-plan.ts';
@@ -143,7 +145,8 @@ function reserveFolder(parent: string, plan: Plan): ReservedFolder {
 }
 
 function hasPassed(directory: string): boolean {
-  return existsSync(join(directory, PASS_MARKER));
+  // The user may have renamed a run's folder in order to keep it, or have a folder of their own here.
+  return SAVED_RUN_NAME.test(basename(directory)) && existsSync(join(directory, PASS_MARKER));
 }
 
 async function saveAnywhere(
@@ -184,9 +187,11 @@ export async function saveRun(
   shrunk?: ShrunkFrom,
 ): Promise<void> {
   const { plan: _, history, invokedAt: __, stacks: ___, ...rest } = checked.run;
-  await writeHistory(fileBeside(caseFile, 'history.jsonl'), history);
+  const historyFile = fileBeside(caseFile, 'history.jsonl');
+  refuseForeignFile(historyFile, 'history');
+  await writeHistory(historyFile, history);
   if (!isExact(system) || keepsOriginal(system))
-    writeAtomically(fileBeside(caseFile, 'run.json'), JSON.stringify(rest));
+    writeOwnFile(fileBeside(caseFile, 'run.json'), 'run', JSON.stringify(rest));
   const isUnreplayable = capabilitiesOf(system).mayDiverge && (!isExact(system) || rest.unreplayable !== undefined);
   writeCase(caseFile, {
     ...caseOf(system, checked),

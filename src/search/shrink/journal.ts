@@ -1,6 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import type { Plan } from '../../definition/plan.ts';
-import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
+import { writeOwnFile } from '../../support/own-files.ts';
+import { writingTo } from '../../support/write-atomically.ts';
 import { keyOf } from './shrink-plan.ts';
 import type { Signature } from './signature.ts';
 
@@ -23,7 +24,7 @@ export class Journal {
     const [first, ...lines] = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
     this.#path = path;
     this.failures = new Set(first === header ? lines : []);
-    writeAtomically(path, [header, ...this.failures, ''].join('\n'));
+    writeOwnFile(path, 'journal', [header, ...this.failures, ''].join('\n'));
   }
 
   add(key: string): void {

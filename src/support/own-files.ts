@@ -1,0 +1,51 @@
+// A report folder may also hold the user's files. Where capcheck chooses a file's name, it replaces an existing file
+// only if that begins like the file that it is about to write. Unlike a list of written files, this also works for
+// folders that were copied, or written by an earlier version.
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { writeAtomically, WriteError } from './write-atomically.ts';
+
+const HEAD_BYTES = 4096;
+
+type FileKind = 'page' | 'results' | 'case' | 'history' | 'run' | 'log' | 'scenario' | 'shard' | 'journal';
+
+const BEGINNINGS: Readonly<Record<FileKind, RegExp>> = {
+  page: /^<!doctype html>\n<html lang="en"><head><meta charset="utf-8"\/><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'sha256-/,
+  results: /^\{"kind":"(result",.*"preset":|incomplete","reason":)/,
+  case: /"format":\s*"capcheck-case\//,
+  history: /^\{"index":\d+,"time":/,
+  run: /^\{"(isSimulated|digest|checkpoints|events|coverage|maxima|trace|output)":/,
+  log: /^ *-?\d+\.\d{6} /,
+  scenario: /^ *1\. +\d+\.\d+ s |^So \S+ is violated \(/m,
+  shard: /^\{"format":"capcheck-shard\//,
+  journal: /^\{"format":"capcheck-shrink-journal\//,
+};
+
+/** @throws WriteError if the path has a file that is neither empty nor one of ours */
+export function refuseForeignFile(path: string, kind: FileKind): void {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found?.isFile() !== true || found.size === 0 || BEGINNINGS[kind].test(headOf(path))) return;
+  throw new WriteError(
+    path,
+    'it would replace a file that capcheck did not write. Move that file, or write to another folder with --out',
+  );
+}
+
+/**
+ * Writes a file atomically, unless that would replace a file of the user.
+ *
+ * @throws WriteError
+ */
+export function writeOwnFile(path: string, kind: FileKind, text: string): void {
+  refuseForeignFile(path, kind);
+  writeAtomically(path, text);
+}
+
+function headOf(path: string): string {
+  const head = Buffer.alloc(HEAD_BYTES);
+  const file = openSync(path, 'r');
+  try {
+    return head.toString('utf8', 0, readSync(file, head));
+  } finally {
+    closeSync(file);
+  }
+}
