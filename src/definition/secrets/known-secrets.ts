@@ -1,11 +1,11 @@
 import { partitionPoint } from '../../support/binary-search.ts';
-import { MIN_SECRET_LENGTH } from './secret-names.ts';
+import { isDistinctive, MIN_SECRET_LENGTH } from './secret-names.ts';
 
 /** Marks the end of a truncated value. */
 export const ELLIPSIS = '…';
 export const PLACEHOLDER: RegExp = /redacted0[\da-z]{13}/;
 /** The number of forms in `spellingsOf`. */
-const MAX_SPELLINGS = 6;
+const MAX_SPELLINGS = 8;
 
 /**
  * Builds the word that replaces a secret. It depends only on the secret, so all threads and runs agree on it. It always
@@ -33,6 +33,7 @@ export class KnownSecrets {
 
   /** @param secret has at least `MIN_SECRET_LENGTH` characters */
   add(secret: string): void {
+    for (const part of partsOf(secret)) this.add(part);
     for (const spelling of spellingsOf(secret)) {
       const start = spelling.slice(0, MIN_SECRET_LENGTH);
       const bucket: Bucket = this.#buckets.get(start) ?? { secrets: new Map(), sorted: [], lengths: [] };
@@ -90,7 +91,22 @@ function positionAfter(sorted: readonly string[], text: string): number {
   return partitionPoint(0, sorted.length, (i) => sorted[i]! <= text);
 }
 
-/** The forms that a secret can take: verbatim, escaped for JSON, SQL, URLs or forms, and collapsed to one line. */
+/** What a program may print instead of a secret: one of its lines, or what it means in a URL. */
+function partsOf(secret: string): readonly string[] {
+  const lines = secret.split(/[\r\n]|\\[rn]/).map((line) => line.trim());
+  const decoded = secret.replaceAll(/(?:%[\da-f]{2})+/gi, (run) =>
+    Buffer.from(run.replaceAll('%', ''), 'hex').toString(),
+  );
+  // The lines around a key, such as `-----BEGIN PRIVATE KEY-----`, tell the reader what was hidden.
+  return (lines.length > 1 ? lines : [decoded]).filter(
+    (part) => part !== secret && isDistinctive(part) && !/^-----[A-Z ]+-----$/.test(part),
+  );
+}
+
+/**
+ * The forms that a secret can take: verbatim, escaped for JSON, SQL, URLs or forms, collapsed to one line, and encoded
+ * in hexadecimal or Base64.
+ */
 function spellingsOf(secret: string): ReadonlySet<string> {
   const inForm = new URLSearchParams({ '': secret }).toString().slice(1);
   return new Set([
@@ -101,5 +117,7 @@ function spellingsOf(secret: string): ReadonlySet<string> {
     encodeURIComponent(Buffer.from(secret).toString()),
     inForm,
     secret.replaceAll(/\s+/g, ' '),
+    Buffer.from(secret).toString('hex'),
+    Buffer.from(secret).toString('base64'),
   ]);
 }

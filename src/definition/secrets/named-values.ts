@@ -1,34 +1,60 @@
 // Finds name-value pairs in free text: URLs, headers, logs, JSON fragments, SQL and Redis commands.
+import { findRedisArguments } from './redis-values.ts';
+import { UNKNOWN_COLUMN } from './secret-names.ts';
 
 export interface NamedValue {
   readonly name: string;
   /** Its position in the text, without quotes. */
   readonly start: number;
   readonly end: number;
+  /** Set if the value is only somewhere below the name, as in `name: { field: 'value' }`. */
+  readonly isNested?: boolean;
 }
 
+const MAX_NESTED_LENGTH = 8192;
+const MAX_DEPTH = 16;
+
+const SQL_STRING = String.raw`'([^']*(?:''[^']*)*)`;
 /** The closing quote may be missing, since long text is truncated. The third form matches JSON nested in a string. */
-const QUOTED = String.raw`'([^']*(?:''[^']*)*)|"([^"\\]*(?:\\.[^"\\]*)*)|\\"([^"\\]*)`;
+const QUOTED = String.raw`${SQL_STRING}|"([^"\\]*(?:\\.[^"\\]*)*)|\\"([^"\\]*)|<Buffer ([\da-f ]+)`;
 const BARE = String.raw`[^\s"'\\,;&<>()[\]{}]{1,4096}`;
 const NAME = String.raw`(?<![\w-])([\w-]+)\\?["'\x60]?`;
 const SCHEME = '(?:(?:Bearer|Basic|Token) )?';
+/** Matches what follows the column in `lower(token)::text <> 'a'`. */
+const COMPARED = String.raw`\)*(?:::\w+)? ?(?:=|<>|!=|@>|&&|(?<= )(?:not )?(?:i?like|in)\b) ?`;
 
 // In each pattern, the first group is the name and the next matching group is the value. Values are matched in
 // lookaheads, since they can contain more names.
-const QUOTED_PAIR = new RegExp(`${NAME} ?(?:=>|[:=]) ?(?=${QUOTED})`, 'dg');
-const BARE_PAIR = new RegExp(`${NAME}(?:=|: ?)${SCHEME}(?=(${BARE}))`, 'dg');
+const QUOTED_FIELD = new RegExp(`${NAME} ?: ?(?=${QUOTED})`, 'dg');
+const QUOTED_ASSIGNMENT = new RegExp(`${NAME} ?=>? ?(?=${QUOTED})`, 'dg');
+const BARE_FIELD = new RegExp(`(?<!//)${NAME}:(?!:) ?${SCHEME}(?=(${BARE}))`, 'dg');
+const BARE_ASSIGNMENT = new RegExp(`${NAME}=${SCHEME}(?=(${BARE}))`, 'dg');
 const PARAMETER = new RegExp(String.raw`(?:[?&]|--|^)(\w[\w-]{0,63})=(?=(${BARE}))`, 'dg');
 const FLAG = new RegExp(String.raw`--(\w[\w-]{0,63}) (?!-)(${BARE})`, 'dg');
 const BEARER = new RegExp(String.raw`\b(Bearer) (${BARE})`, 'dg');
-const SQL_COMPARISON = new RegExp(String.raw`${NAME} ?(?:=|<>|!=|like|in ?\() ?(?=E?'([^']*(?:''[^']*)*))`, 'dgi');
-const JSON_PAIR = new RegExp(String.raw`"([\w-]+)\\?": ?(?=${QUOTED})`, 'dg');
-/** Matches `(column)=(value)`, as in PostgreSQL's duplicate key error. */
-const SQL_KEY = /\((\w+)\)=\(([^)]*)/dg;
-const REDIS_FIELD = /[ :]([\w-]+)(?= "([^"]*)| ([^\s;]+))/dg;
-const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/"']+)@/dg;
+const ELEMENT = /<([\w:-]+)>([^<\n]+)<\//dg;
+const SQL_COMPARISON = new RegExp(`${NAME}${COMPARED}(?=E?${SQL_STRING})`, 'dgi');
+/** Matches a row of a table of settings, such as `('smtp_password', 'a')`. */
+const SQL_SETTING = new RegExp(String.raw`'(?<=\bvalues.{0,200})([\w.-]+)', ?(?=${SQL_STRING})`, 'dgi');
+/** Matches `'a' = any(tokens)`, and MySQL's duplicate key error. The value comes first, and an index may have a suffix. */
+const SQL_REVERSED = /'([^']+)' (?:= (?:any ?\()?|for key ')(?:["`]?\w+["`]?\.)?["`]?((\w+?)(?:_key|_unique)?)\b/dgi;
+/** Matches `(a, b)=(1, 2)`, as in PostgreSQL's duplicate key error, and the row in its error for other constraints. */
+const SQL_ROW = /\(([\w", ]+)\)=\(([^)]*)|Failing row contains \((.*?)(?:\)\.|$)/dgm;
+/** A URL without a password may have a key in place of its user. */
+const URL_LOGIN = /:\/\/[^\s:/@]*:([^\s/"']+)@|https?:\/\/([\w-]+)@/dg;
+const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----((?:(?:\\[rn]|[\s'"]| \+(?=\s))+[\w+/=]{8,})+)/dg;
+/** Matches a name up to the bracket of its object, array, list or function call. */
+const OPENING = new RegExp(
+  String.raw`${NAME}(?:( ?:\s*| ?=> ?)|${COMPARED})(?:[\w.]+|any |all |[\w.]+ (?=[[{]))?(?<!\)=)(?=[([{])`,
+  'gi',
+);
+/** Matches a string, a bracket, or a word. A word is captured if a separator follows, so that it may be a value. */
+const NESTED_TOKEN = new RegExp(
+  String.raw`(?:${QUOTED})(?:\\?["'>])?|[()[\]{}]|([^\s"'\\,;:=()[\]{}]+=*(?![^\s,)\]}]))|[\w$]+`,
+  'dg',
+);
 
 const SQL = /\b(?:select\b.{0,600}\bfrom|insert into|update \S+ set|delete from)\b/i;
-const REDIS_WRITE = /^H?M?SET(?:NX)? /;
 const INSERT = /\(([^()]+)\) ?values ?(?=\()/gi;
 const SQL_TOKEN = /'([^']*(?:''[^']*)*)'?|[(),]|[^\s'(),]+/dg;
 /**
@@ -37,20 +63,78 @@ const SQL_TOKEN = /'([^']*(?:''[^']*)*)'?|[(),]|[^\s'(),]+/dg;
  */
 const PROSE = /^(?=.{0,24}$)(?:[a-z_.:*?-]*(?:[A-Z][a-z_.:-]{2,})*|[A-Z_]+|\$\d+)$/;
 
-/** The named values of a text, in no order. They may overlap. */
-export function findNamedValues(text: string): readonly NamedValue[] {
+/** The named values of a text, in no order. They may overlap. Brackets are searched only after sensitive names. */
+export function findNamedValues(text: string, isSensitive: (name: string) => boolean): readonly NamedValue[] {
   const find = (pattern: RegExp): readonly NamedValue[] =>
-    [...text.matchAll(pattern)].map((match) => namedAt(match[1]!, match.indices!.slice(2).find(Boolean)!));
+    [...text.matchAll(pattern)].flatMap((match) =>
+      isSensitive(match[1]!) ? namedAt(match[1]!, match.indices!.slice(2).find(Boolean)!) : [],
+    );
   const isData = ({ start, end }: NamedValue): boolean => !PROSE.test(text.slice(start, end));
-  const common = [
-    ...[...text.matchAll(URL_PASSWORD)].map((match) => namedAt('password', match.indices![1]!)),
-    ...[PARAMETER, SQL_KEY, SQL_COMPARISON].flatMap(find),
-    ...[FLAG, BEARER].flatMap(find).filter(isData),
+  const sql = text.search(SQL);
+  // In SQL, a word in double quotes or without quotes is a column, unless it is inside a string.
+  const isValue = ({ start }: NamedValue): boolean =>
+    sql < 0 || start < sql || text[start - 1] === "'" || text.slice(sql, start).split("'").length % 2 === 0;
+  const nested = [...text.matchAll(OPENING)].flatMap(({ 0: opening, 1: name = '', 2: colon, index }) =>
+    isSensitive(name)
+      ? [...findNestedValues(text, name, index + opening.length)].filter((one) => colon || isValue(one))
+      : [],
+  );
+  return [
+    ...[...text.matchAll(URL_LOGIN)].map(({ indices }) =>
+      namedAt(indices![1] ? 'password' : 'token', indices![1] ?? indices![2]!),
+    ),
+    ...[PARAMETER, ELEMENT, SQL_COMPARISON, QUOTED_FIELD].flatMap(find),
+    ...[...text.matchAll(SQL_REVERSED)].flatMap((match) =>
+      match.slice(2).map((name) => namedAt(name, match.indices![1]!)),
+    ),
+    ...[FLAG, BEARER, BARE_FIELD].flatMap(find).filter(isData),
+    ...[...find(QUOTED_ASSIGNMENT), ...find(BARE_ASSIGNMENT).filter(isData)].filter(isValue),
+    ...nested,
+    ...findReportedValues(text),
+    ...findPrivateKeys(text),
+    ...(sql < 0
+      ? [...findRedisArguments(text)].filter(isData)
+      : [...findInsertedValues(text), ...find(SQL_SETTING).filter(isData)]),
   ];
-  // In SQL, a word in double quotes or without quotes is a column.
-  if (SQL.test(text)) return [...common, ...find(JSON_PAIR), ...findInsertedValues(text)];
-  const unquoted = [...find(BARE_PAIR), ...(REDIS_WRITE.test(text) ? find(REDIS_FIELD) : [])];
-  return [...common, ...find(QUOTED_PAIR), ...unquoted.filter(isData)];
+}
+
+/** The values between the bracket at `offset` and its closing one, without field names and subqueries. */
+export function* findNestedValues(text: string, name: string, offset: number): Generator<NamedValue> {
+  const rest = text.slice(offset, offset + MAX_NESTED_LENGTH);
+  let depth = 0;
+  let isNested = false;
+  for (const token of rest.matchAll(NESTED_TOKEN)) {
+    const [word] = token;
+    const range = token.indices!.slice(1).find(Boolean);
+    const isBare = token.at(-1) !== undefined;
+    isNested ||= word === '{';
+    if ('([{'.includes(word)) depth++;
+    else if ((')]}'.includes(word) && --depth === 0) || depth > MAX_DEPTH || /^select$/i.test(word)) return;
+    else if (
+      range !== undefined &&
+      !/^:(?!:)/.test(rest.slice(token.index + word.length)) &&
+      !(isBare && PROSE.test(word))
+    )
+      yield { ...namedAt(name, range, offset), isNested: isNested || isBare };
+  }
+}
+
+/** Pairs the values in PostgreSQL's errors with their columns. */
+function* findReportedValues(text: string): Generator<NamedValue> {
+  for (const { 1: list, 2: key, 3: row, indices } of text.matchAll(SQL_ROW)) {
+    const columns = list?.replaceAll('"', '').split(', ');
+    let [start] = indices![2] ?? indices![3]!;
+    for (const [i, { length }] of (columns?.length === 1 ? [key!] : (key ?? row!).split(', ')).entries()) {
+      yield { name: columns?.[i] ?? UNKNOWN_COLUMN, start, end: start + length, isNested: columns === undefined };
+      start += length + ', '.length;
+    }
+  }
+}
+
+function* findPrivateKeys(text: string): Generator<NamedValue> {
+  for (const key of text.matchAll(PRIVATE_KEY))
+    for (const line of key[1]!.matchAll(/(?<!\\)[\w+/=]{8,}/dg))
+      yield namedAt('private_key', line.indices![0]!, key.indices![1]![0]);
 }
 
 function namedAt(name: string, [start, end]: readonly [number, number], offset = 0): NamedValue {

@@ -1,12 +1,20 @@
 import { parseJson, stringifyJson } from '../../history/json/exact-json.ts';
+import type { OutputLine } from '../../history/text/output-lines.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { ErrorWithLogs } from '../tests/error-with-logs.ts';
 import { ELLIPSIS, KnownSecrets, PLACEHOLDER, placeholderOf } from './known-secrets.ts';
-import { findNamedValues } from './named-values.ts';
-import { isDistinctive, isSecret, mayNameSecret, normalizeName } from './secret-names.ts';
+import { findNamedValues, findNestedValues, type NamedValue } from './named-values.ts';
+import { findRedisResults } from './redis-values.ts';
+import { isDistinctive, isSecret, isSensitive, mayNameSecret, normalizeName, UNKNOWN_COLUMN } from './secret-names.ts';
 import type { Secrets } from './secrets.ts';
 
 const SCHEME = /^(?:Bearer|Basic|Token) /;
 const COOKIE_VALUE = /(?:^|; ?)(?!path|domain|expires|max-age)[\w.-]+=([^;]+)/gi;
+/** Matches a value that is printed on several lines: a bracket with the indented lines after it, or a private key. */
+const BLOCK = /^( *)(?! ).*[([{](?:\n\1 .*)+|-----BEGIN [A-Z ]*PRIVATE KEY-----(?:\n[\w+/=]+$)+/gm;
+/** A table of settings has the name in one column, and the value in another. So have the rows of a Redis key. */
+const NAME_COLUMN = /^(?:\(?(?:field|key)\)?|name|\w+_(?:name|key))$/;
+const VALUE_COLUMN = /^(?:value|item|member|\w+_value)$/;
 
 /** The replacements of one pass over some data. */
 interface Pass {
@@ -39,16 +47,28 @@ export class Redactor {
   learn(data: unknown): this {
     const secret = (value: string, name: string): string => {
       const cookies = /cookie$/i.test(name) ? [...value.matchAll(COOKIE_VALUE)].map((match) => match[1]!) : [];
-      for (const one of [value, ...cookies]) {
-        if (this.found.has(one) || this.#spared.has(one)) continue;
-        this.found.set(one, name);
-        const start = one.endsWith(ELLIPSIS) ? one.slice(0, -1) : one;
-        if (isDistinctive(start)) this.#known.add(start);
-      }
+      for (const one of [value, ...cookies]) this.#remember(one, name);
+      // A secret may hold others, as a JSON file of credentials or a connection string does.
+      const items = /^[[{]/.test(value) ? findNestedValues(value, name, 0) : [];
+      for (const { name: inner, start, end, isNested } of [...this.#findIn(value), ...items])
+        if (this.#isSecret(inner, value.slice(start, end), isNested)) this.#remember(value.slice(start, end), inner);
       return value;
     };
     this.#map(data, '', { secret, other: (text) => text, results: new Map() });
     return this;
+  }
+
+  /** Like `learn`, for the values that are on a later line of a log than their name. */
+  learnAcrossLines(output: readonly OutputLine[]): this {
+    const logs = [...groupBy(output, ({ node, stream }) => `${node} ${stream}`).values()];
+    return this.learn(
+      logs.map((lines) =>
+        lines
+          .map(({ text }) => text)
+          .join('\n')
+          .match(BLOCK),
+      ),
+    );
   }
 
   /** Returns the data with placeholders. Parts without secrets are not copied, and a second call changes nothing. */
@@ -70,48 +90,75 @@ export class Redactor {
       stack: error.stack,
       ...(error instanceof ErrorWithLogs && { output: error.output }),
     };
-    const redacted = this.learn(texts).redact(texts);
+    const redacted = this.learn(texts)
+      .learnAcrossLines(texts.output ?? [])
+      .redact(texts);
     return redacted === texts ? error : Object.assign(error, redacted);
   }
 
-  #isSecret(name: string, value: string): boolean {
-    return isSecret(name, value, this.#listed) && !this.#spared.has(value) && !PLACEHOLDER.test(value);
+  #remember(value: string, name: string): void {
+    if ((this.found.get(value) ?? UNKNOWN_COLUMN) !== UNKNOWN_COLUMN || this.#spared.has(value)) return;
+    this.found.set(value, name);
+    const start = value.endsWith(ELLIPSIS) ? value.slice(0, -1) : value;
+    // Most values of a row without column names are ordinary data, which should stay readable elsewhere.
+    if (isDistinctive(start) && name !== UNKNOWN_COLUMN) this.#known.add(start);
+  }
+
+  #findIn(text: string): readonly NamedValue[] {
+    return mayNameSecret(text, this.#listed) ? findNamedValues(text, (name) => isSensitive(name, this.#listed)) : [];
+  }
+
+  #isSecret(name: string, value: string, isNested = false): boolean {
+    return isSecret(name, value, this.#listed, isNested) && !this.#spared.has(value) && !PLACEHOLDER.test(value);
   }
 
   #isListed(name: string): boolean {
     return this.#listed.size > 0 && this.#listed.has(normalizeName(name));
   }
 
-  #map(data: unknown, name: string, pass: Pass): unknown {
-    if (typeof data === 'string') return this.#mapString(data, name, pass);
+  /** @param above the nearest sensitive name further up */
+  #map(data: unknown, name: string, pass: Pass, above = ''): unknown {
+    if (typeof data === 'string')
+      return this.#hide(data, name, pass) ?? this.#hide(data, above, pass, true) ?? this.#mapText(data, pass);
     if (typeof data === 'number' || typeof data === 'bigint')
       return this.#isListed(name) && this.#isSecret(name, String(data)) ? pass.secret(String(data), name) : data;
     if (typeof data !== 'object' || data === null) return data;
-    if (!Array.isArray(data)) return this.#mapFields(data as Record<string, unknown>, name, pass);
-    const items = data.map((item) => this.#map(item, name, pass));
+    if (!Array.isArray(data)) return this.#mapFields(data as Record<string, unknown>, name, pass, above);
+    const items = data.map((item) => this.#map(item, name, pass, above));
     return items.every((item, i) => Object.is(item, data[i])) ? data : items;
   }
 
-  #mapFields(fields: Readonly<Record<string, unknown>>, outerName: string, pass: Pass): unknown {
-    // A table of settings has the name in one column, and the value in another.
-    const label = fields['field'] ?? fields['name'] ?? fields['key'];
+  #mapFields(fields: Readonly<Record<string, unknown>>, outerName: string, pass: Pass, above: string): unknown {
+    const isNamed = (name: unknown): name is string => typeof name === 'string' && isSensitive(name, this.#listed);
     const nameOf = (field: string): string => {
       if (this.#isListed(outerName)) return outerName;
-      return field === 'value' && typeof label === 'string' ? label : field;
+      // The header of a history describes each operation under its name, such as `changePassword`.
+      if (outerName === 'declarations' && typeof fields[field] === 'object') return '';
+      if (!VALUE_COLUMN.test(field)) return field;
+      return (
+        Object.keys(fields)
+          .map((other) => NAME_COLUMN.test(other) && fields[other])
+          .find(isNamed) ?? field
+      );
     };
+    const { text, reply } = fields as { text?: unknown; reply?: { text?: unknown } | null };
+    if (typeof text === 'string' && typeof reply?.text === 'string')
+      for (const [name, value] of findRedisResults(text, reply.text)) this.#hide(value, name, pass, true);
+    const nearest = isNamed(outerName) ? outerName : above;
     let isChanged = false;
     const entries = Object.entries(fields).map(([field, value]) => {
-      const entry = [this.#mapText(field, pass), this.#map(value, nameOf(field), pass)] as const;
+      const entry = [this.#mapText(field, pass), this.#map(value, nameOf(field), pass, nearest)] as const;
       isChanged ||= entry[0] !== field || !Object.is(entry[1], value);
       return entry;
     });
     return isChanged ? Object.fromEntries(entries) : fields;
   }
 
-  #mapString(text: string, name: string, pass: Pass): string {
+  /** Returns undefined if the text is not a secret. */
+  #hide(text: string, name: string, pass: Pass, isNested = false): string | undefined {
+    if (name === '') return undefined;
     const value = text.replace(SCHEME, '');
-    if (this.#isSecret(name, value)) return text.slice(0, -value.length) + pass.secret(value, name);
-    return this.#mapText(text, pass);
+    return this.#isSecret(name, value, isNested) ? text.slice(0, -value.length) + pass.secret(value, name) : undefined;
   }
 
   #mapText(text: string, pass: Pass): string {
@@ -133,14 +180,14 @@ export class Redactor {
   }
 
   #mapFreeText(text: string, pass: Pass): string {
-    const named = mayNameSecret(text, this.#listed) ? findNamedValues(text) : [];
     let result = '';
     let copied = 0;
-    for (const { name, start, end } of named.toSorted((a, b) => a.start - b.start)) {
+    for (const { name, start, end, isNested } of this.#findIn(text).toSorted((a, b) => a.start - b.start)) {
       // A value without quotes seems to end at a space or a comma, but a known secret may continue there.
       const value = text.slice(start, Math.max(end, this.#known.findAt(text, start)?.end ?? 0));
-      if (start < copied || !this.#isSecret(name, value)) continue;
-      result += pass.other(text.slice(copied, start)) + this.#mapString(value, name, pass);
+      const hidden = start < copied ? undefined : this.#hide(value, name, pass, isNested);
+      if (hidden === undefined) continue;
+      result += pass.other(text.slice(copied, start)) + hidden;
       copied = start + value.length;
     }
     return result + pass.other(text.slice(copied));

@@ -2,6 +2,8 @@
 
 /** Shorter secrets are not searched for, because they would match unrelated text by chance. */
 export const MIN_SECRET_LENGTH = 8;
+/** Stands for the name of a value in a row that a server prints without its columns. */
+export const UNKNOWN_COLUMN = 'Failing row';
 
 const FORM = '(?:hash|digest|salt|base|value|confirmation|encrypted|ciphertext|\\d)?$';
 const PASSWORD = new RegExp(`(?:password|passwd|passphrase|secret)${FORM}`);
@@ -9,17 +11,23 @@ const KEY = '(?:api|access|secret|private|signing|encryption|session|auth|licens
 const TOKEN = new RegExp(
   `(?:token|${KEY}|credential|authorization|bearer|cookie|jwt|salt|sessionid|sessiondata|(?:recovery|backup)code)s?${FORM}`,
 );
+/** Matches short and plural forms. `PWD` in capitals is the working directory. */
+const OTHER_TOKEN = /^(?:[Pp]ass|[Pp]wd)$|(?:[Pp]assword|PASSWORD|[Ss]ecret|SECRET)[Ss]$/;
 /**
  * Matches environment variables such as `STRIPE_KEY`. Only upper case counts, because most lower-case names that end in
  * `key` are harmless, such as `idempotency_key`.
  */
 const VARIABLE = /_(?:KEY|PASS|PWD)$/;
+/** Matches the ids at the end of a Redis key, as in `reset_token:17`. */
+const IDS_OF_KEY = /(?::(?:[^:\d]*\d[^:]*|\*)){1,3}$/;
 /** Every name above contains one of these fragments. URLs match too, since their passwords have no name. */
-const PART_OF_NAME = /pass|pwd|secret|token|key|credential|auth|bearer|cookie|jwt|salt|session|code|:\/\//i;
+const PART_OF_NAME = /pass|pwd|secret|token|key|credential|auth|bearer|cookie|jwt|salt|session|code|failing row|:\/\//i;
 /** Numbers and times are not redacted, because checkers compute with them (fencing tokens, for example). */
 const NUMBER_OR_TIME = /^(?:-?[\d.]+|\d{4}-\d\d-\d\d[\d:.TZ +-]*)$/;
 const NO_VALUE = /^(?:|null|true|false|[?*…]|<\d+ bytes>)$/i;
 const WORD = /^[A-Z]?[a-z]{1,11}$/;
+/** Matches one or two plain words, such as `bcrypt`, `too_short` or `ACTIVE`. */
+const LABEL = /^(?:[A-Z$]?[a-z]{1,11}(?:[ _.-][a-z]{1,11})?|[A-Z]{1,11}(?:_[A-Z]{1,11})?)$/;
 
 /** Makes `card_number`, `cardNumber` and `CARD-NUMBER` equal. */
 export function normalizeName(name: string): string {
@@ -36,11 +44,29 @@ export function mayNameSecret(text: string, listed: ReadonlySet<string>): boolea
   return PART_OF_NAME.test(text) || [...listed].some((name) => normalizeName(text).includes(name));
 }
 
-/** @param listed the user's names, normalized */
-export function isSecret(name: string, value: string, listed: ReadonlySet<string>): boolean {
-  if (!mayNameSecret(name, listed)) return false;
-  const normal = normalizeName(name);
-  if (listed.has(normal) || PASSWORD.test(normal)) return !NO_VALUE.test(value);
-  if (!TOKEN.test(normal) && !VARIABLE.test(name)) return false;
-  return isDistinctive(value) && !NUMBER_OR_TIME.test(value) && !NO_VALUE.test(value);
+/** How much of what a name holds is secret: everything, all texts, or only distinctive strings. */
+function sensitivityOf(name: string, listed: ReadonlySet<string>): 'listed' | 'password' | 'token' | undefined {
+  if (name === UNKNOWN_COLUMN) return 'token';
+  if (!mayNameSecret(name, listed)) return undefined;
+  const last = name.replace(IDS_OF_KEY, '').split(':').at(-1)!;
+  const normal = normalizeName(last);
+  if (listed.has(normal)) return 'listed';
+  if (PASSWORD.test(normal)) return 'password';
+  return TOKEN.test(normal) || OTHER_TOKEN.test(last) || VARIABLE.test(last) ? 'token' : undefined;
+}
+
+export function isSensitive(name: string, listed: ReadonlySet<string>): boolean {
+  return sensitivityOf(name, listed) !== undefined;
+}
+
+/**
+ * @param listed the user's names, normalized
+ * @param isNested whether the value is only somewhere below the name, where it may also be a setting or a date
+ */
+export function isSecret(name: string, value: string, listed: ReadonlySet<string>, isNested: boolean): boolean {
+  const sensitivity = sensitivityOf(name, listed);
+  if (sensitivity === undefined || NO_VALUE.test(value)) return false;
+  if (sensitivity === 'listed' || (sensitivity === 'password' && !isNested)) return true;
+  if (NUMBER_OR_TIME.test(value) || (isNested && LABEL.test(value))) return false;
+  return sensitivity === 'password' || isDistinctive(value);
 }

@@ -19,7 +19,9 @@ export function checkAndRedact(run: Run, secrets: Secrets, check: (history: Hist
   // Leave the plan, engines and environment unredacted, because a replay needs their real values.
   const { plan: _, engines: __, environment: ___, history, stacks, ...rest } = run;
   const content = { rest, operations: history.operations, stacks: [...(stacks ?? [])] };
-  const complete = new Redactor(secrets).learn(content);
+  const redactorFor = (spared?: ReadonlySet<string>): Redactor =>
+    new Redactor(secrets, spared).learn(content).learnAcrossLines(run.output ?? []);
+  const complete = redactorFor();
   let real: ClaimResult;
   try {
     real = check(history);
@@ -51,7 +53,7 @@ export function checkAndRedact(run: Run, secrets: Secrets, check: (history: Hist
   let best: RedactedRun = { run, claimResult: real };
   for (const group of spared.keys()) {
     const others = [...spared].flatMap(([other, own]) => (other === group ? [] : own));
-    const better = attempt(new Redactor(secrets, new Set(others)).learn(content));
+    const better = attempt(redactorFor(new Set(others)));
     if (better === undefined) continue;
     best = better;
     spared.delete(group);

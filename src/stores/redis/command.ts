@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { exists, getKeyIndexes, hasFlag } from '@ioredis/commands';
+import { exists, hasFlag } from '@ioredis/commands';
 import { abbreviate, MAX_CALL_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
 import type { Request } from '../../definition/calls/protocol.ts';
+import { keyPositionsOf } from '../../definition/calls/redis-keys.ts';
 import type { CallKind } from '../../history/call.ts';
 import { patternOf } from './key-pattern.ts';
 
@@ -89,9 +90,7 @@ function keysOf(command: string, args: string[]): readonly string[] {
   if (!exists(command) || command === 'keys') return args.slice(0, 1);
   if (command === 'scan') return args.filter((_, i) => /^match$/i.test(args[i - 1] ?? ''));
   if (WITH_SUBCOMMANDS.test(command)) return args.slice(1, 2);
-  // Ignore an impossibly large key count, which would make `getKeyIndexes` build a huge list.
-  const bounded = args.map((arg, i) => (i < 2 && Number(arg) > args.length ? '0' : arg));
-  return getKeyIndexes(command, bounded).flatMap((index) => args[index] ?? []);
+  return keyPositionsOf(command, args).map((index) => args[index]!);
 }
 
 function showCommand(command: string, words: readonly Buffer[]): string {
