@@ -11,9 +11,11 @@ const TESTS = 'test/fixtures/services/running/tests.ts';
 const SNAPSHOTS = 'test/fixtures/services/snapshots/sql.ts';
 const VIOLATED = /atomicity +violated.*exit 1$/s;
 const HOLDS = /atomicity +holds.*exit 0$/s;
+const RISK = /may\s+change\s+the\s+whole\s+server/g;
 const MYSQL = {
   correct: 'update shop.counters set n = n + 1',
   harmful: 'set global max_connections = 99',
+  subtle: String.raw`set sql_mode = no_backslash_escapes; select 'C:\' from old.t where name = 'a'`,
   snapshots: 'mariadb-server',
 };
 /** MariaDB installs a `mysqld` too. */
@@ -26,6 +28,7 @@ describe.for([
     start: startPostgres,
     correct: 'update counters set n = n + 1',
     harmful: 'drop database shop with (force)',
+    subtle: 'update pg_database set datistemplate = datistemplate where false',
     snapshots: 'postgres-running',
   },
   {
@@ -41,9 +44,10 @@ describe.for([
     start: startRedis,
     correct: 'incr count',
     harmful: 'swapdb 0 1',
+    subtle: "eval rcall=redis.call;rcall('select',9) 0",
     snapshots: undefined,
   },
-])('$name', ({ name, isInstalled, start, correct, harmful, snapshots }) => {
+])('$name', ({ name, isInstalled, start, correct, harmful, subtle, snapshots }) => {
   describe.skipIf(!isInstalled)('stays as it was', () => {
     const folder = isInstalled ? temporaryFolder(afterAll) : '';
     let server: RunningServer;
@@ -66,17 +70,21 @@ describe.for([
     afterEach(async () => expect(await server.describe()).toEqual(before));
 
     test('when a lost update is found, with its line', async (context) => {
-      expect(await run(context, 'lost-update', server.urls.plain, '', ['--out', folder])).toMatch(VIOLATED);
+      const output = await run(context, 'lost-update', server.urls.plain, '', ['--out', folder]);
+      expect(output).toMatch(VIOLATED);
+      expect(output).not.toMatch(RISK);
       const history = readFileSync(`${folder}/runs/tests-lost-update/seed-1/history.jsonl`, 'utf8');
       expect(history.match(/service\.js:\d+/g)).toContain(`service.js:${name === 'Redis' ? 11 : 22}`);
     });
 
-    test('when a correct service holds', async (context) => {
-      expect(await run(context, 'given', server.urls.admin, correct)).toMatch(HOLDS);
+    test('when a correct service holds, with one note about its superuser', async (context) => {
+      const output = await run(context, 'given', server.urls.admin, correct);
+      expect(output).toMatch(HOLDS);
+      expect(output.match(RISK)).toHaveLength(1);
     });
 
-    test('when the service tries to change it', async (context) => {
-      expect(await run(context, 'given', server.urls.admin, harmful)).toMatch(/was not sent.*exit 254$/s);
+    test.for([harmful, subtle])('when the service sends %s', async (text, context) => {
+      expect(await run(context, 'given', server.urls.admin, text)).toMatch(/was not sent.*exit 254$/s);
     });
 
     test.for(['SIGINT', 'SIGKILL'])('after %s', async (signal, context) => {

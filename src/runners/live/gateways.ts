@@ -10,6 +10,8 @@ import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 export class Gateways {
   /** Gateway ports by role. The promise never settles if a gateway fails. */
   readonly ports: Promise<Readonly<Record<string, number>>>;
+  /** Notes for the result. Complete once `ports` has settled. */
+  readonly caveats: string[] = [];
   readonly #children: ChildProcess[] = [];
   readonly #exits: Promise<unknown>[] = [];
   #isClosing = false;
@@ -29,9 +31,11 @@ export class Gateways {
       // Send the server's details as a message. On the command line, the password would be visible to other users.
       child.send(live.server);
       return new Promise<[string, number]>((resolve) => {
-        child.on('message', (report: GatewayReport) =>
-          'port' in report ? resolve([role, report.port]) : onFailure(`${role}: ${report.error}`),
-        );
+        child.on('message', (report: GatewayReport) => {
+          if ('error' in report) return onFailure(`${role}: ${report.error}`);
+          if (report.isPrivileged) this.caveats.push(describeRisk(role));
+          resolve([role, report.port]);
+        });
       });
     });
     this.ports = Promise.all(entries).then((ports) => Object.fromEntries(ports));
@@ -43,4 +47,8 @@ export class Gateways {
     for (const child of this.#children) if (child.connected) child.disconnect();
     await Promise.all(this.#exits);
   }
+}
+
+function describeRisk(role: string): string {
+  return `The user in the "url" of ${role} may change the whole server. capcheck refuses the requests that it recognizes, but others, such as code built at run time, can reach other databases. Use a restricted user; see docs/how-to/running-database.md.`;
 }

@@ -80,7 +80,8 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   try {
     const origin = { file, exportName, overrides };
     void gateways.ports.then(
-      (gatewayPorts) => interruption ?? send({ type: 'run', origin, plan, proxies, gatewayPorts }),
+      (gatewayPorts) =>
+        interruption ?? send({ type: 'run', origin, plan, proxies, gatewayPorts, caveats: gateways.caveats }),
     );
     const reported = await Promise.race([
       new Promise<Ending | undefined>((done) =>

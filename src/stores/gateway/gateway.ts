@@ -9,6 +9,8 @@ const LOGIN_MILLIS = 30_000;
 export interface Gateway {
   /** The name of the database, for error messages. */
   readonly database: string;
+  /** Whether the server would let the URL's user change things outside the database. */
+  readonly isPrivileged: boolean;
   /** Relays one connection to the database, whatever its user, password and database name are. */
   serve(client: Link): Promise<void>;
   /** Removes the database. */

@@ -24,7 +24,7 @@ async function serve(gateway: Gateway): Promise<void> {
     );
   });
   await once(listener.listen(0, '127.0.0.1'), 'listening');
-  report({ port: (listener.address() as AddressInfo).port });
+  report({ port: (listener.address() as AddressInfo).port, isPrivileged: gateway.isPrivileged });
   await ended;
   listener.close();
   for (const socket of clients) socket.destroy();

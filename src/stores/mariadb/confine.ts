@@ -10,6 +10,7 @@ import { companionOf } from './session.ts';
 const BEFORE_TABLES = keywords(
   'join into table tables exists references truncate call view trigger procedure function event sequence to',
 );
+const BEFORE_SEQUENCES = /^((NEXT|LAST|SET)VAL \(|VALUE FOR)$/;
 const CATALOGUES = /^(information_schema|performance_schema|mysql|sys)$/i;
 
 export interface DatabaseNames {
@@ -25,15 +26,17 @@ const identifier = (token: Token): string => identifierOf(token, 'mysql');
 
 /**
  * Replaces aliases of the test's database in `sql` with its real name.
+ * @param mayLackEscapes whether the session's `sql_mode` may make a backslash an ordinary character
  * @throws RefusedRequest if the SQL refers to anything outside that database
  */
-export function confine(sql: string, { database, aliases, others }: DatabaseNames): string {
+export function confine(sql: string, { database, aliases, others }: DatabaseNames, mayLackEscapes = false): string {
+  const hasTrigger = /\bfor\s+each\s+row\b/i.test(sql);
   const isAlias = (token: Token): boolean => aliases.has(identifier(token));
   const renamed = statementsOf(tokenize(sql, 'mysql').tokens).flatMap((tokens) => {
     const isLookup = tokens.some(({ text }) => /^`?information_schema`?$/i.test(text));
     const isLookedUp = (i: number): boolean =>
       isLookup && tokens[i]!.type === 'literal' && /schema(_name)?`?$/i.test(tokens[i - 2]?.text ?? '');
-    return tokens.filter((token, i) => isAlias(token) && (isLookedUp(i) || namesDatabase(tokens, i)));
+    return tokens.filter((token, i) => isAlias(token) && (isLookedUp(i) || namesDatabase(tokens, i, hasTrigger)));
   });
   const result = renamed.reduceRight(
     (whole, token) =>
@@ -42,14 +45,15 @@ export function confine(sql: string, { database, aliases, others }: DatabaseName
       whole.slice(token.end),
     sql,
   );
-  for (const tokens of nestedStatements(result, 'mysql')) {
+  const readings = mayLackEscapes ? [result, result.replaceAll('\\', ' ')] : [result];
+  for (const tokens of readings.flatMap((text) => [...nestedStatements(text, 'mysql')])) {
     if (isServerWide(withoutPrefix(tokens), 'mysql')) throw new RefusedRequest(nameOf(tokens));
     const isQuery = /^(SELECT|SHOW|\()$/.test(tokens[0]!.key);
     const foreign = tokens.map(identifier).find((name, i) => {
       if (name === database || name === companionOf(database)) return false;
       if (i === 1 && tokens[0]!.key === 'USE') return true;
       if (/^information_schema$/i.test(name) || (isQuery && CATALOGUES.test(name))) return false;
-      return others.has(name.toLowerCase()) && namesDatabase(tokens, i);
+      return others.has(name.toLowerCase()) && namesDatabase(tokens, i, hasTrigger);
     });
     if (foreign !== undefined) throw new RefusedRequest(nameOf(tokens), `refers to the database ${foreign}`);
   }
@@ -57,7 +61,7 @@ export function confine(sql: string, { database, aliases, others }: DatabaseName
 }
 
 /** In `a.b`, `a` is a database, unless the statement uses a table named `a`, in which case `b` may be its column. */
-function namesDatabase(tokens: readonly Token[], i: number): boolean {
+function namesDatabase(tokens: readonly Token[], i: number, hasTrigger: boolean): boolean {
   const keyAt = (index: number): string => tokens[index]?.key ?? '';
   const verb = keyAt(0);
   const before = keyAt(i - 1);
@@ -65,11 +69,12 @@ function namesDatabase(tokens: readonly Token[], i: number): boolean {
   if (verb === 'SHOW' && /^(TABLES|STATUS|TRIGGERS) (FROM|IN)$/.test(`${keyAt(i - 2)} ${before}`)) return true;
   if (keyAt(i + 1) !== '.' || before === '.' || before === '@') return false;
   if (keyAt(i + 3) === '.' || keyAt(i + 3) === '(' || BEFORE_TABLES.has(before)) return true;
+  if (BEFORE_SEQUENCES.test(`${keyAt(i - 2)} ${before}`) || tablesOf(tokens, 'mysql').mentions.includes(i + 2))
+    return true;
+  const name = identifier(tokens[i]!);
+  // In the body of a trigger, these are the changed row.
+  if (hasTrigger && /^(old|new)$/i.test(name) && !tokens.slice(i).some(({ key }) => key === 'EACH')) return false;
   const isChange =
     /^(CREATE|ALTER|DROP|RENAME|LOCK)$/.test(verb) && !tokens.some(({ key }) => /^(SELECT|WHERE|SET)$/.test(key));
-  if (isChange || tablesOf(tokens, 'mysql').mentions.includes(i + 2)) return true;
-  const name = identifier(tokens[i]!);
-  return (
-    !tokens.some((token, other) => identifier(token) === name && keyAt(other + 1) !== '.') && !/^(old|new)$/i.test(name)
-  );
+  return isChange || !tokens.some((token, other) => identifier(token) === name && keyAt(other + 1) !== '.');
 }

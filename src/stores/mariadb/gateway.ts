@@ -9,11 +9,16 @@ import { COMMAND, encodePacket, HEADER, readPacket } from './wire.ts';
 const DEFAULT_ALIAS = 'test';
 const ALLOWED = new Set<number>(Object.values(COMMAND).filter((command) => command !== COMMAND.changeUser));
 const LAST_SEQUENCE = 255;
+const WITHOUT_ESCAPES = /no_backslash_escapes/i;
+/** Matches a privilege on all databases, other than logging in and seeing sessions. */
+const GLOBAL_GRANT = /^GRANT (?!(USAGE|PROCESS) ON ).* ON \*\.\* /;
 
 export async function openMariadb(address: ServerAddress): Promise<Gateway> {
   const database = newDatabaseName();
   const own = [database, companionOf(database)];
   const others = new Set((await query(address, 'show databases')).map((name) => name.toLowerCase()));
+  const isPrivileged = (await query(address, 'show grants')).some((grant) => GLOBAL_GRANT.test(grant));
+  let mayLackEscapes = WITHOUT_ESCAPES.test((await query(address, 'select @@sql_mode')).join());
   const aliases = new Set([DEFAULT_ALIAS]);
   const use = oneDatabase();
   const addAlias = (alias: string | undefined): void => {
@@ -23,7 +28,9 @@ export async function openMariadb(address: ServerAddress): Promise<Gateway> {
   };
   const translate = (command: number, text: string): string => {
     if (!ALLOWED.has(command)) throw new RefusedRequest(`command ${command} of the protocol`);
-    if (command === COMMAND.query || command === COMMAND.prepare) return confine(text, { database, aliases, others });
+    mayLackEscapes ||= WITHOUT_ESCAPES.test(text);
+    if (command === COMMAND.query || command === COMMAND.prepare)
+      return confine(text, { database, aliases, others }, mayLackEscapes);
     if (command !== COMMAND.useDatabase) return text;
     addAlias(text);
     return database;
@@ -31,6 +38,7 @@ export async function openMariadb(address: ServerAddress): Promise<Gateway> {
   for (const name of own) await query(address, `create database ${name}`);
   return {
     database: own.join(' and '),
+    isPrivileged,
     async serve(client) {
       const server = await Link.open(address, async (link) =>
         addAlias(await logIn(link, { ...address, database }, client)),

@@ -12,10 +12,12 @@ const AUTHENTICATED = encode({ type: 'R', body: Buffer.alloc(4) });
 export async function openPostgres(address: ServerAddress): Promise<Gateway> {
   const database = newDatabaseName();
   const use = oneDatabase();
+  const isPrivileged = await execute(address, 'select from pg_roles where rolname = current_user and rolsuper');
   // Use `template0`, because copying `template1` fails while another session is connected to it.
   await execute(address, `create database ${database} template template0`);
   return {
     database,
+    isPrivileged,
     async serve(client) {
       let startup;
       while (asksForEncryption((startup = await readMessage(client, 0)))) client.write(Buffer.from('N'));
@@ -36,15 +38,19 @@ export async function openPostgres(address: ServerAddress): Promise<Gateway> {
         return message.raw;
       });
     },
-    close: () => execute(address, `drop database ${database} with (force)`),
+    close: async () => void (await execute(address, `drop database ${database} with (force)`)),
   };
 }
 
-async function execute(address: ServerAddress, sql: string): Promise<void> {
+/** Returns whether the statement returned a row. */
+async function execute(address: ServerAddress, sql: string): Promise<boolean> {
   const server = await logIn(address, { database: address.database || POSTGRES });
   try {
     server.write(serialize.query(sql));
-    while ((await readAnswer(server)).type !== 'C');
+    for (;;) {
+      const { type } = await readAnswer(server);
+      if (type === 'C' || type === 'D') return type === 'D';
+    }
   } finally {
     server.socket.end(serialize.end());
   }

@@ -14,7 +14,8 @@ const SERVER_WIDE = [
   /^(config|acl|function|module|cluster|slowlog|latency) (?!(get|whoami|list|info|slots|shards|nodes) )/,
   /^(client (kill|pause|unpause|unblock)|script (flush|kill|debug)) /,
 ];
-const SERVER_WIDE_SCRIPT = /\.p?call\s*\(\s*['"](select|flushall|swapdb|move|migrate)['"]/i;
+/** Matches a call in a script whose arguments would be a server-wide command. The first group is the function. */
+const SERVER_WIDE_CALL = /(\w+)\s*[(,]\s*['"](?:select|flushall|swapdb|move|migrate|copy(?=['"].*['"]db['"]))['"]/gi;
 /** Matches the line in CLIENT LIST of a client whose last command suggests that it only monitors the server. */
 const WATCHES = / cmd=(NULL|auth|hello|select|ping|info|dbsize|command\S*|client\S*) /;
 
@@ -27,11 +28,18 @@ export async function openRedis(address: ServerAddress): Promise<Gateway> {
       if (password) await call(server, 'AUTH', ...credentials);
       await call(server, 'SELECT', database);
     });
-  await claim(await connect(), database);
+  const own = await connect();
+  const isPrivileged = await call(own, 'SELECT', database === '0' ? '1' : '0').then(
+    () => true,
+    () => false,
+  );
+  await call(own, 'SELECT', database);
+  await claim(own, database);
   const use = oneDatabase();
   const sessions = new Set<Promise<unknown>>();
   return {
     database,
+    isPrivileged,
     async serve(client) {
       const server = await connect();
       const closed: Promise<unknown> = new Promise((resolve) =>
@@ -80,7 +88,7 @@ function translatorFor(database: string, use: (name: string) => void): (words: W
       has('admin') ||
       copiesOut ||
       SERVER_WIDE.some((start) => start.test(`${name} ${first} `)) ||
-      SERVER_WIDE_SCRIPT.test(script ?? '')
+      isServerWideScript(script ?? '')
     )
       throw new RefusedRequest(words.slice(0, 2).join(' '));
     if (name === 'select') selected = first;
@@ -93,6 +101,12 @@ function translatorFor(database: string, use: (name: string) => void): (words: W
     const credentials = name === 'hello' ? words.findIndex((word) => /^auth$/i.test(word)) : -1;
     return credentials < 0 ? words : words.toSpliced(credentials, 3);
   };
+}
+
+/** Scripts often give `redis.call` a shorter name. */
+export function isServerWideScript(script: string): boolean {
+  const names = ['call', 'pcall', ...(script.match(/\w+(?=\s*=\s*redis\.p?call\b(?!\s*\())/g) ?? [])];
+  return [...script.matchAll(SERVER_WIDE_CALL)].some(([, name]) => names.includes(name!));
 }
 
 function encode(words: Words): Buffer {

@@ -1,5 +1,6 @@
 // Recognizes statements whose effect reaches beyond their database. It guards against accidents: SQL that the server
 // assembles at run time escapes it.
+import { tablesOf } from './tables.ts';
 import { type Dialect, keywords, statementsOf, type Token, tokenize } from './tokens.ts';
 
 /** Prefixes of server-wide statements. Each token is followed by a space. */
@@ -20,6 +21,9 @@ const STATEMENTS = {
 };
 const FUNCTIONS =
   /^"?(pg_((terminate|cancel)_backend|reload_conf|promote|switch_wal|rotate_logfile|stat_\w*reset\w*|\w+_replication_slot)|dblink\w*|lo_export)"?$/i;
+/** The PostgreSQL catalogues that all databases share, and their views. */
+const SHARED_CATALOGUES =
+  /^pg_(database|db_role_setting|authid|auth_members|roles|shadow|user|group|tablespace|sh(depend|description|seclabel)|subscription|replication_origin|parameter_acl)$/;
 /** In the body of a routine, a statement may begin after these. */
 const BEFORE_STATEMENTS = keywords('begin atomic then else loop do repeat )');
 /** A string that follows one of these keywords contains SQL. */
@@ -50,6 +54,11 @@ export function isServerWide(tokens: readonly Token[], dialect: Dialect): boolea
   return tokens.some(({ text }, i) => {
     if (tokens[i + 1]?.key === '(' && FUNCTIONS.test(text)) return true;
     if (i > 0 && (isQuery || !BEFORE_STATEMENTS.has(tokens[i - 1]!.key))) return false;
+    if (
+      dialect === 'postgres' &&
+      tablesOf(tokens.slice(i), dialect).writes.some((name) => SHARED_CATALOGUES.test(name))
+    )
+      return true;
     const statement = words.slice(i).join('');
     return STATEMENTS[dialect].some((pattern) => pattern.test(statement));
   });

@@ -1,4 +1,5 @@
 // Servers like those of a team: with passwords, a user without special rights, and a database `shop` that is in use.
+// That user has the rights that docs/how-to/running-database.md recommends.
 import { execFileSync, spawn, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, writeFileSync } from 'node:fs';
@@ -91,8 +92,8 @@ export async function startMysql(folder: string, program: string): Promise<Runni
   const connect = async () =>
     (await createConnection({ socketPath, user: 'root', multipleStatements: true })).on('error', ignore);
   const [observer, holder, waiter] = [await connect(), await connect(), await connect()];
-  await observer.query(`create database shop; use shop; ${SHOP}; create user admin identified by 's@cret', plain identified by 's@cret';
-    grant all on *.* to admin; grant all on \`capcheck\\_%\`.* to plain`);
+  await observer.query(`create database old; create database shop; use shop; ${SHOP}; create user admin identified by 's@cret', plain identified by 's@cret';
+    grant all on *.* to admin; grant all on \`capcheck\\_%\`.* to plain; grant process on *.* to plain`);
   await holder.query('use shop; begin; update counters set n = 0');
   waiter.query('use shop; set innodb_lock_wait_timeout = 10000; update counters set n = 1').catch(ignore);
   const state = `show databases; show global variables; select * from mysql.user; select * from mysql.db;
@@ -114,7 +115,9 @@ export async function startRedis(folder: string): Promise<RunningServer> {
   const observer = new Redis({ port, password: 'own', retryStrategy: () => null }).on('error', ignore);
   await observer.set('count', 41);
   await observer.call('ACL', 'SETUSER', 'admin', 'on', '>s@cret', '~*', '+@all');
-  await observer.call('ACL', 'SETUSER', 'plain', 'on', '>s@cret', '~*', '+@all', '-@admin', '+client|list');
+  const rules = `~* &* +@all -@dangerous -select -move -copy -function -script|flush -script|kill
+    +select|9 +keys +flushdb +info +sort +restore +client|list`;
+  await observer.call('ACL', 'SETUSER', 'plain', 'on', '>s@cret', ...rules.split(/\s+/));
   return {
     urls: urlsOf('redis', port, '9'),
     stop,

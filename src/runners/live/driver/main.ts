@@ -19,8 +19,10 @@ async function run({
   plan,
   proxies,
   gatewayPorts,
+  caveats,
 }: Extract<Request, { type: 'run' }>): Promise<Ending | undefined> {
   try {
+    for (const text of caveats) journal.caveat(text);
     const test = await loadTest(origin);
     forgetForeignStores(process.env);
     const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });

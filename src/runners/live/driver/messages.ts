@@ -12,6 +12,7 @@ export type Request =
       readonly plan: Plan;
       readonly proxies: boolean;
       readonly gatewayPorts: Readonly<Record<string, number>>;
+      readonly caveats: readonly string[];
     }
   | { readonly type: 'archive'; readonly path: string }
   | { readonly type: 'stop' }
