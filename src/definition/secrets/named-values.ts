@@ -36,7 +36,7 @@ const ELEMENT = /<([\w:-]+)>([^<\n]+)<\//dg;
 const SQL_COMPARISON = new RegExp(`${NAME}${COMPARED}(?=E?${SQL_STRING})`, 'dgi');
 /** Matches a row of a table of settings, such as `('smtp_password', 'a')`. */
 const SQL_SETTING = new RegExp(String.raw`'(?<=\bvalues.{0,200})([\w.-]+)', ?(?=${SQL_STRING})`, 'dgi');
-/** Matches `'a' = any(tokens)`, and MySQL's duplicate key error. The value comes first, and an index may have a suffix. */
+/** Matches `'a' = any(tokens)` and MySQL's duplicate key error, where the value comes first. */
 const SQL_REVERSED = /'([^']+)' (?:= (?:any ?\()?|for key ')(?:["`]?\w+["`]?\.)?["`]?((\w+?)(?:_key|_unique)?)\b/dgi;
 /** Matches `(a, b)=(1, 2)`, as in PostgreSQL's duplicate key error, and the row in its error for other constraints. */
 const SQL_ROW = /\(([\w", ]+)\)=\(([^)]*)|Failing row contains \((.*?)(?:\)\.|$)/dgm;
