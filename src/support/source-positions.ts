@@ -2,6 +2,7 @@
 // import modules of Node.
 import type { SourceMap } from 'node:module';
 import { memoized } from './memoized.ts';
+import { packageFile } from './package-files.ts';
 import { modelFrames } from './stack-frames.ts';
 
 /** A line of a file, counted from 1. */
@@ -60,12 +61,18 @@ export function isInModel({ file, line }: SourceLine): boolean {
   return modelFrames(` at ${file}:${line}:1`).length > 0;
 }
 
-/** Such as `src/server.ts:12`. The path is relative to the working directory, if the file is inside it. */
+/**
+ * Such as `src/server.ts:12`. The path is relative to the working directory, if the file is inside it. Other files of
+ * this package begin with `capcheck`, so that a report doesn't depend on where the package is installed.
+ */
 export function placeText({ file, line }: SourceLine): string {
-  const { relative, sep } = process.getBuiltinModule('node:path');
+  const { join, relative, sep } = process.getBuiltinModule('node:path');
+  const below = (folder: string, prefix = ''): string | undefined => {
+    const path = relative(folder, file);
+    return path.startsWith(`..${sep}`) ? undefined : join(prefix, path);
+  };
   try {
-    const path = relative('.', file);
-    return `${path.startsWith(`..${sep}`) ? file : path}:${line}`;
+    return `${below('.') ?? below(pathOf(packageFile('src').href), 'capcheck/src') ?? file}:${line}`;
   } catch {
     // The working directory was deleted. Fall back to the absolute path rather than failing the run.
     return `${file}:${line}`;

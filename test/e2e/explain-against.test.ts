@@ -45,6 +45,20 @@ describe("the page of a variant of a user's system", () => {
     );
   });
 
+  test('tells apart the methods on one line, and both halves of an accessor', () => {
+    const source = CORRECT.replace(
+      '  start(): void',
+      '  get mark() { return 1; }\n  set mark(_) {}\n  a() {} b() {}\n  start(): void',
+    ).replace(
+      'override restore',
+      'override a() { return; } override b() { return; }\noverride get mark() { return 2; }\noverride set mark(_) { return; }\noverride restore',
+    );
+    writeFileSync(join(cwd, 'members.ts'), source);
+    const code = textOf(between(pageOf('members.ts --variant forgets', 'members'), '<h2 id="code"', '</section>'));
+    expect(code.match(/(?<=replaces Counter\.)\w+/g)).toEqual(['a', 'b', 'mark', 'mark', 'restore']);
+    expect(code).toContain('override set mark(_)');
+  });
+
   test('shows both values of a setting, and the first action that it changes', () => {
     const code = codeOf('stands-still');
     const frame = `in Counter.next good/tickets.ts:${lineOf('.append(')}`;
@@ -57,9 +71,10 @@ describe("the page of a variant of a user's system", () => {
 describe('explain --against', () => {
   let explain: (flags: string) => ReturnType<typeof capcheck>;
   let caseFile: string;
+  let firstPage: string;
 
   beforeAll(() => {
-    expect(pageOf('tickets.ts', 'reports')).not.toContain('<h2 id="code"');
+    firstPage = pageOf('tickets.ts', 'reports');
     caseFile = join(
       'reports/cases',
       readdirSync(join(cwd, 'reports/cases')).find((name) => name.endsWith('.shrunk.json'))!,
@@ -85,13 +100,19 @@ describe('explain --against', () => {
   });
 
   test('promises nothing without a reference', () => {
+    expect(firstPage).not.toContain('<h2 id="code"');
     expect(explain('').out).not.toMatch(/correct code|reference/);
   });
 
   test.each([
     ['acts exactly like this code, and also violates', 1, BUGGY],
-    ['also violates unique-ids in this case', 1, CORRECT.replace('step: 1', 'step: 0')],
-    ['cannot run this case: broken', 1, CORRECT.replace('return id;', "throw new Error('broken');")],
+    ['also fails this case: it violates unique-ids', 1, CORRECT.replace('step: 1', 'step: 0')],
+    [
+      'also fails this case: it violates invariants',
+      1,
+      CORRECT.replace('return id;', "this.#host.always(false, 'never');\nreturn id;"),
+    ],
+    ['cannot run this case: broken at Counter.next', 1, CORRECT.replace('return id;', "throw new Error('broken');")],
     ['exports no system named tickets', 254, CORRECT.replace("name: 'tickets'", "name: 'coupons'")],
     ['cannot load other.ts', 254, `${CORRECT}\n}`],
   ])('says: %s', (message, code, source) => {

@@ -1,7 +1,6 @@
 import type { VNode } from 'preact';
 import type { Plan } from '../../definition/plan.ts';
 import type { Exaggeration } from '../../definition/systems/original.ts';
-import { listText } from '../../history/text/plain-text.ts';
 import { ScrollTable, Section } from './document.tsx';
 import type { FailureCase, SystemFacts } from './report-view.ts';
 
@@ -21,15 +20,16 @@ interface NeededProps {
 /** Names the exaggerations that a failure needs: those that shrinking has tried to turn off, without success. */
 export function NeededExaggerations({ failure: { run, shrunk }, system }: NeededProps): VNode | null {
   const needed = exaggerationsOf(system, run.plan).filter((one) => 'appliesTo' in one && 'without' in one);
-  if (shrunk?.end !== 'minimal' || needed.length === 0) return null;
-  const texts = needed.map(
-    ({ setting, value, real }) => `${setting} (${value}${real === undefined ? '' : `; in reality ${real}`})`,
-  );
+  if (shrunk?.end !== 'minimal') return null;
   return (
-    <p class="quiet">
-      This case depends on {needed.length === 1 ? 'an ' : ''}
-      <a href="#exaggerations">exaggerated {needed.length === 1 ? 'setting' : 'settings'}</a>: {listText(texts)}.
-    </p>
+    <>
+      {needed.map(({ setting, value, real }) => (
+        <p key={setting} class="quiet">
+          This case depends on an <a href="#exaggerations">exaggerated setting</a>: {setting}. In the model: {value}.
+          {real !== undefined && ` In reality: ${real}.`}
+        </p>
+      ))}
+    </>
   );
 }
 

@@ -6,7 +6,7 @@ import type { Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { BROKEN_INVARIANT } from '../../history/broken-invariant.ts';
-import { clipped } from '../../history/text/plain-text.ts';
+import { clipped, listText } from '../../history/text/plain-text.ts';
 import { isFields, valueText } from '../../history/text/values.ts';
 import { framesOf, isInModel, originOf, placeText } from '../../support/source-positions.ts';
 import { simulate } from '../plans/run-plan.ts';
@@ -14,6 +14,7 @@ import { checkOne } from '../shrink/probe.ts';
 import type { CodePlace, Comparison, DifferingAction, Suspect } from './diagnosis.ts';
 import { type CallCounts, countCalls } from './running-code.ts';
 import { functionAt } from './source-code.ts';
+import { variantChanges } from './variant-code.ts';
 
 /** Another version of a system, which is believed to be correct. */
 export interface Reference {
@@ -35,13 +36,15 @@ export function compareCode(system: System, plan: Plan, guarantee: string, given
   const failing = { system, plan };
   const correct = { system: given?.system ?? system, plan: { ...plan, variant: null } };
   let theirs: Recording;
-  let failsToo: boolean;
+  let violated: string;
   try {
     theirs = record(correct);
     const { guarantees } = checkOne(correct.system, theirs.run, guarantee);
-    failsToo = guarantees.some(({ name, verdict }) => name === guarantee && verdict.verdict === 'violated');
+    violated = listText(guarantees.flatMap(({ name, verdict }) => (verdict.verdict === 'violated' ? name : [])));
   } catch (error) {
-    return inconclusive(`cannot run this case: ${(error as Error).message.split('\n')[0]}`);
+    // Keep the place of the error, but not the list of recent events after it.
+    const [what = ''] = (error as Error).message.split(/\n +in \S+ seed /);
+    return inconclusive(`cannot run this case: ${what.replaceAll(/\s+/g, ' ').replace(/\.$/, '')}`);
   }
   const ours = record(failing);
   // The report shows a broken invariant anyway, so it counts only if nothing else differs.
@@ -50,9 +53,11 @@ export function compareCode(system: System, plan: Plan, guarantee: string, given
     firstDifference(ours.actions, theirs.actions) ??
     [];
   const first = own ?? right;
-  if (first === undefined)
-    return inconclusive(`acts exactly like this code${failsToo ? `, and also violates ${guarantee}` : ''}`);
-  if (failsToo) return inconclusive(`also violates ${guarantee} in this case`);
+  if (first === undefined) {
+    const shared = given === undefined ? '' : '; check that it imports its own copy of each file';
+    return inconclusive(`acts exactly like this code${violated && `, and also violates ${violated}`}${shared}`);
+  }
+  if (violated !== '') return inconclusive(`also fails this case: it violates ${violated}`);
   const isSameKind = own?.text === right?.text;
   const describe = (version: Version, action?: NodeAction, other?: NodeAction): DifferingAction | null =>
     action === undefined
@@ -205,12 +210,16 @@ function findSuspects(failing: Version, correct: Version, event: number): readon
   const [before = new Map(), during = new Map()]: CallCounts[] = periods;
   const files = new Set([...theirs!.keys()].map(({ file }) => file));
   const correctSource = [...files].map((file) => readFileSync(file, 'utf8').replaceAll('\r', '')).join('\n');
+  const { system, plan } = failing;
+  // The reference may have the variant's code too, but doesn't run it.
+  const changes = plan.variant === null ? [] : variantChanges(system, plan.variant);
+  const overrides = new Set(changes.map(({ own }) => typeof own !== 'string' && own.place));
   return [...new Set([...during.keys(), ...before.keys()])]
     .map((source) => ({
       source,
       calls: periods.reduce((sum, counts) => sum + (counts.get(source) ?? 0), 0),
       isInEvent: during.has(source),
-      isChanged: !correctSource.includes(source.lines.join('\n')),
+      isChanged: overrides.has(placeText(source)) || !correctSource.includes(source.lines.join('\n')),
     }))
     .filter(({ isInEvent, isChanged }) => isInEvent || isChanged)
     .sort((a, b) => +b.isChanged - +a.isChanged || +b.isInEvent - +a.isInEvent || a.calls - b.calls)

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { basename, isAbsolute, join, resolve } from 'node:path';
+import { basename, join, resolve, sep } from 'node:path';
 import type { System } from '../../definition/systems/system.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { importFile } from '../../support/user-code.ts';
@@ -30,8 +30,16 @@ function moduleIn(folder: string, name: string, module: string | undefined): str
   const names =
     module === undefined
       ? [join('src', 'models', name, 'system.ts'), join(name, 'system.ts'), 'system.ts']
-      : [...(isAbsolute(module) ? [] : [module]), basename(module)];
+      : endingsOf(module);
   const found = names.map((one) => join(folder, one)).find((one) => existsSync(one));
   if (found !== undefined) return found;
-  throw new UsageError(`--against: ${folder} has no ${names[0]}; name the module that exports ${name}.`);
+  throw new UsageError(
+    `--against: ${folder} has no ${module === undefined ? names[0] : basename(module)}; name the module that exports ${name}.`,
+  );
+}
+
+/** `a/b/c.ts`, `b/c.ts` and `c.ts` for `/a/b/c.ts`, since the copy may be of any folder above the module. */
+function endingsOf(path: string): readonly string[] {
+  const parts = resolve(path).split(sep).slice(1);
+  return parts.map((_, i) => join(...parts.slice(i)));
 }

@@ -40,7 +40,7 @@ function lineOf({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): 
 const LOCATED = 'capcheck.located';
 
 /** The source of a function. Undefined for a native or bound function, or if its file is missing. */
-export function sourceOf(method: object): SourceFunction | undefined {
+export function sourceOf(method: { readonly name: string }): SourceFunction | undefined {
   Reflect.set(globalThis, Symbol.for(LOCATED), method);
   const expression = `globalThis[Symbol.for('${LOCATED}')]`;
   const { objectId } = post<Runtime.EvaluateReturnType>('Runtime.evaluate', { expression }).result;
@@ -50,7 +50,7 @@ export function sourceOf(method: object): SourceFunction | undefined {
     ownProperties: true,
   });
   const location = internalProperties.find(({ name }) => name === '[[FunctionLocation]]')?.value;
-  return location && functionAt(lineOf(location.value as Debugger.Location));
+  return location && functionAt(lineOf(location.value as Debugger.Location), method.name.replace(/^[gs]et /, ''));
 }
 
 /** The number of calls of each function of a model. */
@@ -80,11 +80,11 @@ function countsOf(period: readonly Profiler.ScriptCoverage[]): CallCounts {
     if (url === '' || url.startsWith('node:')) continue;
     const { scriptSource } = post<Debugger.GetScriptSourceReturnType>('Debugger.getScriptSource', { scriptId });
     const starts = [0, ...[...scriptSource.matchAll(/\n/g)].map(({ index }) => index + 1)];
-    for (const { ranges } of functions) {
+    for (const { ranges, functionName } of functions) {
       const { startOffset, count } = ranges[0]!;
       const lineNumber = starts.findLastIndex((start) => start <= startOffset);
       const line = lineOf({ scriptId, lineNumber, columnNumber: startOffset - starts[lineNumber]! });
-      const found = count > 0 && isInModel(line) ? functionAt(line) : undefined;
+      const found = count > 0 && isInModel(line) ? functionAt(line, functionName) : undefined;
       // A callback adds nothing to the count of its function, which is listed first.
       if (found !== undefined && !counts.has(found)) counts.set(found, count);
     }

@@ -15,9 +15,12 @@ export interface SourceFunction extends SourceLine {
 /**
  * The innermost named function around a line. A callback counts as part of the function that contains it. Undefined
  * outside any function, and if the file is missing.
+ *
+ * @param member the function's own name, if known, which decides between several functions on one line
  */
-export function functionAt({ file, line }: SourceLine): SourceFunction | undefined {
-  return functionsIn(file).findLast((one) => one.line <= line && line < one.line + one.lines.length);
+export function functionAt({ file, line }: SourceLine, member?: string): SourceFunction | undefined {
+  const around = functionsIn(file).filter((one) => one.line <= line && line < one.line + one.lines.length);
+  return around.findLast(({ name }) => name.split('.').at(-1) === member) ?? around.at(-1);
 }
 
 /** The fields of Babel's syntax tree that name and delimit a function. */

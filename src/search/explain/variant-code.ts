@@ -6,15 +6,21 @@ import { placeText } from '../../support/source-positions.ts';
 import type { Listing, VariantChange } from './diagnosis.ts';
 import { sourceOf } from './running-code.ts';
 
+/** The fields of a property descriptor that can hold code. */
+const PARTS = ['value', 'get', 'set'] as const;
+
 /** What a variant changes: each method that it overrides, and each setting. */
 export function variantChanges(system: System & Partial<DefinedSystem>, variant: string): readonly VariantChange[] {
   const overrides = (system.overridesOf?.(variant) ?? []).flatMap((override) => {
     const base = Object.getPrototypeOf(override) as typeof override;
-    return membersOf(override).map((member) => {
+    return membersOf(override).flatMap((member) => {
       const [own, correct] = [override, base].map(({ prototype }) => memberOf(prototype as object, member));
-      // A bundler may have renamed the class, so prefer the name in the source.
-      const name = sourceOf(correct as object)?.name ?? `${base.name}.${String(member)}`;
-      return { name, own: codeOf(own), correct: codeOf(correct) };
+      return PARTS.filter((part) => own![part] !== undefined).map((part) => {
+        const replaced = correct![part];
+        // A bundler may have renamed the class, so prefer the name in the source.
+        const name = (replaced && sourceOf(replaced)?.name) ?? `${base.name}.${String(member)}`;
+        return { name, own: codeOf(own![part]), correct: codeOf(replaced) };
+      });
     });
   });
   const correct = new Map(Object.entries(system.mechanismsOf?.(null) ?? {}));
@@ -25,12 +31,11 @@ export function variantChanges(system: System & Partial<DefinedSystem>, variant:
 }
 
 /** A method or accessor, which may be inherited. Reading it as a property would call a getter. */
-function memberOf(prototype: object, name: string | symbol): unknown {
-  const found: Partial<Record<'value' | 'get' | 'set', unknown>> | undefined = Object.getOwnPropertyDescriptor(
-    prototype,
-    name,
-  );
-  return found ? (found.value ?? found.get ?? found.set) : memberOf(Object.getPrototypeOf(prototype) as object, name);
+function memberOf(
+  prototype: object,
+  name: string | symbol,
+): Partial<Record<(typeof PARTS)[number], (value: never) => unknown>> {
+  return Object.getOwnPropertyDescriptor(prototype, name) ?? memberOf(Object.getPrototypeOf(prototype) as object, name);
 }
 
 function codeOf(value: unknown): Listing | string {

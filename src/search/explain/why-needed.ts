@@ -41,14 +41,14 @@ export function whyNeeded(system: System, failure: Failure, without: Plan, timin
   if (fails) return 'The run also fails without it, but shrinking could not show that the same bug is to blame.';
   for (let salt = 1; salt <= timings; salt++)
     if (attempt({ ...without, reseed: { atMicros: 0, salt } }, false)?.fails)
-      return 'It only shifts the timing: with other random delays, the run fails without it.';
+      return 'It only shifts the timing: with other random delays, the violation also occurs without it.';
   const change = firstChange(failure, other, new Wording(other.history.operations, system.claim));
   return change === undefined
-    ? 'Without it, clients get the same answers, and the run passes.'
+    ? `The violation needs it${timings > 0 ? ', also with other random delays' : ''}.`
     : `In the run without it, ${change}.`;
 }
 
-/** How `other` differs in a cited operation or observation or, failing that, in any operation. */
+/** How `other` differs in a cited operation or observation. */
 function firstChange({ run, cited, isCited }: Failure, other: Run, wording: Wording): string | undefined {
   const operationChange = (id: number): string | undefined => {
     const [before, after] = [invocationOf(run, id), invocationOf(other, id)];
@@ -77,12 +77,9 @@ function firstChange({ run, cited, isCited }: Failure, other: Run, wording: Word
     return text === wording.observation(entry, isCited) ? undefined : `${entry.process} ${text}`;
   };
   const idAt = new Map([...run.invokedAt].map(([id, index]) => [index, id]));
-  return [
-    ...cited.map((entry) =>
-      idAt.has(entry.index) ? operationChange(idAt.get(entry.index)!) : observationChange(entry),
-    ),
-    ...[...run.invokedAt.keys()].map(operationChange),
-  ].find((change) => change !== undefined);
+  return cited
+    .map((entry) => (idAt.has(entry.index) ? operationChange(idAt.get(entry.index)!) : observationChange(entry)))
+    .find((change) => change !== undefined);
 }
 
 function invocationOf({ history, invokedAt }: Failure['run'], id: number): Invocation | undefined {

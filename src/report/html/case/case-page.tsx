@@ -16,7 +16,7 @@ import { CaseHeader, HistoryHeader } from './case-header.tsx';
 import { type CaseView, caseViewOf } from './case-view.ts';
 import { CodeSection } from './code-section.tsx';
 import { ExplainSection } from './explain-section.tsx';
-import { Explanation } from './explanation.tsx';
+import { Explanation, OtherAnomalies } from './explanation.tsx';
 import { LostChangesSection } from './lost-changes.tsx';
 import { Observations, Operations } from './operations.tsx';
 import { ProgressSection } from './progress-section.tsx';
@@ -105,6 +105,7 @@ function pageOf(
         <Details>
           <Replicas view={view} />
           <Traffic view={view} />
+          <OtherAnomalies view={view} />
           <ExplainSection view={view} />
           <Plots view={view} />
           <Operations view={view} windows={windows} />

@@ -38,12 +38,16 @@ function Change({ change: { name, own, correct } }: { readonly change: VariantCh
         This variant replaces <code>{name}</code> <Place of={own} />
       </p>
       <Code of={own} />
-      <details>
-        <summary>
-          The correct code <Place of={correct} />
-        </summary>
-        <Code of={correct} />
-      </details>
+      {JSON.stringify(own) === JSON.stringify(correct) ? (
+        <p>The correct code is the same function, made with other arguments.</p>
+      ) : (
+        <details>
+          <summary>
+            The correct code <Place of={correct} />
+          </summary>
+          <Code of={correct} />
+        </details>
+      )}
     </div>
   );
 }
@@ -70,6 +74,7 @@ function Difference({ comparison }: { readonly comparison: Comparison }): VNode 
   return (
     <>
       <h3>{differenceTitle(comparison)}</h3>
+      <p class="quiet">The runs are identical until then. This need not be the action that does the harm.</p>
       <dl class="difference">
         <dt class="bad">this code</dt>
         <Action action={own} />

@@ -12,15 +12,14 @@ import { CitedSentence } from './cited-sentence.tsx';
 
 const MAX_OTHERS = 20;
 
-/** The checker's argument: the steps of the main anomaly, then the other anomalies. */
+/** The checker's argument: the steps of the main anomaly. */
 export function Explanation({ view }: { readonly view: CaseView }): VNode | null {
   const { witness } = view;
   if (witness === undefined) return null;
   const { anomaly, verdict } = witness;
   const { cycle, steps = [] } = anomaly;
-  const others = verdict.anomalies.filter((other) => other !== anomaly);
   const { assumed = [] } = verdict;
-  if (cycle === undefined && steps.length + others.length + assumed.length === 0) return null;
+  if (cycle === undefined && steps.length + assumed.length === 0) return null;
   return (
     <Section id="explanation" title="Why this is wrong">
       {cycle !== undefined && <Cycle edges={cycle} view={view} />}
@@ -34,19 +33,23 @@ export function Explanation({ view }: { readonly view: CaseView }): VNode | null
         </ol>
       )}
       {assumed.length > 0 && <p class="quiet">Assumptions: {assumed.join('; ')}.</p>}
-      {others.length > 0 && (
-        <details>
-          <summary>{countOf(others.length, 'more anomaly')} for this guarantee</summary>
-          <ol class="steps">
-            {others.slice(0, MAX_OTHERS).map((other) => (
-              <OtherAnomaly key={other.message} anomaly={other} view={view} />
-            ))}
-          </ol>
-          {others.length > MAX_OTHERS && (
-            <p class="quiet">{countText(others.length - MAX_OTHERS)} more are not shown.</p>
-          )}
-        </details>
-      )}
+    </Section>
+  );
+}
+
+/** The other violations of the guarantee that the page describes. */
+export function OtherAnomalies({ view }: { readonly view: CaseView }): VNode | null {
+  const { witness } = view;
+  const others = witness?.verdict.anomalies.filter((other) => other !== witness.anomaly) ?? [];
+  if (others.length === 0) return null;
+  return (
+    <Section id="other-anomalies" title={countOf(others.length, 'more anomaly')}>
+      <ol class="steps">
+        {others.slice(0, MAX_OTHERS).map((other) => (
+          <OtherAnomaly key={other.message} anomaly={other} view={view} />
+        ))}
+      </ol>
+      {others.length > MAX_OTHERS && <p class="quiet">{countText(others.length - MAX_OTHERS)} more are not shown.</p>}
     </Section>
   );
 }

@@ -225,7 +225,9 @@ test.each([
   };
   const reported = { ...failure, run: { ...failure.run, plan }, shrunk };
   expect(failureHeadline(reported, system)).toMatch(/; no fault was required\.$/);
-  expect(between(casePage(reported, system), '<header', '</header>').includes('lease (1 s)')).toBe(isNamed);
+  expect(between(casePage(reported, system), '<header', '</header>').includes('lease. In the model: 1 s.')).toBe(
+    isNamed,
+  );
 });
 
 test('folds the details of a violation, but not what happened or its timeline', () => {
