@@ -9,7 +9,7 @@ const HEAD_BYTES = 4096;
 type FileKind = 'page' | 'results' | 'case' | 'history' | 'run' | 'log' | 'scenario' | 'shard' | 'journal';
 
 const BEGINNINGS: Readonly<Record<FileKind, RegExp>> = {
-  page: /^<!doctype html>\n<html lang="en"><head><meta charset="utf-8"\/><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'sha256-/,
+  page: /^<!doctype html>\n<html lang="en">\n?<head>\n?<meta charset="utf-8"\/?>\n?<meta http-equiv="Content-Security-Policy" content="default-src 'none'; \w+-src 'sha256-/,
   results: /^\{"kind":"(result",.*"preset":|incomplete","reason":)/,
   case: /"format":\s*"capcheck-case\//,
   history: /^\{"index":\d+,"time":/,

@@ -74,3 +74,14 @@ test("a passing run doesn't delete a folder that the user has named", async () =
   await pass();
   expect(existsSync(join(kept, 'passed'))).toBe(true);
 });
+
+test("a passing run deletes an earlier pass, unless its folder has a file of the user's", async () => {
+  const out = temporaryFolder();
+  const runs = join(out, 'runs', 'dynamo');
+  const pass = (seed: string) => runCliHere('run', 'dynamo', '--seed', seed, '--save', '--out', out);
+  await pass('1');
+  writeFileSync(join(runs, 'seed-1', 'notes.txt'), 'notes');
+  await pass('2');
+  await pass('3');
+  expect(readdirSync(runs).sort()).toEqual(['seed-1', 'seed-3']);
+});

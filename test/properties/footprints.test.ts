@@ -24,6 +24,20 @@ const IN_MAP: Spec<ReadonlyMap<number, number>> = {
   },
 };
 
+const IN_VARIABLE: Spec<Cells> = {
+  ...CELLS,
+  step(cells, { f, argument, result, known }) {
+    const [cell, other, value] = argument as CellArgument;
+    const held = Object.hasOwn(cells, cell) ? cells[cell]! : 0;
+    if (f === 'get') return !known || held === result ? [cells] : [];
+    const next = { ...cells };
+    if (f === 'put') next[cell] = value;
+    else if (f === 'copy') next[other] = held;
+    else if (held === value) next[other] = value + 1;
+    return [next];
+  },
+};
+
 /** It looks up keys in a copy of the state, where that can't be observed. */
 const IN_COPY: Spec<Cells> = { ...CELLS, step: (cells, call) => CELLS.step({ ...cells }, call) };
 
@@ -37,6 +51,7 @@ function randomFootprint(random: Random): NonNullable<Spec['footprint']> {
 test.each<readonly [string, Spec]>([
   ['a plain object', CELLS],
   ['a Map', IN_MAP],
+  ['a copy that is only written to', IN_VARIABLE],
   ['a copy', IN_COPY],
 ])('true and false footprints give the verdict of brute force: %s', (_, plain) => {
   const subject = cellSubject((random) => [random.below(3), random.below(3), random.below(2)]);

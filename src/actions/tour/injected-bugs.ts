@@ -16,7 +16,8 @@ import { codeVersion } from '../../search/cases/code-version.ts';
 import { simulatePlan } from '../../search/plans/run-plan.ts';
 import { recall, type RecallOptions } from '../../search/recall/recall.ts';
 import type { Detection } from '../../search/recall/recall-task.ts';
-import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
+import { writeOwnFile } from '../../support/own-files.ts';
+import { makeFolderFor } from '../../support/write-atomically.ts';
 import { diagnose } from '../cases/diagnose.ts';
 
 /**
@@ -101,6 +102,6 @@ function askPorcupine(
   if (verdict.verdict === 'unknown') return [`Porcupine could not decide it: ${verdict.reason}.`];
   if (verdict.verdict !== 'violated')
     throw new Error(`${caseFile} violates ${guarantee}, but Porcupine finds it linearizable.`);
-  writeAtomically(page, opinion.page());
+  writeOwnFile(page, 'page', opinion.page());
   return [`Porcupine, an independent checker, confirms it: ${page}`];
 }

@@ -36,8 +36,10 @@ const FIELDS: Readonly<Record<string, (value: unknown) => boolean>> = {
 };
 
 const ownerIn = (argument: unknown): unknown => (isPlainObject(argument) ? (argument['owner'] ?? null) : argument);
-const hasInteger = (value: unknown): boolean =>
-  typeof value === 'object' && value !== null ? Object.values(value).some(hasInteger) : asToken(value) !== null;
+const hasNumber = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null
+    ? Object.values(value).some(hasNumber)
+    : typeof value === 'number' || asToken(value) !== null;
 
 const REQUEST: CallShape = {
   argument: {
@@ -81,7 +83,7 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
   });
   const given = calls.map((call): Fields => {
     const [argument, result] = [call.invoke.value, resultOf(call)];
-    if (isGrant(call)) rejectMisnamedToken(call.completion!);
+    if (isGrant(call)) rejectUnclearGrant(call.completion!);
     const asked: Fields = isPlainObject(argument) ? argument : { owner: argument as Owner | null };
     const answered: Fields = isPlainObject(result)
       ? result
@@ -123,17 +125,29 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
     ...(calls.some((call) => call.invoke.f === 'renew' && isInteger(resultOf(call)))
       ? [describeUncheckedResult('renew')]
       : []),
+    ...(!returnsTokens && calls.some((call) => call.invoke.f === 'acquire' && isInteger(resultOf(call)))
+      ? ['each integer that acquire returned repeats its owner; to have it checked as a token, record { token }']
+      : []),
     ...(namesOwners ? [] : ['each process is a separate owner']),
     ...unread.map((name) => `the field "${name}" of a result is an annotation`),
   ];
   return { requests, assumed };
 }
 
-/** Ignoring a token would hide a violation, so a result with an unexplained integer must say what its token is. */
-function rejectMisnamedToken(grant: Operation): void {
+/**
+ * Ignoring a token would hide a violation, and taking a refusal for a grant would invent one. So a result with an
+ * unexplained number or `false` must say what its token is.
+ */
+function rejectUnclearGrant(grant: Operation): void {
   const { value } = grant;
   if (!isPlainObject(value) || 'token' in value) return;
-  const name = Object.keys(value).find((field) => !Object.hasOwn(FIELDS, field) && hasInteger(value[field]));
+  const denied = Object.keys(value).find((field) => value[field] === false);
+  if (denied !== undefined)
+    throw invalidValue(
+      grant,
+      `a grant. If "${denied}": false is a refusal, record it as fail; otherwise add "token": null`,
+    );
+  const name = Object.keys(value).find((field) => !Object.hasOwn(FIELDS, field) && hasNumber(value[field]));
   if (name !== undefined)
     throw invalidValue(
       grant,

@@ -1,15 +1,6 @@
 // Finds name-value pairs in free text: URLs, headers, logs, JSON fragments, SQL and Redis commands.
 import { findRedisArguments } from './redis-values.ts';
-import { UNKNOWN_COLUMN } from './secret-names.ts';
-
-export interface NamedValue {
-  readonly name: string;
-  /** Its position in the text, without quotes. */
-  readonly start: number;
-  readonly end: number;
-  /** Set if the value is only somewhere below the name, as in `name: { field: 'value' }`. */
-  readonly isNested?: boolean;
-}
+import { type NamedValue, UNKNOWN_COLUMN } from './secret-names.ts';
 
 const MAX_NESTED_LENGTH = 8192;
 const MAX_DEPTH = 16;

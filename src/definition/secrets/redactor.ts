@@ -3,9 +3,17 @@ import type { OutputLine } from '../../history/text/output-lines.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { ErrorWithLogs } from '../tests/error-with-logs.ts';
 import { ELLIPSIS, KnownSecrets, PLACEHOLDER, placeholderOf } from './known-secrets.ts';
-import { findNamedValues, findNestedValues, type NamedValue } from './named-values.ts';
+import { findNamedValues, findNestedValues } from './named-values.ts';
 import { findRedisResults } from './redis-values.ts';
-import { isDistinctive, isSecret, isSensitive, mayNameSecret, normalizeName, UNKNOWN_COLUMN } from './secret-names.ts';
+import {
+  isDistinctive,
+  isSecret,
+  isSensitive,
+  mayNameSecret,
+  type NamedValue,
+  normalizeName,
+  UNKNOWN_COLUMN,
+} from './secret-names.ts';
 import type { Secrets } from './secrets.ts';
 
 const SCHEME = /^(?:Bearer|Basic|Token) /;

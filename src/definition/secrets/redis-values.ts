@@ -1,7 +1,7 @@
 // Pairs the values in Redis commands and replies with their keys and fields.
 import { exists, hasFlag } from '@ioredis/commands';
 import { keyPositionsOf } from '../calls/redis-keys.ts';
-import type { NamedValue } from './named-values.ts';
+import type { NamedValue } from './secret-names.ts';
 
 /** An HTTP request, such as `GET /token`, is not a command. */
 const VERB = /(?<!\S)[A-Z_]{3,}(?= [^/])/g;

@@ -70,3 +70,13 @@ export function isSecret(name: string, value: string, listed: ReadonlySet<string
   if (NUMBER_OR_TIME.test(value) || (isNested && LABEL.test(value))) return false;
   return sensitivity === 'password' || isDistinctive(value);
 }
+
+/** A value that a text attaches to a name. */
+export interface NamedValue {
+  readonly name: string;
+  /** Its position in the text, without quotes. */
+  readonly start: number;
+  readonly end: number;
+  /** Set if the value is only somewhere below the name, as in `name: { field: 'value' }`. */
+  readonly isNested?: boolean;
+}

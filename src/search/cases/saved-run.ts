@@ -1,5 +1,5 @@
 // Saves runs to disk as they happen. For a run that can't be replayed, these files are the only record of a failure.
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { TRIAL, type Trial } from '../../checkers/atomicity/trial.ts';
@@ -149,6 +149,20 @@ function hasPassed(directory: string): boolean {
   return SAVED_RUN_NAME.test(basename(directory)) && existsSync(join(directory, PASS_MARKER));
 }
 
+/** Whether a run has passed, and its folder has only the files that its marker lists. Others may be the user's. */
+function isDisposable(directory: string): boolean {
+  try {
+    const listed = new Set(readFileSync(join(directory, PASS_MARKER), 'utf8').split('\n'));
+    return entriesOf(directory).every((entry) => listed.has(entry));
+  } catch {
+    return false;
+  }
+}
+
+function entriesOf(directory: string): readonly string[] {
+  return readdirSync(directory, { recursive: true, encoding: 'utf8' });
+}
+
 async function saveAnywhere(
   system: System,
   { directory, earlierPasses }: ReservedFolder,
@@ -163,8 +177,8 @@ async function saveAnywhere(
       writeLogs(folder, output ?? (trace ? outputOf(trace) : []));
       if (folder !== directory || checked.result.claimResult.verdict !== 'holds') return folder;
       // Recheck each folder before deleting it. Another process may have removed it and reused its name for a new run.
-      for (const earlier of earlierPasses) if (hasPassed(earlier)) rmSync(earlier, { recursive: true, force: true });
-      writeAtomically(join(folder, PASS_MARKER), '');
+      for (const earlier of earlierPasses) if (isDisposable(earlier)) rmSync(earlier, { recursive: true, force: true });
+      writeAtomically(join(folder, PASS_MARKER), [...entriesOf(folder), PASS_MARKER, 'case.html'].join('\n'));
       return folder;
     } catch (error) {
       warn?.(`could not save the run: ${error instanceof Error ? error.message : String(error)}`);

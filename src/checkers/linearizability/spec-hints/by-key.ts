@@ -1,5 +1,5 @@
 // Finds out which keys of its state a call really reads and writes. That is possible only if `step` is written in a
-// certain form. Once it has a copy of the state, or passes the state on, nothing can observe what it looks at.
+// certain form. Once it reads a copy of the state, or passes the state on, nothing can observe what it looks at.
 import type { AnyNode } from 'acorn';
 import { isFunction, nodesOf, parseFunction } from '../../../support/syntax-tree.ts';
 import type { Call, Spec } from '../spec.ts';
@@ -29,6 +29,8 @@ export function convertingErrors(spec: Spec, convert: (error: unknown) => unknow
  *     in a returned list   state                          state
  *                          { ...state, [key]: value }     new Map(state).set(key, value)
  *
+ * A copy may also be kept in a variable, if that is only written to, as in `next[key] = value`, and returned.
+ *
  * Such a `step` depends only on the keys that it looks up, and changes only the keys that it sets.
  */
 export function isWrittenByKey(spec: Spec, initial: unknown): boolean {
@@ -40,29 +42,52 @@ export function isWrittenByKey(spec: Spec, initial: unknown): boolean {
   const allowed = new Set<AnyNode | undefined>([state]);
   const isNamed = (node: AnyNode | undefined, ...names: readonly string[]): boolean =>
     node?.type === 'Identifier' && names.includes(node.name);
-  const allow = (node: AnyNode | undefined): boolean => {
-    allowed.add(node);
-    return isNamed(node, state.name);
+  const allow = (node: AnyNode | undefined, names = [state.name]): boolean => {
+    if (isNamed(node, ...names)) allowed.add(node);
+    return isNamed(node, ...names);
   };
+  const spreadsState = (node: AnyNode | null | undefined): boolean =>
+    node?.type === 'SpreadElement' && allow(node.argument);
   const receiverOf = (node: AnyNode, ...methods: readonly string[]): AnyNode | undefined => {
     if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
     return !node.callee.computed && isNamed(node.callee.property, ...methods) ? node.callee.object : undefined;
   };
   const isCopy = (node: AnyNode | undefined): boolean => {
     if (node === undefined) return false;
-    if (node.type === 'NewExpression') return isMap && isNamed(node.callee, 'Map') && allow(node.arguments[0]);
+    if (node.type === 'NewExpression') {
+      const [entries] = node.arguments;
+      const isOfState = entries?.type === 'ArrayExpression' ? spreadsState(entries.elements[0]) : allow(entries);
+      return isMap && isNamed(node.callee, 'Map') && isOfState;
+    }
     if (node.type !== 'ObjectExpression') return isMap && isCopy(receiverOf(node, 'set'));
-    return !isMap && node.properties[0]?.type === 'SpreadElement' && allow(node.properties[0].argument);
+    return !isMap && spreadsState(node.properties[0]);
   };
+  const nodes = nodesOf(step);
+  const copies: string[] = [];
+  for (const node of nodes)
+    if (
+      node.type === 'VariableDeclarator' &&
+      node.id.type === 'Identifier' &&
+      node.id.name !== state.name &&
+      isCopy(node.init ?? undefined)
+    ) {
+      copies.push(node.id.name);
+      allowed.add(node.id);
+    }
+  const states = [state.name, ...copies];
   const isList = (node: AnyNode): boolean =>
     node.type === 'ArrayExpression' &&
-    node.elements.every((one) => one !== null && branchesOf(one).every((next) => allow(next) || isCopy(next)));
+    node.elements.every((one) => one !== null && branchesOf(one).every((next) => allow(next, states) || isCopy(next)));
 
-  const nodes = nodesOf(step);
   for (const node of nodes)
-    if (isMap) allow(receiverOf(node, 'get', 'has'));
-    else if (node.type === 'MemberExpression') allow(node.object);
+    if (isMap) {
+      allow(receiverOf(node, 'get', 'has'));
+      if (node.type === 'ExpressionStatement') allow(receiverOf(node.expression, 'set'), copies);
+    } else if (node.type === 'MemberExpression') allow(node.object);
     else if (node.type === 'BinaryExpression' && node.operator === 'in') allow(node.right);
+    else if (node.type === 'CallExpression' && isNamed(receiverOf(node, 'hasOwn'), 'Object')) allow(node.arguments[0]);
+    else if (node.type === 'AssignmentExpression' && node.operator === '=' && node.left.type === 'MemberExpression')
+      allow(node.left.object, copies);
   const returned = step.expression
     ? [step.body]
     : nodesOf(step.body, (node) => !isFunction(node)).flatMap((node) =>
@@ -70,7 +95,7 @@ export function isWrittenByKey(spec: Spec, initial: unknown): boolean {
       );
   return (
     returned.flatMap(branchesOf).every(isList) &&
-    nodes.every((node) => (isNamed(node, state.name) ? allowed.has(node) : !isNamed(node, 'arguments', 'eval')))
+    nodes.every((node) => (isNamed(node, ...states) ? allowed.has(node) : !isNamed(node, 'arguments', 'eval')))
   );
 }
 
@@ -114,6 +139,8 @@ export function traceKeys(spec: Spec, state: unknown, call: Call, report: (key: 
           {
             get: (_, key) => found(key, Reflect.get(state as object, key)),
             has: (_, key) => found(key, key in (state as object)),
+            getOwnPropertyDescriptor: (_, key) =>
+              found(key, Object.hasOwn(state as object, key)) ? { configurable: true } : undefined,
           },
         );
   for (const next of spec.step(view, call)) {

@@ -1,4 +1,5 @@
 import type { Columns } from '../../../history/columns.ts';
+import { reportSlowStep } from '../../../support/slow-steps.ts';
 import { ValueNumbers } from '../call-table.ts';
 import { checkObjects, type ObjectCheckOptions, type ObjectVerdicts, type ObjectViolation } from '../check-objects.ts';
 import { componentsOf } from '../components.ts';
@@ -66,8 +67,9 @@ export function checkUntrusted(
       }),
     );
     const isOpaque = split.size > 0 && !isWrittenByKey(spec, options.initial);
+    const unsplitSteps = options.stepBudget * UNSPLIT_SHARE + PROPOSAL_FACTOR * proposed.steps;
     let steps = 0;
-    const isConfirmed = ({ key, end }: ObjectViolation, budget: number): boolean => {
+    const isConfirmed = ({ key, end, anomaly }: ObjectViolation, budget: number): boolean => {
       if (budget <= 0) return false;
       const limit = steps + budget;
       if (split.has(key) && !isOpaque) {
@@ -75,8 +77,12 @@ export function checkUntrusted(
         steps += found.steps;
         if (found.isViolated) return true;
       }
+      if (split.has(key)) reportSlowStep(`confirming a suspected violation: ${anomaly.message}`);
       const search = confirmingSearch(spec, options.initial, values, objects.get(key)!.calls, end);
-      const state = search.decide(limit - steps, options.memoryBytes);
+      const state = search.decide(
+        Math.min(limit - steps, split.has(key) ? unsplitSteps : Infinity),
+        options.memoryBytes,
+      );
       steps += search.steps;
       if (state === 'linearizable')
         throw HintError.contradiction(spec, 'step allows an order that the search has ruled out');
@@ -87,13 +93,13 @@ export function checkUntrusted(
     const latestFirst = proposed.violations.toSorted((a, b) => b.end - a.end);
     const firstByKey = new Map(latestFirst.map((violation) => [violation.key, violation]));
     const suspects = proposed.violations.filter((violation) => firstByKey.get(violation.key) === violation);
-    const allSteps = options.stepBudget * (isOpaque ? UNSPLIT_SHARE : 1) + PROPOSAL_FACTOR * proposed.steps;
+    const allSteps = isOpaque ? unsplitSteps : options.stepBudget + PROPOSAL_FACTOR * proposed.steps;
     const fairShare = (FIRST_ROUND_SHARE * allSteps) / suspects.length;
     const easy = suspects.length === 1 ? [] : suspects.filter((one) => isConfirmed(one, fairShare));
     const violations = easy.length > 0 ? easy : suspects.filter((one) => isConfirmed(one, allSteps - steps));
     const unconfirmed = suspects
       .filter((one) => !violations.includes(one))
-      .map((one) => whyUnconfirmed(one, hints, isOpaque));
+      .map((one) => whyUnconfirmed(one, hints, split.has(one.key)));
     return {
       ...proposed,
       violations,
@@ -103,12 +109,12 @@ export function checkUntrusted(
   }
 }
 
-function whyUnconfirmed({ anomaly }: ObjectViolation, hints: string, isOpaque: boolean): string {
+function whyUnconfirmed({ anomaly }: ObjectViolation, hints: string, isSplit: boolean): string {
   const condition = hints === '' ? 'step never compares objects by identity' : `the spec's hints (${hints}) are true`;
   return (
     `the history is not linearizable if ${condition}, but the budget ran out before step alone could confirm that. ` +
-    (isOpaque
-      ? 'A `footprint` is quick to confirm if step only looks up `state[key]`, and returns `[state]` or `[{ ...state, [key]: value }]`. '
+    (isSplit
+      ? 'A `footprint` is quick to confirm if it is true, and step only looks up `state[key]`, and returns `[state]` or `[{ ...state, [key]: value }]`. '
       : '') +
     'If you are sure, pass --trust-hints (`trustHints`); otherwise raise --steps and --memory. ' +
     `The suspected violation: ${anomaly.message}`

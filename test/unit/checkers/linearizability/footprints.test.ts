@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability, historyFrom, type Spec } from '../../../../src/api/index.ts';
+import { onSlowStep } from '../../../../src/support/slow-steps.ts';
 import { calls, concurrently, jsonLinesOf } from '../../../helpers/calls.ts';
 import { checkContent } from '../../../helpers/check-content.ts';
 import { CELLS, cellSubject } from '../../../helpers/linearizability/cells.ts';
@@ -42,9 +43,31 @@ describe('a stale read after many concurrent calls on other cells', () => {
     expect(code).toBe(1);
   });
 
+  test.each([
+    ['({})', 's[k]', 'const next = { ...s }; next[k] = v; return [next]'],
+    ['({})', '(Object.hasOwn(s, k) ? s[k] : 0)', 'const next = { ...s, [k]: v }; return [next]'],
+    ['new Map()', 's.get(k)', 'const next = new Map(s); next.set(k, v); return [next]'],
+    ['new Map()', 's.get(k)', 'return [new Map([...s, [k, v]])]'],
+  ])('is confirmed if step begins in %s, reads %s, and runs: %s', (initial, read, write) => {
+    const spec = runInThisContext(`({ initial: ${initial}, step(s, { f, argument: [cell, other, value], result }) {
+      let k = cell;
+      const held = ${read} ?? 0;
+      if (f === 'get') return held === result ? [s] : [];
+      if (f === 'spill' && held !== value) return [s];
+      k = f === 'put' ? cell : other;
+      const v = f === 'put' ? value : f === 'copy' ? held : value + 1;
+      ${write};
+    } })`) as Spec;
+    const verdict = checkLinearizability(historyFrom(records), { spec: { ...CELLS, ...spec }, stepBudget });
+    expect(verdict.verdict).toBe('violated');
+  });
+
   test('is soon reported as a suspicion if step hides what it touches', () => {
     const spec = { ...CELLS, step: (cells, call) => CELLS.step(cells, call) } satisfies typeof CELLS;
+    const printed: string[] = [];
+    onSlowStep((line) => printed.push(line));
     const verdict = checkLinearizability(historyFrom(records), { spec, stepBudget });
+    expect(printed).toEqual([expect.stringMatching(/^confirming a suspected violation: .*get \[60/s)]);
     expect(verdict).toMatchObject({
       verdict: 'unknown',
       reason: expect.stringMatching(/`state\[key\]`.*The suspected violation: .*get \[60, ?61, ?0\] → 1/s) as string,
@@ -71,6 +94,13 @@ describe('a false footprint is not confirmed', () => {
     ['({})', 'return s.x ? [s] : []'],
     ['({})', "return 'x' in s ? [s] : []"],
     ['({})', 'const copy = { ...s }; return copy.x ? [s] : []'],
+    ['({})', "return Object.hasOwn(s, 'x') ? [s] : []"],
+    ['({})', 'const copy = { ...s }; let seen = true; copy.x ||= seen = false; return seen ? [copy] : []'],
+    [
+      'new Map()',
+      "const copy = new Map([...s]); return copy.set('y', 1).has('x') ? [s] : []",
+      "new Map(s).set('x', 1)",
+    ],
     ['({})', 'const list = () => { return [{ ...s }]; }; return list()[0].x ? [s] : []'],
     ['({})', 'return [{ ...s }].filter((next) => next.x)'],
     ['({})', 'return Object.keys(s).length > 0 ? [s] : []'],
