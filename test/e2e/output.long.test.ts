@@ -48,19 +48,7 @@ describe('unwritable output', () => {
   });
 
   test('a campaign continues after its progress stream is closed', async () => {
-    const args = [
-      'campaign',
-      '--no-shrink',
-      'dynamo',
-      '--faults',
-      'none',
-      '--seeds',
-      '1..12',
-      '--ops',
-      '20',
-      '--out',
-      'kept',
-    ];
+    const args = ['campaign', '--no-shrink', 'dynamo', '--faults', 'split-brain', '--seeds', '1..12', '--out', 'kept'];
     const { code, out } = await runInShell('"$@" 2> >(true)', args);
     expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('12 runs') });
   });

@@ -75,7 +75,8 @@ test('a case shrinks, is explained, and holds once the service is fixed', async 
   const { plan } = JSON.parse(readFileSync(join(cwd, 'small.json'), 'utf8')) as CaseFile;
   expect([plan.faults.length, plan.operations.length]).toEqual([1, 2]);
   const explained = await capcheck('explain', 'small.json', '--futures', '2', '--rerun-steps', '2', '--workers', '1');
-  expect(explained.out).toContain('POST /ids');
+  expect(explained.out).toContain('Required (the run passes without it)');
+  expect(readFileSync(join(cwd, 'small.html'), 'utf8')).toContain('POST /ids');
 
   edit(cwd, 'server.mjs', '++last', 'randomUUID()');
   expect(await capcheck('replay', 'small.json')).toMatchObject({
