@@ -36,8 +36,7 @@ export function packSubject({ checked, system, points }: Omit<PageSubject, 'repl
     const { history, ...rest } = checked;
     return { ...shared, checked: rest, history: packHistory(history), trace: null, replicas: [] };
   }
-  // The script draws nothing from the diagnosis.
-  const { run, diagnosis: _, ...rest } = checked;
+  const { run, ...rest } = checked;
   const { history, plan, trace, isSimulated } = run;
   const packedTrace = trace === undefined ? null : packTrace(trace);
   const replicas = replicaChanges(history, trace?.annotations ?? [], system?.claim.guarantees ?? []);
