@@ -11,7 +11,6 @@ const env = { DATABASE_URL: 'postgres://postgres@db/postgres' };
 export const buggy = defineTest({
   nodes: { db, api: command(gunicorn, { count: 2, env }) },
   workload: workloads.payments(),
-  operations: 40,
   client: ({ pick }) => ({
     charge: ({ idempotencyKey, ...charge }) =>
       http.post(`http://${pick('api')}:8000/charges`, charge, { headers: { 'idempotency-key': idempotencyKey } }),

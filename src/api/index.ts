@@ -39,6 +39,9 @@ export type { Secrets } from '../definition/secrets/secrets.ts';
 export type {
   CapRoles,
   ClientContext,
+  OpenReplica,
+  ReplicaContext,
+  ReplicaFunctions,
   ClientFunctions,
   GuaranteeFactories,
   LiveSettings,
@@ -104,10 +107,18 @@ export type {
   DifferenceKind,
   KnownDifference,
 } from '../checkers/atomicity/accept.ts';
+export type { PaddingOptions, StoredValue } from '../workloads/padding.ts';
 export type { WorkloadOptions } from '../workloads/catalogue/catalogue.ts';
 export type { ConvergentOptions } from '../workloads/catalogue/convergent.ts';
 export type { LimitOptions, Take } from '../workloads/catalogue/limit.ts';
-export type { KafkaCalls, KafkaOptions, KafkaRecord, QueueOptions } from '../workloads/catalogue/messaging.ts';
+export type {
+  KafkaCalls,
+  KafkaOptions,
+  KafkaRecord,
+  QueueCalls,
+  QueueOptions,
+  StreamCalls,
+} from '../workloads/catalogue/messaging.ts';
 export type { CounterOptions, SetCalls, SetOptions } from '../workloads/catalogue/objects.ts';
 export type { Charge, PaymentCalls, PaymentsOptions } from '../workloads/catalogue/payments.ts';
 export type {
@@ -122,7 +133,13 @@ export type {
 export type { Reentry } from '../checkers/leases/lease-spec.ts';
 export type { LeasedLockOptions } from '../workloads/catalogue/leased-lock.ts';
 export type { Hold, SemaphoreOptions } from '../workloads/catalogue/semaphore.ts';
-export type { ReadStep, TransactionCalls, TransactionOptions, WriteStep } from '../workloads/catalogue/transactions.ts';
+export type {
+  ListAppendCalls,
+  ReadStep,
+  TransactionCalls,
+  TransactionOptions,
+  WriteStep,
+} from '../workloads/catalogue/transactions.ts';
 export type { Attempt } from '../workloads/attempts.ts';
 export type { InputContext, OperationDefinition, UntilContext } from '../workloads/computed-inputs.ts';
 export { defineWorkload } from '../workloads/define-workload.ts';

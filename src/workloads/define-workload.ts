@@ -65,6 +65,11 @@ export function defineWorkload<Names extends string, Operations>(
       [...kinds].map(([f, { access, rejections }]) => [f, { access, ...(rejections.length > 0 && { rejections }) }]),
     ),
     guarantees: [],
+    copies: Object.fromEntries(
+      [...kinds]
+        .filter(([, { access, final }]) => final && access === 'read')
+        .map(([f]) => [f, (value: unknown, input: unknown) => [{ key: input === null ? f : [f, input], value }]]),
+    ),
     generator(random) {
       const draw = (f: string, sharedSalt?: number): DrawnOperation => {
         const seed = random.below(2 ** 31);

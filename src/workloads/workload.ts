@@ -1,9 +1,11 @@
 import type { Accepted } from '../checkers/atomicity/accept.ts';
+import type { CopyReaders } from '../checkers/convergence/replicas-agree.ts';
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import type { Vocabulary } from '../history/text/vocabulary.ts';
 import type { Phases } from '../simulation/phases.ts';
 import type { Untyped } from '../support/json-data.ts';
 import { MICROS_PER_MILLI } from '../support/units.ts';
+import type { Padding } from './padding.ts';
 import type { Completion, DrawnOperation, PlannedOperation } from './planned-operation.ts';
 import type { Random } from './random.ts';
 import type { JobQueue } from './job-queues/job-queue.ts';
@@ -22,6 +24,10 @@ export interface Workload<Calls = UntypedCalls> extends Vocabulary {
   inputs?(): Inputs;
   /** The deadline of each final operation that `inputs` repeats until a condition holds. */
   readonly deadlinesMillis?: Readonly<Record<string, number>>;
+  /** The final reads that a test's `replicas` can repeat at each replica. They must have no effect, and use no cursor. */
+  readonly copies?: CopyReaders;
+  /** Set by the option `padding`. */
+  readonly padding?: Padding;
   /** Set by `workloads.atomic`. Runners then perform experiments, and use neither the generator nor a client. */
   readonly atomic?: AtomicOperations;
   /**

@@ -12,9 +12,14 @@ export function serviceTest(definition: TestDefinition, file = 'shop.ts'): Servi
 }
 
 /** The system of a test, for drawing plans without starting its services. They are taken to start in the given time. */
-export function unstartedSystem(test: ServiceTest, startMicros = 10_000, workMicros = 0): System {
+export function unstartedSystem(
+  test: ServiceTest,
+  startMicros = 10_000,
+  workMicros = 0,
+  electionMicros?: number,
+): System {
   const start = { listeners: [], micros: startMicros, work: { api: workMicros } };
-  const survey = { first: start, restart: start };
+  const survey = { first: start, restart: start, electionMicros };
   return {
     ...serviceSystem(test),
     measure: (isColdStart, operations) => fitTiming(test, () => survey, isColdStart, operations),

@@ -1,7 +1,9 @@
 import { jsonOf } from '../../support/json-data.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { codecOf, type ValueCodec } from '../../workloads/padding.ts';
 import type { Completion } from '../../workloads/planned-operation.ts';
 import type { SocketCounts } from '../nodes/node-implementation.ts';
+import type { Settings } from '../plan.ts';
 import { functionNameOf } from '../tests/call-types.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import { hostsOf, type ServiceTest } from '../tests/test.ts';
@@ -19,14 +21,19 @@ export type Outcome<T = unknown> = PromiseSettledResult<T> | undefined;
  * live runs share this class, so that they behave the same.
  */
 export class ClientContract {
+  readonly codec: ValueCodec;
   readonly #test: ServiceTest;
   /** An error in the test file. Stored here because user code may catch the error that `pick` throws. */
   #problem: string | undefined;
   readonly #sockets: Readonly<SocketCounts>;
   #writesBeforeCall = 0;
 
-  /** @param sockets this client's socket counters, which the runner keeps up to date */
-  constructor(test: ServiceTest, sockets: Readonly<SocketCounts>) {
+  /**
+   * @param sockets this client's socket counters, which the runner keeps up to date
+   * @param settings those of the run's plan
+   */
+  constructor(test: ServiceTest, sockets: Readonly<SocketCounts>, settings: Settings = {}) {
+    this.codec = codecOf(test.workload.padding, settings);
     this.#test = test;
     this.#sockets = sockets;
   }
@@ -79,7 +86,7 @@ export class ClientContract {
     if (typeof functions[name] !== 'function')
       throw this.invalid(`the object returned by "client" has no function ${name} for the operation "${f}".`);
     this.#writesBeforeCall = this.#sockets.writes;
-    return () => functions[name]!(structuredClone(value));
+    return () => functions[name]!(this.codec.encode(value));
   }
 
   /**
@@ -132,7 +139,7 @@ export class ClientContract {
       if (!hasResult) return argument;
       throw this.invalid(`client function ${name} returned undefined; return its result, or null if there is none.`);
     }
-    return this.#toJson(`client function ${name}`, result);
+    return this.codec.decode(this.#toJson(`client function ${name}`, result));
   }
 
   #toJson(who: string, result: unknown): unknown {

@@ -3,6 +3,9 @@ import { ModuleError } from '../../support/module-error.ts';
 import { allHosts, hostsOf, isCluster, isDependency, type Test } from './test.ts';
 import type { CapRoles } from './test-definition.ts';
 
+/** Long enough for an election with most stores' timeouts. */
+const CLUSTER_FAULT_MILLIS = 5_000;
+
 type Roles = Pick<Test, 'nodes' | 'cap' | 'capRoles'>;
 type Times = Pick<Test, 'cap' | 'failoverMillis' | 'recoveryMillis' | 'timeoutMillis'>;
 
@@ -37,8 +40,13 @@ export function failoverMillisOf({ failoverMillis, recoveryMillis }: Times): num
   return failoverMillis ?? Math.max(1, recoveryMillis);
 }
 
+/** The length of a fault in a cluster or a test with `cap`, if the test doesn't set `faultMillis`. */
+export function longFaultMillisOf(test: Times & Pick<Test, 'live'>): number {
+  return test.live.faultMillis ?? Math.max(CLUSTER_FAULT_MILLIS, test.cap === undefined ? 0 : minFaultMillisOf(test));
+}
+
 /** The shortest fault that shows an outage: after the failover, every client must have a whole request time out. */
-export function minFaultMillisOf(test: Times): number {
+function minFaultMillisOf(test: Times): number {
   return (test.cap === 'CP' ? failoverMillisOf(test) : 0) + 2 * test.timeoutMillis;
 }
 

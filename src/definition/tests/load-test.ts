@@ -5,10 +5,11 @@ import { importFile } from '../../support/user-code.ts';
 import { workloadNamed } from '../../workloads/catalogue/catalogue.ts';
 import { libraryClient } from '../nodes/library.ts';
 import { readBaseline } from './baseline-file.ts';
-import { entryHostsOf, minFaultMillisOf } from './cap-options.ts';
+import { entryHostsOf } from './cap-options.ts';
 import { contentOf, type DefinedTest, isDefinedTest } from './define-test.ts';
 import {
   allHosts,
+  hasCluster,
   hasPrograms,
   isAtomic,
   isDependency,
@@ -19,7 +20,7 @@ import {
   type TestOrigin,
 } from './test.ts';
 import { withArrayMembers } from './test-arrays.ts';
-import { CLUSTER_FAULT_MILLIS, defaultFaultsOf } from './test-faults.ts';
+import { defaultFaultsOf } from './test-faults.ts';
 import { toWords, variantName } from './test-names.ts';
 
 const DEFAULT_CLIENTS = 4;
@@ -67,11 +68,11 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
   return test.cap === undefined ? test : withCapDefaults(test);
 }
 
-/** Gives each server enough clients and operations, and makes faults take turns that are long enough to judge. */
+/** Gives each server enough clients and operations. A cluster has enough operations by default. */
 function withCapDefaults(test: Test): Test {
   const clients = test.hasFixedClients ? test.clients : CAP_CLIENTS_PER_HOST * entryHostsOf(test).length;
-  const faultMillis = test.live.faultMillis ?? Math.max(CLUSTER_FAULT_MILLIS, minFaultMillisOf(test));
-  return { faultMillis, operations: CAP_OPERATIONS_PER_CLIENT * clients, ...test, clients, hasFixedClients: true };
+  const operations = hasCluster(test) ? {} : { operations: CAP_OPERATIONS_PER_CLIENT * clients };
+  return { ...operations, ...test, clients, hasFixedClients: true };
 }
 
 /**

@@ -8,8 +8,6 @@ import { hasCluster, hasPrograms, type ServiceTest, type Test } from './test.ts'
 
 type Nodes = Pick<Test, 'nodes' | 'targets'> & Partial<Pick<Test, 'faults'>>;
 
-/** The default duration of a fault in a cluster. It is long enough for an election with most stores' timeouts. */
-export const CLUSTER_FAULT_MILLIS = 5_000;
 const PROGRAM_FAULTS: readonly FaultKind[] = ['crash', 'power-loss', 'pause', 'partition', 'delay'];
 
 /** The faults that every deployed service faces, except those that apply to none of the test's nodes. */
@@ -62,6 +60,6 @@ export function mayOverlap(test: ServiceTest): boolean {
 
 /** The fault limits for a simulated test. Faults may overlap by default, unless the test runs them one at a time. */
 export function limitsOf(test: ServiceTest): TestFaultLimits {
-  const takesTurns = test.faultMillis !== undefined || hasCluster(test);
+  const takesTurns = (test.faultMillis ?? test.cap) !== undefined || hasCluster(test);
   return { ...test.faultLimits, ...(takesTurns && { overlap: mayOverlap(test) }) };
 }

@@ -15,6 +15,9 @@ import type { FaultGenerator } from './schedule.ts';
 const LEADER_PERCENT = 70;
 /** With more kinds than this, ten short runs in random order would often miss one. */
 const MAX_SHUFFLED_KINDS = 6;
+/** The kinds that make a cluster elect a leader or catch up a follower, which is where most of its bugs are. */
+const MAIN_KINDS: readonly FaultKind[] = ['crash', 'partition', 'pause'];
+const TURNS_PER_LONG_FAULT = 4;
 const SLOW_SYNC_MICROS = 500_000;
 /** Ranges from shorter than any timeout to longer than any lease. */
 const CLOCK_OFFSETS_SECONDS: readonly number[] = [-3_600, -60, -1, 1, 60, 3_600];
@@ -57,8 +60,8 @@ function drawInTurn(random: Random, preset: Preset, field: FaultField, turns: Tu
 }
 
 /**
- * Generates one fault at a time, each followed by a pause half as long. Every kind occurs before any is repeated, and
- * the same goes for each kind's targets.
+ * Generates one fault at a time, each followed by a pause of half the usual length. Every kind occurs in each round, and
+ * a kind hits each of its targets before it repeats one.
  */
 function drawSingly(random: Random, preset: Preset, field: FaultField, turns: Turns): readonly Fault[] {
   const gapMicros = turns.faultMicros / 2;
@@ -66,18 +69,46 @@ function drawSingly(random: Random, preset: Preset, field: FaultField, turns: Tu
   const repeated = preset.kinds.filter((kind) => maxFaults(kind, field) > 1);
   const faults: Fault[] = [];
   let atMicros = turns.firstMicros ?? gapMicros;
+  let turn = 0;
   for (let round = preset.kinds; round.length > 0; round = repeated)
-    for (const kind of orderOf(random, round, field)) {
+    for (const kind of withMainKinds(random, orderOf(random, round, field), field)) {
+      const lengthMicros = lengthOf(turn++, turns);
       // Keep resets and power losses short. A reset is instantaneous, and a power loss does the same damage however
       // long the host stays down.
-      const durationMicros = kind === 'reset' || kind === 'power-loss' ? Math.round(gapMicros / 4) : turns.faultMicros;
+      const durationMicros = kind === 'reset' || kind === 'power-loss' ? Math.round(gapMicros / 4) : lengthMicros;
       const extendsRun = turns.mayExtendRun && round === preset.kinds;
       if (!extendsRun && atMicros + durationMicros >= field.healMicros) return faults;
       const fault = draws.get(kind)!({ id: faults.length + 1, atMicros, durationMicros });
       faults.push(...expandSwizzle(random, fault, field.topology));
-      atMicros += 3 * gapMicros;
+      atMicros += lengthMicros + gapMicros;
     }
   return faults;
+}
+
+function lengthOf(turn: number, { faultMicros, longFaultMicros = faultMicros }: Turns): number {
+  return turn % TURNS_PER_LONG_FAULT === 1 ? longFaultMicros : faultMicros;
+}
+
+/** The time that this many turns take, including their pauses, in microseconds. */
+export function turnsMicros(count: number, turns: Turns): number {
+  return Array.from({ length: count }, (_, turn) => lengthOf(turn, turns) + turns.faultMicros / 2).reduce(
+    (sum, micros) => sum + micros,
+    0,
+  );
+}
+
+/**
+ * If most kinds in a round of a simulated run are minor ones, repeats the main kinds until they have two thirds of the
+ * turns, as far as the run has room.
+ */
+function withMainKinds(random: Random, round: readonly FaultKind[], field: FaultField): readonly FaultKind[] {
+  const turns = field.turns!;
+  const main = round.filter((kind) => MAIN_KINDS.includes(kind) && maxFaults(kind, field) > 1);
+  if (turns.firstMicros === undefined || main.length === 0 || 2 * main.length >= round.length) return round;
+  const kinds = [...round];
+  const hasRoom = (): boolean => turns.firstMicros! + turnsMicros(kinds.length + 1, turns) <= field.healMicros;
+  for (let i = 0; kinds.length < 3 * (round.length - main.length) && hasRoom(); i++) kinds.push(main[i % main.length]!);
+  return kinds.length === round.length ? round : random.shuffle(kinds);
 }
 
 /**

@@ -24,9 +24,9 @@ import { CallWatch } from './call-watch.ts';
 import type { Cluster } from './cluster.ts';
 import { type Deployment, EMPTY_STATE } from './deployment.ts';
 import { describeTraffic } from './describe-traffic.ts';
-import { finalQueries } from './final-queries.ts';
+import { finalChecks } from './final-checks.ts';
 import { migrate } from './preparation/migrate.ts';
-import { type Survey, surveyStart } from './preparation/survey.ts';
+import { surveyStart } from './preparation/survey.ts';
 import { HOOK_HOST } from './role-operator.ts';
 import { ServiceClient } from './service-client.ts';
 import { serviceSystem } from './service-system.ts';
@@ -34,7 +34,7 @@ import { SETUP_HOST, SetupPhase } from './setup-phase.ts';
 import { simulateExperiments } from './simulated-experiments.ts';
 import { usedVariables } from './test-process.ts';
 import type { PlainRun } from './thread-protocol.ts';
-import { checkColdStart, coldSetupMicros, servicePhases, turnsOf } from './timing.ts';
+import { checkColdStart, coldSetupMicros, servicePhases, type Survey, turnsOf } from './timing.ts';
 
 /** Whether some operation did not succeed after the faults, or in a run without any. */
 function mayHang({ faults }: Plan, { recorder: { operations } }: Simulation): boolean {
@@ -149,16 +149,17 @@ export class PreparedTest {
           `running seed ${plan.seed}, with ${countOf(plan.operations.length, 'operation')}`,
         );
         for (const { disk } of simulation.nodes) disk.files?.endSetup();
-        const queries = finalQueries(test, plan.topology.clients.length, simulation.recorder);
+        const remaining = (host: string): boolean => (plan.core?.includes(host) ?? true) && !operator?.isLost(host);
+        const finish = finalChecks(test, plan.topology.clients.length, simulation.recorder, remaining);
         const inputs = test.workload.inputs?.();
         const probes = new SimulatedProbes(simulation, { ...probeOptionsOf(test), plan, inputs });
         const makeClient = (host: Host): Client => {
           const machine = cluster.machineOf(host);
-          const client = new ServiceClient(machine, test, sharedModules, setup.result, probes);
+          const client = new ServiceClient(machine, test, sharedModules, setup.result, probes, plan.settings);
           return Object.assign(
             client,
             { finalPhase: operator?.finalPhase },
-            queries && { finish: () => queries(machine) },
+            finish && { finish: finish(machine, client) },
           );
         };
         addClients(simulation, plan, makeClient, inputs);

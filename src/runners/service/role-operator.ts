@@ -40,6 +40,7 @@ import { SimulatedFaults } from './simulated-faults.ts';
 export const HOOK_HOST = 'role_hooks';
 
 const POLL_MICROS = POLL_MILLIS * MICROS_PER_MILLI;
+const MAX_ELECTION_MICROS = 20_000_000;
 
 interface OperatorOptions {
   readonly test: ServiceTest;
@@ -130,6 +131,17 @@ export class RoleOperator implements Operator {
     return { listeners: this.#cluster.listeners(), micros };
   }
 
+  /**
+   * Crashes the leader, and returns the time until the others have a new one, in microseconds. Returns undefined if the
+   * `leader` hook names none in time, as in a cluster that an operator must fail over.
+   */
+  timeElection(): number | undefined {
+    const first = this.#run(this.#awaitLeader());
+    if (first === undefined) return undefined;
+    this.#simulation.crash(this.#simulation.nodeNamed(first.name));
+    return this.#run(this.#awaitLeader(first.name))?.micros;
+  }
+
   /** Waits for a restarted role to become ready. Resolves to the failure if it doesn't. */
   awaitRestart(role: string): Future<Failure | undefined> {
     return this.#host.spawn('restart', this.#awaitRole(role));
@@ -173,6 +185,11 @@ export class RoleOperator implements Operator {
 
   findLeader(done: () => void): void {
     if (!this.finalPhase.isDone) this.#host.spawn('leader', this.#askForLeader()).onResolved(done);
+  }
+
+  /** Whether a `fail-over` has removed a host, or it was given up with a damaged disk. */
+  isLost(host: string): boolean {
+    return this.#hooks.lost.includes(host);
   }
 
   admitsFault(): boolean {
@@ -321,6 +338,17 @@ export class RoleOperator implements Operator {
     ).length;
     if (this.#connected.get(name)?.exits !== exits) this.#connected.set(name, { micros, exits });
     return micros - this.#connected.get(name)!.micros >= WORKER_IDLE_MILLIS * MICROS_PER_MILLI;
+  }
+
+  *#awaitLeader(former?: string): Task<{ readonly name: string; readonly micros: number } | undefined> {
+    const startedAt = this.#host.now();
+    for (let micros = 0; micros < MAX_ELECTION_MICROS; micros = this.#host.now() - startedAt) {
+      yield* this.#askForLeader();
+      const name = this.#cluster.leader;
+      if (name !== undefined && name !== former) return { name, micros: this.#host.now() - startedAt };
+      yield* this.#host.sleep(POLL_MICROS);
+    }
+    return undefined;
   }
 
   *#askForLeader(): Task<void> {

@@ -8,7 +8,7 @@ import { History } from '../../history/history.ts';
 import type { EventLog } from '../../simulation/digest.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { slowStepReporter } from '../../support/slow-steps.ts';
-import type { Survey } from './preparation/survey.ts';
+import type { Survey } from './timing.ts';
 import {
   type PlainRun,
   PROGRESS,

@@ -1,13 +1,15 @@
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import { type ClientContract, type Functions, setupFailureOf } from '../../definition/clients/client-functions.ts';
 import type { Machine, SimulatedProcess } from '../../definition/nodes/node-implementation.ts';
+import type { Settings } from '../../definition/plan.ts';
 import { functionNameOf } from '../../definition/tests/call-types.ts';
 import { whyNotAtHome } from '../../definition/tests/cap-options.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import type { Future } from '../../simulation/future.ts';
 import type { Task } from '../../simulation/task.ts';
 import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { Completion, DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
+import { readReplicas, type ReplicaReports } from '../replica-comparison.ts';
 import type { CompletionListener, SimulatedProbes } from '../simulated-probes.ts';
 import { BackOff } from './back-off.ts';
 import { spawnTestProcess, type TestProcess } from './test-process.ts';
@@ -37,6 +39,7 @@ export class ServiceClient implements Client {
     sharedModules: Readonly<Record<string, unknown>>,
     setupResult: () => unknown,
     probes: Pick<SimulatedProbes, 'addClient'>,
+    settings?: Settings,
   ) {
     this.#onCompletion = probes.addClient(machine.host, (operation, host) => {
       [this.#picks, this.#picked] = [host === undefined ? [] : [host], 0];
@@ -49,7 +52,7 @@ export class ServiceClient implements Client {
       process: this.#process,
       contract: this.#contract,
       load: this.#loadTest,
-    } = spawnTestProcess(machine, test, sharedModules));
+    } = spawnTestProcess(machine, test, sharedModules, undefined, settings));
   }
 
   get backOffMicros(): number {
@@ -94,6 +97,19 @@ export class ServiceClient implements Client {
     else this.#backOff.answered();
     this.#picks = [];
     return undefined;
+  }
+
+  /** Performs reads at each of these replicas, without recording them. */
+  *readReplicas(hosts: readonly string[], reads: readonly DrawnOperation[]): Task<ReplicaReports> {
+    const test = this.#test;
+    const reading = { test, hosts, codec: this.#contract.codec, timeoutMillis: test.timeoutMillis };
+    const call = this.#process.call(async () => {
+      const { replicas } = await this.#loadTest();
+      return readReplicas({ ...reading, replicas, setup: this.#setupResult() }, reads);
+    });
+    const outcome = (yield* this.#machine.host.wait(call, Infinity, 'the replicas to be read'))!;
+    if (outcome.status === 'rejected') throw outcome.reason;
+    return outcome.value;
   }
 
   get #index(): number {

@@ -1,7 +1,7 @@
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { capClaimOf } from '../../definition/tests/cap-claim.ts';
-import { requireTestable } from '../../definition/tests/cap-options.ts';
+import { longFaultMillisOf, requireTestable } from '../../definition/tests/cap-options.ts';
 import { buildTestTopology, describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
 import { isAtomic, isSupervised, type ServiceTest } from '../../definition/tests/test.ts';
 import { STARTUP } from '../../nemesis/preset.ts';
@@ -88,7 +88,8 @@ export function serviceSystem(test: ServiceTest): System {
       supports: (kind) => supportsFault(test, kind),
       run: (plan, options) => preflight.run(plan, options),
       tryOut(plan, { deadline, trace }, drawFirst) {
-        requireTestable(test, test.faultMillis!, FIRST_TURN_MICROS / MICROS_PER_MILLI, test.timeLimitMillis);
+        const faultMillis = test.faultMillis ?? longFaultMillisOf(test);
+        requireTestable(test, faultMillis, FIRST_TURN_MICROS / MICROS_PER_MILLI, test.timeLimitMillis);
         preflight.check(plan, drawFirst?.(), deadline, trace);
       },
     },

@@ -4,6 +4,7 @@ import { env } from 'node:process';
 import { pathToFileURL } from 'node:url';
 import { ClientContract } from '../../definition/clients/client-functions.ts';
 import type { Machine, SimulatedProcess } from '../../definition/nodes/node-implementation.ts';
+import type { Settings } from '../../definition/plan.ts';
 import { contentOf, isDefinedTest } from '../../definition/tests/define-test.ts';
 import { completeTest } from '../../definition/tests/load-test.ts';
 import type { ServiceTest, TestContent } from '../../definition/tests/test.ts';
@@ -55,6 +56,7 @@ export function spawnTestProcess(
   test: ServiceTest,
   sharedModules: Readonly<Record<string, unknown>>,
   noun = 'a client process',
+  settings?: Settings,
 ): TestProcess {
   // Pass on our environment, so that the file defines the same test when the process reloads it. Bundled tests aren't
   // reloaded, so they don't need it.
@@ -73,7 +75,7 @@ export function spawnTestProcess(
       throw contract.invalid(`${noun} ${cause}`);
     },
   });
-  const contract = new ClientContract(test, process.sockets);
+  const contract = new ClientContract(test, process.sockets, settings);
   const load = async (): Promise<TestContent> => {
     const exports =
       sharedModules[test.file] ??

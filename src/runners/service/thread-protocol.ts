@@ -5,7 +5,7 @@ import type { TestOrigin } from '../../definition/tests/test.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { OutputLine } from '../../history/text/output-lines.ts';
 import type { LoggedEvent } from '../../simulation/digest.ts';
-import type { Survey } from './preparation/survey.ts';
+import type { Survey } from './timing.ts';
 
 /** The `workerData` of a thread that runs a test. */
 export interface ThreadData {

@@ -13,10 +13,11 @@ export type Claim = Required<Pick<TestDefinition, 'description' | 'expect'>>;
  * Defines a setting with the options that all stores share. With three nodes, each has two clients.
  *
  * @param electionMillis how long the store takes to replace a leader. A fault must last longer to have an effect.
+ *   `measured` selects the default length of faults and runs.
  */
 export function defineSetting<Calls extends object>(
   name: string,
-  electionMillis: number,
+  electionMillis: number | 'measured',
   test: TestDefinition<string, Calls>,
 ): Setting {
   return defineTest({
@@ -26,8 +27,7 @@ export function defineSetting<Calls extends object>(
     clients: 6,
     timeoutMillis: 1_500,
     recoveryMillis: 1_000,
-    operations: 400,
-    faultMillis: 2 * electionMillis,
+    ...(electionMillis !== 'measured' && { operations: 400, faultMillis: 2 * electionMillis }),
     live: { paceMillis: 10 },
     ...test,
   });

@@ -1,5 +1,11 @@
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
-import type { ClientContext, ClientFunctions, SetupContext } from '../../definition/tests/test-definition.ts';
+import type {
+  ClientContext,
+  ClientFunctions,
+  OpenReplica,
+  ReplicaFunctions,
+  SetupContext,
+} from '../../definition/tests/test-definition.ts';
 import type { Untyped } from '../../support/json-data.ts';
 import { importPackage } from '../../support/machine.ts';
 import { checkOptionNames } from '../../support/unknown-name-error.ts';
@@ -17,6 +23,8 @@ export interface DatabaseClient<Calls> {
   /** Creates the tables of a SQL database. */
   setup?(context: SetupContext<Untyped>): Promise<void>;
   client(context: ClientContext<Untyped>): Promise<ClientFunctions<Calls>>;
+  /** Set for a store whose servers can all be read locally. */
+  readonly replicas?: Readonly<Record<string, OpenReplica<Calls>>>;
 }
 
 /**
@@ -31,6 +39,8 @@ export interface ConnectionOptions {
   readonly host?: (context: ClientContext) => string | Promise<string>;
 }
 
+export type HostChoice = NonNullable<ConnectionOptions['host']>;
+
 /**
  * Validates the arguments of a `clients` function, and returns its host selector.
  *
@@ -41,7 +51,7 @@ export function hostChoice(
   role: string,
   options: ConnectionOptions,
   others: readonly string[] = [],
-): NonNullable<ConnectionOptions['host']> {
+): HostChoice {
   const callee = `clients.${name}()`;
   if (typeof role !== 'string') throw new TypeError(`${callee} takes a role name as its first argument, such as 'db'.`);
   checkOptionNames(callee, options, ['host', 'port', ...others]);
@@ -50,6 +60,30 @@ export function hostChoice(
     throw new TypeError(`${callee}: port must be an integer from 1 to 65535, not ${JSON.stringify(port)}`);
   if (typeof host !== 'function') throw new TypeError(`${callee}: host must be a function that returns a host name.`);
   return host;
+}
+
+/**
+ * The `replicas` of a role whose hosts serve reads from their local state. Each host is read by a client that knows no
+ * other host.
+ *
+ * @param read the name of the client's function for final reads
+ */
+export function readingLocally<Calls>(
+  role: string,
+  read: keyof NoInfer<Calls> & string,
+  { client }: DatabaseClient<Calls>,
+): Readonly<Record<string, OpenReplica<Calls>>> {
+  const open: OpenReplica<Calls> = async ({ host, setup }) => {
+    const functions: Untyped = await client({
+      pick: () => host,
+      home: () => host,
+      hosts: () => [host],
+      index: 0,
+      setup,
+    });
+    return { [read]: functions[read], close: functions.close } as ReplicaFunctions<Calls>;
+  };
+  return { [role]: open };
 }
 
 /** A `setup` that tries the hosts of a role in turn, since a new cluster or a standby may refuse to create tables. */

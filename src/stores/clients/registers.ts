@@ -1,29 +1,34 @@
 import { NO_LOST_COMMIT } from '../../checkers/commits/no-lost-commit.ts';
 import { Refused } from '../../definition/clients/client-errors.ts';
 import type { ClientContext } from '../../definition/tests/test-definition.ts';
+import { checkOptionNames } from '../../support/unknown-name-error.ts';
 import { casRegister, type CasRegisterCalls, PRECONDITION_FAILED } from '../../workloads/catalogue/registers.ts';
+import type { PaddingOptions, StoredValue } from '../../workloads/padding.ts';
 import type { DatabaseClient } from './database-client.ts';
 
+type Opened<Session> = Session | Promise<Session>;
+
 /** @experimental */
-export type RegisterClient = DatabaseClient<CasRegisterCalls<true>>;
+export type RegisterClient<Value = number> = DatabaseClient<CasRegisterCalls<true, Value>>;
 
 /**
  * A connection to a store of keys and values. It must not retry a write.
  *
  * @experimental
  */
-export interface RegisterSession {
+export interface RegisterSession<Value = number> {
   /** Returns the key's value, or null if it has none. */
-  read(key: string): Promise<number | null>;
-  write(key: string, value: number): Promise<unknown>;
+  read(key: string): Promise<Value | null>;
+  write(key: string, value: Value): Promise<unknown>;
   /** Writes `to` if the key has the value `from`, and returns whether it did. */
-  cas(key: string, from: number, to: number): Promise<boolean>;
+  cas(key: string, from: Value, to: Value): Promise<boolean>;
   /** If defined, the connection is closed and replaced after an error or a timeout. */
   close?(): unknown;
 }
 
 /**
  * Checks that the keys `x`, `y` and `z` in any store are linearizable and lose no writes. Half the clients only read.
+ * With `padding`, the values are texts, as in `workloads.casRegister`.
  *
  * @experimental
  * @example
@@ -40,11 +45,13 @@ export interface RegisterSession {
  * });
  * ```
  */
-export function registers(
-  connect: (context: ClientContext) => RegisterSession | Promise<RegisterSession>,
-): RegisterClient {
+export function registers<Padded extends boolean | number = false>(
+  connect: (context: ClientContext) => Opened<RegisterSession<StoredValue<NoInfer<Padded>>>>,
+  options: PaddingOptions<Padded> = {},
+): RegisterClient<StoredValue<Padded>> {
+  checkOptionNames('clients.registers()', options, ['padding']);
   return {
-    workload: casRegister({ independent: true, readers: true }),
+    workload: casRegister({ independent: true, readers: true, ...options }),
     guarantees: [NO_LOST_COMMIT],
     async client(context) {
       const session = await connect(context);

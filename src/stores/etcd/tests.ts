@@ -3,7 +3,7 @@ import { etcdRegisters } from './client.ts';
 import { etcd } from './etcd.ts';
 
 function setting(isLocal: boolean, claim: Claim): Setting {
-  return defineSetting('etcd', 2_000, {
+  return defineSetting('etcd', 'measured', {
     ...claim,
     // Without pre-vote, which is off before etcd 3.5, a member that returns with an old log can spoil several elections.
     nodes: { n: etcd({ settings: { 'election-timeout': 500, 'pre-vote': 'true' } }) },

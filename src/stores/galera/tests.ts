@@ -1,4 +1,5 @@
 import { type Claim, defineSetting, type Setting } from '../bundled/defaults.ts';
+import { readingLocally } from '../clients/database-client.ts';
 import type { ServerSettings } from '../command-store.ts';
 import { LIMITS, mysqlLists, mysqlRegisters } from '../mariadb/client.ts';
 import { galera } from './galera.ts';
@@ -12,6 +13,7 @@ function onRegisters(syncWait: number, claim: Claim): Setting {
   return defineSetting('galera', ELECTION_MILLIS, {
     ...claim,
     ...mysqlRegisters('n'),
+    replicas: readingLocally('n', 'read', mysqlRegisters('n', { onConnect: ['set wsrep_sync_wait = 0'] })),
     nodes: { n: cluster({ 'wsrep-sync-wait': syncWait }) },
   });
 }
@@ -30,6 +32,7 @@ export const repeatableRead: Setting = defineSetting('galera', ELECTION_MILLIS, 
   description: 'repeatable read allows lost updates between transactions on the same node',
   expect: 'violated',
   ...mysqlLists('n', { level: 'repeatable read', isolation: 'snapshot-isolation' }),
+  replicas: readingLocally('n', 'txn', mysqlLists('n')),
   nodes: { n: cluster({ 'loose-innodb-snapshot-isolation': 'OFF' }) },
 });
 

@@ -84,10 +84,20 @@ async function clusterAt(host: string): Promise<KafkaJs.Cluster> {
   });
 }
 
-/** The records of each partition, from an offset to the end. */
+/** The committed records that the broker on a host such as `n2` stores itself, by partition. */
+export async function localLogsOf(host: string): Promise<Readonly<Record<number, readonly KafkaRecord[]>>> {
+  return Object.fromEntries(await readLogs(host, () => 0, Number(/\d+$/.exec(host))));
+}
+
+/**
+ * The records of each partition, from an offset to the end.
+ *
+ * @param brokerId the replica to read. Default: each partition's leader.
+ */
 async function readLogs(
   host: string,
   startOf: (partition: number) => number,
+  brokerId?: number,
 ): Promise<ReadonlyMap<number, readonly KafkaRecord[]>> {
   const cluster = await clusterAt(host);
   try {
@@ -95,7 +105,7 @@ async function readLogs(
     await cluster.addTargetTopic(TOPIC);
     const logs = new Map<number, readonly KafkaRecord[]>();
     for (const { partitionId, leader } of cluster.findTopicPartitionMetadata(TOPIC)) {
-      const broker = await cluster.findBroker({ nodeId: String(leader) });
+      const broker = await cluster.findBroker({ nodeId: String(brokerId ?? leader) });
       logs.set(partitionId, await readLog(broker, partitionId, startOf(partitionId)));
     }
     return logs;
@@ -104,11 +114,11 @@ async function readLogs(
   }
 }
 
-async function readLog(leader: KafkaJs.Broker, partition: number, start: number): Promise<readonly KafkaRecord[]> {
+async function readLog(broker: KafkaJs.Broker, partition: number, start: number): Promise<readonly KafkaRecord[]> {
   const records: KafkaRecord[] = [];
   for (let next = start; ;) {
     const partitions = [{ partition, fetchOffset: String(next), maxBytes: FETCH_BYTES }];
-    const reply = await leader.fetch({ maxWaitTime: 0, topics: [{ topic: TOPIC, partitions }] });
+    const reply = await broker.fetch({ maxWaitTime: 0, topics: [{ topic: TOPIC, partitions }] });
     const { highWatermark, messages }: Fetched = reply.responses[0].partitions[0];
     for (const { offset, value } of messages) records.push([Number(offset), Number(value?.toString())]);
     next = (records.at(-1)?.[0] ?? start - 1) + 1;

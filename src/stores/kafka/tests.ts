@@ -1,6 +1,6 @@
 import { kafka } from '../../workloads/catalogue/messaging.ts';
 import { type Claim, contactHost, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
-import { administer, kafkaClient, TOPIC } from './client.ts';
+import { administer, kafkaClient, localLogsOf, TOPIC } from './client.ts';
 import { kafkaCluster } from './kafka.ts';
 
 const PARTITIONS = 3;
@@ -25,6 +25,7 @@ function setting(acks: number, claim: Claim): Setting {
     workload: { ...records, guarantees: records.guarantees.filter(({ name }) => !UNTESTED.includes(name)) },
     ...(acks === 1 && { faults: ['partition'] }),
     client: (context) => kafkaClient(contactHost(context), context.index, acks),
+    replicas: { n: ({ host }) => ({ state: () => localLogsOf(host) }) },
   });
 }
 

@@ -24,6 +24,12 @@ async function connectToPrimary(member: string, w?: Mongo.W) {
   return { client, documents, close: (): unknown => client.close() };
 }
 
+/** A direct connection reads from its own member, even if that is a secondary. */
+async function openReplica(host: string) {
+  const client = await connect(host);
+  return { documents: client.db('test').collection<Document>(COLLECTION), close: (): unknown => client.close() };
+}
+
 /** Creates the collection in advance, because a transaction with read concern `snapshot` cannot create one. */
 async function createCollection(host: string): Promise<void> {
   const { client, close } = await connectToPrimary(host, 3);
@@ -50,6 +56,12 @@ function onRegisters(level: Mongo.ReadConcernLevel, claim: Claim): Setting {
         close,
       };
     }),
+    replicas: {
+      async n({ host }) {
+        const { documents, close } = await openReplica(host);
+        return { read: async ([_id]) => [_id, (await documents.findOne({ _id }))?.value ?? null], close };
+      },
+    },
   });
 }
 
@@ -75,6 +87,12 @@ export const w1: Setting = defineSetting('mongodb', ELECTION_MILLIS, {
       read: async () => (await documents.distinct('_id')).map(Number),
       close,
     };
+  },
+  replicas: {
+    async n({ host }) {
+      const { documents, close } = await openReplica(host);
+      return { read: async () => (await documents.distinct('_id')).map(Number), close };
+    },
   },
 });
 
@@ -103,6 +121,13 @@ export const snapshot: Setting = defineSetting('mongodb', ELECTION_MILLIS, {
     },
     { isolation: 'snapshot-isolation' },
   ),
+  replicas: {
+    async n({ host }) {
+      const { documents, close } = await openReplica(host);
+      const read = async (_id: number) => ['r', _id, (await documents.findOne({ _id }))?.list ?? []] as const;
+      return { txn: (steps) => Promise.all(steps.map(([, key]) => read(key))), close };
+    },
+  },
 });
 
 export default majority;

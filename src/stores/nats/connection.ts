@@ -6,6 +6,7 @@ export const PORT = 4222;
 /** Both the user name and the password of the system account. Ordinary clients don't need to log in. */
 export const ADMIN = 'admin';
 
+type LocalStream = { name: string; state: JetStream.StreamState };
 type Connection = { client: JetStream.JetStreamClient; streams: JetStream.StreamAPI; close: () => unknown };
 
 /** Connects with reconnection disabled, so that a client only ever talks to one server. */
@@ -51,6 +52,22 @@ export async function administer(host: string, subject: string, body: object): P
   const connection = await open(host, { user: ADMIN, pass: ADMIN });
   try {
     return (await connection.request(subject, JSON.stringify(body))).json<{ error?: JetStream.ApiError }>();
+  } finally {
+    await connection.close();
+  }
+}
+
+/** The messages that a server itself stores for each stream. Requests to a stream go to its leader instead. */
+export async function localStreamsOf(host: string): Promise<Readonly<Record<string, object>>> {
+  const connection = await open(host, { user: ADMIN, pass: ADMIN });
+  try {
+    const subject = `$SYS.REQ.SERVER.${connection.info!.server_id}.JSZ`;
+    const reply = await connection.request(subject, JSON.stringify({ accounts: true, streams: true }));
+    const { data } = reply.json<{ data: { account_details?: { stream_detail?: LocalStream[] }[] } }>();
+    const streams = (data.account_details ?? []).flatMap((account) => account.stream_detail ?? []);
+    return Object.fromEntries(
+      streams.map(({ name, state: { messages, bytes, last_seq } }) => [name, { messages, bytes, last_seq }]),
+    );
   } finally {
     await connection.close();
   }

@@ -1,6 +1,6 @@
 import { set } from '../../workloads/catalogue/objects.ts';
 import { type Claim, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
-import { connect, describeStreams, manage } from './connection.ts';
+import { connect, describeStreams, localStreamsOf, manage } from './connection.ts';
 import { nats } from './nats.ts';
 
 const STREAM = 'elements';
@@ -34,6 +34,7 @@ function setting(syncsAlways: boolean, claim: Claim): Setting {
         close,
       };
     },
+    replicas: { n: ({ host }) => ({ state: () => localStreamsOf(host) }) },
   });
 }
 

@@ -1,5 +1,6 @@
 import type { ClientContext } from '../../definition/tests/test-definition.ts';
 import { type Claim, defineSetting, type Setting, withPackage } from '../bundled/defaults.ts';
+import { readingLocally } from '../clients/database-client.ts';
 import type { SqlListOptions } from '../clients/sql.ts';
 import type { StoreOptions } from '../command-store.ts';
 import { findHost } from '../requests.ts';
@@ -15,6 +16,8 @@ const SETTINGS = {
   idle_in_transaction_session_timeout: '3s',
 };
 const SYNCHRONOUS = { synchronous_standby_names: 'ANY 1 (*)' };
+/** A standby refuses serializable transactions. */
+const ON_STANDBY: SqlListOptions = { level: 'repeatable read', isolation: 'snapshot-isolation' };
 
 async function findPrimary({ hosts }: ClientContext): Promise<string> {
   const primary = await findHost(hosts('db'), isPrimary);
@@ -35,6 +38,7 @@ function setting(
     ...(isReplicated
       ? {
           ...postgresLists('db', { level, isolation: 'strict-serializable', host: findPrimary }),
+          replicas: readingLocally('db', 'txn', postgresLists('db', ON_STANDBY)),
           faults: ['fail-over'],
         }
       : postgresLists('db', { level, isolation: 'serializable' })),

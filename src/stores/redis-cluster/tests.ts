@@ -6,7 +6,15 @@ import { findFirstMaster, redisCluster } from './redis-cluster.ts';
 
 /** The only key. Its slot, 2964, belongs to the first shard; the other masters vote in its failovers. */
 const KEY = 'set';
+const FIRST_SHARD: readonly string[] = ['n1', 'n4'];
 const WAIT_MILLIS = 1_000;
+
+async function openReplica(host: string) {
+  const client = await connect(host);
+  // Without READONLY, a replica redirects reads to its master.
+  const read = () => client.readonly().then(async () => (await client.smembers(KEY)).map(Number));
+  return { read, close: () => client.disconnect() };
+}
 
 function setting(waits: boolean, claim: Claim): Setting {
   return defineSetting('redis-cluster', 3_000, {
@@ -27,6 +35,7 @@ function setting(waits: boolean, claim: Claim): Setting {
         close: () => client.disconnect(),
       };
     },
+    replicas: { n: ({ host }) => (FIRST_SHARD.includes(host) ? openReplica(host) : null) },
   });
 }
 

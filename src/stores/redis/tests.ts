@@ -1,4 +1,5 @@
 import { type Claim, contactHost, defineSetting, type Setting } from '../bundled/defaults.ts';
+import { readingLocally } from '../clients/database-client.ts';
 import { redisLists } from './client.ts';
 import { redis } from './redis.ts';
 import { askSentinel } from './sentinel.ts';
@@ -9,6 +10,7 @@ function setting(requiresReplica: boolean, claim: Claim): Setting {
   return defineSetting('redis', 3_000, {
     ...claim,
     ...redisLists('n', { isolation: 'strict-serializable', host: (context) => askSentinel(contactHost(context)) }),
+    replicas: readingLocally('n', 'txn', redisLists('n')),
     nodes: { n: redis({ count: 3, persistence: 'everysec', settings: requiresReplica ? MIN_REPLICAS : {} }) },
     // After a pause, a sentinel takes part in no failover for 30 seconds (TILT mode), which is most of a run.
     faults: ['partition', 'crash'],

@@ -1,4 +1,10 @@
-import { type ConnectionOptions, creatingTables, hostChoice } from '../clients/database-client.ts';
+import {
+  type ConnectionOptions,
+  creatingTables,
+  type HostChoice,
+  hostChoice,
+  readingLocally,
+} from '../clients/database-client.ts';
 import { type RegisterClient, registers } from '../clients/registers.ts';
 import { ZooKeeperSession } from './session.ts';
 
@@ -15,7 +21,7 @@ export interface ZookeeperClientOptions extends ConnectionOptions {
 const BARRIER = '/barrier';
 
 /**
- * Checks that the nodes `/x`, `/y` and `/z` are linearizable, over ZooKeeper's protocol.
+ * Checks that the nodes `/x`, `/y` and `/z` are linearizable and that the servers agree, over ZooKeeper's protocol.
  *
  * @experimental
  * @example
@@ -37,21 +43,30 @@ export function zookeeperRegisters(role: string, options: ZookeeperClientOptions
       for (const path of [BARRIER, '/x', '/y', '/z']) await session.create(path, '');
       session.close();
     }),
-    ...registers(async (context) => {
-      const session = await ZooKeeperSession.open(await hostOf(context), port);
-      return {
-        async read(key) {
-          if (writesBeforeRead) await session.set(BARRIER, '');
-          const data = (await session.get(`/${key}`))?.data ?? '';
-          return data === '' ? null : Number(data);
-        },
-        write: (key, value) => session.set(`/${key}`, String(value)),
-        async cas(key, from, to) {
-          const node = await session.get(`/${key}`);
-          return node?.data === String(from) && session.set(`/${key}`, String(to), node.version);
-        },
-        close: () => session.close(),
-      };
-    }),
+    ...connecting(hostOf, port, writesBeforeRead),
+    replicas: readingLocally(
+      role,
+      'read',
+      connecting(({ home }) => home(role), port, false),
+    ),
   };
+}
+
+function connecting(hostOf: HostChoice, port: number | undefined, writesBeforeRead: boolean): RegisterClient {
+  return registers(async (context) => {
+    const session = await ZooKeeperSession.open(await hostOf(context), port);
+    return {
+      async read(key) {
+        if (writesBeforeRead) await session.set(BARRIER, '');
+        const data = (await session.get(`/${key}`))?.data ?? '';
+        return data === '' ? null : Number(data);
+      },
+      write: (key, value) => session.set(`/${key}`, String(value)),
+      async cas(key, from, to) {
+        const node = await session.get(`/${key}`);
+        return node?.data === String(from) && session.set(`/${key}`, String(to), node.version);
+      },
+      close: () => session.close(),
+    };
+  });
 }

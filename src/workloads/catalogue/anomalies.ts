@@ -13,6 +13,7 @@ import { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
 import { checkPredicateG2 } from '../../checkers/predicate-g2/check-predicate-g2.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
+import { sorted } from '../copies.ts';
 import type { Workload } from '../workload.ts';
 import type { TransactionCalls, WriteStep } from './transactions.ts';
 
@@ -124,6 +125,7 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
         { takesNothing: ['read', 'balances'], returnsNothing: ['transfer'] },
       ),
     ].map((guarantee) => reportingMalformedResults(guarantee, balancesReadBy)),
+    copies: { read: (balances) => [{ key: null, value: sorted([...(toBalances(balances) ?? [])]) ?? balances }] },
     generator: (random) => ({
       next() {
         if (random.percent(40)) return ['read', null];
@@ -241,6 +243,7 @@ export function causalReverse(
         { shapes: { read: { result: listOf('a list') } }, takesNothing: ['read'], returnsNothing: ['write'] },
       ),
     ],
+    copies: { read: (elements) => [{ key: null, value: sorted(elements) }] },
     generator: (random) => ({
       next: (id) => (random.percent(50) ? ['write', id] : ['read', null]),
       final: () => [['read', null]],

@@ -43,6 +43,7 @@ export function convergent(
     name: 'convergence',
     operations: { read: { access: 'read' }, get: { access: 'read' }, write: { access: 'write' } },
     guarantees: [validated(guarantee, { takesNothing: READS })],
+    copies: { read: (value) => [{ key: null, value: unordered ? withSets(value) : value }] },
     generator: (random) => ({
       next: (id) => (random.percent(70) ? ['write', id] : ['read', null]),
       final: () => [['read', null]],

@@ -13,6 +13,7 @@ import { streamDelivery } from '../../checkers/stream/stream-delivery.ts';
 import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
 import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
 import { mix } from '../mix.ts';
+import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
@@ -21,6 +22,13 @@ import type { Workload } from '../workload.ts';
 export interface QueueOptions {
   /** Whether an item may be delivered more than once. Default: false. */
   readonly atLeastOnce?: boolean;
+}
+
+/** The client functions of a queue. */
+export interface QueueCalls<Item = number> {
+  enqueue(item: Item): unknown;
+  dequeue(): Item | readonly Item[] | null;
+  drain(): readonly Item[];
 }
 
 /**
@@ -43,14 +51,14 @@ export interface QueueOptions {
  * });
  * ```
  */
-export function queue(options: QueueOptions = {}): Workload<{
-  enqueue(item: number): unknown;
-  dequeue(): number | readonly number[] | null;
-  drain(): readonly number[];
-}> {
-  checkOptions('queue', options, { atLeastOnce: undefined });
+export function queue<Padded extends boolean | number = false>(
+  given: QueueOptions & PaddingOptions<Padded> = {},
+): Workload<QueueCalls<StoredValue<NoInfer<Padded>>>> {
+  checkOptions('queue', given, { atLeastOnce: undefined, padding: undefined });
+  const { padding, ...options } = given;
   return {
     name: 'queue',
+    ...paddingOf(padding),
     operations: {
       enqueue: { access: 'write' },
       dequeue: { access: 'write', hasResult: true },
@@ -75,6 +83,12 @@ export function queue(options: QueueOptions = {}): Workload<{
 /** Number of final fetches or polls of each client, since one may return only part of the backlog. */
 const FINAL_FETCHES = 4;
 
+/** The client functions of a stream. */
+export interface StreamCalls<Item = number> {
+  publish(item: Item): unknown;
+  fetch(position: { readonly from: 'start' | 'end' } | { readonly after: Item } | null): readonly Item[];
+}
+
 /**
  * A stream or watch that every consumer reads in full. `publish` takes a unique item, and `fetch` returns a list of the
  * next items. `fetch(null)` continues from the consumer's position, while `{ from: 'start' }`, `{ from: 'end' }` and `{
@@ -89,13 +103,14 @@ const FINAL_FETCHES = 4;
  * for (const { check } of workloads.stream({ atLeastOnce: true }).guarantees) assertHolds(check(history));
  * ```
  */
-export function stream(options: QueueOptions = {}): Workload<{
-  publish(item: number): unknown;
-  fetch(position: { readonly from: 'start' | 'end' } | { readonly after: number } | null): readonly number[];
-}> {
-  checkOptions('stream', options, { atLeastOnce: undefined });
+export function stream<Padded extends boolean | number = false>(
+  given: QueueOptions & PaddingOptions<Padded> = {},
+): Workload<StreamCalls<StoredValue<NoInfer<Padded>>>> {
+  checkOptions('stream', given, { atLeastOnce: undefined, padding: undefined });
+  const { padding, ...options } = given;
   return {
     name: 'stream',
+    ...paddingOf(padding),
     operations: { publish: { access: 'write' }, fetch: { access: 'read', rejections: ['unknown item'] } },
     guarantees: [
       validated(forEachKey(streamDelivery(options)), {
@@ -133,15 +148,15 @@ export interface KafkaOptions extends Pick<KeyOptions, 'maxWritesPerKey'> {
 }
 
 /** A record in a partition. */
-export type KafkaRecord = readonly [offset: number, value: number];
+export type KafkaRecord<Value = number> = readonly [offset: number, value: Value];
 
 /** The client functions of the Kafka workload. */
-export interface KafkaCalls {
+export interface KafkaCalls<Value = number> {
   assign(partitions: readonly string[]): unknown;
   send(
-    steps: readonly [readonly ['send', partition: string, value: number]],
-  ): readonly [readonly ['send', partition: string, record: KafkaRecord]];
-  poll(): readonly [readonly ['poll', recordsByPartition: Readonly<Record<string, readonly KafkaRecord[]>>]];
+    steps: readonly [readonly ['send', partition: string, value: Value]],
+  ): readonly [readonly ['send', partition: string, record: KafkaRecord<Value>]];
+  poll(): readonly [readonly ['poll', recordsByPartition: Readonly<Record<string, readonly KafkaRecord<Value>[]>>]];
 }
 
 export const KAFKA_OPTIONS = ['partitions', 'maxWritesPerKey', 'onlyFinalReads', 'finalPolls'] as const;
@@ -160,12 +175,16 @@ export const KAFKA_OPTIONS = ['partitions', 'maxWritesPerKey', 'onlyFinalReads',
  * for (const { name, check } of workloads.kafka().guarantees) console.log(name, check(history).verdict);
  * ```
  */
-export function kafka(options: KafkaOptions = {}): Workload<KafkaCalls> {
-  checkOptionNames('kafka()', options, KAFKA_OPTIONS);
+export function kafka<Padded extends boolean | number = false>(
+  options: KafkaOptions & PaddingOptions<Padded> = {},
+): Workload<KafkaCalls<StoredValue<NoInfer<Padded>>>> {
+  checkOptionNames('kafka()', options, [...KAFKA_OPTIONS, 'padding']);
   const { partitions = 2, maxWritesPerKey, onlyFinalReads = false, finalPolls = FINAL_FETCHES } = options;
   const poll: DrawnOperation = ['poll', [['poll']]];
   return {
     name: 'kafka',
+    // Partitions are texts, so the only numbers in an argument are values.
+    ...paddingOf(options.padding),
     operations: {
       send: { access: 'write' },
       poll: { access: 'read' },

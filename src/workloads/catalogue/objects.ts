@@ -15,6 +15,8 @@ import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
 import { SET_FULL } from '../../checkers/set-full/check-set-full.ts';
 import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
 import { checkOptionNames, checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
+import { sorted } from '../copies.ts';
+import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { Workload } from '../workload.ts';
 
 export interface SetOptions<Broadcast extends boolean = boolean> {
@@ -27,9 +29,9 @@ export interface SetOptions<Broadcast extends boolean = boolean> {
 }
 
 /** The client functions of a set. */
-export type SetCalls<Broadcast extends boolean = false> = Broadcast extends true
-  ? { broadcast(element: number): unknown; read(): readonly number[] }
-  : { add(element: number): unknown; read(): readonly number[] };
+export type SetCalls<Broadcast extends boolean = false, Element = number> = Broadcast extends true
+  ? { broadcast(element: Element): unknown; read(): readonly Element[] }
+  : { add(element: Element): unknown; read(): readonly Element[] };
 
 /**
  * A set whose reads may be stale until the end. `add` (or `broadcast`) takes an element, and `read` lists them all.
@@ -48,10 +50,15 @@ export type SetCalls<Broadcast extends boolean = false> = Broadcast extends true
  * });
  * ```
  */
-export function set<Broadcast extends boolean = false>(
-  options: SetOptions<Broadcast> = {},
-): Workload<SetCalls<NoInfer<Broadcast>>> {
-  checkOptions('set', options, { onlyFinalReads: undefined, readPercent: undefined, broadcast: undefined });
+export function set<Broadcast extends boolean = false, Padded extends boolean | number = false>(
+  options: SetOptions<Broadcast> & PaddingOptions<Padded> = {},
+): Workload<SetCalls<NoInfer<Broadcast>, StoredValue<NoInfer<Padded>>>> {
+  checkOptions('set', options, {
+    onlyFinalReads: undefined,
+    readPercent: undefined,
+    broadcast: undefined,
+    padding: undefined,
+  });
   const { onlyFinalReads = false, readPercent = 20, broadcast = false } = options;
   const add = broadcast ? 'broadcast' : 'add';
   return {
@@ -67,6 +74,8 @@ export function set<Broadcast extends boolean = false>(
         'the set',
       ),
     ],
+    copies: { read: (elements) => [{ key: null, value: sorted(elements) }] },
+    ...paddingOf(options.padding),
     generator: (random) => ({
       next: (id) => (onlyFinalReads || random.percent(100 - readPercent) ? [add, id] : ['read', null]),
       final: () => [['read', null]],
@@ -127,6 +136,7 @@ export function counter(options: CounterOptions = {}): Workload<{
         ? converging(bounds, 'the counter')
         : { ...bounds, property: { name: 'consistency', of: 'the counter' } },
     ],
+    copies: { read: (total) => [{ key: null, value: total === 0 ? null : total }] },
     generator: (random) => ({
       next: () => (random.percent(60) ? ['add', random.between(decrements ? -5 : 1, 5)] : ['read', null]),
       final: () => [['read', null]],

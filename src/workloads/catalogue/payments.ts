@@ -7,6 +7,7 @@ import type { ExactlyOnceOptions } from '../../checkers/exactly-once/options.ts'
 import { effectF } from '../../history/effects.ts';
 import { found, isFields, phrase, plainValue } from '../../history/text/values.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
+import { sorted } from '../copies.ts';
 import type { Workload } from '../workload.ts';
 
 /** The value of a `charge`. */
@@ -139,6 +140,12 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
           ]
         : []),
     ].map((guarantee) => validated(guarantee, guarantee.isRequired ? RULES : CHARGE_RULES)),
+    copies: {
+      'list-charges': (charges, list) => {
+        const listed = Array.isArray(charges) ? charges.map((one) => [one?.idempotencyKey, one?.amount]) : charges;
+        return [{ key: (list as Charge).account, value: sorted(listed) }];
+      },
+    },
     generator(random) {
       const charges: Charge[] = [];
       return {

@@ -19,6 +19,7 @@ import { sameValue } from '../../history/canonical.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { isPair } from '../../history/text/values.ts';
 import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
+import { mapNumbers, type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
@@ -64,14 +65,17 @@ export type Keyed<Independent extends boolean, Value> = Independent extends true
   : Value;
 
 /** The client functions of a register. */
-export interface RegisterCalls<Independent extends boolean = false> {
-  read(input: Keyed<Independent, null>): Keyed<Independent, number | null>;
-  write(input: Keyed<Independent, number>): unknown;
+export interface RegisterCalls<Independent extends boolean = false, Value = number> {
+  read(input: Keyed<Independent, null>): Keyed<Independent, Value | null>;
+  write(input: Keyed<Independent, Value>): unknown;
 }
 
 /** The client functions of a register with compare-and-set. */
-export interface CasRegisterCalls<Independent extends boolean = false> extends RegisterCalls<Independent> {
-  cas(input: Keyed<Independent, readonly [expected: number, value: number]>): unknown;
+export interface CasRegisterCalls<Independent extends boolean = false, Value = number> extends RegisterCalls<
+  Independent,
+  Value
+> {
+  cas(input: Keyed<Independent, readonly [expected: Value, value: Value]>): unknown;
 }
 
 /**
@@ -91,15 +95,17 @@ export interface CasRegisterCalls<Independent extends boolean = false> extends R
  * });
  * ```
  */
-export function register<Independent extends boolean = false>(
-  options: RegisterOptions<Independent> = {},
-): Workload<RegisterCalls<NoInfer<Independent>>> {
-  checkOptionNames('register()', options, REGISTER_OPTIONS);
+export function register<Independent extends boolean = false, Padded extends boolean | number = false>(
+  given: RegisterOptions<Independent> & PaddingOptions<Padded> = {},
+): Workload<RegisterCalls<NoInfer<Independent>, StoredValue<NoInfer<Padded>>>> {
+  checkOptionNames('register()', given, [...REGISTER_OPTIONS, 'padding']);
+  const { padding: _, ...options } = given;
   return {
     name: 'register',
     operations: OPERATIONS,
     guarantees: [linearizable({ ...options, spec: 'register' })],
     generator: registerGenerator(options, 0),
+    ...registerValues(given),
   };
 }
 
@@ -121,15 +127,17 @@ export function register<Independent extends boolean = false>(
  * });
  * ```
  */
-export function casRegister<Independent extends boolean = false>(
-  options: RegisterOptions<Independent> = {},
-): Workload<CasRegisterCalls<NoInfer<Independent>>> {
-  checkOptionNames('casRegister()', options, REGISTER_OPTIONS);
+export function casRegister<Independent extends boolean = false, Padded extends boolean | number = false>(
+  given: RegisterOptions<Independent> & PaddingOptions<Padded> = {},
+): Workload<CasRegisterCalls<NoInfer<Independent>, StoredValue<NoInfer<Padded>>>> {
+  checkOptionNames('casRegister()', given, [...REGISTER_OPTIONS, 'padding']);
+  const { padding: _, ...options } = given;
   return {
     name: 'cas-register',
     operations: WITH_CAS,
     guarantees: [linearizable({ ...options, spec: 'cas-register' })],
     generator: registerGenerator(options, 40),
+    ...registerValues(given),
   };
 }
 
@@ -183,6 +191,7 @@ export function sessions(options: SessionsOptions = {}): Workload<RegisterCalls<
       sessionGuarantees(operations).filter(({ name }) => guarantees.some((one) => one === name)),
     ),
     generator: registerGenerator({ independent: true }, 0),
+    ...registerValues({ independent: true, ...options }),
   };
 }
 
@@ -215,6 +224,7 @@ export function staleness(options: StalenessWorkloadOptions): Workload<RegisterC
       return ['micros' in options.maxStaleness ? requiringTimes(guarantee) : guarantee];
     }),
     generator: registerGenerator({ independent: true }, 0),
+    ...registerValues({ independent: true, ...options }),
   };
 }
 
@@ -258,6 +268,27 @@ function replicaGuarantees(
     create(operations).map((guarantee) => validated(guarantee, rules)),
     [{ ...phantoms, check }],
   );
+}
+
+/** Where the values are in the reads and writes of registers. A cache may lack any of them. */
+function registerValues({
+  independent = false,
+  cache = false,
+  padding,
+}: RegisterOptions & ReplicaReadOptions & PaddingOptions): Pick<Workload, 'copies' | 'padding'> {
+  const split = (data: unknown): readonly unknown[] => (independent && isPair(data) ? data : [null, data]);
+  return {
+    copies: {
+      read(result, argument) {
+        const [[key], [, value]] = [split(argument), split(result)];
+        return cache && value === null ? [] : [{ key, value }];
+      },
+    },
+    ...paddingOf(padding, (argument, replace) => {
+      const [key, value] = split(argument);
+      return independent ? [key, mapNumbers(value, replace)] : mapNumbers(value, replace);
+    }),
+  };
 }
 
 /** Half the operations are reads. Of the rest, `casPercent` are a `cas` that expects the key's previous value. */

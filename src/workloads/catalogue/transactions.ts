@@ -5,7 +5,9 @@ import {
 } from '../../checkers/isolation/transaction-guarantee.ts';
 import type { TransactionKind } from '../../checkers/isolation/transactions.ts';
 import { checkOptionNames } from '../../support/unknown-name-error.ts';
+import { nullIfEmpty } from '../copies.ts';
 import { mix } from '../mix.ts';
+import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { Random } from '../random.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
@@ -40,16 +42,24 @@ const SINGLE: Workload['operations'] = {
 /** All keys are replaced after this many writes, so that lists and searches stay short. */
 const WRITES_PER_GENERATION = 60;
 
+type Step = readonly [kind: string, key: number, value?: unknown];
+
 /** A step that reads a key. Its value is `null` in the invocation, and for a key without a value. */
 export type ReadStep<Value = null> = readonly ['r', key: number, value: Value | null];
 
 /** A step that writes a register. */
-export type WriteStep = readonly ['w', key: number, value: number];
+export type WriteStep<Value = number> = readonly ['w', key: number, value: Value];
 
 /** A transactional workload's client function. It returns the steps with the read values filled in. */
 export interface TransactionCalls<Update, Value = number> {
   txn(steps: readonly (ReadStep | Update)[]): readonly (ReadStep<Value> | Update)[];
 }
+
+/** The client function of list-append. */
+export type ListAppendCalls<Element = number> = TransactionCalls<
+  readonly ['append', key: number, element: Element],
+  readonly Element[]
+>;
 
 /**
  * Elle's list-append workload. `txn` takes `["append", key, element]` and `["r", key, null]` steps. Reads return the
@@ -66,10 +76,10 @@ export interface TransactionCalls<Update, Value = number> {
  * });
  * ```
  */
-export function listAppend(
-  options: TransactionOptions = {},
-): Workload<TransactionCalls<readonly ['append', key: number, element: number], readonly number[]>> {
-  checkOptionNames('listAppend()', options, TRANSACTION_OPTIONS);
+export function listAppend<Padded extends boolean | number = false>(
+  options: TransactionOptions & PaddingOptions<Padded> = {},
+): Workload<ListAppendCalls<StoredValue<NoInfer<Padded>>>> {
+  checkOptionNames('listAppend()', options, [...TRANSACTION_OPTIONS, 'padding']);
   return transactional('list-append', TXN, options, (_random, key, value) => ['append', key, value]);
 }
 
@@ -87,8 +97,10 @@ export function listAppend(
  * });
  * ```
  */
-export function rwRegister(options: TransactionOptions = {}): Workload<TransactionCalls<WriteStep>> {
-  checkOptionNames('rwRegister()', options, TRANSACTION_OPTIONS);
+export function rwRegister<Padded extends boolean | number = false>(
+  options: TransactionOptions & PaddingOptions<Padded> = {},
+): Workload<TransactionCalls<WriteStep<StoredValue<NoInfer<Padded>>>, StoredValue<NoInfer<Padded>>>> {
+  checkOptionNames('rwRegister()', options, [...TRANSACTION_OPTIONS, 'padding']);
   return transactional('rw-register', { ...TXN, ...SINGLE }, options, (_random, key, value) => ['w', key, value]);
 }
 
@@ -106,28 +118,40 @@ export function rwRegister(options: TransactionOptions = {}): Workload<Transacti
  * });
  * ```
  */
-export function keyValue(
-  options: TransactionOptions = {},
-): Workload<TransactionCalls<WriteStep | readonly ['delete', key: number]>> {
-  checkOptionNames('keyValue()', options, TRANSACTION_OPTIONS);
+export function keyValue<Padded extends boolean | number = false>(
+  options: TransactionOptions & PaddingOptions<Padded> = {},
+): Workload<
+  TransactionCalls<
+    WriteStep<StoredValue<NoInfer<Padded>>> | readonly ['delete', key: number],
+    StoredValue<NoInfer<Padded>>
+  >
+> {
+  checkOptionNames('keyValue()', options, [...TRANSACTION_OPTIONS, 'padding']);
   return transactional(
     'key-value',
     { ...TXN, ...SINGLE, inc: { access: 'write' }, delete: { access: 'write' } },
     options,
     (random, key, value) =>
-      mix<WriteStep | readonly ['delete', number]>(random, [
+      mix<Step>(random, [
         [4, () => ['w', key, value]],
         [1, () => ['delete', key]],
       ]),
   );
 }
 
-function transactional<Update extends readonly unknown[], Value>(
+function transactional<Calls>(
   name: TransactionKind,
   operations: Workload['operations'],
-  { keyCount = 3, maxWritesPerKey, maxTxnLength = 4, skewPercent = 0, ...options }: TransactionOptions,
-  write: (random: Random, key: number, value: number) => NoInfer<Update>,
-): Workload<TransactionCalls<Update, Value>> {
+  {
+    keyCount = 3,
+    maxWritesPerKey,
+    maxTxnLength = 4,
+    skewPercent = 0,
+    padding,
+    ...options
+  }: TransactionOptions & PaddingOptions,
+  write: (random: Random, key: number, value: number) => Step,
+): Workload<Calls> {
   if (!(skewPercent >= 0 && skewPercent <= 100))
     throw new RangeError(`${name}: skewPercent must be from 0 to 100, not ${skewPercent}`);
   if (skewPercent > 0 && Math.min(keyCount, maxTxnLength) < 2)
@@ -136,6 +160,13 @@ function transactional<Update extends readonly unknown[], Value>(
     name,
     operations,
     guarantees: [transactionGuarantee(name, options)],
+    copies: {
+      txn: (result, reads) =>
+        (reads as readonly Step[]).map(([, key], i) => ({ key, value: nullIfEmpty(Object(result)[i]?.[2]) })),
+    },
+    ...paddingOf(padding, (steps, replace) =>
+      (steps as readonly Step[]).map((step) => (typeof step[2] === 'number' ? step.with(2, replace(step[2])) : step)),
+    ),
     generator(random) {
       let writes = 0;
       const keys = new RotatingKeys(
@@ -143,11 +174,11 @@ function transactional<Update extends readonly unknown[], Value>(
         maxWritesPerKey,
         maxWritesPerKey === undefined ? WRITES_PER_GENERATION : Infinity,
       );
-      const update = (key: number): Update => {
+      const update = (key: number): Step => {
         keys.countWrite(key);
         return write(random, key, ++writes);
       };
-      const step = (): readonly unknown[] => {
+      const step = (): Step => {
         const key = keys.pick(random);
         return random.percent(50) ? ['r', key, null] : update(key);
       };

@@ -1,3 +1,4 @@
+import { REPLICA } from '../../../checkers/convergence/replicas-agree.ts';
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
 import { canonicalText } from '../../../history/canonical.ts';
 import { faultIntervals } from '../../../history/fault-intervals.ts';
@@ -32,6 +33,11 @@ interface Update extends Omit<ReplicaChange, 'key' | 'held'> {
   readonly others?: Held | null;
 }
 
+/** Whether the servers annotate their state, or a test has read it. */
+export function hasReplicaTable(history: History, annotations: readonly TracedAnnotation[]): boolean {
+  return annotations.some(({ name }) => name === 'state') || history.observations(REPLICA).length > 0;
+}
+
 /**
  * What each server held over time. The servers' annotations show how the state developed. Where a guarantee has compared
  * the replicas, its evidence overrules them, so the table can't contradict the verdict.
@@ -41,7 +47,7 @@ export function replicaChanges(
   annotations: readonly TracedAnnotation[],
   guarantees: readonly Guarantee[],
 ): readonly ReplicaChange[] {
-  if (!annotations.some(({ name }) => name === 'state')) return [];
+  if (!hasReplicaTable(history, annotations)) return [];
   const replicas = guarantees.find((guarantee) => guarantee.replicas !== undefined)?.replicas;
   const heldOf = (value: unknown): Held => ({
     text: clipped(valueText(value), LONGEST),

@@ -6,6 +6,7 @@ import { Legend, type RowSizes } from '../timeline/lane-view.tsx';
 import { lanesOf, panelsOf, type Window } from '../timeline/layout.ts';
 import { layoutOf, PANEL_GAP, Patterns, PLOT_WIDTH, Timeline } from '../timeline/timeline.tsx';
 import { type CaseView, isSmallRun } from './case-view.ts';
+import { hasReplicaTable } from './replicas.ts';
 
 const ZOOMED: RowSizes = { lane: 40, bar: 11 };
 
@@ -115,9 +116,9 @@ export function SpaceTime({ view: { trace, history } }: { readonly view: CaseVie
   );
 }
 
-/** The state of the replicas, if the nodes annotate it. The page's script draws it. */
-export function Replicas({ view: { trace } }: { readonly view: CaseView }): VNode | null {
-  if (trace?.annotations.some(({ name }) => name === 'state') !== true) return null;
+/** The state of the replicas, if the nodes annotate it or a test has read it. The page's script draws it. */
+export function Replicas({ view: { history, trace } }: { readonly view: CaseView }): VNode | null {
+  if (!hasReplicaTable(history, trace?.annotations ?? [])) return null;
   return (
     <Section id="replicas" title="Replica state">
       <div id="replicas-place" />

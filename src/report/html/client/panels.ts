@@ -123,6 +123,8 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
   const keys = [...new Set(changes.map(({ key }) => key))].sort();
   keys.sort((a, b) => Number(isCited(b)) - Number(isCited(a)));
   const nodes = [...new Set(changes.map(({ node }) => node))].sort();
+  // The replicas of a real cluster are read only at the end, so the table begins once each has reported.
+  const firstNanos = changes.every(({ cause }) => cause === '') ? (changes.at(-1)?.nanos ?? 0) : 0;
   const title = element('p', { class: 'quiet', attributes: { 'aria-live': 'polite' } });
   const body = element('tbody', {});
   const history = element('ol', {
@@ -146,10 +148,9 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
     history,
   );
   const draw = (): void => {
-    title.textContent = `At ${instantText(state.cursorNanos)}. Select another time in the diagrams above. Keys on which replicas differ are marked.`;
-    body.replaceChildren(
-      ...keys.slice(0, MAX_KEYS).map((key) => rowOf(key, nodes, replicaRow(changes, key, state.cursorNanos))),
-    );
+    const atNanos = Math.max(state.cursorNanos, firstNanos);
+    title.textContent = `At ${instantText(atNanos)}. Select another time in the diagrams above. Keys on which replicas differ are marked.`;
+    body.replaceChildren(...keys.slice(0, MAX_KEYS).map((key) => rowOf(key, nodes, replicaRow(changes, key, atNanos))));
     const reported = changes.filter(({ key }) => key === select.value);
     history.replaceChildren(
       ...reported.map((change) => {
@@ -159,7 +160,7 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
         ]
           .filter(Boolean)
           .join(', ');
-        const isPast = change.nanos <= state.cursorNanos;
+        const isPast = change.nanos <= atNanos;
         return element(
           'li',
           isPast ? {} : { class: 'quiet' },

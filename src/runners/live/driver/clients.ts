@@ -9,7 +9,7 @@ import {
   type Outcome,
   setupFailureOf,
 } from '../../../definition/clients/client-functions.ts';
-import type { Plan } from '../../../definition/plan.ts';
+import type { Plan, Settings } from '../../../definition/plan.ts';
 import { whyNotAtHome } from '../../../definition/tests/cap-options.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { ServiceTest } from '../../../definition/tests/test.ts';
@@ -57,7 +57,7 @@ export class Clients {
 
   constructor(
     test: ServiceTest,
-    { seed, topology }: Plan,
+    { seed, topology, settings }: Plan,
     journal: Journal,
     setup: unknown,
     network: Pick<Network, 'hostAt'>,
@@ -79,6 +79,7 @@ export class Clients {
       probes: this.#probes,
       inputs: this.#inputs,
       test,
+      settings,
       journal,
       setup,
       network,
@@ -144,6 +145,11 @@ export class Clients {
     await Promise.all(this.#clients.map((client, i) => client.finish(this.#callsOf(finalOf(i), i, true))));
   }
 
+  /** Repeats final reads at the first client. */
+  async repeat(reads: readonly DrawnOperation[]): Promise<void> {
+    await this.#clients[0]!.finish(reads.map(([f, value]) => ({ id: this.#nextId++, f, value })));
+  }
+
   /** Runs the recovery probes, which retry the remaining kinds of operation. */
   async probe(): Promise<void> {
     const attempts = this.#probes.attempts(this.#setup);
@@ -177,6 +183,7 @@ interface Shared {
   readonly probes: RecoveryProbes;
   readonly inputs: Inputs | undefined;
   readonly test: ServiceTest;
+  readonly settings: Settings;
   readonly journal: Journal;
   /** The result of the test's `setup`. */
   readonly setup: unknown;
@@ -215,7 +222,7 @@ class Client {
 
   constructor(shared: Shared, index: number, random: Random) {
     this.#shared = shared;
-    this.#contract = new ClientContract(shared.test, this.#sockets);
+    this.#contract = new ClientContract(shared.test, this.#sockets, shared.settings);
     this.#context = this.#contract.context(index, shared.setup, (hosts) => random.pick(hosts));
     this.#random = random;
     this.#process = index;
@@ -279,7 +286,7 @@ class Client {
    * @throws ServiceError if a client function is invalid. The warm-up doesn't cover functions that only final
    *   operations use.
    */
-  async finish(operations: AsyncIterable<Call>): Promise<void> {
+  async finish(operations: AsyncIterable<Call> | readonly Call[]): Promise<void> {
     const { test, warmUp } = this.#shared;
     // Reconnect first, since the connection may have been lost while the client was idle.
     this.#disconnect();

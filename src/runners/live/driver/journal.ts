@@ -21,6 +21,8 @@ const REPORT_POLL_MILLIS = 1_000;
 
 /** Timestamps history entries and host output, and sends them from the driver to its parent process. */
 export class Journal {
+  /** The entries since the final operations began. */
+  readonly finalPhase: Operation[] = [];
   /** An extra listener for effects. */
   onEffect: ((f: string, value: unknown) => void) | undefined = undefined;
   /** Returns advice for a line of output that shows a known problem. */
@@ -117,6 +119,7 @@ export class Journal {
     if (this.#originNanos === undefined || (this.#isClosing && typeof process === 'number')) return;
     const time = monotonicNanos() - this.#originNanos;
     const operation = { index: this.#index++, time, process, type, f, value: value ?? null, ...fields };
+    if (this.finalPhase.length > 0 || (process === 'nemesis' && f === 'final')) this.finalPhase.push(operation);
     this.#send({ type: 'operation', operation });
   }
 

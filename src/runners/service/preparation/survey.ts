@@ -8,29 +8,15 @@ import { cachedByFiles } from '../../traced-cache.ts';
 import type { HostFiles } from '../commands/supervised-role.ts';
 import type { Deployment } from '../deployment.ts';
 import { EMPTY_STATE, type InitialState } from '../deployment.ts';
-import { awaitStart, type Start } from '../readiness.ts';
+import { awaitStart } from '../readiness.ts';
 import { runTask } from '../setup-phase.ts';
+import { type MeasuredStart, measuresElection, type Survey } from '../timing.ts';
 import type { Migrated } from './migrate.ts';
 
 /** A first start shorter than this isn't worth caching, so each run repeats it. */
 const MIN_MIGRATION_MICROS = 100_000;
 /** Extra startup time, since many servers start listening before they load the application. */
 const LOAD_MICROS = 1_000_000;
-
-interface MeasuredStart extends Start {
-  /**
-   * Each host's estimated CPU time, in microseconds. It is derived from counts rather than measured, so it is the same
-   * on every machine.
-   */
-  readonly work: Readonly<Record<string, number>>;
-}
-
-/** How the services of a test start without faults. Plain data. */
-export interface Survey {
-  readonly first: MeasuredStart;
-  /** A start measured from the runs' initial state. */
-  readonly restart: MeasuredStart;
-}
 
 export interface Surveyed {
   readonly survey: Survey;
@@ -52,10 +38,10 @@ function surveyCommands(deployment: Deployment, migrated: Migrated): Surveyed {
   const measure = (onPath?: PathListener) => startCommands(deployment, migrated, onPath);
   // The files of a node() are not traced.
   const isTraced = Object.values(test.nodes).every((node) => isSupervised(node) || node.isStore === true);
-  const { start, bytecode } = isTraced
+  const { start, bytecode, electionMicros } = isTraced
     ? cachedByFiles(
         [test.file, test.exportName, 'survey'],
-        [migrated.id ?? '', ...deployment.fingerprint([...nodes.keys()])],
+        [migrated.id ?? '', String(measuresElection(test)), ...deployment.fingerprint([...nodes.keys()])],
         measure,
         deployment.watcher.onEvent,
       )
@@ -66,7 +52,7 @@ function surveyCommands(deployment: Deployment, migrated: Migrated): Surveyed {
     const earlier = files.get(host);
     kept.set(role, files.set(host, { ...earlier, changes: [...(earlier?.changes ?? []), ...changes] }));
   }
-  return { survey: { first: start, restart: start }, state: { ...migrated, kept } };
+  return { survey: { first: start, restart: start, electionMicros }, state: { ...migrated, kept } };
 }
 
 function startCommands(deployment: Deployment, state: InitialState, onPath?: PathListener) {
@@ -79,7 +65,9 @@ function startCommands(deployment: Deployment, state: InitialState, onPath?: Pat
     const bytecode = [...deployment.supervised]
       .filter(([role]) => deployment.test.nodes[role]!.isStore !== true)
       .flatMap(([role, hosts]) => hosts.bytecode().map((files) => ({ role, ...files })));
-    return { start: { ...start, work: cluster.work() }, bytecode };
+    const work = cluster.work();
+    const electionMicros = measuresElection(deployment.test) ? operator!.timeElection() : undefined;
+    return { start: { ...start, work }, bytecode, electionMicros };
   });
 }
 

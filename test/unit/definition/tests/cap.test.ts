@@ -7,9 +7,8 @@ import type { TestDefinition } from '../../../../src/definition/tests/test-defin
 import { History } from '../../../../src/history/history.ts';
 import type { Scenario, Step } from '../../../../src/nemesis/scenario.generated.ts';
 import { liveSystem } from '../../../../src/runners/live/live-system.ts';
-import { serviceSystem } from '../../../../src/runners/service/service-system.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
-import { serviceTest } from '../../../helpers/service-test.ts';
+import { serviceTest, unstartedSystem } from '../../../helpers/service-test.ts';
 
 type Options = Partial<TestDefinition>;
 
@@ -24,7 +23,7 @@ const CP = {
 const AP: Options = { cap: 'AP', workload: workloads.counter({ eventual: true }) };
 const api = node('./api.js', { count: 2 });
 
-const simulated = (options: Options): System => serviceSystem(serviceTest({ ...CP, ...options }));
+const simulated = (options: Options): System => unstartedSystem(serviceTest({ ...CP, ...options }));
 const live = (options: Options): System => liveSystem(serviceTest({ ...CP, ...options }));
 
 test.each<[string, object]>([

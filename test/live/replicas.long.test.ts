@@ -1,0 +1,3 @@
+import { STUCK_REPLICA, testReplicaCases } from '../helpers/replica-cases.ts';
+
+testReplicaCases('live', [STUCK_REPLICA]);

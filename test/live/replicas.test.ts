@@ -1,0 +1,3 @@
+import { AGREEING_REPLICAS, testReplicaCases } from '../helpers/replica-cases.ts';
+
+testReplicaCases('live', AGREEING_REPLICAS);
