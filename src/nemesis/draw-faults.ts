@@ -31,8 +31,10 @@ export function drawFaults(random: Random, preset: Preset, cluster: FaultField, 
   if (preset.steps !== undefined) return { faults: followScript(random, preset.steps, cluster) };
   if (preset.kinds.length + preset.rareKinds.length === 0 && (preset.schedule ?? preset.lasting) === undefined)
     return { faults: [] };
-  const { faultLimits } = cluster;
-  const field = faultLimits ? narrowTargets(random.stream('limits'), preset, cluster, faultLimits) : cluster;
+  const { faultLimits, faultModel } = cluster;
+  const kinds = faultModel.faults.filter((kind) => preset.excluded?.includes(kind) !== true);
+  const allowed = { ...cluster, faultModel: { ...faultModel, faults: kinds } };
+  const field = faultLimits ? narrowTargets(random.stream('limits'), preset, allowed, faultLimits) : allowed;
   const possible = withPossibleFaults(preset, field);
   const { name, generator, modifiers, repetition } = chooseSchedule(possible, field, seed);
   const ordinary = modifiers.reduce((inner, modifier) => modifier.wrap(inner), withinLimits(generator));

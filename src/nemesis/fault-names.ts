@@ -1,7 +1,9 @@
 // The vocabulary of `--faults` and of a test's `faults`: one preset, or a list of kinds, partition shapes and aliases,
-// and optionally a schedule.
+// and optionally exclusions and a schedule.
 import { ModuleError } from '../support/module-error.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
+import { UsageError } from '../support/usage-error.ts';
+import { exclude, excludedBy, isExclusion } from './exclusions.ts';
 import { FAULT_SEPARATOR } from './fault-separator.ts';
 import { type FaultKind, FAULTS, kindNamed } from './faults/catalogue.ts';
 import { nameOfKind } from './faults/custom.ts';
@@ -24,8 +26,9 @@ export const DEFAULT_PRESET = 'default';
 
 type FaultAlias = 'kill' | 'clock' | 'network';
 
-/** An item of a test's `faults`: a kind, a partition shape, an alias, a preset or a schedule. */
-export type FaultName = FaultKind | PartitionShape | FaultAlias | PresetName | ScheduleName;
+/** An item of a test's `faults`: a kind, a partition shape, an alias, a preset, a schedule or an exclusion. */
+export type FaultName =
+  FaultKind | PartitionShape | FaultAlias | PresetName | ScheduleName | 'default' | `-${FaultKind | FaultAlias}`;
 
 /** Aliases that match the `--nemesis` names in Maelstrom and Jepsen. */
 const FAULT_ALIASES: Readonly<Record<string, readonly string[]>> = {
@@ -66,27 +69,31 @@ export interface FaultVocabulary {
 
 /**
  * Resolves a list of names to a preset. If a lone name is both a preset and a kind or shape, the preset wins. A
- * schedule given without faults applies to the test's faults, or else to `everything`.
+ * schedule or exclusion given without faults applies to the test's faults, or else to `everything`.
  *
  * @throws UnknownNameError for an unknown name, ModuleError for a preset in a longer list, or UsageError for a schedule
- *   that would have no effect
+ *   or exclusion that would have no effect
  */
 export function resolveFaults(names: readonly string[], vocabulary: FaultVocabulary = {}): Preset {
   const { presets = PRESETS, customKinds = [], style = DEFAULT_STYLE } = vocabulary;
   const schedules = names.filter((name) => SCHEDULE_NAMES.includes(name));
-  if (schedules.length > 0) {
-    const others = names.filter((name) => !schedules.includes(name));
+  const exclusions = names.filter(isExclusion);
+  const others = names.filter((name) => !schedules.includes(name) && !isExclusion(name));
+  if (others.length < names.length) {
     const usual = presets.some(({ name }) => name === DEFAULT_PRESET) ? DEFAULT_PRESET : 'everything';
-    const preset = resolveFaults(others.length > 0 ? others : [usual], vocabulary);
+    const preset = exclusions.reduce(
+      (rest, exclusion) => exclude(rest, exclusion, kindsExcludedBy(exclusion, customKinds)),
+      resolveFaults(others.length > 0 ? others : [usual], vocabulary),
+    );
+    if (schedules.length === 0) return preset;
     requireEffect(schedules, preset);
     return { ...preset, schedule: [preset.schedule ?? [], schedules].flat().join(FAULT_SEPARATOR) };
   }
   const only = names.length > 1 ? undefined : presets.find(({ name }) => name === (names[0] ?? 'none'));
   if (only !== undefined) return only;
-  const known = [...FAULTS.map(({ kind }) => kind), ...customKinds];
-  const expanded = names.flatMap((name) => (Object.hasOwn(FAULT_ALIASES, name) ? FAULT_ALIASES[name]! : [name]));
+  const expanded = names.flatMap(expandAlias);
   const kinds = expanded.map((name): FaultKind => {
-    const kind = isShape(name) ? 'partition' : known.find((one) => one === kindNamed(name, customKinds));
+    const kind = findKind(name, customKinds);
     if (kind !== undefined) return kind;
     const presetNames = presets.map((preset) => preset.name);
     if (presetNames.includes(name))
@@ -107,6 +114,29 @@ export function resolveFaults(names: readonly string[], vocabulary: FaultVocabul
     ...(hasAnyPartition && cuts && { cuts }),
     ...rhythm,
   };
+}
+
+/** @throws UnknownNameError for a name that is not a kind or an alias, or UsageError for a partition shape */
+export function kindsExcludedBy(exclusion: string, customKinds: readonly FaultKind[]): readonly FaultKind[] {
+  const given = excludedBy(exclusion);
+  // Schedules and leader isolation make partitions of their own, so we could not promise to avoid one shape.
+  if (isShape(given))
+    throw new UsageError(`"${exclusion}" names a partition shape. Use "-partition", or list the shapes that you want.`);
+  return expandAlias(given).map((name) => {
+    const kind = findKind(name, customKinds);
+    if (kind !== undefined) return kind;
+    const available = [...FAULT_NAMES.filter((one) => !isShape(one)), ...customKinds.map(nameOfKind)];
+    throw new UnknownNameError('fault to leave out', name, [...new Set(available)]);
+  });
+}
+
+function expandAlias(name: string): readonly string[] {
+  return Object.hasOwn(FAULT_ALIASES, name) ? FAULT_ALIASES[name]! : [name];
+}
+
+function findKind(name: string, customKinds: readonly FaultKind[]): FaultKind | undefined {
+  if (isShape(name)) return 'partition';
+  return [...FAULTS.map(({ kind }) => kind), ...customKinds].find((kind) => kind === kindNamed(name, customKinds));
 }
 
 function isShape(name: string): name is PartitionShape {

@@ -75,6 +75,12 @@ describe('commands', () => {
     expect(text).toContain('"leader" hook of n threw Error: no quorum');
   });
 
+  test('an empty name means that there is no leader', async () => {
+    const { code, text } = await runScript(MEMBERS, 'empty-leader', { ...CRASH, target: 'primaries' });
+    expect(text).toContain('"leader" hook of n returned no host');
+    expect(code).toBe(0);
+  });
+
   test('a defined fault wipes a host, and one that fails does not count', async () => {
     const { code, text, results, page } = await runScript(
       MEMBERS,

@@ -1,4 +1,5 @@
 // The bundled stores under the supervisor. Runs depend on the installed programs, so no anomaly relies on one seed.
+import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { requireHosts } from '../helpers/programs.ts';
@@ -37,4 +38,11 @@ test('Galera is refused, with the alternative', async (context) => {
     code: 254,
     err: expect.stringMatching(/cannot simulate galera\(\).*\n.*npx capcheck live galera/),
   });
+});
+
+test('nats() can place three replicas as soon as it is ready', async (context) => {
+  requireHosts(context, 'nats-server');
+  const args = ['run', resolve('test/fixtures/clusters/nats-setup.ts'), '--seeds', '1..4'];
+  const { code, out, err } = await runBuiltCli(args, { cwd: temporaryFolder(), signal: context.signal });
+  expect(code, out + err).toBe(0);
 });

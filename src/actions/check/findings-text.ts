@@ -1,6 +1,7 @@
 import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import { progressNotes, progressTables } from '../../checkers/progress/progress-text.ts';
+import { formatParts, withStepsOnLines } from '../../history/text/part.ts';
 import { formatTable } from '../../report/reporters/text/table.ts';
 import { describeExercised, paintVerdict } from '../../report/reporters/text/words.ts';
 import type { Finding } from './check-types.ts';
@@ -61,11 +62,13 @@ function countKinds(anomalies: readonly Anomaly[]): string {
 
 /** A cycle's message already lists its edges, so add only their reasons. The headline's anomaly isn't repeated. */
 function explainAnomaly(anomaly: Anomaly, isQuoted: boolean): readonly string[] {
-  const { kind, message, cycle, forced = [] } = anomaly;
+  const { kind, message, parts, cycle, forced = [] } = anomaly;
   const steps = (anomaly.steps ?? []).map(({ message }) => message);
   if (isQuoted) return shorten(steps);
   const further = cycle === undefined ? shorten(steps) : steps.slice(0, forced.length);
-  return [`${kind}: ${message}`, ...further.map((step) => `  ${step}`)];
+  const text =
+    cycle === undefined ? [`${kind}: ${message}`] : `${kind}: ${formatParts(withStepsOnLines(parts))}`.split('\n');
+  return [...text, ...further.map((step) => `  ${step}`)];
 }
 
 /** The first and the last of many steps. The last ones show the error. */

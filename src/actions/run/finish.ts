@@ -36,6 +36,7 @@ import { groupBy } from '../../support/group-by.ts';
 import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
+import { groupByNeeds } from './group-by-needs.ts';
 import { keepFailures, type KeepOptions, keepOthers } from './keep-failures.ts';
 import type { Limits } from './run-with-progress.ts';
 
@@ -175,6 +176,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     settings,
     systems: scores,
     failures: kept.groups,
+    faultNeeds: await groupByNeeds({ ...finished, seeds: head.seeds }, settings, kept.shown, terminal),
     broken,
     canary: canaryReport,
     report,

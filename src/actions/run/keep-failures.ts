@@ -3,10 +3,12 @@ import { requestOf } from '../../definition/plan.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { formatWitness } from '../../history/text/part.ts';
+import { clipped } from '../../history/text/plain-text.ts';
 import { caseCommand } from '../../report/command-line.ts';
 import { neededFaults, witnessOf } from '../../report/html/case/case-view.ts';
 import { failureHeadline, violationSentence } from '../../report/html/case/headline.ts';
 import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
+import { titleOf } from '../../report/reporters/text/group-text.ts';
 import { caseName, replayCommand } from '../../report/reporters/text/reproduce.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import type { Catalog } from '../../runners/catalog.ts';
@@ -32,6 +34,8 @@ import { groupBy } from '../../support/group-by.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
 import { diagnose } from '../cases/diagnose.ts';
 import { ShrinkBudget } from './shrink-budget.ts';
+
+const MAX_ANNOUNCED_LENGTH = 200;
 
 /** The saved runs, one for each group. */
 export interface KeptFailures {
@@ -75,6 +79,7 @@ export async function keepFailures(
   const broken: BrokenRun[] = [];
   const cases = new Map<string, SavedCase | undefined>();
   const kept = new Map<FailureGroup, KeptGroup>();
+  announce(options, groups, terminal);
   for (const [systemName, own] of groupBy(groups, ({ signature }) => signature.system)) {
     const system = systemNamed(options.systems, systemName);
     const isShrunk = options.shrink === true && isExact(system) && !capabilitiesOf(system).runsExperiments;
@@ -106,6 +111,17 @@ export async function keepFailures(
     saved ? [diagnose(systemNamed(options.systems, saved.result.system), saved.shown)] : [],
   );
   return { groups: groups.flatMap((group) => kept.get(group) ?? []), shown, broken };
+}
+
+/** Prints the verdicts of real programs at once, since shrinking and tracing their runs can take minutes. */
+function announce({ systems, directory }: KeepOptions, groups: readonly FailureGroup[], terminal: Terminal): void {
+  for (const { signature, fastest, message } of directory === null ? [] : groups) {
+    const system = systemNamed(systems, signature.system);
+    const { isSlow, runsExperiments } = capabilitiesOf(system);
+    if (!isSlow || runsExperiments || !isExact(system)) continue;
+    const witness = clipped(message.replaceAll(/\s+/g, ' '), MAX_ANNOUNCED_LENGTH);
+    terminal.err(`${system.name}, seed ${fastest.seed}: ${titleOf(signature)}: ${witness}\n`);
+  }
 }
 
 /**

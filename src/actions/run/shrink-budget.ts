@@ -17,7 +17,12 @@ const MAX_RUNS = { model: 150, slow: 25, other: 50 };
 /** A run that ends in a livelock takes over a million steps, so each attempt counts as this many runs. */
 const RUNS_PER_LIVELOCK = 5;
 /** A time limit for applications so slow that even `MAX_RUNS` would take too long. */
-const MAX_MILLIS = 180_000;
+export const MAX_MILLIS = 180_000;
+
+/** How expensive the runs of a system are. */
+export function costOf(system: System): 'model' | 'slow' | 'other' {
+  return system.runner === undefined ? 'model' : capabilitiesOf(system).isSlow ? 'slow' : 'other';
+}
 
 /** Shrinks the failures of one system, as far as a search can afford. */
 export class ShrinkBudget {
@@ -31,7 +36,7 @@ export class ShrinkBudget {
     this.#system = system;
     this.#terminal = terminal;
     this.#deadline = Math.min(deadlineIn(MAX_MILLIS), (Date.now() + deadline) / 2);
-    this.#runs = MAX_RUNS[system.runner === undefined ? 'model' : capabilitiesOf(system).isSlow ? 'slow' : 'other'];
+    this.#runs = MAX_RUNS[costOf(system)];
   }
 
   get isSpent(): boolean {

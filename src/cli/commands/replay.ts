@@ -5,6 +5,7 @@ import type { Subject } from '../../actions/cases/replay-plan.ts';
 import { DEFAULT_DIRECTORY, REPLAYS_FOLDER } from '../../actions/folders.ts';
 import { isSourceFile } from '../../actions/run/find-modules.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
+import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { chooseSettings } from '../../search/campaign/choose-settings.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
@@ -81,7 +82,8 @@ async function fromCase(input: CommandInput): Promise<Subject> {
 async function fromSeed({ args, flags, load }: CommandInput, seed: number): Promise<Subject> {
   const catalog = await load();
   const settings = chooseSettings(catalog, args, flags);
-  const setting = settings.length === 1 ? settings[0] : settings.find(({ preset }) => preset === 'everything');
+  const everything = settings.find(({ preset }) => preset.split(FAULT_SEPARATOR)[0] === 'everything');
+  const setting = settings.length === 1 ? settings[0] : everything;
   const names = [...new Set(settings.map(({ system }) => system))];
   if (names.length > 1)
     throw new UsageError(`replaying a seed requires a single system; choose one of ${names.join(', ')}.`);

@@ -1,3 +1,4 @@
+import { usageNote } from '../../checkers/core/claims/usage-notes.ts';
 import type { Limit } from './limit.ts';
 import { LINUX_LIMITS } from './linux.ts';
 import { NETWORK_LIMITS } from './network.ts';
@@ -24,5 +25,5 @@ export function limitNamed(name: string): Limit {
 /** The note for a run in which some hosts have reached a limit. */
 export function describeLimit(name: string, hosts: readonly string[]): string {
   const { feature, difference } = limitNamed(name);
-  return `${hosts.join(', ')} ${hosts.length === 1 ? 'uses' : 'use'} ${feature}. In the simulation, ${difference}.`;
+  return usageNote(hosts, `${feature}. In the simulation, ${difference}.`);
 }

@@ -116,7 +116,7 @@ export function nodeProcess(
       );
     });
   const server = serverOptionsOf(`${callee}("${entry}")`, options);
-  const envWith = (data: string): typeof env => (server.logFiles.length === 0 ? env : { CAPCHECK_DATA: data, ...env });
+  const envWith = (data: string): typeof env => ({ HOME: data, CAPCHECK_DATA: data, ...env });
   return {
     ...server,
     count,

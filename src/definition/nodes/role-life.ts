@@ -35,6 +35,12 @@ export function leadingRoleOf({ nodes, targets }: Pick<Test, 'nodes' | 'targets'
   return having('leader') ?? having('promote') ?? roles[0]!;
 }
 
+/** The host that a `leader` hook names. Many stores report an empty name while they have no leader. */
+export function leaderFrom(answer: string | null | undefined): string | undefined {
+  const name = answer?.toString();
+  return name === '' ? undefined : name;
+}
+
 /** Why a host that keeps exiting is not ready. */
 export function describeExits(count: number, code: number): string {
   const advice =
@@ -48,6 +54,10 @@ export function describeReadyError(role: string, error: unknown): string {
     throw new ServiceError(`the "ready" hook of ${role} threw ${describeError(error)}`);
   // The message of a failed `fetch` says nothing without its cause.
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : '';
+  // Every server refuses connections while it starts, so this must not look like a bug.
+  const refused = /ECONNREFUSED (\S+:\d+)/.exec(`${String(error)} ${cause}`)?.[1];
+  if (refused !== undefined) return `nothing listens on ${refused} yet`;
+  if (String(error) === 'TypeError: fetch failed') return `"ready" got no answer${cause && ` (${cause})`}`;
   return `"ready" threw ${describeError(error)}${String(error).includes(cause) ? '' : ` (${cause})`}`;
 }
 

@@ -12,7 +12,6 @@ import {
   hasCluster,
   hasPrograms,
   isAtomic,
-  isDependency,
   librariesOf,
   type ServiceTest,
   type Test,
@@ -20,7 +19,7 @@ import {
   type TestOrigin,
 } from './test.ts';
 import { withArrayMembers } from './test-arrays.ts';
-import { defaultFaultsOf } from './test-faults.ts';
+import { completeFaults } from './test-faults.ts';
 import { toWords, variantName } from './test-names.ts';
 
 const DEFAULT_CLIENTS = 4;
@@ -35,7 +34,7 @@ const ATOMIC_TIMEOUT_MILLIS = 30_000;
  */
 export function completeTest(definition: TestContent, origin: TestOrigin): Test {
   const { file, exportName, overrides } = origin;
-  const { nodes, live = {} } = definition;
+  const { live = {} } = definition;
   // For a test exported in an array, `name` is the variant's name, so use the file name as the base.
   const name = (exportName.startsWith('[') ? undefined : definition.name) ?? toWords(basename(file, extname(file)));
   const { clients = String(definition.clients ?? (hasPrograms(definition) ? '2n' : DEFAULT_CLIENTS)) } = overrides;
@@ -47,19 +46,16 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
     isExhaustive: _isExhaustive,
     ...liveOverrides
   } = others;
-  const { targets = Object.keys(nodes).filter((role) => !isDependency(nodes[role]!)) } = definition;
   const test: Test = {
     guarantees: [],
-    faults: defaultFaultsOf({ nodes, targets }),
-    targets,
     timeoutMillis: 2_000,
-    ...(isAtomic(definition) && { faults: [], operations: 0, timeoutMillis: ATOMIC_TIMEOUT_MILLIS }),
+    ...(isAtomic(definition) && { operations: 0, timeoutMillis: ATOMIC_TIMEOUT_MILLIS }),
     ...definition,
+    ...completeFaults(isAtomic(definition) ? { faults: [], ...definition } : definition),
     ...origin,
     name: exportName === 'default' ? name : `${name}/${variantName(exportName)}`,
     clients: Number.parseInt(clients, 10) * (clients.endsWith('n') ? allHosts(definition).length : 1),
     hasFixedClients: (overrides.clients ?? definition.clients) !== undefined,
-    statesFaults: definition.faults !== undefined,
     statesGuarantees: definition.guarantees !== undefined,
     recoveryMillis,
     ...(overrides.timeLimitMillis !== undefined && { timeLimitMillis: overrides.timeLimitMillis }),

@@ -1,17 +1,31 @@
 // The faults that suit the nodes of a test.
+import { isExclusion } from '../../nemesis/exclusions.ts';
 import type { TestFaultLimits } from '../../nemesis/fault-model.ts';
+import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
 import { type FaultKind, isCallFault, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
+import { SCHEDULE_NAMES } from '../../nemesis/schedules/catalogue.ts';
 import type { NodeImplementation } from '../nodes/node-implementation.ts';
-import { rolesOfDefined } from './defined-faults.ts';
-import { hasCluster, hasPrograms, type ServiceTest, type Test } from './test.ts';
+import { faultNamesOf, rolesOfDefined } from './defined-faults.ts';
+import { hasCluster, hasPrograms, isDependency, type ServiceTest, type Test, type TestContent } from './test.ts';
 
 type Nodes = Pick<Test, 'nodes' | 'targets'> & Partial<Pick<Test, 'faults'>>;
 
 const PROGRAM_FAULTS: readonly FaultKind[] = ['crash', 'power-loss', 'pause', 'partition', 'delay'];
 
+/** Fills in a test's `targets`, and replaces `default` in its `faults`. Exclusions alone also apply to the defaults. */
+export function completeFaults(definition: TestContent): Pick<Test, 'targets' | 'faults' | 'hasDefaultFaults'> {
+  const { nodes, faults = [DEFAULT_PRESET] } = definition;
+  const { targets = Object.keys(nodes).filter((role) => !isDependency(nodes[role]!)) } = definition;
+  const names = faultNamesOf({ nodes, faults });
+  const isModifier = (name: string): boolean => isExclusion(name) || SCHEDULE_NAMES.includes(name);
+  const hasDefaultFaults = names.includes(DEFAULT_PRESET) || (names.some(isExclusion) && names.every(isModifier));
+  const defaults = hasDefaultFaults ? defaultFaultsOf({ nodes, targets }) : [];
+  return { targets, faults: [...defaults, ...faults.filter((fault) => fault !== DEFAULT_PRESET)], hasDefaultFaults };
+}
+
 /** The faults that every deployed service faces, except those that apply to none of the test's nodes. */
-export function defaultFaultsOf(test: Nodes): readonly FaultKind[] {
+function defaultFaultsOf(test: Nodes): readonly FaultKind[] {
   if (hasPrograms(test)) return PROGRAM_FAULTS;
   const optional = ['shutdown', 'terminated-session'] as const;
   return [

@@ -42,8 +42,8 @@ export interface Test extends Omit<TestContent, Defaulted>, Required<Pick<TestCo
   readonly hasFixedClients: boolean;
   /** Whether the test sets `guarantees`, even to an empty list. */
   readonly statesGuarantees: boolean;
-  /** Whether the test sets `faults`. */
-  readonly statesFaults: boolean;
+  /** Whether `faults` includes the defaults. The simulation then adds call faults to them. */
+  readonly hasDefaultFaults: boolean;
 }
 
 /** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */

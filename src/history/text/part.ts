@@ -53,12 +53,20 @@ export function formatWitness({
   parts,
   kind,
   source,
+  cycle,
 }: {
   readonly parts: readonly Part[];
   readonly kind?: string;
   readonly source?: string;
+  readonly cycle?: unknown;
 }): string {
-  return `${formatSimulated(parts)}${source === undefined ? '' : ` ${sourceLabel(kind)} ${source}`}`;
+  const text = formatSimulated(cycle === undefined ? parts : withStepsOnLines(parts));
+  return `${text}${source === undefined ? '' : ` ${sourceLabel(kind)} ${source}`}`;
+}
+
+/** Puts each step of a cycle on its own, indented line. Semicolons in cited values are left alone. */
+export function withStepsOnLines(parts: readonly Part[]): readonly Part[] {
+  return parts.map((part) => (part.kind === 'text' ? { ...part, text: part.text.replaceAll('; ', ';\n    ') } : part));
 }
 
 /** The words before an anomaly's source line. */

@@ -126,9 +126,12 @@ export function printable(text: string): string {
 
 const HTTP_STATUS = /^\(?[1-5]\d\d[):,.]?$/;
 
-/** Removes words that contain a digit, such as addresses, ids and durations. HTTP statuses are kept. */
+/** Stands for a word that varies between messages. */
+export const MASK = '#';
+
+/** Masks words that contain a digit, such as addresses, ids and durations. HTTP statuses are kept. */
 export function patternOf(message: string): string {
-  return message.replaceAll(/\S+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '#' : word));
+  return message.replaceAll(/\S+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? MASK : word));
 }
 
 /** Makes a system or preset name safe for use in a file name. Test variant names contain a slash. */

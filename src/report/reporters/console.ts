@@ -9,6 +9,7 @@ import { isExampleOf } from '../../search/shrink/signature.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { casePageName } from '../html/page-names.ts';
 import { describeGroup } from './text/group-text.ts';
+import { describeNeeds } from './text/needs-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { formatScore, notesOf, statisticsOf } from './text/scorecard.ts';
 import { count, paintVerdict, withCap } from './text/words.ts';
@@ -43,6 +44,7 @@ export function reportOnConsole(
   const lines = [
     ...listCauses(failures),
     ...(failures.length === 0 ? [...scorecards, ...explainVacuous(systems)] : [...overview, '', ...details]),
+    ...(isVerbose ? summary.faultNeeds.flatMap(describeNeeds) : []),
     ...summary.unexpected,
     ...(canary === null ? [] : [describeCanary(canary)]),
     ...(report === null ? [] : [`overview: ${report}`]),
@@ -138,7 +140,7 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
  * failure that has a report. For an atomicity test, describes every cause.
  */
 function describeExamples(
-  { systems, failures, report }: CampaignSummary,
+  { systems, failures, faultNeeds, report }: CampaignSummary,
   known: readonly System[],
   notes: readonly string[],
 ): readonly string[] {
@@ -163,6 +165,7 @@ function describeExamples(
         : [`report: ${join(dirname(report), casePageName(group.fastest))}`]),
       '',
     ]),
+    ...faultNeeds.flatMap((needs) => [...describeNeeds(needs), '']),
     ...notes,
     `Add --verbose for ${others === 0 ? '' : `${count(others, 'more kind')} of failure and `}all verdicts.`,
   ];

@@ -47,6 +47,7 @@ export interface RunDocument {
   readonly runs: { readonly planned: number; readonly finished: number };
   readonly results: readonly ResultEntry[];
   readonly failures: readonly GroupEntry[];
+  readonly faultNeeds: CampaignSummary['faultNeeds'];
   /** Runs in which the code under test or the harness failed. */
   readonly broken: readonly ReportedError[];
   readonly canary: CanaryReport | null;
@@ -77,6 +78,7 @@ function composeDocument(summary: CampaignSummary): RunDocument {
       return { ...what, seeds, ...score, marks, failures: failing };
     }),
     failures: failures.map(composeGroup),
+    faultNeeds: summary.faultNeeds,
     broken,
     canary,
     report,

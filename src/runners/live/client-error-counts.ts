@@ -1,5 +1,5 @@
 import { isAnswered } from '../../checkers/availability/answers.ts';
-import type { ErrorCount } from '../../checkers/core/claims/claim-result.ts';
+import { type ErrorCount, mergeErrors } from '../../checkers/core/claims/claim-result.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { patternOf } from '../../history/text/plain-text.ts';
 import { plainValue } from '../../history/text/values.ts';
@@ -17,10 +17,8 @@ export function groupErrors(history: History, invocations: readonly Invocation[]
 
 /** The errors of all clients, most frequent first. */
 export function countErrors(history: History): readonly ErrorCount[] {
-  return groupErrors(history, history.invocations).map((group) => ({
-    error: messageOf(group[0]!),
-    count: group.length,
-  }));
+  const failed = groupErrors(history, history.invocations).flat();
+  return mergeErrors(failed.map((one) => ({ error: messageOf(one), count: 1 })));
 }
 
 export function messageOf({ completion }: Invocation): string {

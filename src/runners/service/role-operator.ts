@@ -5,6 +5,7 @@ import {
   describeReadyError,
   describeSlowStart,
   hookFailure,
+  leaderFrom,
   leadingRoleOf,
   MAX_EXITS,
   POLL_MILLIS,
@@ -357,7 +358,7 @@ export class RoleOperator implements Operator {
     // A ReferenceError is a bug in the hook. Other errors are normal while there is no leader.
     if (outcome.status === 'rejected' && outcome.reason instanceof ReferenceError)
       throw hookFailure(role, 'leader', outcome.reason, '');
-    const name = outcome.status === 'fulfilled' ? (outcome.value as string | null | undefined)?.toString() : undefined;
+    const name = outcome.status === 'fulfilled' ? leaderFrom(outcome.value as string | null | undefined) : undefined;
     const hosts = hostsOf(this.#test, role);
     if (name !== undefined && !hosts.includes(name))
       throw hookFailure(role, 'leader', new UnknownNameError('host', name, hosts), '');

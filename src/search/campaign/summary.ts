@@ -88,6 +88,19 @@ export interface KeptGroup extends FailureGroup {
   readonly reproduce: string;
 }
 
+/** The failing runs of one system and variant, grouped by the kinds of faults that they need. */
+export interface FaultNeeds extends Pick<RunResult, 'system' | 'variant'> {
+  readonly groups: readonly {
+    /** Each run passed without any one of these kinds. Empty if it fails without faults; null if that is not known. */
+    readonly needs: readonly FaultKind[] | null;
+    readonly runs: readonly Pick<RunResult, 'preset' | 'seed'>[];
+  }[];
+  /** Why the needs of some runs are not known; null if all are known. */
+  readonly whyUnknown: string | null;
+  /** For each kind that all failing runs need, the command that repeats the search without it. */
+  readonly leaveOut: readonly { readonly kind: FaultKind; readonly command: string }[];
+}
+
 /** The result of the canary: whether the campaign reported its known bug. */
 export interface CanaryReport {
   readonly setting: Setting;
@@ -118,6 +131,7 @@ export interface CampaignSummary {
   readonly settings: readonly SettingScore[];
   readonly systems: readonly SystemScore[];
   readonly failures: readonly KeptGroup[];
+  readonly faultNeeds: readonly FaultNeeds[];
   /** For a single run of an atomicity test: the result of each pair of operations. */
   readonly combinations?: readonly CombinationResult[];
   readonly broken: readonly ReportedError[];

@@ -1,9 +1,9 @@
 // The versions, files and variables that a run depends on. A case records them, so that a replay can say what has changed.
-import { readFileSync } from 'node:fs';
-import { basename, dirname, relative } from 'node:path';
+import { readFileSync, realpathSync } from 'node:fs';
+import { basename, dirname, relative, resolve } from 'node:path';
 import type { Run } from '../../definition/run.ts';
 import type { CodeSource, HasSource } from '../../definition/systems/code-source.ts';
-import { isReadableFile, labelOfFile } from '../../support/content-label.ts';
+import { isReadableFile, labelOfFile, LOADED_FILE } from '../../support/content-label.ts';
 import { codeVersion } from './code-version.ts';
 import { sourcesOf } from './module-sources.ts';
 
@@ -37,6 +37,18 @@ function describeSources(source: CodeSource): Environment {
   };
   if (!described.has(source)) described.set(source, Object.fromEntries(sourcesOf(module).map(describe)));
   return described.get(source)!;
+}
+
+/** Replaces the loaded files of `now` with the current state of those in `before`, since two runs may load different ones. */
+export function withSameLoadedFiles({ source }: HasSource, before: Environment, now: Environment): Environment {
+  const isLoaded = (name: string): boolean => name.startsWith(LOADED_FILE);
+  const current = Object.keys(before)
+    .filter(isLoaded)
+    .flatMap((name) => {
+      const path = resolve(realpathSync(dirname(source?.module ?? '.')), name.slice(LOADED_FILE.length));
+      return isReadableFile(path) ? [[name, labelOfFile(path)] as const] : [];
+    });
+  return Object.fromEntries([...current, ...Object.entries(now).filter(([name]) => !isLoaded(name))]);
 }
 
 /** One sentence for each difference. */

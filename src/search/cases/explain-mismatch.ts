@@ -7,7 +7,7 @@ import { describeVariables, variablesIn } from '../../support/variables.ts';
 import { isEdited } from './case-file.ts';
 import { codeVersion } from './code-version.ts';
 import { findDifferentEntry } from './confirm-failure.ts';
-import { describeChanges, environmentOf } from './environment.ts';
+import { describeChanges, environmentOf, withSameLoadedFiles } from './environment.ts';
 import { changedEngines, type OpenedCase } from './recorded-case.ts';
 import { fileBeside } from './saved-run.ts';
 
@@ -16,12 +16,13 @@ const MAX_CHANGES = 12;
 /** Lists the reasons why a run may differ from its recording. Empty if it should be identical. */
 export function explainMismatch({ system, recorded }: OpenedCase, run: Run): readonly string[] {
   // This run may have ended before reading all the recorded variables.
-  const environment = { ...describeVariables(variablesIn(recorded.environment ?? {})), ...environmentOf(system, run) };
+  const before = recorded.environment ?? {};
+  const now = { ...describeVariables(variablesIn(before)), ...environmentOf(system, run) };
   const changes = [
     ...changedEngines(recorded, run).map(
       ({ role, before, now }) => `${role} was recorded with ${before}, but is now ${now}.`,
     ),
-    ...(recorded.environment ? describeChanges(recorded.environment, environment) : []),
+    ...(recorded.environment ? describeChanges(before, withSameLoadedFiles(system, before, now)) : []),
   ];
   if (changes.length === 0 && recorded.codeVersion !== codeVersion(system))
     changes.push(`It was recorded by code version ${recorded.codeVersion}; this is ${codeVersion(system)}.`);

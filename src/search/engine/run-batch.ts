@@ -7,6 +7,7 @@ import { isStuck } from '../../support/endless-loops/stuck-error.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { keepsOriginal, type PackedRun, packRun } from '../cases/confirm-failure.ts';
 import { runAndSave, type SaveOptions } from '../cases/saved-run.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
@@ -75,7 +76,9 @@ export async function runBatch(
       });
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
-      const broken: BrokenRun = { request, message, ...(error instanceof InvalidTestError && { isInvalidTest: true }) };
+      // Some names, such as the replica groups that an operation needs, can be looked up only in a run.
+      const isInvalidTest = error instanceof InvalidTestError || error instanceof UnknownNameError;
+      const broken: BrokenRun = { request, message, ...(isInvalidTest && { isInvalidTest }) };
       if (isStuck(error)) return [...outcomes, { broken: { ...broken, isStuck: true } }];
       outcomes.push({ broken });
     }

@@ -7,6 +7,7 @@ import { recordedGrudge } from '../../history/fault-event.ts';
 import { faultIntervals, recordedMiss } from '../../history/fault-intervals.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { isFields } from '../../history/text/values.ts';
+import { isExclusion } from '../../nemesis/exclusions.ts';
 import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
 import {
   definitionOf,
@@ -76,9 +77,11 @@ export function withSkippedFaults(system: System, { run, result }: CheckedRun): 
 
 /** Whether the plan uses the `everything` preset, which asks for any mix of faults rather than for specific kinds. */
 function isAnyMix({ preset, runner, faults }: Plan): boolean {
-  const isMix = preset
-    .split(FAULT_SEPARATOR)
-    .every((name) => name === 'everything' || (runner === undefined && SCHEDULE_NAMES.includes(name)));
+  const names = preset.split(FAULT_SEPARATOR).filter((name) => !isExclusion(name));
+  const isMix =
+    runner === undefined
+      ? names.every((name) => name === 'everything' || SCHEDULE_NAMES.includes(name))
+      : names.join() === 'everything';
   return isMix && faults.length > 0;
 }
 

@@ -1,6 +1,6 @@
 import type { Plan } from '../../definition/plan.ts';
 import { recordedGrudge } from '../../history/fault-event.ts';
-import { definitionOf, type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
+import { definitionOf, type Fault, type FaultKind, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
@@ -21,6 +21,24 @@ export const dropFaults: Pass = {
       ),
   }),
 };
+
+/** Drops all faults of some kinds at once. A failure usually needs only one or two of the kinds in a long run. */
+export const dropKinds: Pass = {
+  name: 'kinds of faults',
+  begin: dropInChunks<FaultKind>({
+    itemsOf: ({ plan }) => kindsIn(plan),
+    without: ({ plan }, dropped) => closeGaps(plan, withoutKinds(plan, [...dropped]).faults),
+  }),
+};
+
+/** The kinds of a plan's faults, in the order of their first occurrence. */
+export function kindsIn({ faults }: Plan): readonly FaultKind[] {
+  return [...new Set(faults.map(({ kind }) => kind))];
+}
+
+export function withoutKinds(plan: Plan, kinds: readonly FaultKind[]): Plan {
+  return { ...plan, faults: plan.faults.filter(({ kind }) => !kinds.includes(kind)) };
+}
 
 /**
  * Keeps only these faults. If the plan has its own duration and no timed operations, the gaps before, between and after

@@ -6,6 +6,7 @@ import {
   dropAllFaults,
   dropFaultPairs,
   dropFaults,
+  dropKinds,
   fixFaults,
   mergeFaults,
   shortenFaults,
@@ -21,6 +22,12 @@ import { dropEarliest, dropLatest } from './window.ts';
 /** Maximum size of a small case. */
 export const MAX_SMALL_FAULTS = 3;
 export const MAX_SMALL_OPERATIONS = 12;
+
+/** With up to this many faults, dropping them in chunks is as quick as dropping their kinds first. */
+const MAX_FEW_FAULTS = 8;
+
+/** Comes before the bisections, which would use up the budget of a search without showing which kinds matter. */
+const dropKindsOfMany: Pass = onlyIf(({ plan }) => plan.faults.length > MAX_FEW_FAULTS, dropKinds);
 
 /** Whether a case is large enough to justify a bisection or a detour. */
 export function isLarge({ faults, operations }: Plan): boolean {
@@ -45,7 +52,13 @@ export const detourPasses = ({ topology }: Plan, system: System): readonly Pass[
  * The passes for runs that don't replay exactly. They only remove things, since each attempt takes real time and timing
  * tweaks wouldn't be reproducible.
  */
-export const REMOVING_PASSES: readonly Pass[] = [dropFaults, dropUnneeded, dropClients, dropOperations];
+export const REMOVING_PASSES: readonly Pass[] = [
+  dropKindsOfMany,
+  dropFaults,
+  dropUnneeded,
+  dropClients,
+  dropOperations,
+];
 
 /**
  * Services and real servers are expensive to simulate even when idle, so shorten the run first to speed up the later
@@ -53,6 +66,7 @@ export const REMOVING_PASSES: readonly Pass[] = [dropFaults, dropUnneeded, dropC
  */
 const SERVICE_PASSES: readonly Pass[] = [
   dropShiftingFaults,
+  dropKindsOfMany,
   dropLatest,
   healEarlier,
   dropEarliest,
@@ -77,6 +91,7 @@ export function quickPasses({ durationMicros }: Plan, system: System): readonly 
     ];
   return [
     dropShiftingFaults,
+    dropKindsOfMany,
     ...[dropLatest, healEarlier, dropEarliest].map((pass) => onlyIf(({ plan }) => isLarge(plan), pass)),
     dropFaults,
     onlyIf((best) => !(capabilitiesOf(system).isSlow && hasOnlyCause(best)), dropOperations),

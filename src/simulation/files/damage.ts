@@ -1,5 +1,6 @@
 // Damage to durable data, as in Jepsen's `bitflip` and `truncate-file`, and in TigerBeetle's simulated storage.
 import { type RandomInt, type DamageKind, type DiskFile, SECTOR_BYTES } from './disk-files.ts';
+import { withoutOldSnapshots } from './old-snapshots.ts';
 
 export interface DataFile extends Omit<DiskFile, 'isDeleted'> {
   readonly bytes: Buffer;
@@ -17,9 +18,10 @@ export function damageFile(
   files: readonly DataFile[],
   randomInt: RandomInt,
 ): { path: string; text: string } | undefined {
-  const used = files
-    .map((file) => ({ file, sectors: usedSectors(file.bytes) }))
-    .filter(({ sectors }) => sectors.length > 0);
+  const used = withoutOldSnapshots(files.filter(({ bytes }) => usedSectors(bytes).length > 0)).map((file) => ({
+    file,
+    sectors: usedSectors(file.bytes),
+  }));
   if (used.length === 0) return undefined;
   // Half of the time, files are weighted by size, as in reality. Otherwise they are equally likely, so that small but
   // vital files, such as a Raft node's vote, are hit too.

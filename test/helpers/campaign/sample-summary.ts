@@ -31,6 +31,7 @@ export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSum
       },
     ],
     failures: [],
+    faultNeeds: [],
     broken: [],
     canary: null,
     report: null,

@@ -1,4 +1,4 @@
-import { countText, listText, partOf, patternOf } from '../../../history/text/plain-text.ts';
+import { countText, listText, partOf, MASK, patternOf } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { Guarantee, Rate } from '../guarantee.ts';
 import { combinedVerdict, type Verdict, type VerdictKind } from '../verdict.ts';
@@ -95,9 +95,9 @@ export interface FaultEffect {
   readonly effect: 'errors' | 'latency' | 'none';
 }
 
-/** Client errors whose messages differ at most in numbers and ids. */
+/** Client errors whose messages differ at most in ids and durations. */
 export interface ErrorCount {
-  /** The first error's message. */
+  /** The message, with `#` in place of each word that differs. */
   readonly error: string;
   readonly count: number;
 }
@@ -107,13 +107,28 @@ export interface OperationErrors extends ErrorCount {
   readonly f: string;
 }
 
+/** A word with up to this many values is probably a host or an error code. With more, it is an id or a duration. */
+const MAX_VALUES_KEPT = 5;
+
 /** Adds up the counts of similar errors, most frequent first. */
 export function mergeErrors<Count extends ErrorCount & { readonly f?: string }>(
   counts: readonly Count[],
 ): readonly Count[] {
-  return [...groupBy(counts, ({ f = '', error }) => `${f} ${patternOf(error)}`).values()]
-    .map((alike) => ({ ...alike[0]!, count: alike.reduce((sum, { count }) => sum + count, 0) }))
+  const similar = groupBy(counts, ({ f = '', error }) => `${f} ${patternOf(error)}`);
+  return [...similar.values()]
+    .flatMap((alike) => [...groupBy(maskIds(alike), ({ error }) => error).values()])
+    .map((same) => ({ ...same[0]!, count: same.reduce((sum, { count }) => sum + count, 0) }))
     .sort((a, b) => b.count - a.count);
+}
+
+/** In errors with the same pattern, masks the words that have many values, or that an earlier merge has masked. */
+function maskIds<Count extends ErrorCount>(alike: readonly Count[]): readonly Count[] {
+  const messages = alike.map(({ error }) => error.split(/(\s+)/));
+  const isId = messages[0]!.map((_, position) => {
+    const values = new Set(messages.map((words) => words[position]));
+    return values.size > MAX_VALUES_KEPT || values.has(MASK);
+  });
+  return alike.map((one, i) => ({ ...one, error: messages[i]!.map((word, at) => (isId[at] ? MASK : word)).join('') }));
 }
 
 /** The verdicts and measurements of one run. */

@@ -1,4 +1,5 @@
 import { countOf, countText } from '../../../history/text/plain-text.ts';
+import { groupBy } from '../../../support/group-by.ts';
 import {
   type Anomaly,
   combinedVerdict,
@@ -21,6 +22,7 @@ import {
   type TradeoffMeasure,
 } from './claim-result.ts';
 import { addLatencies } from './latencies.ts';
+import { parseUsageNote, withHostsOf } from './usage-notes.ts';
 
 /** The result of one run. */
 export interface ScoredRun {
@@ -120,12 +122,13 @@ export class ScoreTally {
       tally.add({ seed, verdict });
     }
     for (const measure of claimResult.tradeoffs) this.#addTradeoff(measure);
-    for (const caveat of claimResult.caveats ?? []) {
-      // Group by the first line only. The rest quotes a log, which differs between runs.
-      const key = caveat.split('\n', 1)[0]!;
+    // Group by the first line only. The rest quotes a log, which differs between runs.
+    const caveats = groupBy(claimResult.caveats ?? [], (text) => parseUsageNote(text)?.feature ?? text.split('\n')[0]!);
+    for (const [key, texts] of caveats) {
       const known = this.#caveats.get(key);
-      const first = known !== undefined && known.seed <= seed ? known : { text: caveat, seed, reproduce };
-      this.#caveats.set(key, { ...first, runs: (known?.runs ?? 0) + 1 });
+      const first = known !== undefined && known.seed <= seed ? known : { text: texts[0]!, seed, reproduce };
+      const text = [...texts, known?.text ?? first.text].reduce(withHostsOf, first.text);
+      this.#caveats.set(key, { ...first, text, runs: (known?.runs ?? 0) + 1 });
     }
     const { skippedFaults = [], uncalledOverrides = [] } = claimResult;
     this.#uncalled = uncalledOverrides.filter((name) => this.#uncalled?.includes(name) ?? true);

@@ -16,6 +16,7 @@ import {
   describeReadyError,
   describeSlowStart,
   hookFailure,
+  leaderFrom,
   leadingRoleOf,
   MAX_EXITS,
   POLL_MILLIS,
@@ -191,7 +192,7 @@ export class Cluster {
     const context = this.#contextOf(role);
     const probe = (async () => this.#liveOf(role).leader?.(context))();
     const name = await within(PROBE_MILLIS, probe).catch(() => undefined);
-    return this.host(name ?? context.hosts[0]!.name).name;
+    return this.host(leaderFrom(name) ?? context.hosts[0]!.name).name;
   }
 
   /** Removes a host from its role for the rest of the run. */
@@ -293,7 +294,7 @@ export class Cluster {
   }
 
   async #startHosts(hosts: readonly Host[]): Promise<void> {
-    for (const host of hosts) host.start();
+    await Promise.all(hosts.map((host) => host.start()));
     await Promise.all(hosts.map((host) => this.awaitHost(host)));
     await this.network.refresh?.();
   }

@@ -135,7 +135,7 @@ async function damageFiles(
   }
   for (const text of files) journal.progress(text);
   Object.assign(outcome, files.length > 0 ? { files } : { whyMissed: NO_FILE_DAMAGED });
-  return () => hosts.forEach((host) => host.start());
+  return () => Promise.all(hosts.map((host) => host.start()));
 }
 
 function isolate({ hosts }: Cluster, targets: readonly string[]): Grudge {

@@ -70,10 +70,11 @@ export class Host {
     return this.groups.flatMap(treeOf);
   }
 
-  /** Ends an outage. */
-  start(): void {
+  /** Ends an outage. Resolves once the processes run, so that the history does not end the outage too early. */
+  async start(): Promise<void> {
     this.#outages--;
     this.#spawnMissing();
+    await this.#machine.awaitSpawned();
   }
 
   /** Runs a command before the first start. Returns its exit code, or undefined after the timeout. */
@@ -142,6 +143,7 @@ export class Host {
     if (this.#pauses.length > 0) return;
     await this.#signal('SIGCONT');
     this.#spawnMissing();
+    await this.#machine.awaitSpawned();
   }
 
   #signal(...signals: readonly NodeJS.Signals[]): Promise<void> {

@@ -34,6 +34,8 @@ export interface Helper {
 export interface Machine {
   /** Starts a process. When it exits, the rest of its process group is killed. */
   spawn(launch: Launch): ServerProcess;
+  /** Resolves once every spawned process runs. On a remote machine, each of them needs a new connection first. */
+  awaitSpawned(): Promise<unknown>;
   /** Starts a helper. The program must exit when its input is closed. */
   startHelper(argv: readonly string[]): Helper;
   /** Sends signals, in order, to all processes of a host and to their descendants. */
@@ -48,6 +50,8 @@ export const THIS_MACHINE: Machine = {
     child.on('exit', killAfterThisProcess([-pid], quitSignal));
     return child.on('exit', () => unlessExited(() => process.kill(-pid, 'SIGKILL')));
   },
+
+  awaitSpawned: () => Promise.resolve(),
 
   startHelper([program = '', ...args]) {
     const child = spawn(program, args);

@@ -62,7 +62,7 @@ function performerOf({ seed, durationMicros }: Plan, cluster: Cluster, journal: 
     async restart(name, mode) {
       const host = cluster.host(name);
       host.mode = mode ?? host.mode;
-      host.start();
+      await host.start();
     },
   });
 }

@@ -31,8 +31,8 @@ export function shutDown({ cluster, journal, id }: Injection, host: Host): (down
   return async (downMillis = 0) => {
     const isKilled = await down;
     await sleep(downMillis);
+    await host.start();
     if (isKilled) journal.observe('nemesis', 'stop-crash', value);
-    host.start();
   };
 }
 

@@ -246,7 +246,7 @@ export class Migrations {
       folder,
       readdirSync(folder).filter((name) => keptData.entries.includes(name)),
     );
-    host.start();
+    await host.start();
     await this.#cluster.awaitHost(host);
     await keptData.afterRestart?.(described);
   }

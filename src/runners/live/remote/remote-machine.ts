@@ -121,6 +121,10 @@ export class RemoteMachine implements Machine {
     return server;
   }
 
+  awaitSpawned(): Promise<unknown> {
+    return this.#serversStarted;
+  }
+
   startHelper(argv: readonly string[]): Helper {
     return this.#connect(['run'], `exec ${quote(...argv)}`);
   }

@@ -21,6 +21,7 @@ import { describeLaunches, describePrograms } from './describe-launches.ts';
 import { type Change, isBytecode, isFolder, readBytecode, readChanges, writeChanges } from './host-changes.ts';
 import { HostDisk } from './host-disk.ts';
 import { launchesOf } from './launches.ts';
+import { LoadedFiles } from './loaded-files.ts';
 import { describeMachine } from './machine-files.ts';
 import { openHost, withAdvice } from './open-host.ts';
 import { prepareData } from './prepare-data.ts';
@@ -65,7 +66,6 @@ export type HostFiles = ReadonlyMap<string, { readonly data?: Image; readonly ch
 export class SupervisedHosts implements PreparedNode {
   readonly graceMicros?: number;
   readonly engine: string;
-  readonly environment: Readonly<Record<string, string>>;
   readonly caveats: readonly string[];
   readonly migrations: readonly Launch[];
   /** See `StartContext.mode`. By host. */
@@ -73,6 +73,9 @@ export class SupervisedHosts implements PreparedNode {
   readonly #test: Test;
   readonly #role: string;
   readonly #live: LiveRole;
+  readonly #launchDetails: Readonly<Record<string, string>>;
+  /** Undefined for a store, which is identified by its version. */
+  readonly #loaded: LoadedFiles | undefined;
   readonly #extension: string | undefined;
   readonly #data: ReadonlyMap<string, Image>;
   readonly #sessions = new Map<string, ReturnType<typeof openHost> & { readonly disk: HostDisk }>();
@@ -81,7 +84,7 @@ export class SupervisedHosts implements PreparedNode {
   #onPath: PathListener | undefined;
 
   constructor(test: Test, role: string, data: ReadonlyMap<string, Image>) {
-    const { live, supervised, graceMillis } = test.nodes[role]!;
+    const { live, supervised, graceMillis, isStore } = test.nodes[role]!;
     this.#test = test;
     this.#role = role;
     this.#live = live!;
@@ -91,9 +94,14 @@ export class SupervisedHosts implements PreparedNode {
     this.migrations = launchesOf(this.#live.migrations?.(first) ?? [], first);
     const launches = this.#allLaunchesOf(first.host.name);
     this.engine = `command ${withAdvice(first.host.name, () => describePrograms(test, launches))}`.trim();
-    this.environment = { ...describeLaunches(test, role, launches), ...describeMachine() };
+    this.#launchDetails = { ...describeLaunches(test, role, launches), ...describeMachine() };
+    this.#loaded = isStore === true ? undefined : new LoadedFiles(test.file, launches);
     this.caveats = this.#live.caveats ?? [];
     if (graceMillis !== undefined) this.graceMicros = graceMillis * MICROS_PER_MILLI;
+  }
+
+  get environment(): Readonly<Record<string, string>> {
+    return { ...this.#launchDetails, ...this.#loaded?.describe(this.#launchDetails) };
   }
 
   boot(machine: BootedMachine): void {
@@ -128,6 +136,7 @@ export class SupervisedHosts implements PreparedNode {
     this.#sessions.clear();
     this.#started.clear();
     this.modes.clear();
+    this.#loaded?.clear();
     this.#files = files;
     this.#onPath = undefined;
   }
@@ -216,7 +225,7 @@ export class SupervisedHosts implements PreparedNode {
       launches: this.#allLaunchesOf(name),
       interrupt: machine.isInterrupted,
       reportStops: machine.isLogged,
-      onPath: this.#onPath,
+      onPath: this.#loaded === undefined ? this.#onPath : this.#notePath.bind(this),
     });
     const folders = {
       root,
@@ -233,6 +242,11 @@ export class SupervisedHosts implements PreparedNode {
     const { data = folders.prepared, changes = [] } = this.#files?.get(name) ?? {};
     if (data !== undefined) writeImage(folder, data);
     writeChanges(root, changes);
+  }
+
+  #notePath(path: string, isListed: boolean): void {
+    this.#loaded!.add(path);
+    this.#onPath?.(path, isListed);
   }
 
   #contextOf(name: string, isFirstStart: boolean, version: number): StartContext {

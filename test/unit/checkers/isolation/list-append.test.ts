@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly } from '../../../../src/checkers/core/verdict.ts';
+import { formatWitness } from '../../../../src/history/text/part.ts';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../../../../src/checkers/isolation/level.ts';
 import { History } from '../../../../src/history/history.ts';
@@ -120,6 +121,13 @@ describe('list-append anomalies', () => {
     );
     if (kind === 'nothing') expect(kindsOf(history)).toEqual([]);
     else expect(kindsOf(history)).toContain(kind);
+  });
+
+  it('prints each step of a cycle on its own line', () => {
+    expect(formatWitness(anomalies('ax1ay1 | ax2ry | rx12')[0]!).split('\n')).toEqual([
+      expect.stringMatching(/^T4 must come before T3, /),
+      expect.stringMatching(/^ +but T3 must come before T4, /),
+    ]);
   });
 
   it('reports the shortest cycle as a contradiction and as data', () => {
