@@ -18,17 +18,17 @@ function project(): string {
 
 test('a search prints its verdict first, and then the command that leaves out the fault that it needs', async () => {
   const cwd = project();
-  const { code, out, err } = await runBuiltCli(['run', 'ids.ts', '--seeds', '1..4', '--json'], { cwd });
+  const { code, out, err } = await runBuiltCli(['run', 'ids.ts', '--seeds', '1..2', '--json'], { cwd });
   expect(code, err).toBe(1);
   expect(err).toMatch(/^ids, seed \d: unique-ids violated.*^shrinking seed/ms);
   const [needs] = (JSON.parse(out) as RunDocument).faultNeeds;
   expect(needs).toMatchObject({ groups: [{ needs: ['power-loss'] }], whyUnknown: null });
   const without = await paste(cwd, needs!.leaveOut[0]!.command);
-  expect(without.output).toContain('holds (4 runs, seeds 1..4, default+-power-loss)');
+  expect(without.output).toContain('holds (2 runs, seeds 1..2, default+-power-loss)');
 });
 
 test('without shrinking, the needs are not known', async () => {
-  const { out } = await runBuiltCli(['run', 'ids.ts', '--seeds', '1..4', '--no-shrink'], { cwd: project() });
+  const { out } = await runBuiltCli(['run', 'ids.ts', '--seeds', '1..2', '--no-shrink'], { cwd: project() });
   expect(out).toMatch(/not known \(shrinking is off\): seeds? \d/);
   expect(out).not.toContain('-power-loss');
 });

@@ -171,7 +171,7 @@ export interface RoleHooks {
   ready?(context: HostContext): unknown;
   /** Called once when all of the role's hosts are ready. Use it to form a cluster or create tables, for example. */
   afterReady?(context: RoleContext): unknown;
-  /** Returns the leader's host name, or undefined if there is none. With this hook, most faults target the leader. */
+  /** Returns the leader's host name, or undefined or `''` if there is none. With it, most faults target the leader. */
   leader?(context: RoleContext): Promise<string | undefined> | string | undefined;
   /** Promotes one of `hosts`, as an operator would, after the `fail-over` fault removes the leader. */
   promote?(context: RoleContext): unknown;

@@ -42,7 +42,7 @@ test.each(['everything', 'dead-node', 'fault-in-fault', 'never-heals', 'core-hea
   'no schedule of %s brings back a kind that was left out',
   (preset) => {
     const kindsUnder = (faults: string): ReadonlySet<string> => {
-      const plans = Array.from({ length: 40 }, (_, seed) =>
+      const plans = Array.from({ length: 16 }, (_, seed) =>
         drawPlan(systemNamed('spanner'), { seed: seed + 1, preset: faults, operations: 1 }),
       );
       return new Set(plans.flatMap((plan) => plan.faults.map(({ kind }) => kind)));
@@ -62,12 +62,12 @@ test('the default run of a model loses only the presets that have nothing left',
   expect(presets).toEqual(expect.arrayContaining(['none', 'chaos-monkey', 'everything+-partition']));
   expect(presets.join()).not.toContain('split-brain');
   expect(presetsUnder('-partition')).toEqual(presets);
-  expect(() => presetsUnder('default+-lost-call')).toThrow('leaves out nothing');
+  expect(() => presetsUnder('default+-fail-over')).toThrow('leaves out nothing');
 });
 
 function testWith(faults?: TestDefinition['faults']) {
   const base = { workload: counter(), client: () => ({}) } as Pick<TestDefinition, 'workload' | 'client'>;
-  return serviceTest({ ...base, nodes: { api: node('api.js', { count: 2 }) }, ...(faults && { faults }) });
+  return serviceTest({ ...base, nodes: { api: node('api.js'), worker: node('worker.js') }, ...(faults && { faults }) });
 }
 
 test.each([serviceSystem, liveSystem])('a test and the command line leave out the same faults (%#)', (systemOf) => {

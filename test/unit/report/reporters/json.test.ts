@@ -74,6 +74,7 @@ test('one document, without the per-system scores that follow from the settings'
           "variant": null,
         },
       ],
+      "faultNeeds": [],
       "incomplete": null,
       "interrupted": false,
       "lastRun": null,

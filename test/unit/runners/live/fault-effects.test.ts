@@ -56,17 +56,14 @@ test('each kind of fault has its own effect', () => {
   ]);
 });
 
-test('errors that differ only in addresses and ids are counted together, but not different statuses', () => {
+test('errors that differ only in ids are counted together, but not different hosts or statuses', () => {
   const errors = [
-    'POST /7 returned 404',
-    'POST /100 returned 404',
+    ...[1, 2, 3, 4, 5, 6].map((id) => `POST /${id} returned 404`),
     'connect ECONNREFUSED 10.0.0.1:80',
     'POST /8 returned 500',
     'connect ECONNREFUSED 10.0.0.2:80',
     'sold out',
-    'no order key-123',
-    'no order key-7',
-    'connect ECONNREFUSED 10.0.0.2:443',
+    'connect ECONNREFUSED 10.0.0.2:80',
   ];
   const history = madeUpHistory({
     millis: 200,
@@ -74,9 +71,9 @@ test('errors that differ only in addresses and ids are counted together, but not
     reply: (_, client) => (client === 0 && errors.length > 0 ? { error: errors.shift()! } : undefined),
   });
   expect(countErrors(history)).toEqual([
-    { error: 'connect ECONNREFUSED 10.0.0.1:80', count: 3 },
-    { error: 'POST /7 returned 404', count: 2 },
-    { error: 'no order key-123', count: 2 },
+    { error: 'POST # returned 404', count: 6 },
+    { error: 'connect ECONNREFUSED 10.0.0.2:80', count: 2 },
+    { error: 'connect ECONNREFUSED 10.0.0.1:80', count: 1 },
     { error: 'POST /8 returned 500', count: 1 },
   ]);
 });
