@@ -12,7 +12,7 @@ requireProgram('python3');
 
 function project(): string {
   const cwd = temporaryFolder();
-  cpSync('test/fixtures/clusters/unsynced', cwd, { recursive: true });
+  cpSync('test/fixtures/services/unsynced', cwd, { recursive: true });
   return cwd;
 }
 

@@ -42,7 +42,7 @@ test('Galera is refused, with the alternative', async (context) => {
 
 test('nats() can place three replicas as soon as it is ready', async (context) => {
   requireHosts(context, 'nats-server');
-  const args = ['run', resolve('test/fixtures/clusters/nats-setup.ts'), '--seeds', '1..4'];
+  const args = ['run', resolve('test/fixtures/services/nats-setup.ts'), '--seeds', '1..4'];
   const { code, out, err } = await runBuiltCli(args, { cwd: temporaryFolder(), signal: context.signal });
   expect(code, out + err).toBe(0);
 });

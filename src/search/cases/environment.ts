@@ -39,7 +39,7 @@ function describeSources(source: CodeSource): Environment {
   return described.get(source)!;
 }
 
-/** Replaces the loaded files of `now` with the current state of those in `before`, since two runs may load different ones. */
+/** Two runs may load different files, so this replaces those of `now` with the current state of those in `before`. */
 export function withSameLoadedFiles({ source }: HasSource, before: Environment, now: Environment): Environment {
   const isLoaded = (name: string): boolean => name.startsWith(LOADED_FILE);
   const current = Object.keys(before)

@@ -1,5 +1,5 @@
 // A store restarts from its latest snapshot, and deletes the older ones unread, so damaging them would test nothing.
-// Nothing but a file's name says what it is. Other numbered files, such as log segments and tables, are all still in use.
+// Only a file's name says what it is. Other numbered files, such as log segments and tables, may all be in use.
 import { groupBy } from '../../support/group-by.ts';
 
 /** A numbered file or folder that is called a snapshot, or that lies directly in a folder of snapshots. */
