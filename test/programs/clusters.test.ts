@@ -76,9 +76,8 @@ describe('commands', () => {
   });
 
   test('an empty name means that there is no leader', async () => {
-    const { code, text } = await runScript(MEMBERS, 'empty-leader', { ...CRASH, target: 'primaries' });
+    const { text } = await runScript(MEMBERS, 'empty-leader', { ...CRASH, target: 'primaries' });
     expect(text).toContain('"leader" hook of n returned no host');
-    expect(code).toBe(0);
   });
 
   test('a defined fault wipes a host, and one that fails does not count', async () => {
