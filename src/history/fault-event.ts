@@ -9,15 +9,16 @@ export interface FaultEvent {
 }
 
 /**
- * Parses a nemesis entry, or returns undefined if it neither starts nor stops a fault. The key includes the server or
- * message, because one planned fault can affect several, each for a different duration.
+ * Parses a nemesis entry, or returns undefined if it neither starts nor stops a fault. The key includes the server,
+ * message or thread, because one planned fault can affect several, each for a different duration.
  */
 export function faultEventOf({ f, value }: Operation): FaultEvent | undefined {
   const [, verb, kind] = /^(start|stop)-(.*)$/.exec(f) ?? [];
   if (kind === undefined) return undefined;
-  const { fault, targets, message } = Object(value) as Readonly<Record<string, unknown>>;
+  const { fault, targets, message, thread } = Object(value) as Readonly<Record<string, unknown>>;
   const key = `${kind} ${String(fault)} ${String(targets)}`;
-  return { isStart: verb === 'start', kind, key: kind === 'stalled-call' ? `${key} ${String(message)}` : key };
+  const isStall = kind === 'stalled-call' || kind === 'stalled-thread';
+  return { isStart: verb === 'start', kind, key: isStall ? `${key} ${String(message ?? thread)}` : key };
 }
 
 /** The grudge in the value of a `start-partition`: for each node, the nodes from which it receives nothing. */

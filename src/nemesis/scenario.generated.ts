@@ -126,6 +126,7 @@ export interface Step {
         | 'selective-loss'
         | 'selective-stall'
         | 'leader-chase'
+        | 'stalled-thread'
       )
     | (string & {});
   /**

@@ -51,7 +51,10 @@ export function withoutOverlap(faults: readonly Fault[], startMicros = 0): reado
   });
 }
 
-/** Whether faults occur one at a time. */
+/** Whether faults occur one at a time. Thread stalls may overlap each other, as they do within one window. */
 export function areApart(faults: readonly Fault[]): boolean {
-  return withoutOverlap(faults.toSorted((a, b) => a.atMicros - b.atMicros)).length === faults.length;
+  const areDisjoint = (some: readonly Fault[]): boolean =>
+    withoutOverlap(some.toSorted((a, b) => a.atMicros - b.atMicros)).length === some.length;
+  const others = faults.filter(({ kind }) => kind !== 'stalled-thread');
+  return areDisjoint(others) && faults.every((fault) => others.includes(fault) || areDisjoint([...others, fault]));
 }

@@ -4,6 +4,7 @@ import { hashText } from './hash.ts';
 import type { OperatingSystem } from './operating-system.ts';
 import type { Request } from './request.ts';
 import { TaskList } from './task.ts';
+import type { Threads } from './threads.ts';
 
 /** The location of a node. Faults hit nodes, racks, zones or regions. */
 export interface Place {
@@ -68,6 +69,8 @@ export class Node {
   program: Program | undefined = undefined;
   /** Set for the hosts of services, which communicate over TCP. */
   os: OperatingSystem | undefined = undefined;
+  /** Set while the host runs supervised programs. */
+  threads: Threads | undefined = undefined;
   /** Numbers of active crashes and pauses. The node runs when both are 0. */
   activeCrashes = 0;
   activePauses = 0;

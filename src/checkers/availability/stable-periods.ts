@@ -41,16 +41,29 @@ export function findStablePeriods(history: History, cluster: Cluster, minNanos: 
     const untilNanos = Math.min(starts[i + 1]?.time ?? Infinity, end!.time);
     if (untilNanos - start.time <= minNanos) return [];
     const active = disruptionsBetween(history, start.time + 1, start.time + 1);
-    if (!active.every((fault) => fault.kind === 'partition' || isStopping(fault))) return [];
     const state = cluster.states.findLast(({ from }) => from <= start.index)!;
+    // A server with a stalled thread may still send heartbeats, so the others can replace it only if it is cut off.
+    const stalls = active.filter(
+      ({ kind, targets }) => kind === 'stalled-thread' && targets?.every((name) => isSecluded(cluster, state, name)),
+    );
+    if (!active.every((fault) => fault.kind === 'partition' || isStopping(fault) || stalls.includes(fault))) return [];
+    const stalled = stalls.flatMap(({ targets = [] }) => targets);
     const disqualified = disruptionsBetween(history, -Infinity, start.time).flatMap(({ kind, targets = [] }) =>
       DISQUALIFYING_KINDS.includes(kind) ? targets : [],
     );
     const members = cluster.topology.servers.flatMap(({ name }, server) =>
-      state.live[server] === 1 && !disqualified.includes(name) ? [server] : [],
+      state.live[server] === 1 && !disqualified.includes(name) && !stalled.includes(name) ? [server] : [],
     );
     return [{ start, untilNanos, state, members }];
   });
+}
+
+/** Whether a server is down or paused, or has no link to or from any other. */
+function isSecluded({ topology: { servers } }: Cluster, { live, links }: FaultState, name: string): boolean {
+  const server = servers.findIndex((one) => one.name === name);
+  const isLinked = (other: number): boolean =>
+    links[server * servers.length + other] === 1 || links[other * servers.length + server] === 1;
+  return live[server] === 0 || servers.every((_, other) => other === server || !isLinked(other));
 }
 
 /**

@@ -59,7 +59,12 @@ export function operationsSucceed(options: SuccessOptions = {}): ProgressGuarant
 }
 
 function checkSuccess(windows: Windows, { scope = 'overall' }: SuccessOptions): Verdict {
-  const lasts = underFaults(windows);
+  // A stalled thread may block its whole server without anyone noticing, so no design can promise progress meanwhile.
+  const stalls = windows.faults.filter(({ fault }) => fault.kind === 'stalled-thread').map(({ during }) => during);
+  const faults = windows.faults.filter(
+    ({ during }) => !stalls.some(({ fromNanos, toNanos }) => fromNanos <= during.toNanos && toNanos >= during.fromNanos),
+  );
+  const lasts = underFaults({ ...windows, faults });
   const anomalies: Anomaly[] = [];
   const untested: string[] = [];
   const report = (kind: string, text: Sentence, attempts: readonly Attempt[], counts: OutcomeCounts): void => {
@@ -76,7 +81,7 @@ function checkSuccess(windows: Windows, { scope = 'overall' }: SuccessOptions): 
     else if (faulted.length === 0) untested.push(f);
     else report('never-succeeded-under-faults', sentence`no ${f} succeeded during a fault`, faulted, counts);
   }
-  for (const { fault, during } of scope === 'each-fault' ? windows.faults : []) {
+  for (const { fault, during } of scope === 'each-fault' ? faults : []) {
     const counts = countOutcomes(during.attempts, () => during.last);
     if (counts.invoked > 0 && counts.ok === 0)
       report('no-progress', sentence`no operation succeeded during ${citeFault(fault)}`, during.attempts, counts);
@@ -84,7 +89,7 @@ function checkSuccess(windows: Windows, { scope = 'overall' }: SuccessOptions): 
   const exercised = {
     operations: countOutcomes(windows.attempts, () => Infinity).invoked,
     kinds: kinds.length,
-    ...(scope !== 'overall' && { faults: windows.faults.length }),
+    ...(scope !== 'overall' && { faults: faults.length }),
   };
   if (kinds.length === 0) return verdictOf([], exercised, 'the history has no client operations');
   if (untested.length === kinds.length)

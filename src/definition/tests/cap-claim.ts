@@ -66,7 +66,9 @@ function availableAtHome(restartMillis: number): Guarantee {
       earlier.length > 0 &&
       !earlier.some(({ kind, targets }) => DISQUALIFYING_KINDS.includes(kind) && targets?.includes(home)) &&
       disruptionsDuring(history, request, restartMillis * NANOS_PER_MILLI).every(
-        (fault) => fault.kind === 'partition' || (isStopping(fault) && fault.targets?.includes(home) === false),
+        (fault) =>
+          fault.kind === 'partition' ||
+          ((isStopping(fault) || fault.kind === 'stalled-thread') && fault.targets?.includes(home) === false),
       )
     );
   };

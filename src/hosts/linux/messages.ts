@@ -23,6 +23,9 @@ const TYPES = [
   'open', // connection
   'acknowledge', // connection; values: number of bytes that have left the send buffer
   'error', // connection; values: errno
+  'open-window', // window of stalls; values: mode, site, microseconds for each site; double: monotonic time of its start
+  'close-window', // window, whose threads remain stalled
+  'release-thread', // thread
   'step', // doubles: monotonic and wall time in microseconds
 
   // In both directions.
@@ -54,6 +57,8 @@ const TYPES = [
   'sync-volume', // volume; values: thread
   'evict', // file, which a program wants to read from the disk; values: thread, which waits for `synced`
   'space', // values: free pages, whether a call has lacked some
+  'stall', // window; values: thread, system call or -1 for the clock, site; strings: name of the thread, address and file of each caller
+  'stall-ended', // thread, which has ended while it was stalled
   'limit', // text: the name of a limit that the program has reached
   'stop', // text: the state of a thread
   'path', // whether it is a folder that is listed; text: an absolute path that a program uses

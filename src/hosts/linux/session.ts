@@ -77,15 +77,19 @@ export class Session {
     });
   }
 
-  /** Call this first. Returns the path at which this process can access the host's root folder. */
+  /** The path at which this process can access the host's root folder. */
+  get root(): string {
+    return `/proc/${this.#pid}/root`;
+  }
+
+  /** Call this first. Returns `root`. */
   isolate({ name, address, diskMebibytes, folder, visible, stateFolders }: Isolation): string {
     const bytes = encodeStrings([name, folder, ...visible, ...stateFolders]);
     this.send({ type: 'isolate', values: [address, diskMebibytes, visible.length], bytes });
     this.flush();
     this.#isIsolated = true;
-    const root = `/proc/${this.#pid}/root`;
-    copyFileSync(buildPreload(), root + PRELOAD);
-    return root;
+    copyFileSync(buildPreload(), this.root + PRELOAD);
+    return this.root;
   }
 
   /** Adds a message to the next `step` or `flush`. */

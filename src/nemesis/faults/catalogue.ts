@@ -28,6 +28,7 @@ import * as restarts from './restarts.ts';
 import * as selective from './selective.ts';
 import * as sessions from './sessions.ts';
 import * as shutdown from './shutdown.ts';
+import * as stalledThread from './stalled-thread.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Effect } from '../targets.ts';
 
@@ -53,6 +54,7 @@ type BuiltInFault = FaultsIn<
   | typeof selective
   | typeof sessions
   | typeof shutdown
+  | typeof stalledThread
 >;
 
 /**
@@ -129,6 +131,7 @@ export const FAULTS: readonly AnyDefinition[] = [
   selective.SELECTIVE_LOSS,
   selective.SELECTIVE_STALL,
   leaderChase.LEADER_CHASE,
+  stalledThread.STALLED_THREAD,
 ];
 
 const BY_KIND: ReadonlyMap<string, AnyDefinition> = new Map(FAULTS.map((fault) => [fault.kind, fault]));
@@ -217,6 +220,11 @@ export const CALL_FAULTS: readonly FaultKind[] = ['lost-call', 'stalled-call'];
 
 export function isCallFault(kind: string): boolean {
   return CALL_FAULTS.includes(kind as FaultKind);
+}
+
+/** Whether faults of a kind wait for calls or threads to strike, and record each strike instead of their interval. */
+export function isSweep(kind: string): boolean {
+  return isCallFault(kind) || kind === 'stalled-thread';
 }
 
 /** Whether a kind affects links, as opposed to the servers themselves. */

@@ -175,19 +175,19 @@ function aimAtOneOf(hosts: readonly string[], fault: Fault, { random, preset, fi
 }
 
 /** The hosts that a fault hits. Empty if the plan doesn't list them, as for a fault that targets the leader. */
-function hostsHitBy(fault: Fault): readonly string[] {
+export function hostsHitBy(fault: Fault): readonly string[] {
   if (fault.kind === 'partition') return fault.shape === 'random-node' ? Object.keys(fault.grudge).slice(0, 1) : [];
   return fault.targets === 'primaries' ? [] : fault.targets;
 }
 
-function aimsAtLeader(fault: Fault): boolean {
+export function aimsAtLeader(fault: Fault): boolean {
   return (fault.kind === 'partition' ? fault.shape : fault.targets) === 'primaries';
 }
 
-function isOutage({ kind }: Fault): boolean {
+export function isOutage({ kind }: Pick<Fault, 'kind'>): boolean {
   return kind === 'partition' || definitionOf(kind).serverState !== undefined;
 }
 
-function isDown(kind: FaultKind): boolean {
+export function isDown(kind: FaultKind): boolean {
   return definitionOf(kind).serverState === 'down';
 }

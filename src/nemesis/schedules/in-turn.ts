@@ -11,6 +11,7 @@ import { drawGrudge } from '../faults/partition.ts';
 import type { Grudge, PartitionShape } from '../partition-shapes.ts';
 import type { Preset } from '../preset.ts';
 import type { FaultGenerator } from './schedule.ts';
+import { withThreadStalls } from './thread-stalls.ts';
 
 const LEADER_PERCENT = 70;
 /** With more kinds than this, ten short runs in random order would often miss one. */
@@ -26,7 +27,7 @@ export const IN_TURN: FaultGenerator = {
   name: 'in-turn',
   description: 'the kinds and their targets take turns; some consecutive faults are combined, if the test allows it',
   supports: (_, { turns }) => turns !== undefined || 'a cluster, a live run, or a test with faultMillis',
-  draw: (random, preset, field) => drawInTurn(random, preset, field, field.turns!),
+  draw: withThreadStalls((random, preset, field) => drawInTurn(random, preset, field, field.turns!)),
 };
 
 export const ONCE_EACH: FaultGenerator = {

@@ -17,7 +17,7 @@ const SERVICES = [
   'third-of-kinds',
 ];
 
-export type Rotation = 'mixed' | 'swarms' | 'zones' | 'services' | 'longRuns' | 'calls';
+export type Rotation = 'mixed' | 'swarms' | 'zones' | 'services' | 'longRuns' | 'calls' | 'threads';
 
 /**
  * The schedules for seeds 1, 2, 3 and so on. Each list repeats. If a system doesn't support an entry's generator, it
@@ -57,4 +57,10 @@ export const ROTATIONS: Readonly<Record<Rotation, readonly string[]>> = {
     ...SERVICES.slice(LONG_ROUND_SEEDS),
   ],
   calls: ['lost-call-sweep', 'stalled-call-sweep'],
+  threads: ['stalled-thread-sweep'],
 };
+
+/** For a test whose threads can stall, a sweep over them replaces the last of the deployments. */
+export function withStallSweep(rotation: readonly string[]): readonly string[] {
+  return rotation.with(rotation.lastIndexOf('deployments'), 'stalled-thread-sweep');
+}

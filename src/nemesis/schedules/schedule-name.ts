@@ -13,6 +13,7 @@ export type ScheduleName =
   | 'deployments'
   | 'lost-call-sweep'
   | 'stalled-call-sweep'
+  | 'stalled-thread-sweep'
   | 'cold-start'
   | 'swarm'
   | 'same-targets'

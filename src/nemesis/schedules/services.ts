@@ -7,6 +7,7 @@ import type { Preset } from '../preset.ts';
 import { drawDuringStartup, drawEpisodes } from './episodes.ts';
 import { drawSwarm } from './modifiers.ts';
 import type { FaultGenerator } from './schedule.ts';
+import { drawStallSweep } from './thread-stalls.ts';
 
 /** Ranges for how long a deployment keeps a host down, and how long it waits afterwards. */
 const DOWN_MICROS = [50_000, 300_000] as const;
@@ -79,6 +80,12 @@ export const SERVICE_GENERATORS: readonly FaultGenerator[] = [
     supports: servicesWith(kind),
     draw: (random, preset, field) => drawSweep(random, preset, field, kind, 0),
   })),
+  {
+    name: 'stalled-thread-sweep',
+    description: 'stalled-thread with short breaks for the whole run, and no other fault',
+    supports: servicesWith('stalled-thread'),
+    draw: (_random, _preset, field) => drawStallSweep(field),
+  },
 ];
 
 export const COLD_START: FaultGenerator = {

@@ -106,6 +106,7 @@ export function usesProxies(test: Settings): boolean {
 export function whyNotLive(kind: FaultKind, test: Settings): string | undefined {
   if (isCustomKind(kind)) return undefined;
   if (needsDefinition(kind)) return NOT_DEFINED;
+  if (kind === 'stalled-thread') return 'only the simulation controls single threads; "pause" stops all of them';
   if (!LIVE_KINDS.some((known) => known === kind)) return 'available only in the simulation';
   if (kind === 'fail-over' && Object.values(test.nodes).every(({ live }) => live?.promote === undefined))
     return 'no role has "promote"';

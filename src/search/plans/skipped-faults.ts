@@ -19,6 +19,7 @@ import {
 } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { canCutLinks, NO_LINK_CUT } from '../../nemesis/faults/partition.ts';
+import { NO_THREAD_STALLED } from '../../nemesis/faults/stalled-thread.ts';
 import { stepOf } from '../../nemesis/follow-script.ts';
 import { SCHEDULE_NAMES } from '../../nemesis/schedules/catalogue.ts';
 import type { CheckedRun } from './check-run.ts';
@@ -131,6 +132,7 @@ function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
   const starts = history.nemesis().flatMap(({ f, value }) => (f === `start-${kind}` && isFields(value) ? [value] : []));
   if (starts.length === 0 && isCallFault(kind))
     return 'there was no SQL, Redis or HTTP call between servers for it to hit';
+  if (starts.length === 0 && kind === 'stalled-thread') return NO_THREAD_STALLED;
   const isLate = plan.faults.every((one) => one.kind !== kind || one.atMicros >= (plan.durationMicros ?? 0));
   if (starts.length === 0)
     return run.isSimulated && isLate ? 'planned after the end of the faults' : 'the history does not show it starting';

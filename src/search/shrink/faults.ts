@@ -1,6 +1,6 @@
 import type { Plan } from '../../definition/plan.ts';
 import { recordedGrudge } from '../../history/fault-event.ts';
-import { definitionOf, type Fault, type FaultKind, isCallFault } from '../../nemesis/faults/catalogue.ts';
+import { definitionOf, type Fault, type FaultKind, isSweep } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
@@ -102,8 +102,8 @@ export const shortenFaults: Pass = {
 function shorter(fault: Fault): readonly Fault[] {
   const { atMicros, durationMicros } = fault;
   const halfMicros = Math.ceil(durationMicros / 2);
-  // Don't shorten call faults. Their duration is only how long they wait for a call.
-  if (halfMicros < SHORTEST_MICROS || isCallFault(fault.kind)) return [];
+  // Don't shorten sweeps. Their duration is only how long they wait for something to strike.
+  if (halfMicros < SHORTEST_MICROS || isSweep(fault.kind)) return [];
   return [
     { ...fault, durationMicros: halfMicros },
     { ...fault, atMicros: atMicros + durationMicros - halfMicros, durationMicros: halfMicros },

@@ -1,10 +1,10 @@
 // Shrinking passes that guess a failure's cause. One run of a real application can take a minute, so the first attempts
 // must remove nearly everything at once.
 import type { Plan } from '../../definition/plan.ts';
-import { isCallFault } from '../../nemesis/faults/catalogue.ts';
+import { isSweep } from '../../nemesis/faults/catalogue.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
-import { withNamedMessages } from './calls.ts';
+import { withNamedStrikes } from './sweeps.ts';
 import { keepOperations, startOf } from './operations.ts';
 import { type Best, type Pass, type Proposal, tryEach } from './pass.ts';
 
@@ -24,7 +24,7 @@ export const guessCause: Pass = {
   name: 'everything but the likely cause',
   begin: (best) =>
     guessesOf(best)
-      .filter((guess) => countParts(guess) < countParts(withNamedMessages(best)))
+      .filter((guess) => countParts(guess) < countParts(withNamedStrikes(best)))
       .reduceRight<Proposal | undefined>(
         (next, candidate) => ({ candidate, onSuccess: () => undefined, onFailure: () => next }),
         undefined,
@@ -113,11 +113,11 @@ function guessesOf(best: Best): readonly Plan[] {
     const endMicros = Math.max(lastMicros, ...faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
     return { ...kept, faults, durationMicros: Math.min(plan.durationMicros!, secondAfter(endMicros)) };
   };
-  // A call fault acts at a single moment, which may shift slightly in a smaller run.
-  const named = withNamedMessages(best).faults;
+  // A sweep strikes at a single moment, which may shift slightly in a smaller run.
+  const named = withNamedStrikes(best).faults;
   const near = named.flatMap((fault) => {
     const { kind, atMicros, durationMicros } = fault;
-    if (!isCallFault(kind)) return overlaps(atMicros, atMicros + durationMicros, NEAR_FAULT_MICROS) ? [fault] : [];
+    if (!isSweep(kind)) return overlaps(atMicros, atMicros + durationMicros, NEAR_FAULT_MICROS) ? [fault] : [];
     const moved = {
       ...fault,
       atMicros: Math.max(0, atMicros - NEAR_OPERATION_MICROS),

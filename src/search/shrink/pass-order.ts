@@ -1,7 +1,6 @@
 import type { Plan } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
-import { CALL_PASSES } from './calls.ts';
 import {
   dropAllFaults,
   dropFaultPairs,
@@ -16,6 +15,7 @@ import { dropDelaying, dropShiftingFaults, hasOnlyCause } from './guesses.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
 import { dropClients, dropOperations, dropSteps, dropUnneeded, numberValues } from './operations.ts';
 import { type Best, type Pass, tryEach } from './pass.ts';
+import { SWEEP_PASSES } from './sweeps.ts';
 import { dropBeginning, dropPriorities, healEarlier, narrowTime, roundTimes, steadyLatency } from './time.ts';
 import { dropEarliest, dropLatest } from './window.ts';
 
@@ -120,7 +120,7 @@ function onlyIf(applies: (best: Best) => boolean, { name, begin }: Pass): Pass {
 
 /** All passes, the most effective first. They are repeated until none succeeds. */
 export const allPasses = ({ topology, durationMicros }: Plan, system: System): readonly Pass[] => [
-  ...CALL_PASSES,
+  ...SWEEP_PASSES,
   dropPriorities,
   dropUnneeded,
   ...(durationMicros === undefined ? [dropFaults, dropClients, dropOperations] : SERVICE_PASSES),

@@ -7,7 +7,6 @@ import { areApart } from '../../nemesis/test-limits.ts';
 import { keepWithinFaultModel } from '../../nemesis/within-fault-model.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { Random } from '../../workloads/random.ts';
-import { CALL_PASSES } from './calls.ts';
 import { dropEachFault, withoutEachFault } from './faults.ts';
 import { guessCause } from './guesses.ts';
 import { LOST_WRITE_PASSES, LOST_WRITE_RUNS, savingUpTo } from './lost-writes.ts';
@@ -18,6 +17,7 @@ import { examine, type Probe } from './probe.ts';
 import { inPlaceProber, type Prober } from './prober.ts';
 import type { Shrunk } from './shrunk-from.ts';
 import type { Signature } from './signature.ts';
+import { SWEEP_PASSES } from './sweeps.ts';
 
 /** Default for the maximum number of runs. */
 export const DEFAULT_BUDGET = 2000;
@@ -151,7 +151,7 @@ class Search {
     const isRepeatable = isExact(this.#system);
     const exactPasses = onlyRemoves ? quickPasses(first.plan, this.#system) : allPasses(first.plan, this.#system);
     let best = isRepeatable && first.plan.durationMicros !== undefined ? await this.#walk(guessCause, first) : first;
-    if (onlyRemoves) for (const pass of CALL_PASSES) best = await this.#walk(pass, best);
+    if (onlyRemoves) for (const pass of SWEEP_PASSES) best = await this.#walk(pass, best);
     for (;;) {
       const before: Best = best;
       for (const pass of isRepeatable ? exactPasses : REMOVING_PASSES) best = await this.#walk(pass, best);

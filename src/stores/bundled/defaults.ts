@@ -1,5 +1,6 @@
 import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { defineTest, type DefinedTest } from '../../definition/tests/define-test.ts';
+import { isCluster } from '../../definition/tests/test.ts';
 import type { ClientContext, TestDefinition } from '../../definition/tests/test-definition.ts';
 import { waitUntil } from '../requests.ts';
 
@@ -20,9 +21,10 @@ export function defineSetting<Calls extends object>(
   electionMillis: number | 'measured',
   test: TestDefinition<string, Calls>,
 ): Setting {
+  const isReplicated = Object.values(test.nodes).some((node) => isCluster(implementationOf(node)));
   return defineTest({
     name,
-    faults: ['partition', 'pause', 'crash'],
+    faults: ['partition', 'pause', 'crash', ...(isReplicated ? (['stalled-thread'] as const) : [])],
     targets: Object.keys(test.nodes),
     clients: 6,
     timeoutMillis: 1_500,

@@ -4,7 +4,7 @@ import type { FaultSpan } from './fault-spans.ts';
 export interface Impairment {
   /** The fraction of the server's messages that are lost or far too late, from 0 to 1. */
   readonly loss: number;
-  /** The mean extra delay of its messages, in microseconds; infinite during a clog. */
+  /** The mean extra delay of its messages, in microseconds; infinite during a clog or a thread stall. */
   readonly delayMicros: number;
   /** The extra time of each sync, in microseconds; infinite during a stall. */
   readonly syncMicros: number;
@@ -37,6 +37,7 @@ export function impairmentBy({ kind, perMillion, micros }: FaultSpan): Partial<I
     case 'slow-cpu':
       return { delayMicros: QUEUE_LENGTH * micros };
     case 'clog':
+    case 'stalled-thread':
       return { delayMicros: Infinity };
     case 'slow-disk':
       return { syncMicros: micros };

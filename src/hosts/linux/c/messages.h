@@ -28,6 +28,9 @@ typedef enum {
   OPEN,
   ACKNOWLEDGE,
   ERROR,
+  OPEN_WINDOW,
+  CLOSE_WINDOW,
+  RELEASE_THREAD,
   STEP,
   // In both directions.
   DATA,
@@ -57,6 +60,8 @@ typedef enum {
   SYNC_VOLUME,
   EVICT,
   SPACE,
+  STALL,
+  STALL_ENDED,
   LIMIT,
   STOP,
   PATH,

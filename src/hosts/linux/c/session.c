@@ -26,6 +26,7 @@
 #include "proc-files.h"
 #include "processes.h"
 #include "scheduler.h"
+#include "stalls.h"
 #include "stops.h"
 #include "streams.h"
 #include "syncs.h"
@@ -41,6 +42,8 @@
 #include <unistd.h>
 
 static uint64_t seed;
+// Whether the network or the disk has delivered anything since the last step.
+static bool has_new_input;
 
 void end_session(void) {
   kill_all();
@@ -82,6 +85,8 @@ static void step(const char *bytes, size_t length) {
   for (Process *process = processes; process && !process->start_time; process = process->next)
     process->start_time = monotonic_time();
 
+  prepare_stalls(has_new_input);
+  has_new_input = false;
   uint64_t earlier_stops = stop_count();
   start_watchdog();
   int64_t wake = run_until_idle(seed, start);
@@ -126,6 +131,7 @@ static void handle(Message message, char *bytes) {
       if (!process->parent && process->command == message.id && !process->has_ended) send_signal(process, SIGTERM);
     return;
   case KILL:
+    close_all_windows();
     check_mappings();
     kill_all();
     report_all_mapped_writes();
@@ -145,6 +151,7 @@ static void handle(Message message, char *bytes) {
     held_as(message.id)->file->has_failed_pages = values[0];
     return;
   case SYNCED:
+    has_new_input = true;
     return complete_sync(message.id, values[0]);
   case RESTORE_BYTES:
     return restore_bytes(message.id, number_at(bytes), bytes + sizeof(double), message.length - sizeof(double));
@@ -156,9 +163,16 @@ static void handle(Message message, char *bytes) {
   case RELEASE:
     update_all_copies();
     return release_files();
+  case OPEN_WINDOW:
+    return open_window(message, number_at(bytes) * MICROSECOND);
+  case CLOSE_WINDOW:
+    return close_window(message.id);
+  case RELEASE_THREAD:
+    return release_thread(message.id);
   case STEP:
     return step(bytes, message.length);
   default:
+    has_new_input = true;
     return receive_from_network(message, bytes);
   }
 }

@@ -14,6 +14,7 @@
 #include "scheduler.h"
 #include "signals.h"
 #include "spin.h"
+#include "stalls.h"
 #include "timers.h"
 #include "tracee.h"
 #include "transactions.h"
@@ -30,6 +31,7 @@ enum { CODE_SEGMENT_64 = 0x33 };
 // A thread that spins gives way for this time, and for twice as long each time that it has made no progress since.
 #define FIRST_SPIN_PAUSE (5 * MILLISECOND)
 #define MAX_SPIN_SECONDS 10
+enum { MAX_SPINS_IN_STALL = 4 };
 
 static bool is_traced;
 static uint64_t stops;
@@ -61,11 +63,13 @@ static void read_call(Thread *thread) {
     sprintf(kind, "system call %d", thread->call);
     trace_stop(thread, kind);
   }
-  thread->is_before_call = true;
+  if (!stall_at_call(thread)) thread->is_before_call = true;
 }
 
 static void handle_exec(Thread *thread) {
   if (thread->registers.cs != CODE_SEGMENT_64) fail("the supervisor cannot run 32-bit programs; build for x86-64");
+  static int last_image;
+  thread->process->image = ++last_image;
   thread->process->has_executed = true;
   thread->process->signalfd.mask = 0;
   thread->process->has_shared_memory = false;
@@ -97,6 +101,8 @@ static int run_to_stop(Thread *thread, int signal) {
 
 static void pause_spin(Thread *thread) {
   trace_stop(thread, "spin");
+  // It may be waiting for the stalled thread, however long that takes.
+  if (thread->spins > MAX_SPINS_IN_STALL && is_any_thread_stalled()) thread->spins = MAX_SPINS_IN_STALL;
   int64_t pause = FIRST_SPIN_PAUSE << thread->spins++;
   if (pause > MAX_SPIN_SECONDS * SECOND)
     fail("a thread has spun for %d s of virtual time without a system call; check for an endless loop",
@@ -115,6 +121,12 @@ void resume(Thread *thread) {
     int status = run_to_stop(thread, signal);
     if (status == ENDED) return;
     if (status == SPINS) return pause_spin(thread);
+    if (status >> 16 == PTRACE_EVENT_SECCOMP && is_before_clock_reading(thread)) {
+      if (stall_at_clock(thread)) return;
+      // The thread keeps its turn, so that the run is the same as without this stop.
+      signal = 0;
+      continue;
+    }
     thread->spins = 0;
     switch (status >> 16) {
     case PTRACE_EVENT_SECCOMP:

@@ -24,6 +24,8 @@ typedef struct Process {
   int pidfd, status, live_threads;
   // The id of the SPAWN message that started it or its ancestor.
   int command;
+  // The same for processes that have their code at the same addresses: a fork keeps it, and an exec changes it.
+  int image;
   bool has_executed, has_ended, is_reaped;
   // Saves reading /proc for processes without pending signals.
   bool may_have_signals;
@@ -69,6 +71,8 @@ typedef struct {
   Process *child;
   // The number of syncs that capcheck has yet to complete.
   int syncs;
+  // Whether it waits for capcheck to release it; see stalls.c.
+  bool is_stalled;
 } Wait;
 
 struct Thread {

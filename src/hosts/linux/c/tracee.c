@@ -57,6 +57,7 @@ Process *add_process(Process *parent, pid_t pid) {
   if (parent) process->start_time = monotonic_time();
   process->pidfd = syscall(SYS_pidfd_open, pid, 0);
   if (parent) process->command = parent->command, process->signalfd = parent->signalfd;
+  if (parent) process->image = parent->image;
   processes = process;
   int live = 0;
   for (Process *other = processes; other; other = other->next) live += !other->has_ended;
@@ -68,6 +69,7 @@ Process *add_process(Process *parent, pid_t pid) {
 static void end_thread(Thread *thread) {
   if (thread->has_ended) return;
   ASSERT(thread->process->live_threads > 0);
+  if (thread->wait.is_stalled) emit((Message){.type = STALL_ENDED, .id = thread->virtual_tid}, NULL);
   end_wait(thread);
   stop_thread_timers(thread);
   thread->has_ended = true;

@@ -1,6 +1,6 @@
 import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import type { Invocation } from '../../../history/history.ts';
-import { isCallFault } from '../../../nemesis/faults/catalogue.ts';
+import { isSweep } from '../../../nemesis/faults/catalogue.ts';
 import { overlaps, type Window } from '../timeline/layout.ts';
 import { type CaseView, isNeeded } from './case-view.ts';
 
@@ -109,5 +109,5 @@ export function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval
     const kind = planned.get(fault.id ?? -1);
     if (known === undefined || (known.kind !== kind && fault.kind === kind)) chosen.set(fault.id, fault);
   }
-  return faults.filter((fault) => fault.id === undefined || isCallFault(fault.kind) || chosen.get(fault.id) === fault);
+  return faults.filter((fault) => fault.id === undefined || isSweep(fault.kind) || chosen.get(fault.id) === fault);
 }

@@ -6,6 +6,7 @@ import type { Cancellable } from '../../../hosts/node/process/context.ts';
 import type { BootedMachine } from '../../../hosts/node/process/machine.ts';
 import type { ManagedProcess } from '../../../hosts/node/process/process-manager.ts';
 import type { HostDisk } from './host-disk.ts';
+import { HostStalls } from './host-stalls.ts';
 import { withAdvice } from './open-host.ts';
 import { SocketBridge } from './socket-bridge.ts';
 
@@ -32,6 +33,7 @@ export class BootedHost implements StepListener {
   readonly #session: Session;
   readonly #disk: HostDisk;
   readonly #sockets: SocketBridge;
+  readonly #stalls: HostStalls;
   readonly #commands = new Map<number, Command>();
   readonly #output = { stdout: '', stderr: '' };
   /** Hosts that start together must read different times, because programs derive ids and seeds from the clock. */
@@ -51,6 +53,7 @@ export class BootedHost implements StepListener {
       deliver: (message) => this.#deliver(message),
       leave: (message) => session.send(message),
     });
+    this.#stalls = new HostStalls(machine, session, (message) => this.#deliver(message));
     this.#tickOffsetMicros = (machine.randomBits() >>> 0) % TICK_MICROS;
     session.send({ type: 'seed', values: [machine.randomBits()] });
     machine.onStop((reason) => this.#stop(reason));
@@ -98,6 +101,7 @@ export class BootedHost implements StepListener {
     this.#machine.logEvent(
       () => `${type} ${id} (${values.join(' ')}), ${bytes.length} bytes with CRC ${CRC32.buf(bytes) >>> 0}`,
     );
+    if (type === 'stall' || type === 'stall-ended') return this.#stalls.handle(report);
     if (type === 'log') return this.#machine.logs!.write(this.#machine.logs!.files[id]!, bytes);
     if (type === 'limit') return this.#machine.noteLimit(bytes.toString());
     if (this.#disk.handle(report, (message) => this.#completeSync(message))) return;

@@ -1,0 +1,166 @@
+// Holds single threads before a system call or a clock reading, while the others run on. capcheck opens windows in
+// which this may happen, and releases each thread. See docs/internals/stalls.md.
+//
+// A site is a call with its nearest callers. Its hash is its place on a ring, around which a window moves a cursor. A
+// site stalls a thread at its first visit after the cursor has passed it, so a rare site gets as many stalls as a busy
+// one. Looking at a site has no effect on the run: only a stall has.
+#include "stalls.h"
+
+#include "buffer.h"
+#include "callers.h"
+#include "clocks.h"
+#include "machine.h"
+#include "scheduler.h"
+#include "tracee.h"
+#include "vdso.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { SITE_SLOTS = 1 << 12, MIN_SITES = 16, SITE_CALLERS = 5, REPORTED_CALLERS = 16, MAX_STALLED = 3 };
+// Stands for the number of a system call. Sites of clock readings are odd, and all others even.
+enum { CLOCK_READING = -1 };
+
+// host-stalls.ts has the same list. The first two stall one thread at most.
+typedef enum { AT_SITE, AFTER_INPUT, AT_CALLS, AT_CALLS_AND_CLOCKS } WindowMode;
+
+typedef struct Window {
+  struct Window *next;
+  int id;
+  WindowMode mode;
+  // The only site, or the start of the cursor.
+  uint32_t site;
+  // The cursor passes one site in this time, on average.
+  int64_t pace, start;
+  bool is_spent;
+  // How often each site has stalled a thread.
+  uint8_t laps[SITE_SLOTS];
+} Window;
+
+// Oldest first.
+static Window *windows;
+// The sites that the host has visited in any window.
+static bool is_site_known[SITE_SLOTS];
+static int known_sites;
+// Cursors move only between steps. A stall therefore hits the first visit of a step, which a plan can name.
+static int64_t cursor_time;
+static bool step_has_input;
+
+void open_window(Message message, int64_t start) {
+  Window **link = &windows;
+  while (*link) link = &(*link)->next;
+  *link = malloc(sizeof **link);
+  **link = (Window){.id = message.id,
+                    .mode = message.values[0],
+                    .site = message.values[1],
+                    .pace = message.values[2] * MICROSECOND,
+                    .start = start};
+}
+
+void close_window(int id) {
+  Window **link = &windows;
+  while (*link && (*link)->id != id) link = &(*link)->next;
+  Window *window = *link;
+  if (window) *link = window->next;
+  free(window);
+}
+
+void close_all_windows(void) {
+  while (windows) close_window(windows->id);
+}
+
+static bool is_watching(const Window *window, bool is_clock) {
+  if (window->is_spent) return false;
+  if (window->mode == AT_SITE) return window->site % 2 == is_clock;
+  // Timers mostly wake a runtime's housekeeping, which would take the only stall.
+  if (window->mode == AFTER_INPUT) return step_has_input;
+  return !is_clock || window->mode == AT_CALLS_AND_CLOCKS;
+}
+
+static bool is_any_watching(bool is_clock) {
+  for (const Window *window = windows; window; window = window->next)
+    if (is_watching(window, is_clock)) return true;
+  return false;
+}
+
+// Call this at the start of each step.
+void prepare_stalls(bool has_input) {
+  cursor_time = monotonic_time();
+  step_has_input = has_input;
+  watch_clock(is_any_watching(true));
+}
+
+static int count_stalled(void) {
+  int count = 0;
+  for (int i = 0; i < thread_count; i++) count += threads[i]->wait.is_stalled;
+  return count;
+}
+
+bool is_any_thread_stalled(void) { return count_stalled() > 0; }
+
+static uint32_t site_of(const Thread *thread, int call) {
+  Caller callers[SITE_CALLERS];
+  int count = find_callers(thread, callers, SITE_CALLERS);
+  uint64_t hash = call;
+  for (int i = 0; i < count; i++) hash = next_random(&hash) ^ callers[i].address;
+  return next_random(&hash) << 1 | (call == CLOCK_READING);
+}
+
+static size_t slot_of_site(uint32_t site) { return site / 2 % SITE_SLOTS; }
+
+static bool is_site_due(const Window *window, uint32_t site) {
+  if (window->mode == AT_SITE) return site == window->site;
+  double lap_time = (double)window->pace * (known_sites > MIN_SITES ? known_sites : MIN_SITES);
+  double distance = (uint32_t)(site - window->site) / (double)UINT32_MAX + window->laps[slot_of_site(site)];
+  return cursor_time - window->start > distance * lap_time && count_stalled() < MAX_STALLED;
+}
+
+static void append_string(Buffer *buffer, const char *string) { strcpy(extend(buffer, strlen(string) + 1), string); }
+
+static void report_stall(const Thread *thread, int window, int call, uint32_t site) {
+  Caller callers[REPORTED_CALLERS];
+  int count = find_callers(thread, callers, REPORTED_CALLERS);
+  Buffer strings = {0};
+  char text[32];
+  read_proc(thread, "comm", text, sizeof text);
+  text[strcspn(text, "\n")] = '\0';
+  append_string(&strings, text);
+  for (int i = 0; i < count; i++) {
+    sprintf(text, "%lx", callers[i].address);
+    append_string(&strings, text);
+    append_string(&strings, callers[i].file);
+  }
+  emit((Message){.type = STALL, .id = window, .values = {thread->virtual_tid, call, site}, .length = strings.length},
+       strings.bytes);
+  free(strings.bytes);
+}
+
+static bool offer_stall(Thread *thread, int call) {
+  bool is_clock = call == CLOCK_READING;
+  if (!is_any_watching(is_clock)) return false;
+  uint32_t site = site_of(thread, call);
+  known_sites += !is_site_known[slot_of_site(site)];
+  is_site_known[slot_of_site(site)] = true;
+  Window *window = windows;
+  while (window && !(is_watching(window, is_clock) && is_site_due(window, site))) window = window->next;
+  if (!window) return false;
+  window->laps[slot_of_site(site)]++;
+  window->is_spent = window->mode == AT_SITE || window->mode == AFTER_INPUT;
+  report_stall(thread, window->id, call, site);
+  wait_for(thread, (Wait){.finish = is_clock ? NULL : handle_again,
+                          .deadline = NO_DEADLINE,
+                          .ignores_signals = true,
+                          .is_stalled = true});
+  return true;
+}
+
+// If this returns true, the thread waits, and the handler of its call runs afterwards.
+bool stall_at_call(Thread *thread) { return offer_stall(thread, thread->call); }
+
+// If this returns true, the thread waits, and reads the clock afterwards.
+bool stall_at_clock(Thread *thread) { return offer_stall(thread, CLOCK_READING); }
+
+void release_thread(int virtual_tid) {
+  for (int i = 0; i < thread_count; i++)
+    if (threads[i]->virtual_tid == virtual_tid && threads[i]->wait.is_stalled) threads[i]->wait.deadline = deadline_in(0);
+}

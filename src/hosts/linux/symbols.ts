@@ -1,0 +1,98 @@
+// Finds the names of functions in ELF files. They become part of a history, so they must not depend on installed tools.
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+
+type Lookup = (address: number) => string | undefined;
+
+interface Section {
+  readonly address: number;
+  read(): Buffer;
+}
+
+const SECTION_HEADER_BYTES = 64;
+const SYMBOL_BYTES = 24;
+const FUNCTION_TYPE = 2;
+/** The first words of the function tables of Go 1.18, and of Go 1.20 and later. */
+const GO_FORMATS = new Set([0xff_ff_ff_f0, 0xff_ff_ff_f1]);
+
+/** By path and size. Each host has its own root folder, but they mostly run the same files. */
+const lookups = new Map<string, readonly Lookup[]>();
+
+/** The symbol of the function at an address of a file. Undefined if the file has none, or cannot be read. */
+export function functionAt(root: string, file: string, address: number): string | undefined {
+  let fd;
+  try {
+    fd = openSync(root + file, 'r');
+    const key = `${file} ${fstatSync(fd).size}`;
+    if (!lookups.has(key)) lookups.set(key, lookupsOf(readSections(fd)));
+    return lookups.get(key)!.reduce<string | undefined>((name, lookup) => name ?? lookup(address), undefined);
+  } catch {
+    // The program may have deleted its file, and its tables may be malformed.
+    return undefined;
+  } finally {
+    if (fd !== undefined) closeSync(fd);
+  }
+}
+
+function readSections(fd: number): ReadonlyMap<string, Section> {
+  const read = (position: number, length: number): Buffer => {
+    const bytes = Buffer.alloc(length);
+    readSync(fd, bytes, 0, length, position);
+    return bytes;
+  };
+  const header = read(0, SECTION_HEADER_BYTES);
+  const [tableOffset, count, namesIndex] = [wordAt(header, 40), header.readUInt16LE(60), header.readUInt16LE(62)];
+  const sections = Array.from({ length: count }, (_, i) => {
+    const entry = read(tableOffset + i * SECTION_HEADER_BYTES, SECTION_HEADER_BYTES);
+    const [address, offset, size] = [wordAt(entry, 16), wordAt(entry, 24), wordAt(entry, 32)];
+    return { nameOffset: entry.readUInt32LE(0), address, read: () => read(offset, size) };
+  });
+  const names = sections[namesIndex]?.read();
+  return new Map(sections.map((section) => [stringAt(names!, section.nameOffset), section]));
+}
+
+function lookupsOf(sections: ReadonlyMap<string, Section>): readonly Lookup[] {
+  const symbols = sections.get('.symtab') ?? sections.get('.dynsym');
+  const names = sections.get(sections.has('.symtab') ? '.strtab' : '.dynstr');
+  // Stripping leaves this table, since Go needs it for stack traces.
+  const go = sections.get('.gopclntab') ?? sections.get('.data.rel.ro.gopclntab');
+  return [
+    ...(symbols && names ? [symbolLookup(symbols.read(), names.read())] : []),
+    ...(go ? [goLookup(go.read(), sections.get('.text')!.address)] : []),
+  ];
+}
+
+function symbolLookup(symbols: Buffer, names: Buffer): Lookup {
+  return (address) => {
+    for (let at = 0; at < symbols.length; at += SYMBOL_BYTES) {
+      const offset = address - wordAt(symbols, at + 8);
+      if ((symbols[at + 4]! & 0xf) === FUNCTION_TYPE && offset >= 0 && offset < wordAt(symbols, at + 16))
+        return stringAt(names, symbols.readUInt32LE(at));
+    }
+    return undefined;
+  };
+}
+
+/** See `pcHeader` and `functab` in Go's runtime/symtab.go. */
+function goLookup(table: Buffer, textAddress: number): Lookup {
+  if (!GO_FORMATS.has(table.readUInt32LE(0))) return () => undefined;
+  const [count, names, functions] = [wordAt(table, 8), wordAt(table, 32), wordAt(table, 64)];
+  // Go 1.26 no longer records where its code begins.
+  const start = wordAt(table, 24) || textAddress;
+  const entryOf = (i: number): number => start + table.readUInt32LE(functions + 8 * i);
+  return (address) => {
+    for (let i = 0; i < count && entryOf(i) <= address; i++) {
+      if (address >= entryOf(i + 1)) continue;
+      const record = functions + table.readUInt32LE(functions + 8 * i + 4);
+      return stringAt(table, names + table.readUInt32LE(record + 4));
+    }
+    return undefined;
+  };
+}
+
+function wordAt(bytes: Buffer, offset: number): number {
+  return bytes.readUInt32LE(offset) + bytes.readUInt32LE(offset + 4) * 2 ** 32;
+}
+
+function stringAt(bytes: Buffer, offset: number): string {
+  return bytes.toString('utf8', offset, bytes.indexOf(0, offset));
+}
