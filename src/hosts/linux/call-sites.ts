@@ -22,6 +22,7 @@ const CALL_NAMES: Readonly<Record<number, string>> = {
   46: 'sendmsg',
   47: 'recvmsg',
   48: 'shutdown',
+  51: 'getsockname',
   74: 'fsync',
   75: 'fdatasync',
   82: 'rename',

@@ -12,7 +12,7 @@ const LENGTH = purposeOf('length of a thread stall');
 const RELEASE = purposeOf('end of a thread stall');
 /** Stalls last from the whole window down to a 128th of it, with each power of two equally likely. */
 const HALVINGS = 8;
-const SITES_PER_WINDOW = 12;
+const SITES_PER_WINDOW = 16;
 /** The multiples of the golden ratio fall into the widest gaps that earlier ones have left, so sweeps rarely repeat. */
 const TURN_STRIDE = 0x9e_37_79_b9;
 const RANDOM_TURNS = 1_000;

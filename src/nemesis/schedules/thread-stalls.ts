@@ -50,16 +50,16 @@ export function withThreadStalls(draw: FaultGenerator['draw']): FaultGenerator['
 function withStallsAround(random: Random, faults: readonly Fault[], field: FaultField): readonly Fault[] {
   const { faultMicros } = field.turns!;
   const eligible = field.targetsOf(KIND);
-  const outages = faults.filter(isOutage);
+  // A crash would end a stall on its own host, so it must be known which host that is.
+  const outages = faults.filter((fault) => isOutage(fault) && !(isDown(fault.kind) && aimsAtLeader(fault)));
   const first = random.below(Math.min(OUTAGES_PER_STALL, Math.max(1, outages.length)));
   const chosen = outages.filter((_, i) => i % OUTAGES_PER_STALL === first);
   const stalls = chosen.map((outage): Fault => {
     const atMicros = Math.max(0, outage.atMicros - random.between(Math.ceil(faultMicros / 4), Math.ceil(faultMicros / 2)));
     const durationMicros = outage.atMicros + outage.durationMicros + random.below(faultMicros) - atMicros;
-    // A crash would end a stall on its own host.
     const survives = !isDown(outage.kind);
     const suitable = eligible.filter((name) => hostsHitBy(outage).includes(name) === survives);
-    const isAtLeader = survives && aimsAtLeader(outage) && field.turns!.leaders.every((one) => eligible.includes(one));
+    const isAtLeader = aimsAtLeader(outage) && field.turns!.leaders.every((one) => eligible.includes(one));
     const targets = isAtLeader ? 'primaries' : [random.pick(suitable.length > 0 ? suitable : eligible)];
     const interval = { id: STALL_ID + outage.id, atMicros, durationMicros };
     return { kind: KIND, ...interval, targets, micros: durationMicros, catchMicros: outage.atMicros - atMicros };

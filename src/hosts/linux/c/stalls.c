@@ -16,8 +16,13 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 
-enum { SITE_SLOTS = 1 << 12, MIN_SITES = 16, SITE_CALLERS = 5, REPORTED_CALLERS = 16, MAX_STALLED = 3 };
+enum { SITE_SLOTS = 1 << 12, MIN_SITES = 16, MAX_STALLED = 3 };
+// Locks are taken from so many places that most sites would otherwise be theirs.
+enum { SITE_CALLERS = 5, FUTEX_CALLERS = 2, REPORTED_CALLERS = 16 };
+// A site is housekeeping if more than one in this many of its visits are in steps without input.
+enum { HOUSEKEEPING_SHARE = 4 };
 // Stands for the number of a system call. Sites of clock readings are odd, and all others even.
 enum { CLOCK_READING = -1 };
 
@@ -39,8 +44,8 @@ typedef struct Window {
 
 // Oldest first.
 static Window *windows;
-// The sites that the host has visited in any window.
-static bool is_site_known[SITE_SLOTS];
+// The visits of each site in all windows of the host, and those in steps without input.
+static uint64_t site_visits[SITE_SLOTS], idle_visits[SITE_SLOTS];
 static int known_sites;
 // Cursors move only between steps. A stall therefore hits the first visit of a step, which a plan can name.
 static int64_t cursor_time;
@@ -72,9 +77,7 @@ void close_all_windows(void) {
 static bool is_watching(const Window *window, bool is_clock) {
   if (window->is_spent) return false;
   if (window->mode == AT_SITE) return window->site % 2 == is_clock;
-  // Timers mostly wake a runtime's housekeeping, which would take the only stall.
-  if (window->mode == AFTER_INPUT) return step_has_input;
-  return !is_clock || window->mode == AT_CALLS_AND_CLOCKS;
+  return !is_clock || window->mode != AT_CALLS;
 }
 
 static bool is_any_watching(bool is_clock) {
@@ -100,7 +103,7 @@ bool is_any_thread_stalled(void) { return count_stalled() > 0; }
 
 static uint32_t site_of(const Thread *thread, int call) {
   Caller callers[SITE_CALLERS];
-  int count = find_callers(thread, callers, SITE_CALLERS);
+  int count = find_callers(thread, callers, call == SYS_futex ? FUTEX_CALLERS : SITE_CALLERS);
   uint64_t hash = call;
   for (int i = 0; i < count; i++) hash = next_random(&hash) ^ callers[i].address;
   return next_random(&hash) << 1 | (call == CLOCK_READING);
@@ -108,8 +111,14 @@ static uint32_t site_of(const Thread *thread, int call) {
 
 static size_t slot_of_site(uint32_t site) { return site / 2 % SITE_SLOTS; }
 
+// A runtime's housekeeping runs all the time, so it would take nearly every single stall.
+static bool is_housekeeping(uint32_t site) {
+  return !step_has_input || HOUSEKEEPING_SHARE * idle_visits[slot_of_site(site)] > site_visits[slot_of_site(site)];
+}
+
 static bool is_site_due(const Window *window, uint32_t site) {
   if (window->mode == AT_SITE) return site == window->site;
+  if (window->mode == AFTER_INPUT && is_housekeeping(site)) return false;
   double lap_time = (double)window->pace * (known_sites > MIN_SITES ? known_sites : MIN_SITES);
   double distance = (uint32_t)(site - window->site) / (double)UINT32_MAX + window->laps[slot_of_site(site)];
   return cursor_time - window->start > distance * lap_time && count_stalled() < MAX_STALLED;
@@ -139,8 +148,8 @@ static bool offer_stall(Thread *thread, int call) {
   bool is_clock = call == CLOCK_READING;
   if (!is_any_watching(is_clock)) return false;
   uint32_t site = site_of(thread, call);
-  known_sites += !is_site_known[slot_of_site(site)];
-  is_site_known[slot_of_site(site)] = true;
+  known_sites += ++site_visits[slot_of_site(site)] == 1;
+  idle_visits[slot_of_site(site)] += !step_has_input;
   Window *window = windows;
   while (window && !(is_watching(window, is_clock) && is_site_due(window, site))) window = window->next;
   if (!window) return false;
