@@ -6,12 +6,15 @@ export interface Threads {
 
 /** Where threads stall. Sites are 32-bit hashes; see docs/internals/stalls.md. */
 export interface StallWindow {
-  /** `site` and `after-input` stall one thread at most. */
-  readonly mode: 'site' | 'after-input' | 'calls' | 'calls-and-clocks';
   /** The only site, or the one at which the sweep starts. */
   readonly site: number;
-  /** The mean time in which the sweep passes one site. */
-  readonly paceMicros: number;
+  /** For a sweep: the mean time in which it passes one site. */
+  readonly paceMicros?: number;
+  readonly stallsOnce: boolean;
+  /** Whether a sweep includes clock readings. */
+  readonly watchesClock?: boolean;
+  /** Whether a sweep leaves out the sites that timers lead to, rather than the network or the disk. */
+  readonly sparesHousekeeping?: boolean;
 }
 
 /** A thread that is being held. */

@@ -62,7 +62,8 @@ function checkSuccess(windows: Windows, { scope = 'overall' }: SuccessOptions): 
   // A stalled thread may block its whole server without anyone noticing, so no design can promise progress meanwhile.
   const stalls = windows.faults.filter(({ fault }) => fault.kind === 'stalled-thread').map(({ during }) => during);
   const faults = windows.faults.filter(
-    ({ during }) => !stalls.some(({ fromNanos, toNanos }) => fromNanos <= during.toNanos && toNanos >= during.fromNanos),
+    ({ during }) =>
+      !stalls.some(({ fromNanos, toNanos }) => fromNanos <= during.toNanos && toNanos >= during.fromNanos),
   );
   const lasts = underFaults({ ...windows, faults });
   const anomalies: Anomaly[] = [];

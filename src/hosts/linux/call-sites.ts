@@ -1,5 +1,6 @@
 // Puts the place at which a thread has stopped into words.
 import { basename } from 'node:path';
+import { demangle } from './demangle.ts';
 import { functionAt } from './symbols.ts';
 
 /** The calls at which servers usually stop, by their numbers on x86-64. */
@@ -23,6 +24,7 @@ const CALL_NAMES: Readonly<Record<number, string>> = {
   47: 'recvmsg',
   48: 'shutdown',
   51: 'getsockname',
+  60: 'exit',
   74: 'fsync',
   75: 'fdatasync',
   82: 'rename',
@@ -30,14 +32,15 @@ const CALL_NAMES: Readonly<Record<number, string>> = {
   230: 'clock_nanosleep',
   232: 'epoll_wait',
   257: 'openat',
+  262: 'fstatat',
   281: 'epoll_pwait',
   288: 'accept4',
+  332: 'statx',
 };
-/** Rust, C++ and Go. Only Go's standard packages and `main` have no dot in the first part of their paths. */
-const STANDARD_LIBRARY = /^<?&?(std|core|alloc)::|^(?!main\.)[a-z]+(\/[\w/]+)?\.[\w(*).[\]]+$/;
-/** The suffixes that GCC gives to copies and parts of a function. */
-const CLONE_SUFFIX = /(\.(part|isra|constprop|cold|lto_priv|llvm)(\.\d+)?)+$/;
-const RUST_ESCAPES: Readonly<Record<string, string>> = { LT: '<', GT: '>', RF: '&', BP: '*', LP: '(', RP: ')', C: ',' };
+/** The parts of the libraries of Rust, C++ and Go through which programs make system calls. */
+const STANDARD_LIBRARY =
+  /^<?&?(std|core|alloc)::|^(bufio|context|crypto|encoding|fmt|internal|io|log|net|os|runtime|sync|syscall|time)[./]/;
+const CALL_WRAPPER = /syscall|nanotime|futex/i;
 
 export function nameOfCall(call: number): string {
   return CALL_NAMES[call] ?? `system call ${call}`;
@@ -56,32 +59,8 @@ export function describeCallers(
   const callers = Array.from({ length: reported.length / 2 }, (_, i) => {
     const [address, file] = reported.slice(2 * i);
     const symbol = functionAt(root, file!, Number.parseInt(address!, 16));
-    return symbol === undefined ? `${basename(file!)}+0x${address}` : demangle(symbol.replace(CLONE_SUFFIX, ''));
+    return symbol === undefined ? `${basename(file!)}+0x${address}` : demangle(symbol);
   });
-  return { callers, function: callers.find((name) => !STANDARD_LIBRARY.test(name)) ?? callers[0] };
-}
-
-/** Decodes the path of a C++ or Rust function, up to its first template argument. Other names are kept. */
-function demangle(symbol: string): string {
-  const [prefix, standard] = /^_ZN?[KL]?(St)?/.exec(symbol) ?? [];
-  if (prefix === undefined) return symbol;
-  const parts = standard === undefined ? [] : ['std'];
-  let rest = symbol.slice(prefix.length);
-  for (let digits; (digits = /^\d+/.exec(rest)?.[0]) !== undefined;) {
-    const end = digits.length + Number(digits);
-    parts.push(rest.slice(digits.length, end));
-    rest = rest.slice(end);
-    // Only a nested name has several parts. What follows another is its parameters.
-    if (!prefix.startsWith('_ZN')) break;
-  }
-  const path = parts.filter((part) => !/^h[\da-f]{16}$/.test(part)).map(unescapeRust);
-  return path.length === 0 ? symbol : path.join('::');
-}
-
-function unescapeRust(part: string): string {
-  return part
-    .replace(/^_\$/, '$')
-    .replaceAll('..', '::')
-    .replace(/\$u([\da-f]{2})\$/g, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 16)))
-    .replace(/\$([A-Z]+)\$/g, (escape, name: string) => RUST_ESCAPES[name] ?? escape);
+  const own = callers.find((name) => !STANDARD_LIBRARY.test(name));
+  return { callers, function: own ?? callers.find((name) => !CALL_WRAPPER.test(name)) };
 }

@@ -23,7 +23,7 @@ const TYPES = [
   'open', // connection
   'acknowledge', // connection; values: number of bytes that have left the send buffer
   'error', // connection; values: errno
-  'open-window', // window of stalls; values: mode, site, microseconds for each site; double: monotonic time of its start
+  'open-window', // window of stalls; values: flags, site, microseconds for each site; double: monotonic time of its start
   'close-window', // window, whose threads remain stalled
   'release-thread', // thread
   'step', // doubles: monotonic and wall time in microseconds

@@ -12,9 +12,12 @@ const LENGTH = purposeOf('length of a thread stall');
 const RELEASE = purposeOf('end of a thread stall');
 /** Stalls last from the whole window down to a 128th of it, with each power of two equally likely. */
 const HALVINGS = 8;
-const SITES_PER_WINDOW = 16;
+/** How many sites a window passes. Only some of them are visited afterwards. */
+const SITES_PER_WINDOW = 32;
+const SITES_PER_CATCH = 16;
 /** The multiples of the golden ratio fall into the widest gaps that earlier ones have left, so sweeps rarely repeat. */
 const TURN_STRIDE = 0x9e_37_79_b9;
+const TURNS_PER_HOUSEKEEPING = 3;
 const RANDOM_TURNS = 1_000;
 
 type Fields = {
@@ -33,7 +36,8 @@ type StalledThread = PlannedFault<'stalled-thread', Fields>;
 export const STALLED_THREAD: FaultDefinition<'stalled-thread', Fields> = {
   kind: 'stalled-thread',
   nouns: ['thread stall', 'thread stalls'],
-  effect: 'single threads are held at system calls and clock readings, while the others run on (simulated commands only)',
+  effect:
+    'single threads are held at system calls and clock readings, while the others run on (simulated commands only)',
   end: 'the threads continue',
   frequency: 'rare',
   group: 'process',
@@ -46,7 +50,11 @@ export const STALLED_THREAD: FaultDefinition<'stalled-thread', Fields> = {
     catchMicros: 'optionalCount',
     site: 'optionalText',
   },
-  draw: (draw) => ({ targets: draw.targets(), micros: draw.durationMicros, turn: draw.random.between(1, RANDOM_TURNS) }),
+  draw: (draw) => ({
+    targets: draw.targets(),
+    micros: draw.durationMicros,
+    turn: draw.random.between(1, RANDOM_TURNS),
+  }),
   begin(simulation, fault) {
     const { kernel, recorder } = simulation;
     const endMicros = kernel.nowMicros + fault.durationMicros;
@@ -54,7 +62,7 @@ export const STALLED_THREAD: FaultDefinition<'stalled-thread', Fields> = {
     const lengthAt = (site: number): number => {
       if (fault.site !== undefined) return fault.micros;
       const halvings = fault.catchMicros === undefined ? kernel.random.below(HALVINGS, mix(fault.id, site), LENGTH) : 0;
-      return Math.max(1, Math.min(fault.micros >>> halvings, endMicros - kernel.nowMicros));
+      return Math.max(1, Math.min(Math.floor(fault.micros / (1 << halvings)), endMicros - kernel.nowMicros));
     };
     const hold = (host: string, stall: ThreadStall): void => {
       const { thread, threadName, call, callers } = stall;
@@ -93,12 +101,16 @@ export const STALLED_THREAD: FaultDefinition<'stalled-thread', Fields> = {
 };
 
 function windowOf({ site, turn = 1, catchMicros, durationMicros }: StalledThread): StallWindow {
-  if (site !== undefined) return { mode: 'site', site: Number.parseInt(site, 16), paceMicros: 0 };
-  const paceMicros = Math.ceil((catchMicros ?? durationMicros) / SITES_PER_WINDOW);
-  const sweep = { site: Math.imul(turn, TURN_STRIDE), paceMicros };
-  if (catchMicros !== undefined) return { mode: 'after-input', ...sweep };
-  // A thread that reads the clock may hold the lock of an interpreter, and then stops all others.
-  return { mode: turn % 2 === 0 ? 'calls' : 'calls-and-clocks', ...sweep };
+  if (site !== undefined) return { site: Number.parseInt(site, 16), stallsOnce: true };
+  const isCatch = catchMicros !== undefined;
+  return {
+    site: Math.imul(turn, TURN_STRIDE),
+    paceMicros: Math.ceil(isCatch ? catchMicros / SITES_PER_CATCH : durationMicros / SITES_PER_WINDOW),
+    stallsOnce: isCatch,
+    // A thread that reads the clock may hold the lock of an interpreter, and then stops all others.
+    watchesClock: isCatch || turn % 2 === 0,
+    sparesHousekeeping: isCatch || turn % TURNS_PER_HOUSEKEEPING !== 0,
+  };
 }
 
 function describeStall({ who, resolved }: RecordedFault): string {

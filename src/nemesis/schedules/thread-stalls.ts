@@ -55,7 +55,10 @@ function withStallsAround(random: Random, faults: readonly Fault[], field: Fault
   const first = random.below(Math.min(OUTAGES_PER_STALL, Math.max(1, outages.length)));
   const chosen = outages.filter((_, i) => i % OUTAGES_PER_STALL === first);
   const stalls = chosen.map((outage): Fault => {
-    const atMicros = Math.max(0, outage.atMicros - random.between(Math.ceil(faultMicros / 4), Math.ceil(faultMicros / 2)));
+    const atMicros = Math.max(
+      0,
+      outage.atMicros - random.between(Math.ceil(faultMicros / 4), Math.ceil(faultMicros / 2)),
+    );
     const durationMicros = outage.atMicros + outage.durationMicros + random.below(faultMicros) - atMicros;
     const survives = !isDown(outage.kind);
     const suitable = eligible.filter((name) => hostsHitBy(outage).includes(name) === survives);

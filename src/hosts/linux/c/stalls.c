@@ -18,7 +18,7 @@
 #include <string.h>
 #include <sys/syscall.h>
 
-enum { SITE_SLOTS = 1 << 12, MIN_SITES = 16, MAX_STALLED = 3 };
+enum { SITE_SLOTS = 1 << 12, MIN_SITES = 16, MAX_STALLED = 4 };
 // Locks are taken from so many places that most sites would otherwise be theirs.
 enum { SITE_CALLERS = 5, FUTEX_CALLERS = 2, REPORTED_CALLERS = 16 };
 // A site is housekeeping if more than one in this many of its visits are in steps without input.
@@ -26,16 +26,15 @@ enum { HOUSEKEEPING_SHARE = 4 };
 // Stands for the number of a system call. Sites of clock readings are odd, and all others even.
 enum { CLOCK_READING = -1 };
 
-// host-stalls.ts has the same list. The first two stall one thread at most.
-typedef enum { AT_SITE, AFTER_INPUT, AT_CALLS, AT_CALLS_AND_CLOCKS } WindowMode;
+// As in host-stalls.ts.
+enum { STALLS_ONCE = 1, WATCHES_CLOCK = 2, SPARES_HOUSEKEEPING = 4 };
 
 typedef struct Window {
   struct Window *next;
-  int id;
-  WindowMode mode;
+  int id, flags;
   // The only site, or the start of the cursor.
   uint32_t site;
-  // The cursor passes one site in this time, on average.
+  // The cursor passes one site in this time, on average. 0 if there is only one site.
   int64_t pace, start;
   bool is_spent;
   // How often each site has stalled a thread.
@@ -46,7 +45,7 @@ typedef struct Window {
 static Window *windows;
 // The visits of each site in all windows of the host, and those in steps without input.
 static uint64_t site_visits[SITE_SLOTS], idle_visits[SITE_SLOTS];
-static int known_sites;
+static int call_sites, clock_sites;
 // Cursors move only between steps. A stall therefore hits the first visit of a step, which a plan can name.
 static int64_t cursor_time;
 static bool step_has_input;
@@ -56,7 +55,7 @@ void open_window(Message message, int64_t start) {
   while (*link) link = &(*link)->next;
   *link = malloc(sizeof **link);
   **link = (Window){.id = message.id,
-                    .mode = message.values[0],
+                    .flags = message.values[0],
                     .site = message.values[1],
                     .pace = message.values[2] * MICROSECOND,
                     .start = start};
@@ -76,8 +75,8 @@ void close_all_windows(void) {
 
 static bool is_watching(const Window *window, bool is_clock) {
   if (window->is_spent) return false;
-  if (window->mode == AT_SITE) return window->site % 2 == is_clock;
-  return !is_clock || window->mode != AT_CALLS;
+  if (!window->pace) return window->site % 2 == is_clock;
+  return !is_clock || window->flags & WATCHES_CLOCK;
 }
 
 static bool is_any_watching(bool is_clock) {
@@ -111,15 +110,16 @@ static uint32_t site_of(const Thread *thread, int call) {
 
 static size_t slot_of_site(uint32_t site) { return site / 2 % SITE_SLOTS; }
 
-// A runtime's housekeeping runs all the time, so it would take nearly every single stall.
+// A runtime's housekeeping runs all the time, so it would take most of the stalls.
 static bool is_housekeeping(uint32_t site) {
   return !step_has_input || HOUSEKEEPING_SHARE * idle_visits[slot_of_site(site)] > site_visits[slot_of_site(site)];
 }
 
 static bool is_site_due(const Window *window, uint32_t site) {
-  if (window->mode == AT_SITE) return site == window->site;
-  if (window->mode == AFTER_INPUT && is_housekeeping(site)) return false;
-  double lap_time = (double)window->pace * (known_sites > MIN_SITES ? known_sites : MIN_SITES);
+  if (!window->pace) return site == window->site;
+  if (window->flags & SPARES_HOUSEKEEPING && is_housekeeping(site)) return false;
+  int sites = call_sites + (is_watching(window, true) ? clock_sites : 0);
+  double lap_time = (double)window->pace * (sites > MIN_SITES ? sites : MIN_SITES);
   double distance = (uint32_t)(site - window->site) / (double)UINT32_MAX + window->laps[slot_of_site(site)];
   return cursor_time - window->start > distance * lap_time && count_stalled() < MAX_STALLED;
 }
@@ -148,13 +148,13 @@ static bool offer_stall(Thread *thread, int call) {
   bool is_clock = call == CLOCK_READING;
   if (!is_any_watching(is_clock)) return false;
   uint32_t site = site_of(thread, call);
-  known_sites += ++site_visits[slot_of_site(site)] == 1;
+  if (++site_visits[slot_of_site(site)] == 1) ++*(is_clock ? &clock_sites : &call_sites);
   idle_visits[slot_of_site(site)] += !step_has_input;
   Window *window = windows;
   while (window && !(is_watching(window, is_clock) && is_site_due(window, site))) window = window->next;
   if (!window) return false;
   window->laps[slot_of_site(site)]++;
-  window->is_spent = window->mode == AT_SITE || window->mode == AFTER_INPUT;
+  window->is_spent = window->flags & STALLS_ONCE;
   report_stall(thread, window->id, call, site);
   wait_for(thread, (Wait){.finish = is_clock ? NULL : handle_again,
                           .deadline = NO_DEADLINE,
@@ -171,5 +171,6 @@ bool stall_at_clock(Thread *thread) { return offer_stall(thread, CLOCK_READING);
 
 void release_thread(int virtual_tid) {
   for (int i = 0; i < thread_count; i++)
-    if (threads[i]->virtual_tid == virtual_tid && threads[i]->wait.is_stalled) threads[i]->wait.deadline = deadline_in(0);
+    if (threads[i]->virtual_tid == virtual_tid && threads[i]->wait.is_stalled)
+      threads[i]->wait.deadline = deadline_in(0);
 }

@@ -5,7 +5,7 @@ import type { BootedMachine } from '../../../hosts/node/process/machine.ts';
 import type { StallWindow, Threads, ThreadStall } from '../../../simulation/threads.ts';
 
 /** As in `c/stalls.c`. */
-const MODES: readonly StallWindow['mode'][] = ['site', 'after-input', 'calls', 'calls-and-clocks'];
+const FLAGS = ['stallsOnce', 'watchesClock', 'sparesHousekeeping'] as const;
 
 /** The stalled threads of one boot of a supervised host. */
 export class HostStalls implements Threads {
@@ -31,10 +31,11 @@ export class HostStalls implements Threads {
   }
 
   // These messages wait for the host's next step. A step of their own would change the run even if no thread stalls.
-  openWindow({ mode, site, paceMicros }: StallWindow, onStall: (stall: ThreadStall) => void): () => void {
+  openWindow(window: StallWindow, onStall: (stall: ThreadStall) => void): () => void {
     const id = this.#listeners.push(onStall) - 1;
     const bytes = encodeNumber(this.#machine.monotonicMicros());
-    this.#session.send({ type: 'open-window', id, values: [MODES.indexOf(mode), site, paceMicros], bytes });
+    const flags = FLAGS.reduce((bits, flag, i) => (window[flag] === true ? bits | (1 << i) : bits), 0);
+    this.#session.send({ type: 'open-window', id, values: [flags, window.site, window.paceMicros ?? 0], bytes });
     return () => {
       if (!this.#isStopped) this.#session.send({ type: 'close-window', id });
     };

@@ -249,3 +249,12 @@ test('a limitation excuses only the requests that it covers, and is printed only
   expect(limited.notes!(historyOf('++++', '++++'))).toEqual([]);
   expect(summaryOf(limited.check(historyOf('----', '-+--')))).toBe(VIOLATED);
 });
+
+test.each([
+  ['in the majority excuses it', 's3', S1_ALONE, 'vacuous'],
+  ['that the majority still hears excuses it', 's1', { grudge: { s1: ['s2', 's3'] } }, 'vacuous'],
+  ['that is cut off is no excuse', 's1', S1_ALONE, VIOLATED],
+])('a stalled thread of a server %s', (_, server, partition, expected) => {
+  const recording = new Recording().start('stalled-thread', 2, { targets: [server], thread: 7 });
+  expect(verdictOn(send(recording.start('partition', 1, partition).wait(1_000), 1, '----'))).toBe(expected);
+});

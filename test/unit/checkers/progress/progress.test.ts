@@ -119,3 +119,15 @@ describe('timelyRecovery within 50 ms of a partition that ends at 200 ms', () =>
     expect(summaryOf(guarantee.check(historyOf(...PARTITION, ...lines)))).toBe(expected);
   });
 });
+
+test.each([
+  ['overlaps it', 150, 'holds'],
+  ['comes later', 210, 'no-progress'],
+])('a thread stall excuses a fault without progress only if it overlaps it: one that %s', (_, from, expected) => {
+  const history = historyOf(
+    ...PARTITION,
+    ...[`start-stalled-thread ${from}`, 'stop-stalled-thread 250', 'start-crash 300', 'stop-crash 400'],
+    ...['write 110 120 info', 'write 220 230 info', 'write 310 320'],
+  );
+  expect(summaryOf(operationsSucceed({ scope: 'each-fault' }).check(history))).toBe(expected);
+});

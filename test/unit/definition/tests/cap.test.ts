@@ -179,6 +179,8 @@ describe('verdicts', () => {
     ['holds', 'a server that is restarting', CRASHED, [0, 29.9, 32, TIMEOUT]],
     ['holds', 'a server that loses replies', ['lost-reply', 20, 28, { targets: ['n1'] }], [0, 22, 24, TIMEOUT]],
     ['holds', 'a server with a damaged disk', ['bit-rot', 20, 28, { targets: ['n1'] }], [0, 35, 37, TIMEOUT]],
+    ['holds', 'a server with a stalled thread', ['stalled-thread', 20, 28, { targets: ['n1'] }], [0, 22, 24, TIMEOUT]],
+    ['violated', 'the peer of a stalled server', ['stalled-thread', 20, 28, { targets: ['n1'] }], [1, 22, 24, TIMEOUT]],
     ['holds', 'a server that is warming up', CRASHED, [0, 1, 3, TIMEOUT]],
   ])('AP is %s after a timeout at %s', (verdict, _, fault, add) => {
     expect(verdictsOf(AP, [ISOLATED, fault], [0, 11, 12], add)['all']).toBe(verdict);
