@@ -25,11 +25,11 @@ function build(context: TestContext, line: string): string {
 }
 
 test.for([
-  { language: 'C', line: BUILD_C, place: '(handler) of api stalls in add_element,' },
-  { language: 'Rust', line: 'rustc -O server.rs', place: '(handler) of api stalls in server::add_element,' },
-  { language: 'stripped Go', line: 'go build -ldflags=-s server.go', place: 'of api stalls in main.addElement,' },
+  { language: 'C', line: BUILD_C, place: '(handler) of api in add_element' },
+  { language: 'Rust', line: 'rustc -O server.rs', place: '(handler) of api in server::add_element' },
+  { language: 'stripped Go', line: 'go build -ldflags=-s server.go', place: 'of api in main.addElement' },
   // Methods are compiled at run time, so only the native function has a name.
-  { language: 'Java', line: 'javac Server.java', place: '(handler) of api stalls in Java_java_io_UnixFileSystem_' },
+  { language: 'Java', line: 'javac Server.java', place: '(handler) of api in Java_java_io_UnixFileSystem_' },
 ])('a race in $language is found, shrinks to one stall, and replays', async ({ language, line, place }, context) => {
   const cwd = build(context, line);
   const json = async (...args: string[]): Promise<unknown> =>
@@ -40,11 +40,11 @@ test.for([
   const caseFile = failures[0]!.caseFile!;
   const shrunk = (await json('shrink', caseFile, '--module', 'tests.ts', '--max-runs', '20')) as ShrinkDocument;
   expect(readCaseFile(resolve(cwd, shrunk.caseFile)).plan.faults).toMatchObject([{ site: expect.any(String) }]);
+  expect(shrunk.headline).toContain(place);
   expect(readFileSync(resolve(cwd, shrunk.page!), 'utf8')).toContain(place);
   const { code, out } = await runBuiltCli(['replay', shrunk.caseFile, '--module', 'tests.ts'], { cwd });
   expect(code).toBe(1);
   expect(out).toContain('identical to the previous run');
-  expect(out).toContain(place);
 });
 
 test('a live run refuses the fault', async (context) => {

@@ -31,6 +31,7 @@ type Fields = {
   /** If set, only the first thread that reaches this site stalls. */
   site: 'optionalText';
 };
+type Resolved = RecordedFault['resolved'];
 type StalledThread = PlannedFault<'stalled-thread', Fields>;
 
 export const STALLED_THREAD: FaultDefinition<'stalled-thread', Fields> = {
@@ -113,9 +114,20 @@ function windowOf({ site, turn = 1, catchMicros, durationMicros }: StalledThread
   };
 }
 
-function describeStall({ who, resolved }: RecordedFault): string {
-  const { thread, threadName, call, function: caller } = resolved as Readonly<Record<string, string | undefined>>;
-  const action = call === 'clock' ? 'reads the clock' : `calls ${call}`;
-  const place = caller === undefined ? '' : ` in ${caller}`;
-  return `Thread ${thread} (${threadName}) of ${who} stalls${place}, before it ${action}.`;
+/** Such as `a stall of thread 7 (worker) of n1 in flush`, from the value of a `start-stalled-thread`. */
+export function nameStall(resolved: Resolved): string {
+  return `a stall of thread ${threadOf(resolved)}${placeOf(resolved)}`;
+}
+
+function describeStall({ resolved }: RecordedFault): string {
+  const action = resolved['call'] === 'clock' ? 'reads the clock' : `calls ${String(resolved['call'])}`;
+  return `Thread ${threadOf(resolved)} stalls${placeOf(resolved)}, before it ${action}.`;
+}
+
+function threadOf({ thread, threadName, targets }: Resolved): string {
+  return `${String(thread)} (${String(threadName)}) of ${String(targets)}`;
+}
+
+function placeOf({ function: caller }: Resolved): string {
+  return typeof caller === 'string' ? ` in ${caller}` : '';
 }

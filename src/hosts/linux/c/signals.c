@@ -44,11 +44,13 @@ static SignalSets signals_of(const Thread *thread) {
   };
 }
 
-// The signals that are pending for any thread of a process.
+// The signals that are pending for any thread of a process, except a stalled one. Go sends a signal to a thread that is
+// slow, and as long as that counted as pending, each choice of a thread would read /proc for all the others.
 uint64_t pending_signals(const Process *process) {
   uint64_t pending = 0;
   for (int i = 0; process->may_have_signals && i < thread_count; i++)
-    if (threads[i]->process == process && !threads[i]->has_ended) pending |= signals_of(threads[i]).pending;
+    if (threads[i]->process == process && !threads[i]->has_ended && !threads[i]->wait.is_stalled)
+      pending |= signals_of(threads[i]).pending;
   return pending;
 }
 

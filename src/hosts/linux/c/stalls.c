@@ -170,7 +170,12 @@ bool stall_at_call(Thread *thread) { return offer_stall(thread, thread->call); }
 bool stall_at_clock(Thread *thread) { return offer_stall(thread, CLOCK_READING); }
 
 void release_thread(int virtual_tid) {
-  for (int i = 0; i < thread_count; i++)
-    if (threads[i]->virtual_tid == virtual_tid && threads[i]->wait.is_stalled)
-      threads[i]->wait.deadline = deadline_in(0);
+  for (int i = 0; i < thread_count; i++) {
+    Thread *thread = threads[i];
+    if (thread->virtual_tid != virtual_tid || !thread->wait.is_stalled) continue;
+    thread->wait.is_stalled = false;
+    thread->wait.deadline = deadline_in(0);
+    // pending_signals() has ignored this thread.
+    thread->process->may_have_signals = true;
+  }
 }

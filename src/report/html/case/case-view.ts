@@ -122,7 +122,7 @@ export function witnessText({ witness, isSimulated }: CaseView): string {
 
 /** A failing run with its known causes: the part of a case that its headline needs. */
 export interface ReportedFailure extends Pick<FailureCase, 'result' | 'shrunk' | 'explanation'> {
-  readonly run: Pick<FailureCase['run'], 'plan' | 'isSimulated'>;
+  readonly run: Pick<FailureCase['run'], 'plan' | 'isSimulated'> & Partial<Pick<FailureCase['run'], 'history'>>;
 }
 
 /** The violation that the page describes. */

@@ -1,10 +1,16 @@
 import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
+import { faultIntervals } from '../../../history/fault-intervals.ts';
+import type { History } from '../../../history/history.ts';
 import { listText, words } from '../../../history/text/plain-text.ts';
+import type { RecordedFault } from '../../../nemesis/fault-definition.ts';
+import { nameStall } from '../../../nemesis/faults/stalled-thread.ts';
 import { nounsOfFault } from '../faults.ts';
 import type { SystemFacts } from '../report-view.ts';
 import { neededFaults, type ReportedFailure, type Witness, witnessOf } from './case-view.ts';
 import { sentenceText } from './citation-text.ts';
+
+const MAX_NAMED_STALLS = 3;
 
 /**
  * A failing run's headline, for the failure report and the console: the violation and the faults that it needs. If
@@ -39,7 +45,7 @@ export function violationSentence(
 /** For example, `triggered by a partition and 2 crashes`, if each fault was tested. Undefined if nothing is known. */
 function causeText(failure: ReportedFailure): string | undefined {
   const {
-    run: { plan },
+    run: { plan, history },
     explanation,
   } = failure;
   const needed = neededFaults(failure);
@@ -47,10 +53,19 @@ function causeText(failure: ReportedFailure): string | undefined {
   const counts = new Map<string, number>();
   for (const { id, kind } of plan.faults) if (needed.has(id)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   const faults = [...counts].map(([kind, count]) => {
+    const stalls = kind === 'stalled-thread' && history !== undefined ? namedStalls(history, needed) : [];
+    if (stalls.length > 0 && stalls.length <= MAX_NAMED_STALLS) return listText(stalls);
     const [one, several] = nounsOfFault(kind);
     return count === 1 ? `${/^[aeiou]/.test(one) ? 'an' : 'a'} ${one}` : `${count} ${several}`;
   });
   const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary).map(({ name }) => name);
   const causes = [...faults, ...conditions];
   return causes.length > 0 ? `triggered by ${listText(causes)}` : 'no fault was required';
+}
+
+/** The place of a stall is usually the place of the bug. */
+function namedStalls(history: History, needed: ReadonlySet<number>): readonly string[] {
+  return faultIntervals(history).flatMap(({ kind, id, value }) =>
+    kind === 'stalled-thread' && needed.has(id!) ? [nameStall(value as RecordedFault['resolved'])] : [],
+  );
 }
