@@ -1,7 +1,6 @@
 import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
 import { faultIntervals } from '../../../history/fault-intervals.ts';
-import type { History } from '../../../history/history.ts';
 import { listText, words } from '../../../history/text/plain-text.ts';
 import type { RecordedFault } from '../../../nemesis/fault-definition.ts';
 import { nameStall } from '../../../nemesis/faults/stalled-thread.ts';
@@ -20,7 +19,7 @@ export function failureHeadline(failure: ReportedFailure, system: SystemFacts | 
   const witness = witnessOf(failure, system);
   if (witness === undefined) return 'No guarantee was violated in this run.';
   const what = violationSentence(witness, system?.claim, failure.run.isSimulated);
-  const cause = causeText(failure) ?? incidentText(failure.result, system);
+  const cause = causeText(failure) ?? remainingStallsText(failure) ?? incidentText(failure.result, system);
   return cause === undefined ? what : `${what.replace(/\.$/, '')}; ${cause}.`;
 }
 
@@ -45,7 +44,7 @@ export function violationSentence(
 /** For example, `triggered by a partition and 2 crashes`, if each fault was tested. Undefined if nothing is known. */
 function causeText(failure: ReportedFailure): string | undefined {
   const {
-    run: { plan, history },
+    run: { plan },
     explanation,
   } = failure;
   const needed = neededFaults(failure);
@@ -53,8 +52,8 @@ function causeText(failure: ReportedFailure): string | undefined {
   const counts = new Map<string, number>();
   for (const { id, kind } of plan.faults) if (needed.has(id)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   const faults = [...counts].map(([kind, count]) => {
-    const stalls = kind === 'stalled-thread' && history !== undefined ? namedStalls(history, needed) : [];
-    if (stalls.length > 0 && stalls.length <= MAX_NAMED_STALLS) return listText(stalls);
+    const stalls = kind === 'stalled-thread' ? stallsText(failure, needed) : undefined;
+    if (stalls !== undefined) return stalls;
     const [one, several] = nounsOfFault(kind);
     return count === 1 ? `${/^[aeiou]/.test(one) ? 'an' : 'a'} ${one}` : `${count} ${several}`;
   });
@@ -63,9 +62,16 @@ function causeText(failure: ReportedFailure): string | undefined {
   return causes.length > 0 ? `triggered by ${listText(causes)}` : 'no fault was required';
 }
 
-/** The place of a stall is usually the place of the bug. */
-function namedStalls(history: History, needed: ReadonlySet<number>): readonly string[] {
-  return faultIntervals(history).flatMap(({ kind, id, value }) =>
-    kind === 'stalled-thread' && needed.has(id!) ? [nameStall(value as RecordedFault['resolved'])] : [],
-  );
+/** For shrinking that has singled out some stalls, but ended before it could show that each fault is needed. */
+function remainingStallsText(failure: ReportedFailure): string | undefined {
+  const text = stallsText(failure, new Set(failure.run.plan.faults.flatMap((one) => ('site' in one ? [one.id] : []))));
+  return text === undefined ? undefined : `the shrunk run has ${text}`;
+}
+
+/** Names the stalls of some faults, since their place is usually that of the bug. Undefined for none or too many. */
+function stallsText({ run: { history } }: ReportedFailure, ids: ReadonlySet<number>): string | undefined {
+  if (history === undefined || ids.size === 0) return undefined;
+  const stalls = faultIntervals(history).filter(({ kind, id }) => kind === 'stalled-thread' && ids.has(id!));
+  if (stalls.length === 0 || stalls.length > MAX_NAMED_STALLS) return undefined;
+  return listText(stalls.map(({ value }) => nameStall(value as RecordedFault['resolved'])));
 }
