@@ -2,7 +2,7 @@
 import { isExclusion } from '../../nemesis/exclusions.ts';
 import type { TestFaultLimits } from '../../nemesis/fault-model.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
-import { type FaultKind, isCallFault, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
+import { CALL_FAULTS, type FaultKind, isCallFault, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { SCHEDULE_NAMES } from '../../nemesis/schedules/catalogue.ts';
 import type { NodeImplementation } from '../nodes/node-implementation.ts';
@@ -11,6 +11,8 @@ import { hasCluster, hasPrograms, isDependency, type ServiceTest, type Test, typ
 
 type Nodes = Pick<Test, 'nodes' | 'targets'> & Partial<Pick<Test, 'faults'>>;
 
+/** The simulation adds these to a test's default faults, if its nodes allow them. */
+export const SIMULATED_DEFAULTS: readonly FaultKind[] = [...CALL_FAULTS, 'stalled-thread'];
 const PROGRAM_FAULTS: readonly FaultKind[] = ['crash', 'power-loss', 'pause', 'partition', 'delay'];
 
 /** Fills in a test's `targets`, and replaces `default` in its `faults`. Exclusions alone also apply to the defaults. */

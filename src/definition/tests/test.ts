@@ -42,7 +42,7 @@ export interface Test extends Omit<TestContent, Defaulted>, Required<Pick<TestCo
   readonly hasFixedClients: boolean;
   /** Whether the test sets `guarantees`, even to an empty list. */
   readonly statesGuarantees: boolean;
-  /** Whether `faults` includes the defaults. The simulation then adds call faults to them. */
+  /** Whether `faults` includes the defaults. The simulation then adds call faults and thread stalls to them. */
   readonly hasDefaultFaults: boolean;
 }
 
