@@ -1,23 +1,27 @@
 // Reads the replicas of a test after its final operations. Simulated and live runs share these steps, and only perform
 // them differently.
+import { compareCopies } from '../checkers/convergence/copies.ts';
 import {
-  entriesOf,
+  entriesOfRead,
+  entriesOfReports,
   finalReadsOf,
   type ReadResult,
   type ReplicaReport,
+  whyMalformed,
 } from '../checkers/convergence/replicas-agree.ts';
+import type { Entry } from '../checkers/core/operations/accesses.ts';
 import { textOf } from '../definition/clients/client-functions.ts';
 import { functionNameOf } from '../definition/tests/call-types.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
 import { hostsOf, roleOf, type ServiceTest, type TestContent } from '../definition/tests/test.ts';
-import { canonicalText } from '../history/canonical.ts';
 import { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
+import { groupBy } from '../support/group-by.ts';
 import { jsonOf } from '../support/json-data.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
-import { within } from '../support/within.ts';
 import type { ValueCodec } from '../workloads/padding.ts';
 import type { DrawnOperation } from '../workloads/planned-operation.ts';
+import { settle } from './run-setup.ts';
 
 /** The pauses between attempts. A follower may need this long to catch up, as leaders back off from a dead one. */
 const PAUSES_MILLIS: readonly number[] = [250, 500, 1_000, 2_000, 4_000, 8_000, 16_000];
@@ -42,26 +46,13 @@ export function* compareReplicas(
   { workload: { copies = {} } }: ServiceTest,
   entries: () => readonly Operation[],
 ): Generator<ComparisonStep, ReplicaReports, ReplicaReports | undefined> {
-  const identityOf = (report: ReplicaReport): string =>
-    canonicalText(
-      entriesOf(report, copies)
-        .map((entry) => canonicalText(entry))
-        .sort(),
-    );
   for (let attempt = 0; ; attempt++) {
-    const history = new History([...entries()], { approximateTime: true });
-    const finalReads = finalReadsOf(history, copies).map(({ invoke, completion }): ReadResult => {
-      return { f: invoke.f, argument: invoke.value, result: completion!.value };
-    });
+    const finalReads = finalReadsOf(new History([...entries()], { approximateTime: true }), copies);
     const reports = (yield { read: finalReads.map(({ f, argument }) => [f, argument]) })!;
-    const [first, ...others] = reports.values();
-    if (first === undefined || attempt === PAUSES_MILLIS.length) return reports;
-    const isUnanimous = others.every((other) => !('error' in other) && identityOf(other) === identityOf(first));
-    if (isUnanimous && !('error' in first)) {
-      const stored = new Set(first.reads.map((read) => identityOf({ reads: [read] })));
-      const outdated = finalReads.filter(
-        (read) => first.reads.some(({ f }) => f === read.f) && !stored.has(identityOf({ reads: [read] })),
-      );
+    if (attempt === PAUSES_MILLIS.length) return reports;
+    const stored = entriesOfReports([...reports.values()], copies).flat();
+    if ([...reports.values()].every((report) => !('error' in report)) && agree(stored)) {
+      const outdated = finalReads.filter((read) => !agree([...entriesOfRead(read, copies), ...stored]));
       if (outdated.length === 0) return reports;
       // A write with an unknown outcome may have taken effect since. A client reads again, so that the workload's
       // guarantees judge the new value.
@@ -71,9 +62,8 @@ export function* compareReplicas(
   }
 }
 
-/** The hosts of the roles in a test's `replicas`. */
-export function replicaHostsOf(test: ServiceTest): readonly string[] {
-  return Object.keys(test.replicas ?? {}).flatMap((role) => hostsOf(test, role));
+function agree(entries: readonly Entry[]): boolean {
+  return compareCopies(entries.map((entry) => ({ ...entry, source: '' }))).anomalies.length === 0;
 }
 
 interface Reading {
@@ -97,11 +87,32 @@ export async function readReplicas(reading: Reading, reads: readonly DrawnOperat
   const read = async (host: string) => {
     const report = await readReplica(reading, host, reads).catch((error: unknown) => {
       if (error instanceof ServiceError) throw error;
-      return { error: textOf(error) };
+      return { role: roleOf(reading.test, host), error: textOf(error) };
     });
     return report === undefined ? [] : [[host, report] as const];
   };
-  return new Map((await Promise.all(reading.hosts.map(read))).flat());
+  const reports = new Map((await Promise.all(reading.hosts.map(read))).flat());
+  requireComparable(reading.test, [...reports.values()]);
+  return reports;
+}
+
+function requireComparable(test: ServiceTest, reports: readonly ReplicaReport[]): void {
+  const readable = reports.flatMap((report) => ('error' in report ? [] : [report]));
+  for (const [role, own] of groupBy(readable, (report) => report.role)) {
+    const functions = own.map(({ reads, state }) => [...reads.map(({ f }) => f), state !== undefined].join());
+    if (new Set(functions).size > 1)
+      throw invalidReplicas(test, role, 'must return the same functions for every host.');
+    if (own[0]!.state !== undefined && hostsOf(test, role).length === 1)
+      throw invalidReplicas(
+        test,
+        role,
+        'has "state", which is compared within a role, but the role has only one host.',
+      );
+  }
+}
+
+function invalidReplicas({ file, name }: ServiceTest, role: string, problem: string): Error {
+  return new ServiceError(`${file}: in ${name}, "replicas.${role}" ${problem}`);
 }
 
 async function readReplica(
@@ -110,8 +121,13 @@ async function readReplica(
   reads: readonly DrawnOperation[],
 ): Promise<ReplicaReport | undefined> {
   const role = roleOf(test, host);
-  const invalid = (problem: string): Error => new ServiceError(`${test.file}: "replicas.${role}" ${problem}`);
-  const call = <T>(action: () => T) => within(timeoutMillis, (async () => action())());
+  const invalid = (problem: string): Error => invalidReplicas(test, role, problem);
+  const call = async (action: () => unknown): Promise<unknown> => {
+    const outcome = await settle(timeoutMillis, (async () => action())());
+    if (outcome === undefined) throw new Error(`no response within ${timeoutMillis} ms ("timeoutMillis")`);
+    if (outcome.status === 'rejected') throw outcome.reason;
+    return outcome.value;
+  };
   const opened = await call(() => replicas![role]!({ host, setup: structuredClone(setup) }));
   if (opened === null) return undefined;
   const functions = Object(opened) as Functions;
@@ -129,9 +145,13 @@ async function readReplica(
   };
   try {
     const results: ReadResult[] = [];
-    for (const [f, argument] of reads.filter(([name]) => functionNameOf(name) in functions))
-      results.push({ f, argument, result: await resultOf(functionNameOf(f), codec.encode(argument)) });
-    return { reads: results, ...('state' in functions && { state: await resultOf('state') }) };
+    for (const [f, argument] of reads.filter(([name]) => functionNameOf(name) in functions)) {
+      const read = { f, argument, result: await resultOf(functionNameOf(f), codec.encode(argument)) };
+      const malformed = whyMalformed(read, test.workload.copies!);
+      if (malformed !== undefined) throw invalid(`has a function ${functionNameOf(f)} that ${malformed}.`);
+      results.push(read);
+    }
+    return { role, reads: results, ...('state' in functions && { state: await resultOf('state') }) };
   } finally {
     // The connection may be lost already, so closing it may fail or hang.
     await call(() => functions['close']?.()).catch(() => undefined);

@@ -63,7 +63,8 @@ export function drawPadding(random: Random, padding: Padding | undefined): Reado
 /** Converts between the values of a history and those of a client. */
 export interface ValueCodec {
   encode(argument: unknown): unknown;
-  decode(result: unknown): unknown;
+  /** @param argument the plain argument, which the result may repeat */
+  decode(result: unknown, argument?: unknown): unknown;
 }
 
 /** The codec for a run with these settings. */
@@ -75,7 +76,7 @@ export function codecOf(
   const maxBytes = Number(settings['paddingBytes'] ?? 0);
   return {
     encode: (argument) => padding.mapValues(structuredClone(argument), (value) => textOf(value, maxBytes)),
-    decode: (result) => mapLeaves(result, (leaf) => (typeof leaf === 'string' ? valueOf(leaf, maxBytes) : leaf)),
+    decode: (result, argument) => decode(result, argument, maxBytes),
   };
 }
 
@@ -87,12 +88,20 @@ function textOf(value: number, maxBytes: number): string {
   return `v${value}_${bytes.digest('base64url').slice(0, length).replaceAll(/[-_]/g, '0')}`;
 }
 
-/** A damaged text must not pass for its number. It stays a text, which no operation has written. */
-function valueOf(text: string, maxBytes: number): unknown {
+function decode(result: unknown, argument: unknown, maxBytes: number): unknown {
+  if (Array.isArray(result)) return result.map((item, i) => decode(item, Object(argument)[i], maxBytes));
+  return mapLeaves(result, (leaf) => (typeof leaf === 'string' ? valueOf(leaf, argument, maxBytes) : leaf));
+}
+
+/**
+ * A damaged text must not pass for its number. It stays a text, which no operation has written. Only the echo of a
+ * write is taken as it was sent, since a completion must repeat its invocation. Reads show the damage.
+ */
+function valueOf(text: string, sent: unknown, maxBytes: number): unknown {
   const [, digits] = VALUE.exec(text) ?? [];
   if (digits === undefined) return text;
   const written = textOf(Number(digits), maxBytes);
-  if (text === written) return Number(digits);
+  if (text === written || Number(digits) === sent) return Number(digits);
   let intact = 0;
   while (text[intact] === written[intact]) intact++;
   return `${digits}, damaged after ${intact} of ${written.length} characters`;

@@ -22,6 +22,7 @@ export const OTHER_REPLICAS: readonly ReplicaCase[] = [
   ['unreadable', /unreadable-replica: n3 .* returned 503.*exit 1$/s],
   ['wrong-port', /no replica could be read; for n1, .*ECONNREFUSED.*exit 2$/s],
   ['misspelled', /unknown function "raed"\. Did you mean "read"\?.*exit 254$/s],
+  ['uneven', /must return the same functions for every host.*exit 254$/s],
   ...fullOnly<ReplicaCase>([
     ['slow', HOLDS],
     ['ids', HOLDS],

@@ -4,7 +4,7 @@
 import { canonicalText, isPlainObject } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { clipped, countOf } from '../../history/text/plain-text.ts';
+import { clipped, countOf, listText } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { valueText } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
@@ -18,6 +18,8 @@ import { describeDifference } from './difference.ts';
 
 const MAX_LISTED = 5;
 const MAX_ELEMENT_LENGTH = 60;
+const EMPTY =
+  'every replica was empty; if the final operations remove the data, let "state" count the writes that a replica has applied';
 
 export const REPLICAS_AGREE = 'replicas-agree';
 /** The `f` of the observation that holds a `ReplicaReport`. */
@@ -25,7 +27,7 @@ export const REPLICA = 'replica';
 
 /**
  * For each final read that shows stored data, by its `f`: the keys and values in a result. Equal data must give equal
- * values, so a set is sorted, and an empty value is null.
+ * values, so a set is sorted, for example. A reader may throw for a result of the wrong shape.
  */
 export type CopyReaders = Readonly<Record<string, (result: unknown, argument: unknown) => readonly Entry[]>>;
 
@@ -36,30 +38,66 @@ export interface ReadResult {
   readonly result: unknown;
 }
 
+interface FinalRead extends ReadResult {
+  readonly source: Invocation;
+}
+
 /** What one replica holds, or why it could not be read. Plain data. */
-export type ReplicaReport =
-  { readonly reads: readonly ReadResult[]; readonly state?: unknown } | { readonly error: string };
+export type ReplicaReport = { readonly role: string } & (
+  { readonly reads: readonly ReadResult[]; readonly state?: unknown } | { readonly error: string }
+);
 
-/** The latest answer to each distinct final read. */
-export function finalReadsOf({ invocations }: History, readers: CopyReaders): readonly Invocation[] {
-  const answered = invocations
-    .filter((one) => one.outcome === 'ok' && isMarkedFinal(one) && Object.hasOwn(readers, one.invoke.f))
-    .sort((a, b) => a.invoke.index - b.invoke.index);
-  return [...new Map(answered.map((read) => [canonicalText([read.invoke.f, read.invoke.value]), read])).values()];
+/** The latest answer to each distinct final read. Malformed ones are left to the workload's own guarantees. */
+export function finalReadsOf({ invocations }: History, readers: CopyReaders): readonly FinalRead[] {
+  const reads = invocations.flatMap((source): readonly FinalRead[] => {
+    const { invoke, completion, outcome } = source;
+    if (outcome !== 'ok' || !isMarkedFinal(source) || !Object.hasOwn(readers, invoke.f)) return [];
+    const read = { f: invoke.f, argument: invoke.value, result: completion!.value };
+    return whyMalformed(read, readers) === undefined ? [{ ...read, source }] : [];
+  });
+  return [...new Map(reads.map((read) => [canonicalText([read.f, read.argument]), read])).values()];
 }
 
-/** The keys and values of a report. The fields of its state count as keys. */
-export function entriesOf(report: ReplicaReport, readers: CopyReaders): readonly Entry[] {
-  if ('error' in report) return [];
-  const { reads, state } = report;
-  const read = reads.flatMap(({ f, argument, result }) => readers[f]!(result, argument));
-  if (state === undefined) return read;
-  if (!isPlainObject(state)) return [...read, { key: 'state', value: state }];
-  return [...read, ...Object.entries(state).map(([field, value]) => ({ key: `state.${field}`, value }))];
+export function whyMalformed(read: ReadResult, readers: CopyReaders): string | undefined {
+  try {
+    return void entriesOfRead(read, readers);
+  } catch (error) {
+    return (error as Error).message;
+  }
 }
 
-/** The guarantee of a test with `replicas`. */
-export function replicasAgree(readers: CopyReaders = {}): Guarantee {
+export function entriesOfRead({ f, argument, result }: ReadResult, readers: CopyReaders): readonly Entry[] {
+  return readers[f]!(result, argument);
+}
+
+/**
+ * The copies in the readable reports. A state is compared only within its role, since two roles may be separate
+ * clusters. Its fields count as keys, and a field that only some states have is missing from the others.
+ */
+export function entriesOfReports(
+  reports: readonly ReplicaReport[],
+  readers: CopyReaders,
+): readonly (readonly Entry[])[] {
+  const states = reports.map((report): ReadonlyMap<string, unknown> => {
+    if ('error' in report || report.state === undefined) return new Map();
+    const name = reports.every(({ role }) => role === report.role) ? 'state' : `${report.role}.state`;
+    if (!isPlainObject(report.state)) return new Map([[name, report.state]]);
+    return new Map(Object.entries(report.state).map(([field, value]) => [`${name}.${field}`, value]));
+  });
+  return reports.map((report, i) => {
+    if ('error' in report) return [];
+    const keys = new Set(states.flatMap((state, j) => (reports[j]!.role === report.role ? [...state.keys()] : [])));
+    const fields = [...keys].map((key) => ({ key, value: states[i]!.get(key) }));
+    return [...report.reads.flatMap((read) => entriesOfRead(read, readers)), ...fields];
+  });
+}
+
+/**
+ * The guarantee of a test with `replicas`.
+ *
+ * @param hosts the number of hosts in its roles
+ */
+export function replicasAgree(hosts: number, readers: CopyReaders = {}): Guarantee {
   return {
     name: REPLICAS_AGREE,
     property: { name: 'convergence', of: 'replicas' },
@@ -70,12 +108,13 @@ export function replicasAgree(readers: CopyReaders = {}): Guarantee {
       'diverged-replicas': 'Replicas of a key still differed after recovery.',
       'unreadable-replica': 'A replica could not be read after recovery, although others could.',
     },
-    check: (history) => check(history, readers),
+    check: (history) => check(history, hosts, readers),
+    notes: (history) => describeOmitted(history, readers),
     replicas: { comparedIn: (history) => copiesByReport(history, readers) },
   };
 }
 
-function check(history: History, readers: CopyReaders): Verdict {
+function check(history: History, hosts: number, readers: CopyReaders): Verdict {
   const reports = finalObservations(history, REPLICA);
   const unread = reports.filter((report) => errorOf(report) !== undefined);
   if (reports.length === 0) return verdictOf([], {}, 'no replica was read');
@@ -84,8 +123,8 @@ function check(history: History, readers: CopyReaders): Verdict {
     return { verdict: 'unknown', exercised: {}, reason };
   }
   const stored = copiesByReport(history, readers).flatMap(({ copies }) => copies);
-  const read = finalReadsOf(history, readers).flatMap((source) =>
-    readers[source.invoke.f]!(source.completion!.value, source.invoke.value).map((entry) => ({ ...entry, source })),
+  const read = finalReadsOf(history, readers).flatMap(({ source, ...one }) =>
+    entriesOfRead(one, readers).map((entry) => ({ ...entry, source })),
   );
   const storedKeys = new Set(stored.map(({ key }) => canonicalText(key)));
   const expected = read.filter(({ key }) => storedKeys.has(canonicalText(key)));
@@ -101,22 +140,38 @@ function check(history: History, readers: CopyReaders): Verdict {
     comparedCopies: comparisons,
     keysCheckedAgainstClients: expected.length,
   };
-  const hasData = stored.some(({ value }) => (value ?? null) !== null);
-  const whyUntested = comparisons === 0 ? 'no key had two copies' : hasData ? undefined : 'every replica was empty';
+  const whyUntested = [
+    reports.length === 1 && hosts > 1 && `only ${reports[0]!.process} was read`,
+    comparisons === 0 && 'no key had two copies',
+    stored.every(({ value }) => isBlank(value)) && EMPTY,
+  ].find((reason) => reason !== false);
   return verdictOf([...anomalies, ...findings.all()], exercised, whyUntested);
 }
 
-/** A field that only some states have is missing from the others. */
+/** Whether a replica that never applied a write could hold this value. */
+function isBlank(value: unknown): boolean {
+  return typeof value === 'object' && value !== null ? Object.values(value).every(isBlank) : !value;
+}
+
 function copiesByReport(history: History, readers: CopyReaders) {
   const reports = finalObservations(history, REPLICA).filter((report) => errorOf(report) === undefined);
-  const stateOf = ({ value }: Operation) => entriesOf({ ...(value as ReplicaReport), reads: [] }, readers);
-  const fields = new Set(reports.flatMap(stateOf).map(({ key }) => key));
-  return reports.map((report) => {
-    const own = new Set(stateOf(report).map(({ key }) => key));
-    const missing = [...fields].flatMap((key) => (own.has(key) ? [] : [{ key, value: undefined }]));
-    const entries = [...entriesOf(report.value as ReplicaReport, readers), ...missing];
-    return { report, copies: entries.map((entry): Copy => ({ ...entry, source: report })) };
-  });
+  const entries = entriesOfReports(
+    reports.map(({ value }) => value as ReplicaReport),
+    readers,
+  );
+  return reports.map((report, i) => ({
+    report,
+    copies: entries[i]!.map((entry): Copy => ({ ...entry, source: report })),
+  }));
+}
+
+/** A test may compare only some of its final reads. With `state` alone, it is clear that it compares none. */
+function describeOmitted(history: History, readers: CopyReaders): readonly string[] {
+  const reports = history.observations(REPLICA).map(({ value }) => value as ReplicaReport);
+  const compared = new Set(reports.flatMap((report) => ('error' in report ? [] : report.reads.map(({ f }) => f))));
+  const omitted = new Set(finalReadsOf(history, readers).flatMap(({ f }) => (compared.has(f) ? [] : [f])));
+  if (compared.size === 0 || omitted.size === 0) return [];
+  return [`The replicas were not compared on ${listText([...omitted])}, for which "replicas" has no function.`];
 }
 
 /** Names the elements that a list lacks or has in addition, since two long lists are hard to compare by eye. */

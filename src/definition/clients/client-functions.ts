@@ -139,7 +139,7 @@ export class ClientContract {
       if (!hasResult) return argument;
       throw this.invalid(`client function ${name} returned undefined; return its result, or null if there is none.`);
     }
-    return this.codec.decode(this.#toJson(`client function ${name}`, result));
+    return this.codec.decode(this.#toJson(`client function ${name}`, result), argument);
   }
 
   #toJson(who: string, result: unknown): unknown {

@@ -62,6 +62,11 @@ export function allHosts(test: Pick<Test, 'nodes'>): readonly string[] {
   return Object.keys(test.nodes).flatMap((role) => hostsOf(test, role));
 }
 
+/** The hosts of the roles in a test's `replicas`. */
+export function replicaHostsOf(test: Pick<Test, 'nodes' | 'replicas'>): readonly string[] {
+  return Object.keys(test.replicas ?? {}).flatMap((role) => hostsOf(test, role));
+}
+
 /** The role of one of the test's hosts. */
 export function roleOf(test: Pick<Test, 'nodes'>, host: string): string {
   return Object.keys(test.nodes).find((role) => hostsOf(test, role).includes(host))!;

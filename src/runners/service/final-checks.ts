@@ -3,12 +3,12 @@ import { REPLICA } from '../../checkers/convergence/replicas-agree.ts';
 import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import type { Machine, QueryResult } from '../../definition/nodes/node-implementation.ts';
 import { FINAL_QUERY, finalQueriesOf } from '../../definition/tests/final-queries.ts';
-import type { ServiceTest } from '../../definition/tests/test.ts';
+import { replicaHostsOf, type ServiceTest } from '../../definition/tests/test.ts';
 import type { Recorder } from '../../simulation/recorder.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Client } from '../../workloads/client-program.ts';
-import { compareReplicas, replicaHostsOf } from '../replica-comparison.ts';
+import { compareReplicas } from '../replica-comparison.ts';
 import type { ServiceClient } from './service-client.ts';
 
 type Finish = NonNullable<Client['finish']>;

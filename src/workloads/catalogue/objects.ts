@@ -136,7 +136,7 @@ export function counter(options: CounterOptions = {}): Workload<{
         ? converging(bounds, 'the counter')
         : { ...bounds, property: { name: 'consistency', of: 'the counter' } },
     ],
-    copies: { read: (total) => [{ key: null, value: total === 0 ? null : total }] },
+    copies: { read: (total) => [{ key: null, value: total ?? 0 }] },
     generator: (random) => ({
       next: () => (random.percent(60) ? ['add', random.between(decrements ? -5 : 1, 5)] : ['read', null]),
       final: () => [['read', null]],

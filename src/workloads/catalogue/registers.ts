@@ -280,6 +280,8 @@ function registerValues({
   return {
     copies: {
       read(result, argument) {
+        if (independent && !isPair(result))
+          throw new TypeError('must return [key, value] for the argument [key, null]');
         const [[key], [, value]] = [split(argument), split(result)];
         return cache && value === null ? [] : [{ key, value }];
       },

@@ -59,3 +59,14 @@ test('some runs are padded, and others are not', () => {
 test.for([0, 1.5, '8k'])('refuses %j', (option) => {
   expect(() => workloads.set({ padding: option as number })).toThrow('"padding" must be true, false, or a number');
 });
+
+test('a damaged echo of a write repeats the invocation, but a read in the same transaction shows the damage', () => {
+  const codec = codecOf(workloads.listAppend({ padding }).padding, { paddingBytes: 8_192 });
+  const stepsWith = (element: unknown, list: unknown) => [
+    ['append', 1, element],
+    ['r', 1, list],
+  ];
+  expect(codec.decode(stepsWith('v7_', ['v7_']), stepsWith(7, null))).toEqual(
+    stepsWith(7, [expect.stringContaining('7, damaged')]),
+  );
+});

@@ -1,4 +1,5 @@
 import { Fragment, type VNode } from 'preact';
+import { REPLICA } from '../../../checkers/convergence/replicas-agree.ts';
 import { analysisOf } from '../../../checkers/atomicity/atomicity.ts';
 import { measureProgress, type Progress } from '../../../checkers/progress/measure-progress.ts';
 import { words } from '../../../history/text/plain-text.ts';
@@ -89,10 +90,12 @@ function pageOf(
   const linearization = linearizationOf(view);
   // The details of a violation wait until the reader asks. A page without one has nothing else to show.
   const Details = view.witness === undefined ? Fragment : Folded;
+  const citesReplicas = view.citations.cited.some(({ first }) => first.f === REPLICA);
   const body = (
     <main id="content">
       {header}
       <Story view={view} />
+      {citesReplicas && <Replicas view={view} />}
       <LostChangesSection view={view} />
       <CodeSection view={view} />
       <Explanation view={view} />
@@ -103,7 +106,7 @@ function pageOf(
       <SpaceTime view={view} />
       <div class="details">
         <Details>
-          <Replicas view={view} />
+          {!citesReplicas && <Replicas view={view} />}
           <Traffic view={view} />
           <OtherAnomalies view={view} />
           <ExplainSection view={view} />

@@ -121,7 +121,10 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
   const changes = state.model.subject.replicas;
   const { isCited } = state.model.view;
   const keys = [...new Set(changes.map(({ key }) => key))].sort();
-  keys.sort((a, b) => Number(isCited(b)) - Number(isCited(a)));
+  const rank = new Map(
+    keys.map((key) => [key, 2 * Number(isCited(key)) + Number(replicaRow(changes, key, Infinity).differs)]),
+  );
+  keys.sort((a, b) => rank.get(b)! - rank.get(a)!);
   const nodes = [...new Set(changes.map(({ node }) => node))].sort();
   // The replicas of a real cluster are read only at the end, so the table begins once each has reported.
   const firstNanos = changes.every(({ cause }) => cause === '') ? (changes.at(-1)?.nanos ?? 0) : 0;

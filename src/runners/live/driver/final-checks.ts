@@ -6,11 +6,11 @@ import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../../checkers/recovery/recover
 import type { ConnectionErrorCode, QueryResult } from '../../../definition/nodes/node-implementation.ts';
 import type { Plan } from '../../../definition/plan.ts';
 import { FINAL_QUERY, finalQueriesOf, type PlannedQuery } from '../../../definition/tests/final-queries.ts';
-import type { ServiceTest } from '../../../definition/tests/test.ts';
+import { replicaHostsOf, type ServiceTest } from '../../../definition/tests/test.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { within } from '../../../support/within.ts';
 import { codecOf } from '../../../workloads/padding.ts';
-import { compareReplicas, readReplicas, replicaHostsOf } from '../../replica-comparison.ts';
+import { compareReplicas, readReplicas } from '../../replica-comparison.ts';
 import type { Clients } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import type { Journal } from './journal.ts';

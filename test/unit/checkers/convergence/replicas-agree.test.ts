@@ -16,11 +16,11 @@ function verdictOf(workload: Workload<unknown>, read: unknown, ...stored: readon
       process: `n${i + 1}`,
       type: 'info',
       f: 'replica',
-      value: { reads: [{ f, argument, result }] },
+      value: { role: 'n', reads: [{ f, argument, result }] },
     })),
   ];
   const history = new History(entries.map((entry, index) => ({ index, time: index, ...entry }) as Operation));
-  return replicasAgree(workload.copies).check(history).verdict;
+  return replicasAgree(2, workload.copies).check(history).verdict;
 }
 
 const txn = (...lists: readonly unknown[]) => lists.map((list, key) => ['r', key, list]);
@@ -49,4 +49,27 @@ test.for([
 test('is vacuous if nothing was read or stored', () => {
   expect(verdictOf(workloads.set(), [1])).toBe('vacuous');
   expect(verdictOf(workloads.set(), [], [], null)).toBe('vacuous');
+});
+
+test('is vacuous if only one of several hosts was read', () => {
+  expect(verdictOf(workloads.set(), [1], [1])).toBe('vacuous');
+});
+
+/** The verdict for the states of hosts such as `n1`, whose role is their first letter. */
+function verdictOfStates(states: Readonly<Record<string, unknown>>): string {
+  const entries = Object.entries(states).map(([process, state], index): Operation => {
+    return { index, time: index, process, type: 'info', f: 'replica', value: { role: process[0], reads: [], state } };
+  });
+  return replicasAgree(entries.length).check(new History(entries)).verdict;
+}
+
+test.for([
+  [{ n1: { a: 1 }, n2: { a: 1 } }, 'holds'],
+  [{ n1: { a: 1 }, n2: { a: 1, b: null } }, 'violated'],
+  [{ n1: { a: 1 }, n2: { a: 1 }, m1: { b: 2 }, m2: { b: 2 } }, 'holds'],
+  [{ n1: 1, n2: 1, m1: 2, m2: 3 }, 'violated'],
+  [{ n1: [], n2: [] }, 'vacuous'],
+  [{ n1: { rows: [], count: 0, sum: '' }, n2: { rows: [], count: 0, sum: '' } }, 'vacuous'],
+] as const)('the states %j give %s', ([states, verdict]) => {
+  expect(verdictOfStates(states)).toBe(verdict);
 });
