@@ -42,6 +42,7 @@ test('in the calling thread, every run has an outcome; a broken one is reported 
   expect(outcomes.filter((one) => 'broken' in one)).toEqual([
     {
       broken: {
+        isInvalidTest: true,
         request: bad,
         message: expect.stringMatching(/^unknown outsideFaultModel fault "nothing"/),
       },
