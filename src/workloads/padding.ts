@@ -1,9 +1,8 @@
 // Small values fit in one packet and one snapshot chunk, which leaves the code for larger ones untested. A workload with
 // `padding` gives its clients each value as a text, and makes these texts long in some runs. The history keeps the
 // numbers, so the checkers never see the padding.
-import { createHash } from 'node:crypto';
 import { isPlainObject } from '../history/canonical.ts';
-import { hashText } from '../simulation/hash.ts';
+import { hashText, mix } from '../simulation/hash.ts';
 import type { Random } from './random.ts';
 
 const DEFAULT_MAX_BYTES = 8_192;
@@ -83,9 +82,11 @@ export function codecOf(
 /** Each power of two is an equally likely length. The padding is random, so that a store can't compress it away. */
 function textOf(value: number, maxBytes: number): string {
   if (maxBytes === 0) return `v${value}`;
-  const length = maxBytes >> ((hashText(`padding/${value}`) >>> 0) % (32 - Math.clz32(maxBytes)));
-  const bytes = createHash('shake256', { outputLength: length }).update(String(value));
-  return `v${value}_${bytes.digest('base64url').slice(0, length).replaceAll(/[-_]/g, '0')}`;
+  const key = hashText(`padding/${value}`);
+  const length = maxBytes >> ((key >>> 0) % (32 - Math.clz32(maxBytes)));
+  let padding = '';
+  for (let i = 0; padding.length < length; i++) padding += (mix(key, i) >>> 0).toString(36);
+  return `v${value}_${padding.slice(0, length)}`;
 }
 
 function decode(result: unknown, argument: unknown, maxBytes: number): unknown {
