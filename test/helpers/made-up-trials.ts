@@ -58,10 +58,9 @@ export function serial(text: string, changes: readonly RowChange[]): Trial {
       hasWritten: changes.length > 0,
     })),
     changes,
-    drawn: [[state.firstId, state.nextId - 1]],
+    sequenceRanges: [[state.firstId, state.nextId - 1]],
     startMillis: state.nowMillis,
     endMillis: state.nowMillis + 20,
-    isDisturbed: false,
     reads: changes.map(({ table }) => table).filter((table) => table !== 'log'),
   };
   state.nowMillis += 10_000;
@@ -78,7 +77,7 @@ export function race(text: string, changes: readonly RowChange[], calls: readonl
   const steps = experiment.steps.with(0, { actor: 0, until: COMMIT });
   return {
     ...trial,
-    isDisturbed: true,
+    wasPreempted: true,
     calls,
     actors: actors.with(0, { ...actors[0]!, turns: [1, actors.length + 1], heldTurn: 1 }),
     experiment: { ...experiment, kind: 'race', subjects: [...actors.keys()], steps },
@@ -90,7 +89,7 @@ export function interruption(text: string, changes: readonly RowChange[], calls:
   const trial = serial(text, changes);
   const actors = trial.experiment.actors.slice(0, 1);
   const steps = [{ actor: 0, until: COMMIT, loses: 'call' }] as const;
-  return { ...trial, isDisturbed: true, calls, experiment: { kind: 'interruption', actors, subjects: [0], steps } };
+  return { ...trial, wasPreempted: true, calls, experiment: { kind: 'interruption', actors, subjects: [0], steps } };
 }
 
 /** Sets further fields of the replies, in their order. */
@@ -138,7 +137,7 @@ export function checkTrials(trials: readonly Trial[], { scope, limits, isCutOff 
         operations,
         omitted: [],
         readers: [],
-        tickingTables: [],
+        tablesChangedWhileIdle: [],
         hasInterruptions: true,
         hasSlowCalls: true,
         isCase: false,

@@ -22,7 +22,13 @@ export function scripted(
       calls.filter((call) => call.actor === i),
     ),
   );
-  return { ...serial('', changes), experiment, actors: finished, calls, isDisturbed: experiment.kind !== 'serial' };
+  return {
+    ...serial('', changes),
+    experiment,
+    actors: finished,
+    calls,
+    ...(experiment.kind !== 'serial' && { wasPreempted: true }),
+  };
 }
 
 export function withActor(trial: Trial, position: number, fields: Partial<FinishedActor>): Trial {

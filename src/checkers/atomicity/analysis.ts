@@ -58,7 +58,7 @@ function analyzeCopy(observations: (f: string) => readonly Operation[], accepted
   const limits = observations(LAST_TRIAL)[0]?.value as Limits | undefined;
   const position = observations(POSITION).at(-1)?.value as Position | undefined;
   const trials = new Map(observations(TRIAL).map(({ value, index }) => [value as Trial, index]));
-  const specification = new Specification(accepted, scope.tickingTables);
+  const specification = new Specification(accepted, scope.tablesChangedWhileIdle);
   for (const trial of trials.keys()) specification.add(trial);
   const compared = [...trials.keys()].filter(isComparable).flatMap((trial) => specification.compare(trial) ?? []);
   const experiments = byExperiment(compared);

@@ -35,7 +35,7 @@ export function atomicity(accepted: Accepted): AtomicityGuarantee {
         compared.filter(({ trial }) => trial.experiment.kind === kind).length;
       const serialRuns = copies
         .flatMap(({ trials }) => [...trials.keys()])
-        .filter(({ isDisturbed }) => !isDisturbed).length;
+        .filter(({ wasPreempted, isInterleaved }) => !wasPreempted && !isInterleaved).length;
       const exercised = { races: count('race'), interruptions: count('interruption'), serialRuns };
       const [reason] = describeGaps(analysis);
       if (causes.length === 0 && reason !== undefined) return { verdict: 'unknown', exercised, reason };

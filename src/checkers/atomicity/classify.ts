@@ -195,7 +195,7 @@ function repeatedJob(
   const position = experiment.subjects[0]!;
   if (isRequest(actors[position]!)) return undefined;
   for (const { table } of differences) {
-    const later = actors.flatMap(({ isLate }, i) => (isLate ? log.writesOf(i, table) : []));
+    const later = actors.flatMap(({ ranOnTimer }, i) => (ranOnTimer ? log.writesOf(i, table) : []));
     for (const write of log.writesOf(position, table)) {
       const twin = later.find(({ text }) => text === write.text);
       if (twin !== undefined) return { kind: 'repeated-write', table, calls: [write, twin] };

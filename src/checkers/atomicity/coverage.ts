@@ -100,7 +100,7 @@ function usualActorsOf(runs: readonly Trial[]): readonly FinishedActor[] {
     const twins = runs.flatMap(({ actors }) => (actors[i] && kindOf(actors[i]) === kindOf(actor) ? [actors[i]] : []));
     const isUsual = (access: Access): boolean =>
       twins.every(({ accesses }) => accesses.some((one) => sameValue(one, access)));
-    return { ...actor, accesses: actor.isLate ? [] : actor.accesses.filter(isUsual) };
+    return { ...actor, accesses: actor.ranOnTimer ? [] : actor.accesses.filter(isUsual) };
   });
 }
 

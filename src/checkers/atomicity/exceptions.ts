@@ -15,8 +15,8 @@ export interface ServiceFacts {
   readonly changedTables: ReadonlySet<string>;
   /** See `cachesIn`. */
   readonly caches: ReadonlySet<string>;
-  /** See `Scope.tickingTables`. */
-  readonly tickingTables: readonly string[];
+  /** See `Scope.tablesChangedWhileIdle`. */
+  readonly tablesChangedWhileIdle: readonly string[];
 }
 
 interface Context {
@@ -108,14 +108,14 @@ export const EXCEPTIONS: readonly Exception[] = [
     name: 'finished jobs were judged by their work',
     allowsDifference: ({ table }, { trial, serial, service }) =>
       table.startsWith(FINISHED_JOBS) &&
-      (service.tickingTables.includes(table) || [trial, serial].some(showsWorkOfJobs)),
+      (service.tablesChangedWhileIdle.includes(table) || [trial, serial].some(showsWorkOfJobs)),
   },
   {
     name: 'a poller changed its own table while time passed',
     allowsDifference: ({ table }, { trial: { actors }, service }) =>
-      service.tickingTables.includes(table) &&
-      actors.some(({ isLate }) => isLate) &&
-      actors.every(({ isLate, accesses }) => isLate ?? !accesses.some(({ writes }) => includes(writes, table))),
+      service.tablesChangedWhileIdle.includes(table) &&
+      actors.some(({ ranOnTimer }) => ranOnTimer) &&
+      actors.every(({ ranOnTimer, accesses }) => ranOnTimer ?? !accesses.some(({ writes }) => includes(writes, table))),
   },
 ];
 

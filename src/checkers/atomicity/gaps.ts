@@ -86,10 +86,10 @@ function describeFailures({ scope, trials }: Analysis): readonly string[] {
 
 /** An operation that could never run serially has no specification, so it is not raced at all. */
 function describeUnordered({ trials, specification }: Analysis): readonly string[] {
-  const disturbed = [...trials.keys()].flatMap(({ experiment, isDisturbed }) =>
-    isDisturbed && experiment.kind === 'serial' ? [experiment] : [],
+  const interleaved = [...trials.keys()].flatMap(({ experiment, isInterleaved }) =>
+    isInterleaved ? [experiment] : [],
   );
-  return disturbed
+  return interleaved
     .filter((order) => order.actors.length === 1 && !order.repairMillis && !specification.repeats(order))
     .map(
       (order) =>

@@ -85,7 +85,7 @@ function isQueue(table: string, claim: readonly TrialCall[]): boolean {
 /** Whether a retry made the lost call successfully. */
 function isRedone(lost: TrialCall, { calls, actors }: Trial): boolean {
   const isRetry = ({ actor, turn, text }: TrialCall): boolean =>
-    actor !== lost.actor && actors[actor]!.isLate ? true : turn > lost.turn && text === lost.text;
+    actor !== lost.actor && actors[actor]!.ranOnTimer ? true : turn > lost.turn && text === lost.text;
   return calls!.some((call) => call.name === lost.name && call.reply && !call.reply.isError && isRetry(call));
 }
 

@@ -76,7 +76,7 @@ export function keyOf({ actors, steps, repairMillis = 0, isCold, branches }: Exp
 function formsOf(trial: Trial, position: number): readonly Form[] {
   const actor = trial.actors[position]!;
   const { turns } = actor;
-  if (turns === undefined || (actor.isLate && isJob(actor))) return [{ parts: [], exceptions: [] }];
+  if (turns === undefined || (actor.ranOnTimer && isJob(actor))) return [{ parts: [], exceptions: [] }];
   const forms: Form[] = [{ parts: [{ actor, turns }], exceptions: [] }];
   // Whether a failed request may be missing is decided when its reply is compared.
   if (isRequest(actor) && actor.outcome !== 'ok') forms.unshift({ parts: [], exceptions: [] });

@@ -27,10 +27,9 @@ const NO_REQUEST: Trial = {
   experiment: inOrder(),
   actors: [],
   changes: [],
-  drawn: [],
+  sequenceRanges: [],
   startMillis: 0,
   endMillis: 0,
-  isDisturbed: false,
   reads: [],
 };
 
@@ -41,17 +40,17 @@ export class Specification implements ServiceFacts {
   readonly readTables: Set<string> = new Set();
   readonly changedTables: Set<string> = new Set();
   readonly caches: Set<string> = new Set();
-  readonly tickingTables: readonly string[];
-  /** The keys of orders that had a disturbed run (see `Trial.isDisturbed`). */
-  readonly #disturbed = new Set<string>();
+  readonly tablesChangedWhileIdle: readonly string[];
+  /** The keys of orders that had an interleaved run (see `Trial.isInterleaved`). */
+  readonly #interleaved = new Set<string>();
   readonly #accepted: Accepted;
   readonly #runs = new Map<string, readonly Trial[]>();
   /** Two caches, cleared whenever a run reveals more about which values vary. */
   #outcomes = new WeakMap<Trial, Outcome>();
   #variants = new WeakMap<readonly Trial[], readonly (readonly Trial[])[]>();
 
-  constructor(accepted: Accepted, tickingTables: readonly string[]) {
-    this.tickingTables = tickingTables;
+  constructor(accepted: Accepted, tablesChangedWhileIdle: readonly string[]) {
+    this.tablesChangedWhileIdle = tablesChangedWhileIdle;
     this.#accepted = accepted;
   }
 
@@ -65,7 +64,7 @@ export class Specification implements ServiceFacts {
   add(run: Trial): void {
     const { experiment: order } = run;
     if (order.kind !== 'serial') return;
-    if (run.isDisturbed) return void this.#disturbed.add(keyOf(order));
+    if (run.isInterleaved) return void this.#interleaved.add(keyOf(order));
     const earlier = this.runsOf(order);
     this.#runs.set(keyOf(order), [...earlier, run]);
     learnValues(this.variation, run, earlier);
@@ -108,7 +107,7 @@ export class Specification implements ServiceFacts {
 
   /** Whether the service proved unable to run the actors in this order, for example over a shared connection. */
   isImpossible(order: Experiment): boolean {
-    return this.#disturbed.has(keyOf(order)) && this.runsOf(order).length === 0;
+    return this.#interleaved.has(keyOf(order)) && this.runsOf(order).length === 0;
   }
 
   /** The serial orders that could explain a trial, the likeliest first. */

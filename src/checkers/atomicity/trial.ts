@@ -61,7 +61,7 @@ export interface Activity {
   /** Set if every write by the actor failed, or was rolled back after an error such as a deadlock. */
   readonly isAborted?: true;
   /** Set if the actor ran only because time passed, such as during a slow call or a repair. */
-  readonly isLate?: true;
+  readonly ranOnTimer?: true;
 }
 
 export type FinishedActor = (Reply & Activity) | (Job & Activity);
@@ -86,16 +86,14 @@ export interface Trial {
   readonly actors: readonly FinishedActor[];
   readonly changes: readonly RowChange[];
   /** The ranges of values that database sequences generated. */
-  readonly drawn: readonly (readonly [first: number, last: number])[];
+  readonly sequenceRanges: readonly (readonly [first: number, last: number])[];
   /** Wall-clock time, in milliseconds since the Unix epoch. */
   readonly startMillis: number;
   readonly endMillis: number;
-  /**
-   * Whether an actor was preempted or interrupted. False for a race whose target call was never made. For a serial
-   * order, true means that a lock or shared connection forced conflicting calls to interleave, so the run cannot serve
-   * as a reference.
-   */
-  readonly isDisturbed: boolean;
+  /** Set if a race or an interruption reached the call that it aims at. */
+  readonly wasPreempted?: true;
+  /** Set if a lock or a shared connection interleaved the conflicting calls of a serial order. Such a run specifies nothing. */
+  readonly isInterleaved?: true;
   /** The tables read by calls other than inserts, in lower case. */
   readonly reads: readonly string[];
   /** The calls in execution order. Omitted to save space if a serial order fully explains the trial. */
@@ -119,7 +117,7 @@ export interface Scope {
   /** The operations that the test declares as readers. */
   readonly readers: readonly string[];
   /** The tables that pollers keep changing while the service is idle. */
-  readonly tickingTables: readonly string[];
+  readonly tablesChangedWhileIdle: readonly string[];
   /** Set if the plan lists its experiments. */
   readonly isCase: boolean;
 }
@@ -169,11 +167,7 @@ export function repliesOf({ actors }: Pick<Trial, 'actors'>): readonly Reply[] {
 
 /** Trials with a timeout can't be compared: the request may still be running, so the state is not final. */
 export function isComparable(trial: Trial): boolean {
-  return (
-    trial.experiment.kind !== 'serial' &&
-    trial.isDisturbed &&
-    repliesOf(trial).every(({ outcome }) => outcome !== 'timeout')
-  );
+  return trial.wasPreempted === true && repliesOf(trial).every(({ outcome }) => outcome !== 'timeout');
 }
 
 /** Whether the operation sent only GET and HEAD requests. */
@@ -183,7 +177,7 @@ export function isGet({ methods }: Reply): boolean {
 
 /** Whether a request or its jobs changed data. Undoing another operation's change counts, though it leaves no diff. */
 export function hasChangedData({ actors, changes }: Trial, { caller, operation }: Reply): boolean {
-  const writers = actors.filter(({ hasWritten, isLate }) => hasWritten && !isLate);
+  const writers = actors.filter(({ hasWritten, ranOnTimer }) => hasWritten && !ranOnTimer);
   const mayUndo = writers.some((one) => isRequest(one) && one.operation !== operation);
   return writers.some((one) => one.caller === caller) && (changes.length > 0 || mayUndo);
 }

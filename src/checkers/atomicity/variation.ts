@@ -64,8 +64,8 @@ export class Variation {
   }
 }
 
-export function isSequenceValue(text: string, { drawn }: Pick<Trial, 'drawn'>): boolean {
-  return /^\d+$/.test(text) && drawn.some(([first, last]) => first <= Number(text) && Number(text) <= last);
+export function isSequenceValue(text: string, { sequenceRanges }: Pick<Trial, 'sequenceRanges'>): boolean {
+  return /^\d+$/.test(text) && sequenceRanges.some(([first, last]) => first <= Number(text) && Number(text) <= last);
 }
 
 function learnTokens({ constants, generated }: PathVariation, one: Sample, other: Sample): void {

@@ -33,7 +33,7 @@ import type { DataCall } from './data-call.ts';
 import { Progress } from './progress.ts';
 import type { Scheduler } from './scheduler/scheduler.ts';
 import { runTrial, type TrialResult } from './scheduler/trial-run.ts';
-import type { Contest } from './search/contests.ts';
+import type { RacePair } from './search/race-pairs.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { PAUSE_MILLIS, TICK_MILLIS } from './timing.ts';
 
@@ -72,7 +72,7 @@ export class Experimenter {
     this.scheduler = scheduler;
     this.service = scheduler.service;
     const accepted = this.service.test.workload.atomic!;
-    this.specification = new Specification(accepted, scope.tickingTables);
+    this.specification = new Specification(accepted, scope.tablesChangedWhileIdle);
     this.progress = new Progress(this.service.environment);
     // For pairs that this copy does not test, rely on the baseline to know which ones would have differed.
     const isOwn = coveredBy([scope]);
@@ -112,7 +112,7 @@ export class Experimenter {
   }
 
   /** Whether a race of any two of the subjects has already shown a difference. */
-  hasDiffered(work: Contest | Experiment): boolean {
+  hasDiffered(work: RacePair | Experiment): boolean {
     const subjects = 'kind' in work ? work.subjects.map((i) => work.actors[i]!) : [work.first, work.second];
     const groups = [subjects, ...subjects.map((_, i) => subjects.toSpliced(i, 1))];
     const all = operationsOf(
@@ -234,7 +234,7 @@ export class Experimenter {
     const { experiment, actors } = trial;
     const { repairMillis } = this.service.test.workload.atomic!;
     const tables = [...trial.changes, ...differences].map(({ table }) => table.toLowerCase());
-    const polls = [...this.scheduler.stage.pollers.values()].flatMap(({ calls }) => calls);
+    const polls = [...this.scheduler.actorTable.pollers.values()].flatMap(({ calls }) => calls);
     const isPolled = polls.some(({ reads, runsCode }) => runsCode || reads.length === 0 || overlap(reads, tables));
     const hasFailedJob =
       trial.changes.some((change) => jobStateOf(change) === 'retrying') ||

@@ -48,7 +48,7 @@ export async function limitsOf(
   const rareJobs = [...scheduler.rareJobs]
     .filter(([job]) => !runs.some(({ actor }) => kindOf(actor) === job))
     .map(([job, writes]) => ({ job, writes }));
-  for (const { job, calls, isRare } of scheduler.stage.pollers.values())
+  for (const { job, calls, isRare } of scheduler.actorTable.pollers.values())
     if (isRare) rareJobs.push({ job, writes: writtenBy(calls) });
   for (const { name } of service.queues.unmatched)
     if (test.overrides.operations) untested.push(`the queue ${name}, which the selected operations do not use`);

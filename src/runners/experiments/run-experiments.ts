@@ -22,7 +22,7 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   const { operations: names = all, touching, isExhaustive = false } = test.overrides;
   const scheduler = new Scheduler(service);
   // Let background work triggered by `setup` finish, so that it is part of the saved data.
-  await scheduler.stage.runFreely(() => service.waiter.sleep(TICK_MILLIS));
+  await scheduler.actorTable.runFreely(() => service.waiter.sleep(TICK_MILLIS));
   await service.save();
   environment.progress(
     `watching the idle service for pollers (${service.longestPeriodMillis / 1_000} s${environment.isSimulated ? ' of virtual time' : ''})`,
@@ -32,7 +32,11 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
     operations: names,
     omitted: all.filter((name) => !names.includes(name)),
     readers: test.workload.atomic!.readers,
-    tickingTables: [...new Set([...scheduler.stage.pollers.values()].flatMap(({ tickingTables }) => tickingTables))],
+    tablesChangedWhileIdle: [
+      ...new Set(
+        [...scheduler.actorTable.pollers.values()].flatMap(({ tablesChangedWhileIdle }) => tablesChangedWhileIdle),
+      ),
+    ],
     ...(touching && { touching }),
     ...(plan.shard && { shard: plan.shard }),
     hasInterruptions: plan.preset !== 'none',

@@ -85,14 +85,16 @@ export class ServiceUnderTest {
   }
 
   /** Restores the stores' saved data, and returns the changes that were undone. */
-  async restore(): Promise<Pick<Trial, 'changes' | 'drawn'>> {
+  async restore(): Promise<Pick<Trial, 'changes' | 'sequenceRanges'>> {
     const restoring = [...this.#snapshots].map(([host, snapshot]) =>
       this.#attempt(`restoring the data of ${host}`, () => snapshot.restore((key) => this.queues.isWorkerKey(key))),
     );
     const changes = this.queues.withoutRecords((await Promise.all(restoring)).flat());
     return {
       changes,
-      drawn: [...this.#snapshots.values()].flatMap(({ capabilities }) => capabilities.sequences?.issuedRanges() ?? []),
+      sequenceRanges: [...this.#snapshots.values()].flatMap(
+        ({ capabilities }) => capabilities.sequences?.issuedRanges() ?? [],
+      ),
     };
   }
 

@@ -33,7 +33,7 @@ export function suspectedQueuesOf(
     ...findings.map(({ trial }) => trial),
   ];
   const rows = trials.flatMap((trial) => specification.outcomeOf(trial).rows);
-  const polls = [...scheduler.stage.pollers.values()].flatMap((poller) => poller.calls);
+  const polls = [...scheduler.actorTable.pollers.values()].flatMap((poller) => poller.calls);
   const sources = calls.filter((call) => call.kind === 'wait' || isAmong(call, polls));
   const direct = operations.filter(({ alone }) => !alone.runs.some(({ actor }) => isJob(actor) && actor.hasWritten));
   return [...new Set(sources.flatMap(fullNamesOf).map(stemOf))].flatMap((stem) => {
@@ -104,7 +104,7 @@ function noisyPlacesOf({ specification, findings }: Experimenter): readonly { ta
     return other === undefined ? [] : specification.compareData(one!, other);
   });
   return [
-    ...specification.tickingTables.map((table) => ({ table })),
+    ...specification.tablesChangedWhileIdle.map((table) => ({ table })),
     ...varyingPlaces(specification),
     ...unstable,
     ...findings.flatMap(({ differences }) => differences),

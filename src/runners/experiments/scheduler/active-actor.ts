@@ -2,15 +2,15 @@ import { type Actor, type CallPoint, isPoll, kindOf } from '../../../checkers/at
 import type { Reply, TrialCall } from '../../../checkers/atomicity/trial.ts';
 import type { HeldCall, HeldMessage } from '../../../definition/calls/interceptor.ts';
 import type { Exchange } from '../../../history/exchange.ts';
-import type { Habit } from './habit.ts';
+import type { ObservedBehaviour } from './behaviour.ts';
 import type { WakeUp } from './traffic.ts';
 
 /** A data call in the current trial. */
 export interface ActiveCall {
   readonly held: HeldCall;
   readonly isGuessed: boolean;
-  /** The actor's habit at the time the call arrived. */
-  readonly habit: Habit;
+  /** The actor's behaviour at the time the call arrived. */
+  readonly behaviour: ObservedBehaviour;
   owner: ActiveActor;
   /** `turn` and `occurrence` are set when the call is released. */
   turn: number;
@@ -58,7 +58,7 @@ export class ActiveActor {
   turns: [number, number] | undefined = undefined;
   readyTurn: number | undefined = undefined;
   heldTurn: number | undefined = undefined;
-  isLate = false;
+  ranOnTimer = false;
   isPreempted = false;
   /** Set once the scheduler has waited for everything that follows the actor's latest turn. */
   hasEnded = false;

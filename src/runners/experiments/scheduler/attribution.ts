@@ -3,13 +3,13 @@
 import type { HeldCall } from '../../../definition/calls/interceptor.ts';
 import type { Call } from '../../../history/call.ts';
 import type { ActiveActor, ActiveCall } from './active-actor.ts';
-import type { Habits } from './habits.ts';
+import type { Behaviours } from './behaviour.ts';
 import type { Poller } from './poller.ts';
 
-/** See `Stage`. */
+/** See `ActorTable`. */
 interface Scene {
   readonly actors: readonly ActiveActor[];
-  readonly habits: Habits;
+  readonly behaviours: Behaviours;
   readonly pollers: ReadonlyMap<string, Poller>;
   jobOf(call: Call): string;
   isQueueCall(call: Call): boolean;
@@ -59,11 +59,14 @@ export function senderOf(held: HeldCall, cause: ActiveActor | undefined, isPromp
 }
 
 /** Whether an actor of this kind has made this call from this state before. */
-function expects(actor: ActiveActor, { name }: Call, { habits }: Scene): boolean {
-  return habits.afterCall(actor).next.has(name);
+function expects(actor: ActiveActor, { name }: Call, { behaviours }: Scene): boolean {
+  return behaviours.afterCall(actor).next.has(name);
 }
 
-/** Other code may send a poller's statement. Assume so if it owes a call, or all the poller's loops are held. */
+/**
+ * A request may send the same SQL as a poller. Attribute the call to the request if it sent this call here before, or if
+ * the poller cannot start another round.
+ */
 function beginsRound(
   poller: Poller,
   call: Call,
@@ -74,7 +77,7 @@ function beginsRound(
   // A worker that prefetches goes on polling while the jobs of its earlier rounds run.
   if (own?.isPoll && scene.isQueueCall(call)) return true;
   if (own?.kind !== undefined && own.kind !== poller.job && own.isSilent) {
-    const mustGoOn = own.awaitsReply || !scene.habits.current(own).mayEnd;
+    const mustGoOn = own.awaitsReply || !scene.behaviours.current(own).mayEnd;
     if (expects(own, call, scene) || (isPrompt && mustGoOn)) return false;
   }
   const rounds = scene.actors.filter(
@@ -93,33 +96,33 @@ function rivalFor(call: Call, cause: ActiveActor | undefined, scene: Scene): Act
   );
 }
 
-function isKnownFork({ call, turn }: HeldCall, cause: ActiveActor, { actors, habits }: Scene): boolean {
-  const { forks, afterReply } = habits.afterCall(cause);
+function isKnownFork({ call, turn }: HeldCall, cause: ActiveActor, { actors, behaviours }: Scene): boolean {
+  const { forks, afterReply } = behaviours.afterCall(cause);
   const hasForked = actors.some(({ origin, readyTurn }) => origin === 'fork' && readyTurn === turn);
   return !hasForked && (cause.reply === undefined ? forks : afterReply).has(call.name);
 }
 
 /** Finds a request whose usual job starts with this call but hasn't run yet, perhaps due to an in-memory queue. */
 function requestOwing(call: Call, scene: Scene): ActiveActor | undefined {
-  const { actors, habits } = scene;
+  const { actors, behaviours } = scene;
   const served = actors.filter(({ kind }) => kind === scene.jobOf(call)).map(({ caller }) => caller);
   return actors
     .filter((one) => one.reply?.outcome === 'ok' && one.mayRunOn(call.from) && !served.includes(one.caller))
-    .find((one) => habits.afterCall(one).afterReply.has(call.name));
+    .find((one) => behaviours.afterCall(one).afterReply.has(call.name));
 }
 
 /**
  * A busy worker takes its next job during the previous job's turn, so we can't see which request queued it. Assign it
  * to the first request that has had fewer of these jobs than when it runs alone.
  */
-export function callerOfQueued(job: string, callerOfTurn: number, { actors, habits }: Scene): number {
+export function callerOfQueued(job: string, callerOfTurn: number, { actors, behaviours }: Scene): number {
   const requests = actors.filter(({ origin }) => origin === 'request').sort((a, b) => a.turns![1] - b.turns![1]);
   const countOf = (request: ActiveActor): number =>
     actors.filter(({ kind, caller }) => kind === job && caller === request.caller).length;
   const keyOf = ({ kind }: ActiveActor): string => `${kind} ${job}`;
-  if (requests.length === 1) habits.jobCounts.set(keyOf(requests[0]!), countOf(requests[0]!) + 1);
+  if (requests.length === 1) behaviours.jobCounts.set(keyOf(requests[0]!), countOf(requests[0]!) + 1);
   const owed = requests.filter(
-    (one) => one.reply?.outcome !== 'refused' && countOf(one) < (habits.jobCounts.get(keyOf(one)) ?? 0),
+    (one) => one.reply?.outcome !== 'refused' && countOf(one) < (behaviours.jobCounts.get(keyOf(one)) ?? 0),
   );
   return owed.some(({ caller }) => caller === callerOfTurn) ? callerOfTurn : (owed[0]?.caller ?? callerOfTurn);
 }

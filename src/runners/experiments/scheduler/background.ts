@@ -12,21 +12,23 @@ const MAX_PARKED_ROUNDS = 2;
 
 /** Watches the idle service for pollers. Uses several short periods, since a call held for a minute would time out. */
 export async function findPollers(scheduler: Scheduler): Promise<void> {
-  const { stage, service } = scheduler;
+  const { actorTable, service } = scheduler;
   service.queues.hasNewPolls = false;
-  stage.clear();
+  actorTable.clear();
   for (let rest = service.longestPeriodMillis; rest > 0; rest -= REPAIR_MILLIS) {
     await parkRounds(scheduler, Math.min(rest, REPAIR_MILLIS));
-    for (const poller of stage.pollers.values()) {
+    for (const poller of actorTable.pollers.values()) {
       if (poller.calls.length > 0) continue;
-      if (stage.traffic.hasWritten) await service.restore();
-      stage.effects.length = 0;
-      const round = stage.actors.findLast(({ kind }) => kind === poller.job)!;
+      if (actorTable.traffic.hasWritten) await service.restore();
+      actorTable.effects.length = 0;
+      const round = actorTable.actors.findLast(({ kind }) => kind === poller.job)!;
       await scheduler.run(round);
       registerPollers(scheduler);
       await scheduler.finish();
       poller.calls = dataCallsOf(round, scheduler);
-      poller.tickingTables = [...(await service.restore()).changes, ...stage.effects].map(({ table }) => table);
+      poller.tablesChangedWhileIdle = [...(await service.restore()).changes, ...actorTable.effects].map(
+        ({ table }) => table,
+      );
     }
     await runLeftovers(scheduler);
   }
@@ -44,13 +46,14 @@ async function parkRounds(scheduler: Scheduler, millis: number): Promise<void> {
   }
 }
 
-function registerPollers({ stage }: Scheduler): void {
-  const rounds = stage.actors.filter(({ kind, origin }) => kind !== undefined && origin !== 'fork');
+function registerPollers({ actorTable }: Scheduler): void {
+  const rounds = actorTable.actors.filter(({ kind, origin }) => kind !== undefined && origin !== 'fork');
   for (const own of groupBy(rounds, loopOf).values()) {
     const job = own[0]!.kind!;
     const [host] = own[0]!.hosts;
-    if (!stage.pollers.has(job)) stage.pollers.set(job, { job, loops: new Map(), calls: [], tickingTables: [] });
-    const { loops } = stage.pollers.get(job)!;
+    if (!actorTable.pollers.has(job))
+      actorTable.pollers.set(job, { job, loops: new Map(), calls: [], tablesChangedWhileIdle: [] });
+    const { loops } = actorTable.pollers.get(job)!;
     const count = Math.max(own.filter((one) => one.isParked && !one.isAbandoned).length, loops.get(host!) ?? 1);
     loops.set(host!, count > MAX_PARKED_ROUNDS ? Infinity : count);
     for (const round of own) round.identity = { job, caller: 0, isPoller: true };
@@ -59,23 +62,23 @@ function registerPollers({ stage }: Scheduler): void {
 
 /** Runs work left over from earlier trials, and polls that might time out if held any longer. */
 export async function runLeftovers(scheduler: Scheduler): Promise<void> {
-  const { stage, nowMillis } = scheduler;
+  const { actorTable, nowMillis } = scheduler;
   noteRareJobs(scheduler);
-  stage.clear();
-  if (stage.traffic.hasArrivals) await stage.settle(false);
+  actorTable.clear();
+  if (actorTable.traffic.hasArrivals) await actorTable.settle(false);
   const surplus = surplusRounds(scheduler);
   await scheduler.finish((one) => !one.isPoll || nowMillis - one.sinceMillis >= PAUSE_MILLIS || surplus.includes(one));
   noteRareJobs(scheduler);
 }
 
 function noteRareJobs(scheduler: Scheduler): void {
-  for (const actor of scheduler.hasLostCall ? [] : scheduler.stage.actors)
+  for (const actor of scheduler.hasLostCall ? [] : scheduler.actorTable.actors)
     if (actor.origin !== 'request' && !actor.isPoll && actor.calls.length > 0 && actor.readyTurn === undefined)
       scheduler.rareJobs.set(actor.kind!, writtenBy(dataCallsOf(actor, scheduler)));
 }
 
-function surplusRounds({ stage }: Scheduler): readonly ActiveActor[] {
-  const parked = stage.actors.filter(({ isPoll, isParked }) => isPoll && isParked);
+function surplusRounds({ actorTable }: Scheduler): readonly ActiveActor[] {
+  const parked = actorTable.actors.filter(({ isPoll, isParked }) => isPoll && isParked);
   return [...groupBy(parked, loopOf).values()].flatMap((own) => own.slice(0, -MAX_PARKED_ROUNDS));
 }
 

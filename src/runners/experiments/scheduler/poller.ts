@@ -9,7 +9,7 @@ export interface Poller {
   /** The calls that one round makes on the saved data. */
   calls: readonly DataCall[];
   /** The tables that a round changes even when the service is idle. */
-  tickingTables: readonly string[];
+  tablesChangedWhileIdle: readonly string[];
   /** Set once an experiment lists this poller. */
   isRaced?: true;
   /** Set if other actors also send the poller's first call. */

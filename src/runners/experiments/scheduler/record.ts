@@ -7,14 +7,14 @@ import type { ActiveActor, ActiveCall } from './active-actor.ts';
 import type { Scheduler } from './scheduler.ts';
 
 export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): FinishedActor {
-  const { identity, reply, turns, readyTurn, heldTurn, isLate } = active;
+  const { identity, reply, turns, readyTurn, heldTurn, ranOnTimer } = active;
   const calls = dataCallsOf(active, scheduler);
   return {
     ...(reply ?? plainActor(identity!)),
     ...(turns && { turns }),
     ...(readyTurn && { readyTurn }),
     ...(heldTurn && { heldTurn }),
-    ...(isLate && { isLate }),
+    ...(ranOnTimer && { ranOnTimer }),
     ...(!active.hasEffects && isAborted(calls) && { isAborted: true }),
     accesses: accessesOf(calls),
     hasWritten: hasWritten(active, scheduler),
@@ -22,9 +22,12 @@ export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): Fini
 }
 
 /** The actors' calls in execution order, including transaction boundaries. */
-export function trialCallsOf(actors: readonly (ActiveActor | undefined)[], { stage }: Scheduler): readonly TrialCall[] {
-  const boundaries = groupBy(stage.traffic.boundaries, ({ transaction }) => transaction);
-  const calls = [...stage.log].flatMap((call): TrialCall[] =>
+export function trialCallsOf(
+  actors: readonly (ActiveActor | undefined)[],
+  { actorTable }: Scheduler,
+): readonly TrialCall[] {
+  const boundaries = groupBy(actorTable.traffic.boundaries, ({ transaction }) => transaction);
+  const calls = [...actorTable.log].flatMap((call): TrialCall[] =>
     actors.includes(call.owner) ? [{ ...plainCall(call), actor: actors.indexOf(call.owner) }] : [],
   );
   const transactions = groupBy(calls, ({ transaction }) => transaction);
@@ -55,13 +58,13 @@ export function dataCallsOf({ calls }: ActiveActor, { service }: Scheduler): rea
 /** Redis doesn't report changes, so assume a poll wrote nothing if it got nil, or the same replies as when idle. */
 export function hasWritten(active: ActiveActor, scheduler: Scheduler): boolean {
   const calls = dataCallsOf(active, scheduler);
-  const poller = active.isPoll ? scheduler.stage.pollers.get(active.kind!) : undefined;
+  const poller = active.isPoll ? scheduler.actorTable.pollers.get(active.kind!) : undefined;
   const isIdle = ({ name, reply }: DataCall): boolean =>
     reply?.text === 'nil' ||
     poller!.calls.some(
       (one) => one.name === name && one.reply?.text === reply?.text && one.reply?.checksum === reply?.checksum,
     );
-  if (poller?.tickingTables.length === 0 && calls.every(isIdle)) return active.hasEffects;
+  if (poller?.tablesChangedWhileIdle.length === 0 && calls.every(isIdle)) return active.hasEffects;
   return active.hasEffects || calls.some((call) => mayWrite(call) && call.fate !== 'lost' && call.reply?.rows !== 0);
 }
 

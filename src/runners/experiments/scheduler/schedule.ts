@@ -15,7 +15,7 @@ const MAX_RETRIES = 2;
 export class Schedule {
   /** The actors that the experiment lists; undefined for a job that has not appeared. */
   readonly listed: (ActiveActor | undefined)[];
-  /** See `Trial.isDisturbed`. */
+  /** See `Trial.wasPreempted`. */
   hasIntervened: boolean;
   readonly #scheduler: Scheduler;
   readonly #experiment: Experiment;
@@ -71,7 +71,7 @@ export class Schedule {
     const isStale = isFirst && actor.isPoll && this.#precedesWrite(actor);
     if ((await scheduler.run(actor, step.until)) === 'reached') await this.#disturb(actor, step);
     else if (isStale && !actor.isUnderWay) await this.#refresh(actor, step);
-    if (!scheduler.stage.actors.some(({ isPreempted }) => isPreempted)) await this.#finish();
+    if (!scheduler.actorTable.actors.some(({ isPreempted }) => isPreempted)) await this.#finish();
   }
 
   /** Preempts an actor at its next call, or delays or drops that call. */
@@ -90,7 +90,7 @@ export class Schedule {
       await scheduler.advance(actor, event, loses === 'call' ? 'lose' : 'loseReply');
     }
     actor.isPreempted = true;
-    if (actor.calls.length > 0) actor.heldTurn ??= scheduler.stage.turn;
+    if (actor.calls.length > 0) actor.heldTurn ??= scheduler.actorTable.turn;
   }
 
   #precedesWrite(poll: ActiveActor): boolean {
@@ -101,7 +101,7 @@ export class Schedule {
   /** A poll sent before the last write may ask only for work that was due back then, so use the next round instead. */
   async #refresh(poll: ActiveActor, step: Step): Promise<void> {
     const scheduler = this.#scheduler;
-    const poller = scheduler.stage.pollers.get(poll.kind!)!;
+    const poller = scheduler.actorTable.pollers.get(poll.kind!)!;
     if (hasWritten(poll, scheduler)) return void (poller.readsClock ??= false);
     const isDiscovery =
       this.#experiment.kind === 'serial' && this.#experiment.actors.every(({ caller }) => caller === 0);
@@ -121,17 +121,17 @@ export class Schedule {
 
   /** A failure may have crashed a service. Let its startup calls through instead of holding them like jobs. */
   async #finish(isDue?: (actor: ActiveActor) => boolean): Promise<void> {
-    const { stage, service } = this.#scheduler;
+    const { actorTable, service } = this.#scheduler;
     await this.#scheduler.finish(isDue);
-    if (!faultOf(this.#experiment) && !stage.actors.some(({ reply }) => reply?.outcome === 'error')) return;
+    if (!faultOf(this.#experiment) && !actorTable.actors.some(({ reply }) => reply?.outcome === 'error')) return;
     let isReady = false;
-    stage.beginTurn();
+    actorTable.beginTurn();
     const ready = service.environment.awaitReady().finally(() => {
       isReady = true;
       service.waiter.notify();
     });
     const release = async (): Promise<void> => {
-      if (!(await service.waiter.until(() => isReady, TICK_MILLIS))) await stage.runFreely(() => ready);
+      if (!(await service.waiter.until(() => isReady, TICK_MILLIS))) await actorTable.runFreely(() => ready);
     };
     await Promise.all([ready, release()]);
   }

@@ -4,7 +4,7 @@ import { isSamePoint } from '../data-call.ts';
 import type { ServiceUnderTest } from '../service-under-test.ts';
 import { PAUSE_MILLIS, REPAIR_MILLIS, STALL_MILLIS, STEP_MILLIS } from '../timing.ts';
 import type { ActiveActor, Event } from './active-actor.ts';
-import { Stage } from './stage.ts';
+import { ActorTable } from './actor-table.ts';
 import type { Sending } from './traffic.ts';
 
 /** An actor counts as spinning after this many identical replies, depending on whether it sleeps in between. */
@@ -17,7 +17,7 @@ type Stop = 'reached' | 'waiting' | 'spinning' | 'ended';
 
 export class Scheduler {
   readonly service: ServiceUnderTest;
-  readonly stage: Stage;
+  readonly actorTable: ActorTable;
   /** The names of jobs that did not finish within the test's timeout. */
   readonly endless: Set<string> = new Set();
   /** Background work that ran outside any trial, with the tables that it may write. */
@@ -28,7 +28,7 @@ export class Scheduler {
 
   constructor(service: ServiceUnderTest) {
     this.service = service;
-    this.stage = new Stage(service);
+    this.actorTable = new ActorTable(service);
   }
 
   get nowMillis(): number {
@@ -43,20 +43,20 @@ export class Scheduler {
   /** Releases one event, and waits until the service is quiescent. */
   async advance(actor: ActiveActor, event: Event, sending?: Sending): Promise<void> {
     this.hasLostCall ||= sending !== undefined;
-    this.stage.perform(actor, event, sending);
-    if (await this.#continuesAsUsual(actor, event)) this.stage.admitArrivals(true);
-    else await this.stage.settle(true);
+    this.actorTable.perform(actor, event, sending);
+    if (await this.#continuesAsUsual(actor, event)) this.actorTable.admitArrivals(true);
+    else await this.actorTable.settle(true);
   }
 
   /** Runs an actor until it reaches the `until` call, ends, or is blocked by another actor. */
   async run(actor: ActiveActor, until?: CallPoint | 'first call'): Promise<Stop> {
     const startMillis = this.nowMillis;
     const firstCall = actor.calls.length;
-    const parked = this.stage.actors.filter(({ isParked }) => isParked);
+    const parked = this.actorTable.actors.filter(({ isParked }) => isParked);
     let sleeps = 0;
     for (;;) {
       const event = actor.nextEvent;
-      const blocker = this.stage.blockerOf(actor);
+      const blocker = this.actorTable.blockerOf(actor);
       if (blocker?.owner.isPreempted || blocker?.event.call?.isHeld) {
         actor.waitedFor = 'connection';
         return 'waiting';
@@ -70,7 +70,7 @@ export class Scheduler {
         }
       } else if (event.kind !== 'call') await this.advance(actor, event);
       else if (until === 'first call' || (until && isSamePoint(until, actor.pointOf(event.call)))) {
-        await this.stage.settle(true);
+        await this.actorTable.settle(true);
         if (actor.nextEvent === event) return 'reached';
       } else if (this.#isSpinning(actor, firstCall, sleeps, this.nowMillis - startMillis)) return 'spinning';
       else await this.advance(actor, event);
@@ -79,14 +79,14 @@ export class Scheduler {
 
   /** Runs all started actors to completion, and then the parked actors for which `isDue` is true. */
   async finish(isDue: (actor: ActiveActor) => boolean = () => false): Promise<void> {
-    const { stage, service } = this;
+    const { actorTable, service } = this;
     const deadline = this.busyMillis + service.test.timeoutMillis + PAUSE_MILLIS;
     for (;;) {
-      const begun = stage.actors
-        .filter((actor) => actor.isUnderWay || (actor.turns && (!actor.hasEnded || stage.blockerOf(actor))))
+      const begun = actorTable.actors
+        .filter((actor) => actor.isUnderWay || (actor.turns && (!actor.hasEnded || actorTable.blockerOf(actor))))
         .sort((a, b) => a.turns![1] - b.turns![1]);
       const next =
-        begun.length > 0 ? begun : stage.actors.filter((actor) => actor.isParked && isDue(actor)).slice(0, 1);
+        begun.length > 0 ? begun : actorTable.actors.filter((actor) => actor.isParked && isDue(actor)).slice(0, 1);
       if (next.length === 0) return;
       if (this.busyMillis > deadline) return this.#abandon(next);
       const stops: Stop[] = [];
@@ -94,7 +94,7 @@ export class Scheduler {
       if (next.some((actor, i) => stops[i] !== 'spinning' && (actor.nextEvent ?? !actor.isUnderWay))) continue;
       // A parked job may hold a mutex or connection they need. Store lock waits end by themselves, even in a deadlock.
       const isLocked = next.every(({ unanswered }) => unanswered.some(({ fate }) => fate === 'blocked'));
-      const parked = stage.actors.find(({ isParked }) => isParked);
+      const parked = actorTable.actors.find(({ isParked }) => isParked);
       if (next.length === 1 && stops[0] === 'spinning' && this.#adoptJob(next[0]!)) continue;
       await (parked === undefined || isLocked ? this.idle(STALL_MILLIS) : this.run(parked));
     }
@@ -107,61 +107,64 @@ export class Scheduler {
       const limit = jobs < MAX_LATE_JOBS ? millis : Math.min(millis, this.service.repairMillis);
       const rest = startMillis + limit - this.nowMillis;
       if (rest <= 0) return;
-      const { turn } = this.stage;
-      for (const actor of this.stage.actors.filter(({ nextEvent }) => nextEvent)) {
-        actor.isLate ||= actor.isParked && !actor.isListed;
+      const { turn } = this.actorTable;
+      for (const actor of this.actorTable.actors.filter(({ nextEvent }) => nextEvent)) {
+        actor.ranOnTimer ||= actor.isParked && !actor.isListed;
         if ((await this.run(actor)) === 'ended') jobs++;
       }
-      if (this.stage.turn === turn) await this.idle(rest);
+      if (this.actorTable.turn === turn) await this.idle(rest);
     }
   }
 
   /** Runs a parked timer that no experiment lists, since it may hold a pooled connection. Returns whether there was one. */
-  async runBystander(actors: readonly ActiveActor[] = this.stage.actors): Promise<boolean> {
-    const { pollers } = this.stage;
+  async runBystander(actors: readonly ActiveActor[] = this.actorTable.actors): Promise<boolean> {
+    const { pollers } = this.actorTable;
     const actor = actors.find(
       ({ origin, isParked, kind }) => origin === 'timer' && isParked && !pollers.get(kind!)?.isRaced,
     );
     if (actor === undefined) return false;
-    actor.isLate = true;
+    actor.ranOnTimer = true;
     await this.run(actor);
     return true;
   }
 
   /** Waits, outside any actor's turn, until something happens or the time is up. */
   async idle(millis: number): Promise<void> {
-    const { stage } = this;
-    const watched = stage.actors.filter(({ isUnderWay }) => isUnderWay);
+    const { actorTable } = this;
+    const watched = actorTable.actors.filter(({ isUnderWay }) => isUnderWay);
     const before = watched.map(signsOf).join();
-    stage.beginTurn();
-    await this.service.waiter.until(() => stage.traffic.hasArrivals || watched.map(signsOf).join() !== before, millis);
-    await stage.settle(false);
+    actorTable.beginTurn();
+    await this.service.waiter.until(
+      () => actorTable.traffic.hasArrivals || watched.map(signsOf).join() !== before,
+      millis,
+    );
+    await actorTable.settle(false);
   }
 
   isAlone(actor?: ActiveActor): boolean {
-    return this.stage.actors.every((other) => other === actor || !(other.isPreempted || other.isUnderWay));
+    return this.actorTable.actors.every((other) => other === actor || !(other.isPreempted || other.isUnderWay));
   }
 
   /** Skips the costly live quiescence check after a read. Reads wake nobody, so the usual next call is enough. */
   async #continuesAsUsual(actor: ActiveActor, { kind, call }: Event): Promise<boolean> {
-    const { stage, service } = this;
+    const { actorTable, service } = this;
     const isPlainRead = kind === 'call' && call.held.call.kind === 'read' && !call.held.call.locks && !call.isHeld;
-    if (service.environment.isSimulated || !isPlainRead || stage.actors.some(({ waitedFor }) => waitedFor))
+    if (service.environment.isSimulated || !isPlainRead || actorTable.actors.some(({ waitedFor }) => waitedFor))
       return false;
     if (actor.events.length > 0 || !(await service.waiter.until(() => call.hasEnded, STEP_MILLIS))) return false;
-    const { next, forks, afterReply } = stage.habits.afterCall(actor);
+    const { next, forks, afterReply } = actorTable.behaviours.afterCall(actor);
     if (next.size !== 1 || forks.size + afterReply.size > 0) return false;
-    return service.waiter.until(() => stage.traffic.calls.some((held) => next.has(held.call.name)), STEP_MILLIS);
+    return service.waiter.until(() => actorTable.traffic.calls.some((held) => next.has(held.call.name)), STEP_MILLIS);
   }
 
   /** Waits for a quiet actor to show a sign of life, for example after a sleep. Returns whether it did. */
   async #awaitSign(actor: ActiveActor): Promise<boolean> {
-    const { stage, service } = this;
+    const { actorTable, service } = this;
     if (actor.events.length > 0) return false;
     // Another request's parked job may hold a mutex, so silence proves nothing while one exists.
     const isAlone =
       this.isAlone(actor) &&
-      !stage.actors.some((one) => one.isParked && one.origin === 'fork' && one.caller !== actor.caller);
+      !actorTable.actors.some((one) => one.isParked && one.origin === 'fork' && one.caller !== actor.caller);
     const signs = signsOf(actor);
     const startMillis = this.nowMillis;
     // After a long silence, only a call from the actor counts, since queues also wake their workers on timers.
@@ -174,31 +177,31 @@ export class Scheduler {
       !isAlone &&
       (query.fate === 'blocked' || (await service.capabilitiesOf(query.held.call.to).locks?.hasWaiter()))
     ) {
-      await stage.settle(true);
+      await actorTable.settle(true);
       if (hasSign()) return true;
       if (query.fate !== 'held-halfway') query.fate = 'blocked';
       actor.waitedFor = 'lock';
       return false;
     }
 
-    const habit = stage.habits.current(actor);
+    const behaviour = actorTable.behaviours.current(actor);
     const reply = lastReplyOf(actor);
     // Periodic wake-ups or effects would look like signs of life forever.
     const isFinal =
       query === undefined &&
-      (habit.isFinal(reply) ||
+      (behaviour.isFinal(reply) ||
         (this.nowMillis - actor.eventMillis > 2 * PAUSE_MILLIS && !actor.awaitsReply && actor.consequences > 1));
-    const millis = Math.max(habit.waitMillis, isFinal ? 0 : isAlone ? this.#longestPauseOf(actor) : STALL_MILLIS);
+    const millis = Math.max(behaviour.waitMillis, isFinal ? 0 : isAlone ? this.#longestPauseOf(actor) : STALL_MILLIS);
     for (let waited = 0; !hasSign() && waited < millis; waited = this.nowMillis - startMillis) {
-      stage.beginTurn(actor);
+      actorTable.beginTurn(actor);
       // Effects trigger no callback, so wait in slices and check in between.
       const slice = Math.min(millis - waited, STEP_MILLIS + waited);
-      await service.waiter.until(() => stage.traffic.hasArrivals || hasSign(), slice);
-      await stage.settle(query !== undefined);
+      await service.waiter.until(() => actorTable.traffic.hasArrivals || hasSign(), slice);
+      await actorTable.settle(query !== undefined);
     }
-    if (hasSign()) habit.learnPause(Math.min(this.nowMillis - startMillis, REPAIR_MILLIS));
+    if (hasSign()) behaviour.learnPause(Math.min(this.nowMillis - startMillis, REPAIR_MILLIS));
     else if (isAlone) {
-      habit.learnSilence(reply);
+      behaviour.learnSilence(reply);
       if (!actor.isUnderWay) this.#silentMillis += this.nowMillis - startMillis;
     } else if (!isFinal && actor.reply === undefined) actor.waitedFor = 'memory';
     return hasSign();
@@ -207,7 +210,7 @@ export class Scheduler {
   /** We wait this long once for each way an actor can end. Long waits add up live, and let other leases expire. */
   #longestPauseOf({ origin, reply }: ActiveActor): number {
     const { isSimulated } = this.service.environment;
-    const hasOneRequest = this.stage.actors.filter((actor) => actor.origin === 'request').length === 1;
+    const hasOneRequest = this.actorTable.actors.filter((actor) => actor.origin === 'request').length === 1;
     if (origin !== 'request' && isSimulated && hasOneRequest && !this.hasLostCall) return REPAIR_MILLIS;
     if (reply !== undefined && reply.outcome !== 'ok') return STALL_MILLIS;
     return reply === undefined || isSimulated ? PAUSE_MILLIS : 2 * STALL_MILLIS;
@@ -235,27 +238,27 @@ export class Scheduler {
     );
     if (poll !== undefined) return (await this.run(poll)) === 'ended';
     // A request that stops at this point even when it runs alone is waiting for its own job.
-    return this.stage.habits.current(actor).isFinal(lastReplyOf(actor)) && this.#adoptJob(actor);
+    return this.actorTable.behaviours.current(actor).isFinal(lastReplyOf(actor)) && this.#adoptJob(actor);
   }
 
   /** If a request is waiting for a job's result, makes the job part of the request. Returns whether it found one. */
   #adoptJob(request: ActiveActor): boolean {
     const { awaitsReply, unanswered, calls, turns } = request;
     if (!awaitsReply || unanswered.some(({ held }) => this.service.isStore(held.call.to))) return false;
-    const parked = this.stage.actors.filter(({ isParked }) => isParked);
+    const parked = this.actorTable.actors.filter(({ isParked }) => isParked);
     const job =
       parked.find(({ caller, readyTurn = -1 }) => caller === request.caller && readyTurn >= turns![0]) ??
       parked.find(({ isPoll }) => isPoll && calls.some(({ held }) => held.call.kind === 'write'));
     if (job === undefined) return false;
     request.takeEvents(job);
     request.events.reverse();
-    this.stage.actors.splice(this.stage.actors.indexOf(job), 1);
+    this.actorTable.actors.splice(this.actorTable.actors.indexOf(job), 1);
     return true;
   }
 
   async #abandon(actors: readonly ActiveActor[]): Promise<void> {
     for (const { origin, kind } of actors) if (origin !== 'request') this.endless.add(kind ?? 'a queue');
-    await this.stage.runFreely(() =>
+    await this.actorTable.runFreely(() =>
       this.service.waiter.until(() => actors.every((one) => !one.awaitsReply), this.service.test.timeoutMillis),
     );
     for (const call of actors.flatMap(({ calls }) => calls)) call.hasEnded = true;

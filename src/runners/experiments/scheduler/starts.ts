@@ -26,32 +26,32 @@ export async function start(
 }
 
 export async function startRequest(
-  { stage, service }: Scheduler,
+  { actorTable, service }: Scheduler,
   request: Request,
   send: (sender: ActiveActor) => Promise<Reply>,
 ): Promise<ActiveActor> {
-  const active = stage.add('request');
+  const active = actorTable.add('request');
   Object.assign(active, { identity: request, caller: request.caller, start: request.operation });
-  stage.beginTurn(active);
-  active.markTurn(stage.turn);
+  actorTable.beginTurn(active);
+  active.markTurn(actorTable.turn);
   void send(active).then((reply) => {
     active.reply = reply;
-    active.markTurn(stage.turn);
+    active.markTurn(actorTable.turn);
     return service.waiter.notify();
   });
-  await stage.settle(true);
+  await actorTable.settle(true);
   return active;
 }
 
 /** Delivers wake-ups until the job appears. A fork appears without a wake-up. */
 async function startJob(scheduler: Scheduler, job: Job, listed: readonly Actor[]): Promise<ActiveActor | undefined> {
   const find = (): ActiveActor | undefined =>
-    scheduler.stage.actors.find(({ identity, isListed }) => !isListed && sameValue(identity, job));
+    scheduler.actorTable.actors.find(({ identity, isListed }) => !isListed && sameValue(identity, job));
   const deadline = scheduler.busyMillis + scheduler.service.test.timeoutMillis;
   // A kind of job that the experiment does not mention may be occupying the worker.
   const makeRoom = async (): Promise<boolean> => {
     const kinds = listed.map(kindOf);
-    const other = scheduler.stage.actors.find(
+    const other = scheduler.actorTable.actors.find(
       (one) => one.isParked && one.wakeUp && !one.isPoll && one.kind && !kinds.includes(one.kind),
     );
     return other !== undefined && (await scheduler.run(other)) === 'ended';
@@ -63,7 +63,7 @@ async function startJob(scheduler: Scheduler, job: Job, listed: readonly Actor[]
 
 /** Delivers one wake-up, preferably one triggered by `caller`. Returns whether there was one to deliver. */
 export async function deliverWakeUp(scheduler: Scheduler, caller?: number): Promise<boolean> {
-  const all = scheduler.stage.actors.filter(({ isParked, identity }) => isParked && identity === undefined);
+  const all = scheduler.actorTable.actors.filter(({ isParked, identity }) => isParked && identity === undefined);
   const preferred = all.find((one) => one.caller === caller) ?? all[0];
   // A connection delivers its messages in order.
   const next = all.find((one) => one.wakeUp!.connection === preferred!.wakeUp!.connection);
@@ -77,11 +77,12 @@ async function startPoll(scheduler: Scheduler, poll: Job): Promise<ActiveActor |
 
 /** Waits for `count` rounds of a poller, or as many as it has free loops. Returns the ready rounds, oldest first. */
 export async function awaitRounds(scheduler: Scheduler, job: string, count: number): Promise<readonly ActiveActor[]> {
-  const { stage, service } = scheduler;
-  const poller = stage.pollers.get(job);
+  const { actorTable, service } = scheduler;
+  const poller = actorTable.pollers.get(job);
   const rounds = (isListed: boolean): readonly ActiveActor[] =>
-    stage.actors.filter(
-      (one) => one.isPoll && one.kind === job && one.isListed === isListed && (!one.isSilent || stage.blockerOf(one)),
+    actorTable.actors.filter(
+      (one) =>
+        one.isPoll && one.kind === job && one.isListed === isListed && (!one.isSilent || actorTable.blockerOf(one)),
     );
   if (poller === undefined || poller.isRare) return rounds(false);
   const loops = [...poller.loops.values()].reduce((sum, own) => sum + own, -rounds(true).length);
@@ -89,7 +90,7 @@ export async function awaitRounds(scheduler: Scheduler, job: string, count: numb
   const deadline = scheduler.nowMillis + PAUSE_MILLIS + (isAlone ? service.longestPeriodMillis : 0);
   while (rounds(false).length < Math.min(count, loops) && scheduler.nowMillis < deadline) {
     // On a shared connection, this round may be queued behind another round's first call.
-    const ahead = stage.actors.find(({ isPoll, isParked, events }) => {
+    const ahead = actorTable.actors.find(({ isPoll, isParked, events }) => {
       const held = events[0]?.call?.held;
       return isPoll && isParked && held!.queuedTurns().some((turn) => turn !== held!.turn);
     });

@@ -9,8 +9,8 @@ export const MAX_STALL_POINTS = 32;
 
 /** Two autocommit statements would rarely overlap by chance, so the store advances them one write at a time. */
 export async function releaseTogether(scheduler: Scheduler): Promise<void> {
-  const { stage, service } = scheduler;
-  const held = stage.actors.flatMap(({ events }) => events.filter(({ call }) => call?.isHeld));
+  const { actorTable, service } = scheduler;
+  const held = actorTable.actors.flatMap(({ events }) => events.filter(({ call }) => call?.isHeld));
   const stall = await service.capabilitiesOf(held[0]!.call!.held.call.to).lockstep?.stall();
   for (const event of held) await scheduler.advance(event.call!.owner, event);
   const hasOneEnded = (): boolean => held.some(({ call }) => call!.hasEnded);

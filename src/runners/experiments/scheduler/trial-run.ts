@@ -30,21 +30,23 @@ export interface TrialResult {
 }
 
 export async function runTrial(scheduler: Scheduler, experiment: Experiment): Promise<TrialResult> {
-  const { stage, service } = scheduler;
+  const { actorTable, service } = scheduler;
   await prepare(scheduler, experiment);
-  stage.branches = experiment.branches;
+  actorTable.branches = experiment.branches;
   const beginMillis = scheduler.nowMillis;
   const schedule = new Schedule(scheduler, experiment);
   service.onExchange = (exchange) =>
-    [stage.current, ...stage.actors.toReversed()].find((actor) => actor?.awaitsReply)?.exchanges.push(exchange);
+    [actorTable.current, ...actorTable.actors.toReversed()]
+      .find((actor) => actor?.awaitsReply)
+      ?.exchanges.push(exchange);
   await schedule.perform();
-  stage.beginTurn();
-  await stage.traffic.drain();
-  stage.traffic.hasWritten = false;
-  const { changes, drawn } = await service.restore();
+  actorTable.beginTurn();
+  await actorTable.traffic.drain();
+  actorTable.traffic.hasWritten = false;
+  const { changes, sequenceRanges } = await service.restore();
   service.assertValid();
 
-  const further = stage.actors
+  const further = actorTable.actors
     .filter((one) => one.turns && !schedule.listed.includes(one) && (!one.isPoll || hasWritten(one, scheduler)))
     .sort((a, b) => a.turns![0] - b.turns![0]);
   const actors = [...schedule.listed, ...further];
@@ -57,11 +59,13 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
   const trial: Trial = {
     experiment,
     actors: runs.map(({ actor }) => actor),
-    changes: [...changes, ...stage.effects, ...service.takeEffects()],
-    drawn,
+    changes: [...changes, ...actorTable.effects, ...service.takeEffects()],
+    sequenceRanges,
     startMillis: Math.floor(endMillis - (scheduler.nowMillis - sinceMillis)),
     endMillis,
-    isDisturbed: experiment.kind === 'serial' ? haveInterleaved(runs) : schedule.hasIntervened,
+    ...(experiment.kind === 'serial'
+      ? haveInterleaved(runs) && { isInterleaved: true }
+      : schedule.hasIntervened && { wasPreempted: true }),
     reads: [...new Set(runs.flatMap(({ calls }) => calls).flatMap(({ inserts, reads }) => (inserts ? [] : reads)))],
     calls: trialCallsOf(actors, scheduler),
     exchanges: actors.map((active) => active?.exchanges ?? []),
@@ -75,9 +79,9 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
 
 /** Restores the service to its saved state, with all background work held. */
 async function prepare(scheduler: Scheduler, { actors, isCold }: Experiment): Promise<void> {
-  const { stage, service } = scheduler;
-  if (isCold) await stage.runFreely(() => service.environment.restart());
-  for (const poller of stage.pollers.values())
+  const { actorTable, service } = scheduler;
+  if (isCold) await actorTable.runFreely(() => service.environment.restart());
+  for (const poller of actorTable.pollers.values())
     if (poller.isShared ?? actors.some((actor) => kindOf(actor) === poller.job)) poller.isRaced = true;
   await runLeftovers(scheduler);
   if (service.hasReset) {
@@ -92,17 +96,17 @@ async function prepare(scheduler: Scheduler, { actors, isCold }: Experiment): Pr
     await done;
   }
   // Collect poller rounds now: a trial can't wait long for them, and a request's call must not be mistaken for one.
-  for (const { job, isShared, loops } of stage.pollers.values()) {
+  for (const { job, isShared, loops } of actorTable.pollers.values()) {
     const listed = actors.filter((actor) => kindOf(actor) === job).length;
     const count = isShared ? [...loops.values()].filter(Number.isFinite).reduce((sum, own) => sum + own, 0) : 0;
     if (listed + count > 0) await awaitRounds(scheduler, job, Math.max(listed, count));
   }
-  stage.beginTurn();
-  await stage.traffic.drain();
-  if (stage.traffic.hasWritten) await service.restore();
-  if (stage.traffic.hasArrivals) await stage.settle(false);
+  actorTable.beginTurn();
+  await actorTable.traffic.drain();
+  if (actorTable.traffic.hasWritten) await service.restore();
+  if (actorTable.traffic.hasArrivals) await actorTable.settle(false);
   service.takeEffects();
-  stage.clear();
+  actorTable.clear();
 }
 
 function runOf(active: ActiveActor, scheduler: Scheduler): ActorRun {
@@ -125,7 +129,7 @@ function absentRunOf(job: Job): ActorRun {
 
 /** Whether an actor ran between another actor's conflicting calls, other than at a scheduled preemption. */
 function haveInterleaved(runs: readonly ActorRun[]): boolean {
-  const active = runs.filter(({ actor }) => !actor.isLate && (!isJob(actor) || actor.hasWritten));
+  const active = runs.filter(({ actor }) => !actor.ranOnTimer && (!isJob(actor) || actor.hasWritten));
   // A request that shares a connection with its own job overlaps it in every schedule.
   const causes = (request: FinishedActor, job: FinishedActor): boolean =>
     !isJob(request) && job.readyTurn !== undefined && job.caller === request.caller;

@@ -9,10 +9,17 @@ import {
 } from '../../../checkers/atomicity/experiment.ts';
 import type { Experimenter } from '../experimenter.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
-import { type Contest, contestsIn, nameContest, sequenceOf, workersAmong } from './contests.ts';
+import {
+  type FoundRacePair,
+  type RacePair,
+  racePairsIn,
+  nameRacePair,
+  sequenceOf,
+  workersAmong,
+} from './race-pairs.ts';
 import { actorsOf, type Operation, pollsSharing, requestOf } from './operations.ts';
 import { type RaceOptions, Races } from './races.ts';
-import { contestsAfter, racesOnNewPath } from './third-request.ts';
+import { racePairsAfter, racesOnNewPath } from './third-request.ts';
 
 /**
  * A combination's budget for optional races: `share` of its required races, but at least `minimum` divided by the
@@ -25,10 +32,23 @@ export interface SearchOptions extends RaceOptions {
   readonly operations: readonly Operation[];
 }
 
+/** How a race pair compares with those that the search has seen. */
+interface Novelty {
+  readonly isNew: boolean;
+  /** Whether these two kinds of actor have not met before. */
+  readonly hasNewKinds: boolean;
+  readonly isRepeat: boolean;
+  /** The keys to mark as seen. */
+  readonly keys: readonly string[];
+}
+
+/** Optional races share a budget. */
+type Priority = 'required' | 'first optional' | 'optional' | 'skip';
+
 /** Lower ranks run first. */
 interface Optional {
   readonly rank: number;
-  readonly work: Contest | Experiment;
+  readonly work: RacePair | Experiment;
 }
 
 /**
@@ -46,11 +66,11 @@ export class CombinationSearch {
   readonly #experimenter: Experimenter;
   readonly #options: SearchOptions;
   readonly #optional: Optional[] = [];
-  /** The names, kinds and paths of the contests that have been run or planned. */
-  readonly #known = new Set<string>();
-  /** The kinds and paths of contests that already occur in some pair, without a third request. */
+  /** The names, kinds and paths of the race pairs that have been run or planned. */
+  readonly #seen = new Set<string>();
+  /** The kinds and paths of race pairs that already occur in some pair, without a third request. */
   readonly #usualConflicts: ReadonlySet<string>;
-  /** The kinds and paths of contests that occur when a member runs alone. */
+  /** The kinds and paths of race pairs that occur when a member runs alone. */
   readonly #innerConflicts: ReadonlySet<string>;
 
   constructor(
@@ -64,7 +84,7 @@ export class CombinationSearch {
     this.#experimenter = experimenter;
     this.#usualConflicts = usualConflicts;
     this.#options = options;
-    const inner = members.flatMap(({ alone }) => contestsIn(alone, options.isExhaustive));
+    const inner = members.flatMap(({ alone }) => racePairsIn(alone, options.isExhaustive));
     this.#innerConflicts = new Set(inner.flatMap(({ kinds, paths }) => [kinds, paths]));
   }
 
@@ -117,10 +137,12 @@ export class CombinationSearch {
     for (let result = take(); result !== undefined; result = take()) {
       await this.#raceAllIn(result, false);
       await this.#raceBranchesIn(result);
-      this.#plan(
-        contestsAfter(result, this.#options.operations).filter((contest) => this.#isNew(nameContest(contest))),
-        1,
-      );
+      const unseen: RacePair[] = [];
+      for (const racePair of racePairsAfter(result, this.#options.operations)) {
+        if (!this.#seen.has(nameRacePair(racePair))) unseen.push(racePair);
+        this.#seen.add(nameRacePair(racePair));
+      }
+      this.#plan(unseen, 1);
     }
   }
 
@@ -139,30 +161,51 @@ export class CombinationSearch {
 
   /** @param isRequired whether to race new paths regardless of the budget, as new pairs of kinds always are */
   async #raceAllIn(result: TrialResult, isRequired: boolean): Promise<void> {
-    for (const contest of contestsIn(result, this.#options.isExhaustive)) {
-      const { before, first, between, second, kinds, paths, isRelated, hasIdlePoll } = contest;
-      const isOwn = (key: string): boolean => !this.#isRacedElsewhere(key, isRelated, result);
-      // Each operation is already raced alone against each idle poller, so repeating that within pairs is optional.
-      const isRepeat = hasIdlePoll && this.members.length > 1 && this.#innerConflicts.has(paths);
-      const isNewPair = !isRepeat && isOwn(kinds) && this.#isNew(`${isRelated} ${kinds}`);
-      const isNewPath = isOwn(paths) && this.#isNew(`${isRelated} ${between.length > 0} ${paths}`);
-      const isNewContext = isRequired && first.caller !== second.caller && !isPoll(first) && !isPoll(second);
-      if (!(isNewPair || isNewPath || isNewContext) || !this.#isNew(nameContest(contest))) continue;
-      const requests = [...before, first, ...between, second].filter(isRequest);
-      // See `racesOnNewPath` for why jobs are not raced against a third request.
-      if (!isNewPair && requests.length > 2 && ![first, second].every(isRequest)) continue;
-      // Adding one actor's job to a failing race would only report the same bug under another name.
-      const intruders = between.length > 0 && isRequest(second) ? [...between, second] : between;
-      if (!isNewPair && intruders.some((one) => this.#experimenter.hasDiffered({ ...contest, second: one }))) continue;
-      const isOvertaking = isRequest(first) && between.some(isRequest);
-      if (!isNewPair && (!isRequired || isRepeat || isOvertaking))
-        this.#plan([contest], isRequired && isOvertaking ? 0 : 1);
+    for (const racePair of racePairsIn(result, this.#options.isExhaustive)) {
+      const novelty = this.#noveltyOf(racePair, result, isRequired);
+      const priority = this.#priorityOf(racePair, novelty, isRequired);
+      for (const key of novelty.keys) this.#seen.add(key);
+      if (priority === 'skip') continue;
+      if (priority !== 'required') this.#plan([racePair], priority === 'first optional' ? 0 : 1);
       // If an actor never appeared, a rare timer may have been mistaken for a job. Rerun the order to correct that.
-      else if (!(await this.#run(contest))) await this.#experimenter.runOrder(result.trial.experiment);
+      else if (!(await this.#run(racePair))) await this.#experimenter.runOrder(result.trial.experiment);
     }
   }
 
-  /** Whether a smaller combination has the same contest. */
+  #noveltyOf(racePair: FoundRacePair, result: TrialResult, isRequired: boolean): Novelty {
+    const { first, between, second, kinds, paths, isRelated, hasIdlePoll } = racePair;
+    const isOwn = (key: string): boolean => !this.#isRacedElsewhere(key, isRelated, result);
+    // Each operation is already raced alone against each idle poller, so repeating that within pairs is optional.
+    const isRepeat = hasIdlePoll && this.members.length > 1 && this.#innerConflicts.has(paths);
+    const unseen = (key: string): readonly string[] => (this.#seen.has(key) ? [] : [key]);
+    const newKinds = !isRepeat && isOwn(kinds) ? unseen(`${isRelated} ${kinds}`) : [];
+    const newPaths = isOwn(paths) ? unseen(`${isRelated} ${between.length > 0} ${paths}`) : [];
+    const isNewContext = isRequired && first.caller !== second.caller && !isPoll(first) && !isPoll(second);
+    const newNames = newKinds.length + newPaths.length > 0 || isNewContext ? unseen(nameRacePair(racePair)) : [];
+    return {
+      isNew: newNames.length > 0,
+      hasNewKinds: newKinds.length > 0,
+      isRepeat,
+      keys: [...newKinds, ...newPaths, ...newNames],
+    };
+  }
+
+  #priorityOf(racePair: FoundRacePair, { isNew, hasNewKinds, isRepeat }: Novelty, isRequired: boolean): Priority {
+    const { before, first, between, second } = racePair;
+    if (!isNew) return 'skip';
+    if (hasNewKinds) return 'required';
+    const requests = [...before, first, ...between, second].filter(isRequest);
+    // See `racesOnNewPath` for why jobs are not raced against a third request.
+    if (requests.length > 2 && ![first, second].every(isRequest)) return 'skip';
+    // Adding one actor's job to a failing race would only report the same bug under another name.
+    const intruders = between.length > 0 && isRequest(second) ? [...between, second] : between;
+    if (intruders.some((one) => this.#experimenter.hasDiffered({ ...racePair, second: one }))) return 'skip';
+    if (!isRequired) return 'optional';
+    if (isRequest(first) && between.some(isRequest)) return 'first optional';
+    return isRepeat ? 'optional' : 'required';
+  }
+
+  /** Whether a smaller combination has the same race pair. */
   #isRacedElsewhere(key: string, isRelated: boolean, { trial }: TrialResult): boolean {
     if (operationsOf(trial.experiment).length > 2) return this.#usualConflicts.has(key);
     return this.members.length > 1 && isRelated && this.#innerConflicts.has(key);
@@ -175,20 +218,22 @@ export class CombinationSearch {
       const order = inOrder(...workersAmong(sequence.slice(0, i + 1)));
       if (isRequest(actor) || !hasBranches || !actor.hasWritten) continue;
       if (operationsOf(order).length < this.members.length) continue;
-      if (this.#isNew(['branches', operationsOf(order), ...calls.map(({ name }) => name)].join()))
-        await this.#experimenter.perform({
-          ...order,
-          kind: 'race',
-          subjects: [order.actors.length - 1],
-          branches: 'interleaved',
-        });
+      const key = ['branches', operationsOf(order), ...calls.map(({ name }) => name)].join();
+      if (this.#seen.has(key)) continue;
+      this.#seen.add(key);
+      await this.#experimenter.perform({
+        ...order,
+        kind: 'race',
+        subjects: [order.actors.length - 1],
+        branches: 'interleaved',
+      });
     }
   }
 
-  /** Runs a contest's races. Returns whether all of its actors appeared. */
-  async #run(contest: Contest): Promise<boolean> {
-    const races = new Races(this.#experimenter, contest, this.#options);
-    this.#known.add(nameContest(contest));
+  /** Runs a race pair's races. Returns whether all of its actors appeared. */
+  async #run(racePair: RacePair): Promise<boolean> {
+    const races = new Races(this.#experimenter, racePair, this.#options);
+    this.#seen.add(nameRacePair(racePair));
     await races.run();
     this.races.push(...races.results);
     this.#plan(
@@ -204,9 +249,5 @@ export class CombinationSearch {
     const goldenRatio = (1 + Math.sqrt(5)) / 2;
     const ranked = list.map((work, i) => ({ work, rank: firstRank * (1 + ((i * goldenRatio) % 1) * list.length) }));
     this.#optional.push(...ranked);
-  }
-
-  #isNew(key: string): boolean {
-    return this.#known.size < this.#known.add(key).size;
   }
 }

@@ -14,7 +14,7 @@ import { type DataCall, isDurable, isSamePoint, mayWrite, pointOf } from '../dat
 import type { Experimenter } from '../experimenter.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
 import { LEASE_MILLIS } from '../timing.ts';
-import { sequenceOf, workersAmong } from './contests.ts';
+import { sequenceOf, workersAmong } from './race-pairs.ts';
 import type { Operation } from './operations.ts';
 import { MAX_OCCURRENCES, type RaceOptions } from './races.ts';
 
@@ -33,12 +33,12 @@ export function faultsOf(
     const isRepeated = sequence.slice(0, i).some((one) => kindOf(one.actor) === kindOf(actor) && one.actor.hasWritten);
     if (isRepeated || (isJob(actor) && !actor.hasWritten)) return [];
     // As time passes, pollers change a ticking table by an amount that no serial order can reproduce.
-    const isTicking = specification.tickingTables.some((table) =>
+    const usesIdleWrites = specification.tablesChangedWhileIdle.some((table) =>
       calls.some(({ reads, writes }) => includes([...reads, ...writes], table)),
     );
-    if (isTicking)
+    if (usesIdleWrites)
       experimenter.untested.add(
-        `slow calls beside the poller that keeps changing ${specification.tickingTables.join(', ')}`,
+        `slow calls beside the poller that keeps changing ${specification.tablesChangedWhileIdle.join(', ')}`,
       );
     const work = calls.slice(claimOf(alone.trial, alone.runs.indexOf(run)).length);
     const faultsAt = (call: DataCall): readonly Fault[] => {
@@ -49,14 +49,17 @@ export function faultsOf(
       const isStart = isJob(actor) && call === work[0];
       // Another service handles a slow call even if the client gives up, so delay the reply rather than the call.
       const slow: Fault[] =
-        (isFinal || isOutside || isStart) && !isTicking
+        (isFinal || isOutside || isStart) && !usesIdleWrites
           ? [{ delayMillis, ...(isOutside && { holdsReply: true }) }]
           : [];
       if (!mayWrite(call) && !isFinal) return slow;
       if (isRequest(actor)) return [{ loses: 'call' }, ...(isFinal ? [{ loses: 'reply' as const }] : []), ...slow];
       // Give a half-finished job time to be retried, since the retry may repeat the finished part.
       const isHalfway = work.slice(0, work.indexOf(call)).some((one) => isDurable(one, calls));
-      const lost: Fault = { loses: 'call', ...(isHalfway && !isTicking && { repairMillis: service.repairMillis }) };
+      const lost: Fault = {
+        loses: 'call',
+        ...(isHalfway && !usesIdleWrites && { repairMillis: service.repairMillis }),
+      };
       const mayLoseClaim = slow.length > 0 && work.length < calls.length && !isHalfway;
       return [lost, ...slow, ...(mayLoseClaim ? [{ delayMillis, loses: 'call' as const }] : [])];
     };
@@ -86,8 +89,8 @@ export function slowRacesAfter(
   const at = calls.findIndex((call) => isSamePoint(call, step.until!));
   const other = runs[experiment.steps.at(-1)!.actor]!;
   const wasKeptOut = isRequest(other.actor) && (other.actor.outcome === 'refused' || other.waitedFor === 'memory');
-  const isTicking = trial.changes.some(({ table }) => specification.tickingTables.includes(table));
-  if (!wasKeptOut || isTicking || !calls.slice(0, at).some((call) => isDurable(call, calls))) return [];
+  const usesIdleWrites = trial.changes.some(({ table }) => specification.tablesChangedWhileIdle.includes(table));
+  if (!wasKeptOut || usesIdleWrites || !calls.slice(0, at).some((call) => isDurable(call, calls))) return [];
   const steps = experiment.steps.map((one) =>
     one === step ? { ...one, delayMillis: service.slowRequestMillis } : one,
   );

@@ -9,7 +9,7 @@ import type { Experimenter } from '../experimenter.ts';
 import type { Task } from '../progress.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
 import { TICK_MILLIS } from '../timing.ts';
-import { sequenceOf, workersAmong } from './contests.ts';
+import { sequenceOf, workersAmong } from './race-pairs.ts';
 
 /** A poller that always finds work gets this many rounds after a request. */
 const MAX_ROUNDS = 3;
@@ -43,7 +43,7 @@ export function pollsSharing(
   caller: number,
   ...lists: (readonly DataCall[])[]
 ): readonly Job[] {
-  return [...scheduler.stage.pollers.values()].flatMap(({ job, calls, isRare }): Job[] =>
+  return [...scheduler.actorTable.pollers.values()].flatMap(({ job, calls, isRare }): Job[] =>
     !isRare && lists.every((list) => shareData(calls, list)) ? [{ job, caller, isPoller: true }] : [],
   );
 }
@@ -116,7 +116,7 @@ export async function findPrerequisite(
 
 /** Adds poller rounds to a run until they find no more work. Idle rounds are kept, since a race may give them work. */
 async function withPolls(experimenter: Experimenter, start: TrialResult): Promise<TrialResult> {
-  const { pollers } = experimenter.scheduler.stage;
+  const { pollers } = experimenter.scheduler.actorTable;
   let result = start;
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const workers = workersAmong(sequenceOf(result));
@@ -124,7 +124,7 @@ async function withPolls(experimenter: Experimenter, start: TrialResult): Promis
       experimenter,
       0,
       result.runs.flatMap(({ calls }) => calls),
-    ).filter(({ job }) => pollers.get(job)!.tickingTables.length === 0 || round < 2);
+    ).filter(({ job }) => pollers.get(job)!.tablesChangedWhileIdle.length === 0 || round < 2);
     if (polls.length === 0) break;
     result = await experimenter.observe(inOrder(...workers, ...polls));
     if (workersAmong(sequenceOf(result)).length <= workers.length) break;

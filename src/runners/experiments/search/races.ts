@@ -16,8 +16,8 @@ import { type DataCall, isDurable, mayWrite, pointOf, usesData } from '../data-c
 import type { Experimenter } from '../experimenter.ts';
 import { MAX_STALL_POINTS } from '../scheduler/statements.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
-import type { Contest } from './contests.ts';
-import { type Cut, Reduction } from './reduction.ts';
+import type { RacePair } from './race-pairs.ts';
+import { type PreemptionPoint, Reduction } from './reduction.ts';
 
 /** A statement in a loop is always raced for this many iterations. Later iterations depend on the budget. */
 export const MAX_OCCURRENCES = 3;
@@ -32,28 +32,28 @@ export interface RaceOptions {
   readonly timestampWrites: ReadonlySet<string>;
 }
 
-/** A step taken by one side of a contest. */
+/** A step taken by one side of a race pair. */
 type Move = Omit<Step, 'actor'> & { readonly side: number };
 
-/** The races of one contest. */
+/** The races of one race pair. */
 export class Races {
   /** The trials with one preemption at a call. */
   readonly results: TrialResult[] = [];
   readonly #experimenter: Experimenter;
-  readonly #contest: Contest;
+  readonly #racePair: RacePair;
   readonly #options: RaceOptions;
   readonly #actors: readonly Actor[];
   /** Each side's indexes into `#actors`. */
   readonly #sides: readonly (readonly number[])[];
   /** Preemption points that are too early, because the request has not queued the intruding job yet. */
-  readonly #premature = new Set<Cut>();
+  readonly #premature = new Set<PreemptionPoint>();
   #reduction!: Reduction;
-  #cuts: readonly Cut[] = [];
+  #points: readonly PreemptionPoint[] = [];
 
-  constructor(experimenter: Experimenter, contest: Contest, options: RaceOptions) {
-    const { before, first, between, second } = contest;
+  constructor(experimenter: Experimenter, racePair: RacePair, options: RaceOptions) {
+    const { before, first, between, second } = racePair;
     this.#experimenter = experimenter;
-    this.#contest = contest;
+    this.#racePair = racePair;
     this.#options = options;
     this.#actors = [...before, first, ...between, second];
     this.#sides = [[before.length], [...this.#actors.keys()].slice(before.length + 1)];
@@ -64,15 +64,17 @@ export class Races {
     const sharing = await this.#observe();
     const { isExhaustive } = this.#options;
     const { trial: serial } = await this.#experimenter.observe(inOrder(...this.#actors));
-    if (this.#cuts.length === 0 && serial.actors.length === 2 && serial.actors.every(isRequest))
+    if (this.#points.length === 0 && serial.actors.length === 2 && serial.actors.every(isRequest))
       for (let i = 0; i < SIMULTANEOUS_STARTS; i++) await this.#experimenter.perform(this.#raceOf([]));
     // A race may reveal new calls, which can make a previously skipped preemption necessary.
-    const rest = new Set(this.#cuts.filter((cut) => isExhaustive || this.#callAt(cut).occurrence < MAX_OCCURRENCES));
-    const isNeeded = (cut: Cut): boolean =>
-      isExhaustive || (!this.#premature.has(cut) && (this.#reduction.isNew(cut) || this.#isAlwaysRaced(cut)));
-    for (let cut = [...rest].find(isNeeded); cut !== undefined; cut = [...rest].find(isNeeded)) {
-      rest.delete(cut);
-      await this.#race(cut);
+    const rest = new Set(
+      this.#points.filter((point) => isExhaustive || this.#callAt(point).occurrence < MAX_OCCURRENCES),
+    );
+    const isNeeded = (point: PreemptionPoint): boolean =>
+      isExhaustive || (!this.#premature.has(point) && (this.#reduction.isNew(point) || this.#isAlwaysRaced(point)));
+    for (let point = [...rest].find(isNeeded); point !== undefined; point = [...rest].find(isNeeded)) {
+      rest.delete(point);
+      await this.#race(point);
     }
     // The checker doesn't trust the reduction, and requires at least one race for any two actors that share data.
     const hasRaced = this.results.some(
@@ -85,20 +87,20 @@ export class Races {
   /** The remaining races that the reduction calls for: later loop iterations, and races with two preemptions. */
   further(): readonly Experiment[] {
     const reduction = this.#reduction;
-    const doubles = (this.#contest.between.length > 0 ? [] : this.#cuts).flatMap((cut) =>
-      reduction.calls[1 - cut.first]!.map((_, otherAt) => ({ ...cut, otherAt })),
+    const doubles = (this.#racePair.between.length > 0 ? [] : this.#points).flatMap((point) =>
+      reduction.calls[1 - point.first]!.map((_, otherAt) => ({ ...point, otherAt })),
     );
-    const inLoops = this.#cuts.filter((cut) => this.#callAt(cut).occurrence >= MAX_OCCURRENCES);
+    const inLoops = this.#points.filter((point) => this.#callAt(point).occurrence >= MAX_OCCURRENCES);
     const canOverlap = this.results.length === 0 || this.results.some(hasIntruded);
-    const cuts = this.#options.isExhaustive
+    const points = this.#options.isExhaustive
       ? doubles.filter(({ at, otherAt }) => at > 0 && otherAt > 0)
       : reduction.distinctAmong(canOverlap ? [...doubles, ...inLoops] : []);
-    return cuts.map((cut) => this.#raceOf(this.#movesOf(cut)));
+    return points.map((point) => this.#raceOf(this.#movesOf(point)));
   }
 
-  /** Learns the calls of both sides from their serial orders. Returns a cut between two calls that share data with the other side. */
-  async #observe(): Promise<Cut | undefined> {
-    const { before, first, second, isOneWay } = this.#contest;
+  /** Learns the calls of both sides from their serial orders. Returns a preemption point between two calls that share data with the other side. */
+  async #observe(): Promise<PreemptionPoint | undefined> {
+    const { before, first, second, isOneWay } = this.#racePair;
     const { specification } = this.#experimenter;
     const at = before.length;
     const forward = await this.#experimenter.observe(inOrder(...this.#actors));
@@ -126,7 +128,7 @@ export class Races {
       // A request's job cannot intrude before the request has queued it.
       if (isRequest(first)) readyTurn = forward.trial.actors[at + 1]!.readyTurn ?? -1;
     }
-    this.#cuts = sides.flatMap((side) =>
+    this.#points = sides.flatMap((side) =>
       this.#reduction.sides[side].asFirst.flatMap(({ turn }, i) =>
         turn > readyTurn ? [{ first: side, at: i, otherAt: Infinity }] : [],
       ),
@@ -139,8 +141,8 @@ export class Races {
       all[side]!.some(
         (own) => own.filter((call) => call.kind !== 'commit' && shareData([call], all[1 - side]!.flat())).length > 1,
       );
-    const inner = this.#cuts.filter((cut) => cut.at > 0);
-    return isShared(0) || isShared(1) ? (inner.findLast((cut) => isShared(cut.first)) ?? inner.at(-1)) : undefined;
+    const inner = this.#points.filter((point) => point.at > 0);
+    return isShared(0) || isShared(1) ? (inner.findLast((point) => isShared(point.first)) ?? inner.at(-1)) : undefined;
   }
 
   /** Whether both actors send the same request, and swapping them changes no calls, data or replies. */
@@ -161,22 +163,23 @@ export class Races {
   }
 
   /** Shared variables are invisible in calls, so some schedules are run even though their calls commute. */
-  #isAlwaysRaced({ first, at }: Cut): boolean {
-    const contest = this.#contest;
+  #isAlwaysRaced({ first, at }: PreemptionPoint): boolean {
+    const racePair = this.#racePair;
     const isReader = (side: number): boolean => this.#reduction.calls[side]!.every(({ kind }) => kind !== 'write');
     const calls = this.#reduction.sides[first].asFirst;
     const isLast = at === calls.findLastIndex(usesData);
     const areRequests = this.#actors.length === 2 && this.#actors.every(isRequest);
-    if (kindOf(contest.first) !== kindOf(contest.second)) return areRequests && isLast && (isReader(0) || isReader(1));
-    if (!areRequests) return first === 0 && isLast && isJob(contest.first);
+    if (kindOf(racePair.first) !== kindOf(racePair.second))
+      return areRequests && isLast && (isReader(0) || isReader(1));
+    if (!areRequests) return first === 0 && isLast && isJob(racePair.first);
     return first === 0 && (isReader(0) || at === 0 || isLast || this.#options.timestampWrites.has(calls[at]!.name));
   }
 
-  async #race(cut: Cut): Promise<void> {
-    const { first, at } = cut;
+  async #race(point: PreemptionPoint): Promise<void> {
+    const { first, at } = point;
     const other = 1 - first;
-    const result = await this.#experimenter.perform(this.#raceOf(this.#movesOf(cut)));
-    if (!result.trial.isDisturbed) return;
+    const result = await this.#experimenter.perform(this.#raceOf(this.#movesOf(point)));
+    if (!result.trial.wasPreempted) return;
     this.results.push(result);
     const waits = this.#sides[other]!.map((position) => result.runs[position]!.waitedFor);
     if (waits.includes('connection')) {
@@ -193,38 +196,38 @@ export class Races {
         side,
         this.#callsOf(result, side).filter(({ occurrence }) => occurrence < MAX_OCCURRENCES),
       );
-    if (await this.#wasPremature(cut, result)) return;
+    if (await this.#wasPremature(point, result)) return;
     if (waits.includes('memory') || !hasIntruded(result)) return;
     const calls = this.#callsOf(result, other);
     const blocked = calls.findIndex(({ fate }) => fate === 'blocked');
     const hasErrors = result.trial.calls!.some(({ reply }) => reply?.isError);
     const isLock = blocked >= 0 && calls[blocked]!.name === this.#reduction.calls[other]![blocked]?.name && !hasErrors;
-    this.#reduction.add(cut, isLock ? blocked : undefined);
+    this.#reduction.add(point, isLock ? blocked : undefined);
     const haveAllRun = this.#sides[other]!.every((i) => hasRunMeanwhile(result, i) && !result.runs[i]!.waitedFor);
     if (haveAllRun && blocked < 0 && !hasErrors)
-      this.#reduction.addEquivalents(cut, this.#callsOf(result, first), calls);
+      this.#reduction.addEquivalents(point, this.#callsOf(result, first), calls);
   }
 
   /**
    * Whether the request was preempted before it queued its job. Queues hand out one job at a time, so serial runs don't
    * show when later jobs were queued. The job can't appear before the request's next durable write or its known start.
    */
-  async #wasPremature(cut: Cut, result: TrialResult): Promise<boolean> {
-    const { first } = this.#contest;
+  async #wasPremature(point: PreemptionPoint, result: TrialResult): Promise<boolean> {
+    const { first } = this.#racePair;
     const isMissing = (i: number): boolean =>
       isJob(this.#actors[i]!) &&
       !isPoll(this.#actors[i]) &&
       this.#actors[i].caller === first.caller &&
       !hasRunMeanwhile(result, i);
-    const missing = cut.first === 0 && isRequest(first) ? this.#sides[1]!.find(isMissing) : undefined;
+    const missing = point.first === 0 && isRequest(first) ? this.#sides[1]!.find(isMissing) : undefined;
     if (missing === undefined || result.runs.some(({ waitedFor }) => waitedFor === 'memory')) return false;
     const { trial, runs } = await this.#experimenter.observe(inOrder(...this.#actors));
     const { calls } = runs[this.#sides[0]![0]!]!;
     const cause = calls.findIndex(
-      (call, i) => i >= cut.at && (isDurable(call, calls) || call.turn === trial.actors[missing]!.readyTurn),
+      (call, i) => i >= point.at && (isDurable(call, calls) || call.turn === trial.actors[missing]!.readyTurn),
     );
-    for (const later of this.#cuts)
-      if (later.first === 0 && later.at > cut.at && (cause < 0 || later.at <= cause)) this.#premature.add(later);
+    for (const later of this.#points)
+      if (later.first === 0 && later.at > point.at && (cause < 0 || later.at <= cause)) this.#premature.add(later);
     return true;
   }
 
@@ -233,18 +236,18 @@ export class Races {
     const { isExhaustive } = this.#options;
     const experimenter = this.#experimenter;
     const { conflicts, sides } = this.#reduction;
-    if (this.#contest.between.length > 0) return;
-    for (const cut of this.#cuts) {
-      const call = this.#callAt(cut);
+    if (this.#racePair.between.length > 0) return;
+    for (const point of this.#points) {
+      const call = this.#callAt(point);
       if (!hasSteps(call) || experimenter.service.capabilitiesOf(call.to).preemption === undefined) continue;
       if (
         !isExhaustive &&
-        (call.occurrence >= MAX_OCCURRENCES || !conflicts.some((pair) => pair[cut.first] === cut.at))
+        (call.occurrence >= MAX_OCCURRENCES || !conflicts.some((pair) => pair[point.first] === point.at))
       )
         continue;
       for (let stallPoint = 1; stallPoint <= (isExhaustive ? Infinity : MAX_STALL_POINTS); stallPoint++) {
         const { trial } = await experimenter.perform(
-          this.#raceOf([{ side: cut.first, until: pointOf(call), stallPoint }, { side: 1 - cut.first }]),
+          this.#raceOf([{ side: point.first, until: pointOf(call), stallPoint }, { side: 1 - point.first }]),
         );
         if (!trial.calls!.some(({ fate }) => fate === 'held-halfway')) break;
         if (stallPoint === MAX_STALL_POINTS && !isExhaustive) experimenter.skipped++;
@@ -265,11 +268,11 @@ export class Races {
       }
   }
 
-  #movesOf(cut: Cut): readonly Move[] {
-    const until = this.#reduction.calls[1 - cut.first]![cut.otherAt];
+  #movesOf(point: PreemptionPoint): readonly Move[] {
+    const until = this.#reduction.calls[1 - point.first]![point.otherAt];
     return [
-      { side: cut.first, until: pointOf(this.#callAt(cut)) },
-      { side: 1 - cut.first, ...(until && { until: pointOf(until) }) },
+      { side: point.first, until: pointOf(this.#callAt(point)) },
+      { side: 1 - point.first, ...(until && { until: pointOf(until) }) },
     ];
   }
 
@@ -280,7 +283,7 @@ export class Races {
       kind: 'race',
       actors: this.#actors,
       subjects,
-      steps: [...inOrder(...this.#contest.before).steps, ...steps],
+      steps: [...inOrder(...this.#racePair.before).steps, ...steps],
     };
   }
 
@@ -295,7 +298,7 @@ export class Races {
     );
   }
 
-  #callAt({ first, at }: Cut): DataCall {
+  #callAt({ first, at }: PreemptionPoint): DataCall {
     return this.#reduction.calls[first]![at]!;
   }
 }

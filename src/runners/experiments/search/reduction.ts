@@ -5,7 +5,7 @@ import { isSamePoint, type DataCall } from '../data-call.ts';
  * A two-actor schedule: the first actor runs until call `at`, the other runs until call `otherAt`, and then they finish
  * in the same order. Both are indexes into that side's `callsOf`, where Infinity means the end.
  */
-export interface Cut {
+export interface PreemptionPoint {
   readonly first: 0 | 1;
   readonly at: number;
   readonly otherAt: number;
@@ -21,9 +21,9 @@ export class Reduction {
   calls: readonly (readonly DataCall[])[] = [];
   conflicts: readonly Conflict[] = [];
   readonly #ordered: readonly string[];
-  readonly #performed: Cut[] = [{ first: 0, at: Infinity, otherAt: Infinity }];
+  readonly #performed: PreemptionPoint[] = [{ first: 0, at: Infinity, otherAt: Infinity }];
   /** The schedules in which the first actor's locks blocked the other actor. */
-  readonly #blocking: Cut[] = [];
+  readonly #blocking: PreemptionPoint[] = [];
   #covered = new Set<string>();
 
   /**
@@ -51,11 +51,11 @@ export class Reduction {
    *
    * @param blockedAt the call at which the other actor waited for a lock
    */
-  add(cut: Cut, blockedAt: number | undefined): void {
-    if (blockedAt !== undefined && this.#transactionAt(cut) !== undefined)
-      this.#blocking.push({ ...cut, otherAt: blockedAt + 1 });
-    this.#performed.push(this.#asBlocked(cut));
-    this.#covered.add(this.#traceOf(this.#asBlocked(cut)));
+  add(point: PreemptionPoint, blockedAt: number | undefined): void {
+    if (blockedAt !== undefined && this.#transactionAt(point) !== undefined)
+      this.#blocking.push({ ...point, otherAt: blockedAt + 1 });
+    this.#performed.push(this.#asBlocked(point));
+    this.#covered.add(this.#traceOf(this.#asBlocked(point)));
   }
 
   /**
@@ -65,45 +65,50 @@ export class Reduction {
    * @param own the preempted actor's calls
    * @param intruder the calls of the other actor, which ran to completion during the preemption
    */
-  addEquivalents(cut: Cut, own: readonly DataCall[], intruder: readonly DataCall[]): void {
-    const serial = this.sides[cut.first].asFirst;
+  addEquivalents(point: PreemptionPoint, own: readonly DataCall[], intruder: readonly DataCall[]): void {
+    const serial = this.sides[point.first].asFirst;
     const isOnPath = (at: number): boolean =>
       at < Math.min(own.length, serial.length) && isSamePoint(own[at]!, serial[at]!);
-    for (let { at } = cut; isOnPath(at) && isOnPath(at + 1) && commutesWith(intruder, own[at]!, own, serial[at]!); at++)
-      this.add({ ...cut, at: at + 1 }, undefined);
+    for (
+      let { at } = point;
+      isOnPath(at) && isOnPath(at + 1) && commutesWith(intruder, own[at]!, own, serial[at]!);
+      at++
+    )
+      this.add({ ...point, at: at + 1 }, undefined);
   }
 
-  isNew(cut: Cut): boolean {
-    return !this.#covered.has(this.#traceOf(this.#asBlocked(cut)));
+  isNew(point: PreemptionPoint): boolean {
+    return !this.#covered.has(this.#traceOf(this.#asBlocked(point)));
   }
 
-  /** Returns one cut per equivalence class that is not covered yet, skipping cuts that a lock makes impossible. */
-  distinctAmong(cuts: readonly Cut[]): readonly Cut[] {
-    const possible = cuts.filter((cut) => this.#asBlocked(cut).otherAt === cut.otherAt);
-    const byTrace = new Map(possible.map((cut) => [this.#traceOf(cut), cut]));
-    return [...byTrace].flatMap(([trace, cut]) => (this.#covered.has(trace) ? [] : [cut]));
+  /** Returns one preemption point per equivalence class that is not covered yet, skipping preemption points that a lock makes impossible. */
+  distinctAmong(points: readonly PreemptionPoint[]): readonly PreemptionPoint[] {
+    const possible = points.filter((point) => this.#asBlocked(point).otherAt === point.otherAt);
+    const byTrace = new Map(possible.map((point) => [this.#traceOf(point), point]));
+    return [...byTrace].flatMap(([trace, point]) => (this.#covered.has(trace) ? [] : [point]));
   }
 
   #analyze(): void {
     this.calls = this.sides.map(callsOf);
     this.conflicts = conflictsOf(this.sides, this.#ordered);
-    this.#covered = new Set(this.#performed.map((cut) => this.#traceOf(cut)));
+    this.#covered = new Set(this.#performed.map((point) => this.#traceOf(point)));
   }
 
   /** A lock that blocked the other actor once keeps blocking it until the transaction ends. */
-  #asBlocked(cut: Cut): Cut {
+  #asBlocked(point: PreemptionPoint): PreemptionPoint {
     const limits = this.#blocking.filter(
-      (one) => one.first === cut.first && one.at <= cut.at && this.#transactionAt(one) === this.#transactionAt(cut),
+      (one) =>
+        one.first === point.first && one.at <= point.at && this.#transactionAt(one) === this.#transactionAt(point),
     );
-    return { ...cut, otherAt: Math.min(cut.otherAt, ...limits.map(({ otherAt }) => otherAt)) };
+    return { ...point, otherAt: Math.min(point.otherAt, ...limits.map(({ otherAt }) => otherAt)) };
   }
 
-  #transactionAt({ first, at }: Cut): number | undefined {
+  #transactionAt({ first, at }: PreemptionPoint): number | undefined {
     return this.calls[first]![at]!.transaction;
   }
 
   /** For each conflict, the actor whose call comes first. */
-  #traceOf({ first, at, otherAt }: Cut): string {
+  #traceOf({ first, at, otherAt }: PreemptionPoint): string {
     const other = first === 0 ? 1 : 0;
     return this.conflicts.map((calls) => (calls[first] >= at && calls[other] < otherAt ? other : first)).join('');
   }

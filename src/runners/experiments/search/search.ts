@@ -7,7 +7,7 @@ import type { Experimenter } from '../experimenter.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
 import { coldRacesOf } from './cold-starts.ts';
 import { CombinationSearch, type SearchOptions } from './combination-search.ts';
-import { conflictKeysAmong, sequenceOf } from './contests.ts';
+import { conflictKeysAmong, sequenceOf } from './race-pairs.ts';
 import { faultsOf, slowRacesAfter } from './faults.ts';
 import { type Operation, pollsSharing } from './operations.ts';
 

@@ -4,7 +4,7 @@ import { shareData } from '../conflicts.ts';
 import { type DataCall, mayWrite, pointOf } from '../data-call.ts';
 import type { Experimenter } from '../experimenter.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
-import { type Contest, sequenceOf, workersAmong } from './contests.ts';
+import { type RacePair, sequenceOf, workersAmong } from './race-pairs.ts';
 import { type Operation, requestOf } from './operations.ts';
 
 /** A race may send an actor down a path that no serial run takes, such as a fallback. Races a third request there. */
@@ -35,10 +35,10 @@ export function racesOnNewPath(
 }
 
 /**
- * Contests that need an earlier request to set them up. Either the operation makes new writes after that request, or it
+ * Race pairs that need an earlier request to set them up. Either the operation makes new writes after that request, or it
  * checks data before writing and may hit a limit on its third run.
  */
-export function contestsAfter(result: TrialResult, operations: readonly Operation[]): readonly Contest[] {
+export function racePairsAfter(result: TrialResult, operations: readonly Operation[]): readonly RacePair[] {
   const sequence = sequenceOf(result);
   const [earlier, later, third] = sequence.flatMap(({ actor, calls }) =>
     isRequest(actor) ? [{ ...actor, calls }] : [],

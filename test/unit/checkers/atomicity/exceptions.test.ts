@@ -174,7 +174,7 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
   'a poller changed its own table while time passed'() {
     const run = (own: string, polled: string) =>
       withActor(scripted([A, POLL], [write(1, polled), write(0, own, SLOW)], [row('t'), row(polled)]), 1, {
-        isLate: true,
+        ranOnTimer: true,
       });
     return {
       runs: [serial('a0', [row('t')])],
@@ -192,7 +192,7 @@ function check(runs: readonly Trial[], trial: Trial) {
     )
     .map(({ order }) => ({ ...scripted(order.actors, [], [row('unrelated')]), experiment: order }));
   const trials = [...runs, ...others, trial].flatMap((one) => [{ ...one }, { ...one }, { ...one }]);
-  return checkTrials(trials, { scope: { isCase: true, tickingTables: ['ticks'] } });
+  return checkTrials(trials, { scope: { isCase: true, tablesChangedWhileIdle: ['ticks'] } });
 }
 
 test.for([

@@ -244,7 +244,7 @@ test.for([
 });
 
 test('an operation that never ran undisturbed prevents a pass', () => {
-  const disturbed = { ...serial('c0', total(1)), isDisturbed: true };
+  const disturbed = { ...serial('c0', total(1)), isInterleaved: true as const };
   expect(checkTrials([...CORRECT, disturbed])).toMatchObject({
     verdict: 'unknown',
     notes: expect.stringContaining('c was not tested'),

@@ -42,7 +42,7 @@ function resultOf(experiment: Experiment, { calls }: ModelDatabase, heldTurn?: n
     turns: [runs[i]!.calls[0]?.turn, runs[i]!.calls.at(-1)?.turn],
     ...(i === experiment.steps[0]?.actor && { heldTurn }),
   }));
-  return { runs, trial: { experiment, actors, calls, isDisturbed: experiment.kind === 'race' } };
+  return { runs, trial: { experiment, actors, calls, wasPreempted: experiment.kind === 'race' } };
 }
 
 async function explore(service: GeneratedService, isExhaustive: boolean) {

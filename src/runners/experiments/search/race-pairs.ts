@@ -4,7 +4,7 @@ import { shareData } from '../conflicts.ts';
 import type { ActorRun, TrialResult } from '../scheduler/trial-run.ts';
 
 /** Two actors whose calls are to be interleaved. */
-export interface Contest {
+export interface RacePair {
   /** Actors that run beforehand, to create work for `first` and `second`. */
   readonly before: readonly Actor[];
   readonly first: Actor;
@@ -15,7 +15,7 @@ export interface Contest {
   readonly isOneWay?: boolean;
 }
 
-export interface FoundContest extends Contest {
+export interface FoundRacePair extends RacePair {
   /** Whether both actors belong to the same request. */
   readonly isRelated: boolean;
   readonly hasIdlePoll: boolean;
@@ -27,7 +27,9 @@ export interface FoundContest extends Contest {
 
 /** The actors that appeared in a run, in the order they started. */
 export function sequenceOf({ runs }: TrialResult): readonly ActorRun[] {
-  return runs.filter(({ actor }) => actor.turns && !actor.isLate).sort((a, b) => a.actor.turns![0] - b.actor.turns![0]);
+  return runs
+    .filter(({ actor }) => actor.turns && !actor.ranOnTimer)
+    .sort((a, b) => a.actor.turns![0] - b.actor.turns![0]);
 }
 
 /** Drops polls that did nothing, since no other actor depends on them. */
@@ -35,11 +37,11 @@ export function workersAmong(runs: readonly ActorRun[]): readonly Actor[] {
   return runs.flatMap(({ actor }) => (isPoll(actor) && !actor.hasWritten ? [] : [plainActor(actor)]));
 }
 
-/** Returns contests for every pair of actors in a serial run that share data. */
-export function contestsIn(result: TrialResult, isExhaustive: boolean): readonly FoundContest[] {
+/** Returns race pairs for every pair of actors in a serial run that share data. */
+export function racePairsIn(result: TrialResult, isExhaustive: boolean): readonly FoundRacePair[] {
   const sequence = sequenceOf(result);
   return sequence.flatMap((one, i) =>
-    sequence.flatMap((other, j): readonly FoundContest[] => {
+    sequence.flatMap((other, j): readonly FoundRacePair[] => {
       const isRelated = one.actor.caller === other.actor.caller;
       const comesAfterEnd = isRelated && (other.actor.readyTurn ?? -1) >= one.actor.turns![1];
       // A queue may have handed out the second job late only because its worker was busy.
@@ -75,8 +77,8 @@ export function contestsIn(result: TrialResult, isExhaustive: boolean): readonly
   );
 }
 
-/** A key that is the same for contests that differ only in their callers, or in which actor goes first. */
-export function nameContest({ before, first, between, second }: Contest): string {
+/** A key that is the same for race pairs that differ only in their callers, or in which actor goes first. */
+export function nameRacePair({ before, first, between, second }: RacePair): string {
   const nameOf = (actor: Actor): string =>
     [
       kindOf(actor),
@@ -102,7 +104,7 @@ function conflict(one: ActorRun, other: ActorRun): boolean {
   return (one.actor.hasWritten || other.actor.hasWritten) && shareData(one.calls, other.calls);
 }
 
-function keysOf(...pair: readonly ActorRun[]): Pick<FoundContest, 'kinds' | 'paths'> {
+function keysOf(...pair: readonly ActorRun[]): Pick<FoundRacePair, 'kinds' | 'paths'> {
   return {
     kinds: pair
       .map(({ actor }) => kindOf(actor))

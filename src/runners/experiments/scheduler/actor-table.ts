@@ -8,14 +8,14 @@ import { compareCanonically } from '../../../history/canonical.ts';
 import type { ServiceUnderTest } from '../service-under-test.ts';
 import { ActiveActor, type ActiveCall, type Event, type Origin } from './active-actor.ts';
 import { callerOfQueued, senderOf } from './attribution.ts';
-import { Habits } from './habits.ts';
+import { Behaviours } from './behaviour.ts';
 import type { Poller } from './poller.ts';
 import { type Sending, Traffic } from './traffic.ts';
 
 /** Tracks the current actors. Releases events one at a time, and attributes whatever follows to the right actor. */
-export class Stage {
+export class ActorTable {
   readonly traffic: Traffic;
-  readonly habits: Habits = new Habits();
+  readonly behaviours: Behaviours = new Behaviours();
   readonly pollers: Map<string, Poller> = new Map();
   /** In order of appearance. */
   actors: ActiveActor[] = [];
@@ -155,7 +155,7 @@ export class Stage {
     await this.settle(false);
     this.traffic.isFree = true;
     for (const actor of this.actors) {
-      actor.isLate ||= actor.isParked;
+      actor.ranOnTimer ||= actor.isParked;
       while (actor.events.length > 0) this.perform(actor, actor.events[0]!);
     }
     this.beginTurn();
@@ -196,9 +196,9 @@ export class Stage {
     const owner =
       sender === 'timer' ? this.add(sender) : 'forkOf' in sender ? this.#forkOf(sender.forkOf, held) : sender.actor;
     const isGuessed = sender !== 'timer' && 'isGuessed' in sender && sender.isGuessed;
-    const habit = this.habits.afterCall(owner);
-    if (owner === cause && !isGuessed) habit.next.add(name);
-    const call = { held, owner, habit, isGuessed, turn: 0, occurrence: 0, hasEnded: false, isHeld: false };
+    const behaviour = this.behaviours.afterCall(owner);
+    if (owner === cause && !isGuessed) behaviour.next.add(name);
+    const call = { held, owner, behaviour, isGuessed, turn: 0, occurrence: 0, hasEnded: false, isHeld: false };
     this.#latest.set(sessionOf(held.call), call);
     // The newest calls come first, so that concurrent branches of an actor run one after the other.
     const siblings = owner.events.filter((event) => event.call?.held.turn === held.turn).length;
@@ -210,7 +210,7 @@ export class Stage {
   }
 
   #forkOf(cause: ActiveActor, { call }: HeldCall): ActiveActor {
-    if (cause.reply !== undefined) this.habits.afterCall(cause).afterReply.add(call.name);
+    if (cause.reply !== undefined) this.behaviours.afterCall(cause).afterReply.add(call.name);
     const isSame = (one: ActiveActor): boolean => one.origin === 'fork' && one.readyTurn === this.turn;
     return (
       this.actors.find((one) => isSame(one) && one.caller === cause.caller && one.hosts.has(call.from)) ??
@@ -222,7 +222,7 @@ export class Stage {
   #detach(request: ActiveActor): void {
     const calls = request.events.flatMap(({ kind, call }) => (kind === 'call' ? [call] : []));
     if (calls.length === 0 || [...calls, ...request.calls].some(({ fate }) => fate !== undefined)) return;
-    for (const { habit, held } of calls) habit.forks.add(held.call.name);
+    for (const { behaviour, held } of calls) behaviour.forks.add(held.call.name);
     const job = this.add('fork', request);
     job.takeEvents(request);
     job.identity = this.#identify(job, this.jobOf(calls[0]!.held.call), false);
