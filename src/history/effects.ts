@@ -15,6 +15,11 @@ export function isEffect(f: string): boolean {
   return f.startsWith(effectF(''));
 }
 
+/** Whether an effect moves money. These are the effects of `paymentProvider()`. */
+export function isPayment(f: string): boolean {
+  return f === effectF('charge') || f === effectF('refund');
+}
+
 /**
  * Returns a function that takes the standard output of one process in pieces, and calls `observe` for each effect. A
  * value that is not JSON is a string, and a missing one is `null`.

@@ -131,11 +131,11 @@ async function loadModule(given: Module): Promise<Exports> {
   const fileNames = systems.map(({ name }) => fileNameOf(name));
   const repeated = fileNames.find((name, i) => fileNames.indexOf(name) < i);
   if (repeated !== undefined) throw new ModuleError(`${file} exports two systems named "${repeated}"; rename one.`);
-  refuseUnusedGuarantees(
-    file,
-    loaded,
-    systems.flatMap(({ claim }) => claim.guarantees),
+  // An atomicity test checks its invariants in each trial, so its claim does not list them.
+  const own = Object.values(exports).flatMap((value) =>
+    isDefinedTest(value) ? (contentOf(value).guarantees ?? []) : [],
   );
+  refuseUnusedGuarantees(file, loaded, [...systems.flatMap(({ claim }) => claim.guarantees), ...own]);
   const systemOf = (test: unknown): System =>
     variants.get(variantName(Object.keys(exports).find((name) => exports[name] === test)!))!;
   const arrays = new Map(testArraysOf(exports).map(([name, tests]) => [variantName(name), tests.map(systemOf)]));

@@ -45,7 +45,7 @@ export interface Workload<Calls = UntypedCalls> extends Vocabulary {
 export interface AtomicContext<Setup = Untyped> {
   /** A copy of the result of the test's `setup`. */
   readonly setup: Setup;
-  /** 0 or 1. The two requests of a race have different callers, so they can send different data. */
+  /** 0 or 1. Requests race with different callers, so they can send different data, and also with the same one. */
   readonly caller: number;
   /** Returns a host name for the role. With several hosts, each race runs both on one host and across hosts. */
   readonly pick: (role: string) => string;
@@ -60,6 +60,7 @@ export type AtomicOperation<Setup = Untyped> = (context: AtomicContext<Setup>) =
 export interface AtomicOperations extends Accepted {
   readonly operations: Readonly<Record<string, AtomicOperation>>;
   readonly readers: readonly string[];
+  readonly final: readonly string[];
   readonly queues: readonly JobQueue[];
   readonly reset?: AtomicOperation;
   readonly repairMillis?: number;

@@ -3,13 +3,27 @@ import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts
 import { type Experiment, operationsOf } from './experiment.ts';
 
 /**
- * How an outcome differs from a serial order. The last four kinds describe replies: an `error`, `refusal` or `success`
- * that does not occur in the serial order, and `failure-with-effect` for a failed request whose changes persist.
+ * How an outcome differs from a serial order. Four kinds describe replies: an `error`, `refusal` or `success` that does
+ * not occur in the serial order, and `failure-with-effect` for a failed request whose changes persist. The last three
+ * kinds are wrong even if a serial order has them too.
  *
  * @experimental
  */
 export type DifferenceKind =
-  'wrong-value' | 'missing-row' | 'extra-row' | 'error' | 'refusal' | 'success' | 'failure-with-effect';
+  | 'wrong-value'
+  | 'missing-row'
+  | 'extra-row'
+  | 'error'
+  | 'refusal'
+  | 'success'
+  | 'failure-with-effect'
+  | 'broken-invariant'
+  | 'failed-job'
+  | 'repeated-effect';
+
+export type FlawKind = Extract<DifferenceKind, 'broken-invariant' | 'failed-job' | 'repeated-effect'>;
+
+const FLAW_KINDS: readonly FlawKind[] = ['broken-invariant', 'failed-job', 'repeated-effect'];
 
 const DIFFERENCE_KINDS: readonly DifferenceKind[] = [
   'wrong-value',
@@ -19,7 +33,15 @@ const DIFFERENCE_KINDS: readonly DifferenceKind[] = [
   'refusal',
   'success',
   'failure-with-effect',
+  ...FLAW_KINDS,
 ];
+
+/** Whether a difference is wrong in any trial, whatever the serial orders do. See `flaws.ts`. */
+export function isFlaw<One extends Pick<AcceptedDifference, 'damage'>>(
+  one: One,
+): one is One & { readonly damage: FlawKind } {
+  return FLAW_KINDS.some((kind) => kind === one.damage);
+}
 
 /**
  * A difference that should not fail the test. An entry applies only if every field that it sets matches.
@@ -49,8 +71,8 @@ export interface AcceptedDifference<Name extends string = string> {
 export interface KnownDifference extends AcceptedDifference {
   /** The finding's name, such as `move + rename: lost update in feeds`. Not stored in baseline format 1. */
   readonly finding?: string;
-  /** Set if the difference occurred only with a lost call, with a slow call, or after a restart. */
-  readonly needsFault?: 'lost' | 'slow' | 'restart';
+  /** Set if the difference occurred only with a lost call, with a slow call, after a restart, or after a key expired. */
+  readonly needsFault?: 'lost' | 'slow' | 'restart' | 'expiry';
   /** Set if the difference occurred only when a client saw its request fail. */
   readonly needsFailure?: true;
 }
@@ -78,15 +100,19 @@ export interface Accepted {
   readonly baseline?: Baseline;
   /** See `AtomicOptions.untestedTimers`. */
   readonly untestedTimers?: readonly string[];
+  /** See `AtomicOptions.failOnWarnings`. */
+  readonly failOnWarnings?: boolean;
 }
 
 /** Whether an entry applies to an experiment. Entries with `operations` never cover differing serial runs. */
-export function appliesTo({ operations }: AcceptedDifference, experiment: Experiment): boolean {
+export function appliesTo(entry: AcceptedDifference, experiment: Experiment): boolean {
+  const { operations } = entry;
   if (operations === undefined) return true;
+  if (experiment.kind === 'serial' && !isFlaw(entry)) return false;
   const names = operationsOf(experiment);
   // A race of three requests repeats the known differences of each pair among them.
   const pairs = names.length === 3 ? names.map((_, i) => names.toSpliced(i, 1)) : [];
-  return experiment.kind !== 'serial' && [names, ...pairs].some((one) => one.join() === [...operations].sort().join());
+  return [names, ...pairs].some((one) => one.join() === [...operations].sort().join());
 }
 
 export function covers(

@@ -29,6 +29,7 @@ export interface Analysis extends Accepted {
   readonly compared: readonly Comparison[];
   /** The differing trials of each experiment, unless background work repairs the difference. */
   readonly different: readonly (readonly Comparison[])[];
+  /** Includes warnings. */
   readonly findings: readonly Finding[];
 }
 
@@ -39,6 +40,8 @@ export interface TestAnalysis extends Accepted {
   readonly compared: readonly Comparison[];
   /** Findings grouped by cause, most harmful first. Each group starts with its clearest finding. */
   readonly causes: readonly (readonly Finding[])[];
+  /** The findings that do not fail the test. They are not among the causes. */
+  readonly warnings: readonly Finding[];
 }
 
 /** Analyses a history's trials. Returns undefined if the history has no experiments. */
@@ -49,8 +52,10 @@ export function analyze(history: History, accepted: Accepted): TestAnalysis | un
     const isOwn = ({ index }: Operation): boolean => start <= index && index < (starts[i + 1] ?? Infinity);
     return analyzeCopy((f) => history.observations(f).filter(isOwn), accepted);
   });
-  const causes = groupByCause(copies.flatMap(({ findings }) => findings));
-  return { ...accepted, copies, causes, compared: copies.flatMap(({ compared }) => compared) };
+  const all = copies.flatMap(({ findings }) => findings);
+  const causes = groupByCause(all.filter(({ warning }) => warning === undefined));
+  const warnings = all.filter(({ warning }) => warning !== undefined);
+  return { ...accepted, copies, causes, warnings, compared: copies.flatMap(({ compared }) => compared) };
 }
 
 function analyzeCopy(observations: (f: string) => readonly Operation[], accepted: Accepted): Analysis {
@@ -60,7 +65,12 @@ function analyzeCopy(observations: (f: string) => readonly Operation[], accepted
   const trials = new Map(observations(TRIAL).map(({ value, index }) => [value as Trial, index]));
   const specification = new Specification(accepted, scope.tablesChangedWhileIdle);
   for (const trial of trials.keys()) specification.add(trial);
-  const compared = [...trials.keys()].filter(isComparable).flatMap((trial) => specification.compare(trial) ?? []);
+  const serial = [...trials.keys()].filter(({ experiment }) => experiment.kind === 'serial');
+  const flawed = byExperiment(serial.map((run) => specification.judge(run))).filter((runs) =>
+    runs.some((one) => one.differences.length + one.accepted.length > 0),
+  );
+  const others = [...trials.keys()].filter(isComparable).flatMap((trial) => specification.compare(trial) ?? []);
+  const compared = [...flawed.flat(), ...others];
   const experiments = byExperiment(compared);
   const different = experiments.map(repeatedAmong).filter(({ length }) => length > 0);
   const findings = experiments.flatMap((all) => findingOf(all, specification) ?? []);

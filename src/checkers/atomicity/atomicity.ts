@@ -1,10 +1,10 @@
 import type { History } from '../../history/history.ts';
-import type { Guarantee } from '../core/guarantee.ts';
+import { type Guarantee, WARNING } from '../core/guarantee.ts';
 import { verdictOf } from '../core/verdict.ts';
 import type { Accepted } from './accept.ts';
 import { analyze, type TestAnalysis } from './analysis.ts';
 import { ANOMALIES } from './anomalies.ts';
-import { anomaliesOf } from './describe.ts';
+import { anomaliesOf, describeWarnings } from './describe.ts';
 import type { Experiment } from './experiment.ts';
 import { describeGaps, whyVacuous } from './gaps.ts';
 import { notesOf } from './notes.ts';
@@ -44,7 +44,11 @@ export function atomicity(accepted: Accepted): AtomicityGuarantee {
     notes(history) {
       const analysis = history.view(view);
       if (analysis === undefined) return [];
-      return [...describeGaps(analysis), ...notesOf(analysis)];
+      return [
+        ...describeWarnings(analysis).map((text) => WARNING + text),
+        ...describeGaps(analysis),
+        ...notesOf(analysis),
+      ];
     },
   };
 }

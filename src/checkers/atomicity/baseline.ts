@@ -55,7 +55,9 @@ export function nextBaseline(analysis: TestAnalysis, old: Baseline): Baseline {
   const confirmed = causes.flatMap((cause) => entriesOf(cause, cause));
   const rare = causes.flatMap((cause) =>
     entriesOf(
-      compared.filter((one) => !one.trial.experiment.repairMillis && cause.map(pairOf).includes(pairOf(one))),
+      compared.filter(
+        (one) => !one.warning && !one.trial.experiment.repairMillis && cause.map(pairOf).includes(pairOf(one)),
+      ),
       cause,
     ),
   );
@@ -89,8 +91,8 @@ function testedAmong(entries: readonly KnownDifference[], { copies }: TestAnalys
   return entries.filter(({ operations, needsFault }) => {
     // Entries for an operation that was removed from the test can never match again.
     if (operations?.some((name) => !all.includes(name))) return true;
-    // A run that skipped slow calls may have skipped restarts too.
-    if ((needsFault === 'slow' || needsFault === 'restart') && !scope.hasSlowCalls) return false;
+    // A run that skipped slow calls may have skipped restarts and expiries too.
+    if (needsFault !== undefined && needsFault !== 'lost' && !scope.hasSlowCalls) return false;
     if (!scope.hasInterruptions && (operations?.length ?? 0) < 2) return false;
     return operations === undefined ? isWhole : isCovered(operations);
   });
@@ -142,9 +144,10 @@ function columnsFor(
 }
 
 function entryOf(trial: Trial, { table, column, damage }: Difference, { finding, reason }: Label): KnownDifference {
+  const operations = operationsOf(trial.experiment);
   return {
     ...(finding && { finding }),
-    operations: operationsOf(trial.experiment) as NonNullable<AcceptedDifference['operations']>,
+    ...(operations.length > 0 && { operations: operations as NonNullable<AcceptedDifference['operations']> }),
     ...circumstancesOf(trial),
     table,
     ...(column && { column }),

@@ -35,6 +35,13 @@ export class CallLog {
   }
 }
 
+/** Whether a store turned down a conditional write or a request for a lock, as it does to the loser of a race. */
+export function isDenied({ kind, locks, reply }: Pick<TrialCall, 'kind' | 'locks' | 'reply'>): boolean {
+  if (reply === undefined) return false;
+  if (locks) return reply.isError ?? (reply.rows === 0 || /: \((f|false|0)\)$/.test(reply.text));
+  return kind === 'write' && (reply.rows === 0 || ['nil', '0'].includes(reply.text));
+}
+
 /** Whether the list contains a table, ignoring case. */
 export function includes(tables: readonly string[], table: string): boolean {
   return tables.some((one) => one.toLowerCase() === table.toLowerCase());

@@ -1,6 +1,7 @@
 // Groups findings by cause. When in doubt, it keeps them apart: hiding a second bug is worse than repeating one.
 import { compareCanonically } from '../../history/canonical.ts';
 import { isEffect } from '../../history/effects.ts';
+import { isFlaw } from './accept.ts';
 import { combinationsIn } from './combinations.ts';
 import { type Difference, inData, isInTimestamp, rowOf, tablesOf } from './differences.ts';
 import { nameExperiment, operationsOf } from './experiment.ts';
@@ -66,7 +67,9 @@ function byName(one: Finding, other: Finding): number {
 
 /** The differences in data that the actors read. Others, such as in an outbox or reply, are usually side effects. */
 export function mainDifferences({ trial, differences: all }: Comparison): readonly Difference[] {
-  const differences = all.every(isInTimestamp) ? all : all.filter((one) => !isInTimestamp(one));
+  if (all.every(isFlaw)) return all;
+  const compared = all.filter((one) => !isFlaw(one));
+  const differences = compared.every(isInTimestamp) ? compared : compared.filter((one) => !isInTimestamp(one));
   const read = differences.filter(({ table }) => isEffect(table) || trial.reads.includes(table.toLowerCase()));
   const outcomes = differences.filter(({ column }) => column === undefined);
   const main = [read, inData(differences), outcomes].find(({ length }) => length > 0) ?? differences;

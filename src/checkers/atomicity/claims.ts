@@ -1,6 +1,6 @@
 // Finds the calls that an actor uses to claim work. Waiting right after a claim is like being later in the queue.
 import { includes } from './call-log.ts';
-import { isJob } from './experiment.ts';
+import { isJob, isPoll } from './experiment.ts';
 import { dataCallsOf, type Trial, type TrialCall } from './trial.ts';
 
 /**
@@ -32,10 +32,10 @@ export function claimOf(trial: Trial, position: number): readonly TrialCall[] {
 }
 
 /**
- * Returns the call that locked a row which another actor's SKIP LOCKED may have skipped. Returns undefined if the actor
+ * Returns the call that locked a row which another actor's SKIP LOCKED may have skipped. Returns none if the actor
  * had already read other data that the other actor changes, since allowing a wait would then hide a stale read.
  */
-export function skippedLockOf(trial: Trial, position: number): TrialCall | undefined {
+export function skippedLockOf(trial: Trial, position: number): readonly TrialCall[] {
   const own = dataCallsOf(trial, position);
   const others = trial.calls?.filter(({ actor }) => actor !== position) ?? [];
   const lock = own.find(({ transaction, locks, reads, writes, turn }) => {
@@ -43,8 +43,37 @@ export function skippedLockOf(trial: Trial, position: number): TrialCall | undef
     const skipping = others.filter((call) => call.skipsLocked && turn < call.turn && call.turn < end);
     return skipping.some((call) => (locks ? reads : writes).some((table) => includes(call.reads, table)));
   });
-  if (lock === undefined) return undefined;
+  if (lock === undefined) return [];
   const read = own.slice(0, own.indexOf(lock)).flatMap(({ reads }) => reads);
   const isStale = (table: string): boolean => includes(read, table) && !includes(lock.reads, table);
-  return others.some(({ writes }) => writes.some(isStale)) ? undefined : lock;
+  return others.some(({ writes }) => writes.some(isStale)) ? [] : [lock];
+}
+
+/**
+ * A timer that loops over a list is atomic for each item, not as a whole. Returns the last calls of the item in which it
+ * was preempted, and of the item before. Returns none if it was preempted before its first item. That race shows
+ * whether the timer acts on an outdated list, so it needs no wait and gets none.
+ */
+export function itemEndsOf(trial: Trial, position: number): readonly TrialCall[] {
+  const actor = trial.actors[position]!;
+  const calls = dataCallsOf(trial, position);
+  const first = calls.findIndex(({ name }, i) => calls.slice(i + 1).some((later) => later.name === name));
+  if (!isPoll(actor) || actor.heldTurn === undefined || first < 0) return [];
+  const starts = calls.flatMap(({ name }, i) => (name === calls[first]!.name ? [i] : []));
+  // Either each item begins with its own poll, or an earlier reply lists the items. Otherwise, the repeated calls may be
+  // the parts of one item, such as the two sides of a transfer.
+  if (first > 0 && !calls.slice(0, first).some((call) => countItems(call) >= starts.length)) return [];
+  const begun = starts.filter((start) => calls[start]!.turn <= actor.heldTurn!).length;
+  const isEnd = (start: number): boolean =>
+    calls.slice(first, start).some(({ kind }) => kind === 'write') &&
+    (calls[start]!.transaction === undefined || calls[start]!.transaction !== calls[start - 1]!.transaction);
+  return starts
+    .slice(Math.max(1, begun - 1), begun + 1)
+    .filter(isEnd)
+    .map((start) => calls[start - 1]!);
+}
+
+/** Redis reports no number of rows, but lists them. */
+function countItems({ reply }: TrialCall): number {
+  return reply?.rows ?? (reply?.text.startsWith('[') ? reply.text.split(', ').length : 0);
 }

@@ -1,5 +1,6 @@
 // Classifies findings. A specific anomaly is reported only if the trial's calls and outcome show its full pattern.
 import { sameValue } from '../../history/canonical.ts';
+import { isFlaw } from './accept.ts';
 import type { AnomalyKind } from './anomalies.ts';
 import { CallLog, includes } from './call-log.ts';
 import { compareRows, type Difference, inData, tablesOf, unchanged } from './differences.ts';
@@ -26,8 +27,11 @@ interface Side {
 
 type Sides = readonly [Side, Side];
 
-export function classify({ trial, differences }: Comparison, specification: Specification): Diagnosis {
+export function classify({ trial, differences: all }: Comparison, specification: Specification): Diagnosis {
   const { experiment, calls = [] } = trial;
+  const differences = all.filter((one) => !isFlaw(one));
+  const flaw = all.find(isFlaw);
+  if (flaw !== undefined && differences.length === 0) return { kind: flaw.damage, table: flaw.table, calls: [] };
   const data = inData(differences);
   if (data.length === 0) return diagnoseReplies(differences, calls);
   const log = new CallLog(calls);

@@ -14,6 +14,7 @@ import {
   nameActor,
   nameExperiment,
   operationsOf,
+  waitMillisOf,
 } from './experiment.ts';
 import { areAlike } from './masks.ts';
 import { cellAfter, type MaskedRow } from './outcome.ts';
@@ -33,7 +34,9 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
   if (scope.isCase) return uncompared;
   const raced = new Set(compared.flatMap(({ trial }) => racedPairsOf(trial)));
   // Ignore serial runs after the first fault: they exist only to judge faults, and the service may not have recovered.
-  const firstFault = [...trials].find(([{ experiment }]) => faultOf(experiment) ?? experiment.isCold)?.[1] ?? Infinity;
+  const firstFault =
+    [...trials].find(([{ experiment }]) => faultOf(experiment) ?? experiment.isCold ?? waitMillisOf(experiment))?.[1] ??
+    Infinity;
   const runsOf = (order: Experiment): readonly Trial[] =>
     specification.runsOf(order).filter((run) => trials.get(run)! < firstFault);
   const orders = specification.orders.filter(

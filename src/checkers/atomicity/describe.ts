@@ -2,12 +2,14 @@ import { clipped, listText, words } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Anomaly } from '../core/verdict.ts';
+import { isFlaw } from './accept.ts';
 import type { TestAnalysis } from './analysis.ts';
 import { mainDifferences } from './causes.ts';
 import { type Difference, inData, rowOf, tablesOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
+import { missingRefusalsOf } from './severity.ts';
 import type { Comparison } from './specification.ts';
 import { repliesOf, type Reply } from './trial.ts';
 
@@ -82,12 +84,19 @@ function describeReplies({ trial }: Comparison): string {
   const replies = repliesOf(trial);
   const outcomes = replies.map(describeOutcome);
   const named = replies.map(({ operation }, i) => `${operation} ${outcomes[i]}`);
+  if (replies.length === 0) return 'no request was sent';
   if (replies.length === 1) return `the request ${outcomes[0]}`;
   if (trial.experiment.kind === 'interruption') return named.join(', then ');
-  if (new Set(outcomes).size === 1) return `${replies.length === 2 ? 'both' : 'all'} requests ${outcomes[0]}`;
+  if (new Set(outcomes).size === 1) return `${nameAll(replies)} ${outcomes[0]}`;
   return replies.length === 2 && replies[0]!.operation === replies[1]!.operation
     ? `one request ${outcomes[0]} and the other ${outcomes[1]}`
     : listText(named);
+}
+
+/** Callers that are equal modulo 2 send the same data. */
+function nameAll(replies: readonly Reply[]): string {
+  const areIdentical = new Set(replies.map(({ operation, caller }) => `${operation} ${caller % 2}`)).size === 1;
+  return `${replies.length === 2 ? 'both' : 'all'} ${areIdentical ? 'identical ' : ''}requests`;
 }
 
 function describeOutcome({ outcome, status }: Reply): string {
@@ -115,8 +124,41 @@ export function adviceOn({ trial, differences, diagnosis }: Finding): readonly s
   return advice;
 }
 
-/** The differences from the nearest serial order, as a sentence. */
+/** One line for each kind of warning and place, without a final period. */
+export function describeWarnings({ warnings }: TestAnalysis): readonly string[] {
+  const groups = groupBy(warnings, ({ warning, differences }) => [warning!.name, ...tablesOf(differences)].join());
+  return [...groups.values()].map((own) => {
+    const first = own[0]!;
+    const names = [...new Set(own.map(({ trial }) => nameExperiment(trial.experiment)))];
+    const { name, advise } = first.warning!;
+    return `${name} (${names.join(', ')}). ${describeDifferences(first).message} ${advise(first, first.specification)}`;
+  });
+}
+
+/** What is wrong with a trial's outcome. The facts that matter most come before the list of rows. */
 export function describeDifferences(finding: Finding): Sentence {
+  const differences = finding.differences.filter((one) => !isFlaw(one));
+  const rows = differences.length === 0 ? [] : [describeRows({ ...finding, differences })];
+  return sentence`${cite.join([...keyFactsOf(finding), ...rows], ' ')}`;
+}
+
+/** The sentences that show a finding to be wrong without a look at its rows. */
+export function keyFactsOf(finding: Finding): readonly string[] {
+  const flaws = groupBy(finding.differences.filter(isFlaw), ({ table }) => table);
+  const facts = [...flaws].map(([table, own]) => {
+    const { damage, actual } = own[0]!;
+    if (damage === 'broken-invariant') return String(actual!.change.after!['message']);
+    if (damage === 'failed-job') return `A job in ${table} failed without any fault (${describeRow(actual!)}).`;
+    return `The request failed, and the client's retry repeated ${table} (${describeRow(actual!)}).`;
+  });
+  const outcomes = new Set(missingRefusalsOf(finding, finding.specification).map(describeOutcome));
+  if (outcomes.size === 0) return facts;
+  const all = nameAll(repliesOf(finding.trial)).replace(/^./, (letter) => letter.toUpperCase());
+  return [`${all} succeeded, but in every serial order one of them ${[...outcomes].join(' or ')}.`, ...facts];
+}
+
+/** The differences from the nearest serial order, as a sentence. */
+function describeRows(finding: Finding): Sentence {
   const { specification, trial, serial, differences, diagnosis } = finding;
   const replies = [...specification.outcomeOf(trial).replies, ...specification.outcomeOf(serial).replies];
   const replyOf = (row: MaskedRow | undefined): Reply | undefined =>

@@ -1,7 +1,7 @@
 // Deviations from a serial order that are acceptable in any service. See docs/reference/atomicity.md.
 import { isEffect } from '../../history/effects.ts';
-import { includes } from './call-log.ts';
-import { claimOf, skippedLockOf } from './claims.ts';
+import { includes, isDenied } from './call-log.ts';
+import { claimOf, itemEndsOf, skippedLockOf } from './claims.ts';
 import { type Difference, rowOf } from './differences.ts';
 import { faultOf, isJob, isPoll } from './experiment.ts';
 import { isQueueRecord, isUncertainEffect, isUndoneWork } from './interrupted-jobs.ts';
@@ -33,8 +33,8 @@ interface Exception {
   readonly name: string;
   /** Whether the actor at a position may be missing from the order. */
   readonly allowsAbsence?: (trial: Trial, position: number) => boolean;
-  /** Returns the call after which the actor may wait while others run. */
-  readonly allowsWaitAfter?: (trial: Trial, position: number) => TrialCall | undefined;
+  /** Returns the calls after any one of which the actor may wait while others run. */
+  readonly allowsWaitAfter?: (trial: Trial, position: number) => readonly TrialCall[];
   readonly allowsDifference?: (difference: Difference, context: Context) => boolean;
 }
 
@@ -43,6 +43,11 @@ export const EXCEPTIONS: readonly Exception[] = [
     name: 'a request was refused as a conflict',
     allowsDifference: (difference, context) =>
       difference.damage === 'refusal' && isConflict(replyOf(difference, context)!),
+  },
+  {
+    name: 'a request lost a race and said so',
+    allowsDifference: (difference, context) =>
+      difference.damage === 'refusal' && hasLostRace(replyOf(difference, context)!, context.trial),
   },
   {
     name: 'a poll did nothing',
@@ -54,9 +59,10 @@ export const EXCEPTIONS: readonly Exception[] = [
   {
     name: 'a job waited after claiming its work',
     allowsWaitAfter: (trial, position) =>
-      trial.experiment.subjects.includes(position) ? claimOf(trial, position).at(-1) : undefined,
+      trial.experiment.subjects.includes(position) ? claimOf(trial, position).slice(-1) : [],
   },
   { name: 'SKIP LOCKED passed over a row', allowsWaitAfter: skippedLockOf },
+  { name: 'a timer waited between two items', allowsWaitAfter: itemEndsOf },
   {
     name: 'both deletions succeeded',
     allowsDifference: (difference, context) =>
@@ -127,6 +133,17 @@ export function exceptionFor(difference: Difference, context: Context): Exceptio
 /** Conflicts may be left out of the order, like aborted transactions. A thrown `Refused` (no status) counts too. */
 export function isConflict({ outcome, status }: Reply): boolean {
   return outcome === 'refused' && (status === undefined || CONFLICTS.has(status));
+}
+
+/** Services use 400 and 422 for any refusal. Other statuses make a claim, such as that a row does not exist. */
+export function isVagueRefusal(reply: Reply): boolean {
+  return (reply.status === 400 || reply.status === 422) && !isGet(reply);
+}
+
+/** Whether a request gave up after it was denied a lock or a conditional write. */
+function hasLostRace(reply: Reply, { experiment, actors, calls = [] }: Trial): boolean {
+  const own = calls.filter(({ actor }) => actors[actor] === reply);
+  return experiment.kind === 'race' && isVagueRefusal(reply) && own.some(isDenied);
 }
 
 /** The tables in which a GET request created expiring keys. GET should not change data, so these are caches. */

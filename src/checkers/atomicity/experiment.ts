@@ -3,10 +3,12 @@
 /** One execution of an operation. */
 export interface Request {
   readonly operation: string;
-  /** Identifies the request within its experiment: 0, 1 or 2. The operation sees this value modulo 2. */
+  /** Identifies the request within its experiment, from 0 to 4. The operation sees this value modulo 2. */
   readonly caller: number;
   /** The index of the host that `pick` returns, if the role has several hosts. */
   readonly instance: number;
+  /** This much time passes before the first request that has this field, so that keys expire. */
+  readonly waitMillis?: number;
 }
 
 /** Background work that no reply waits for: a job triggered by a request, or one round of a poller. */
@@ -90,7 +92,10 @@ export function kindOf(actor: Actor): string {
 
 /** Copies the fields that identify an actor, without its results. */
 export function plainActor(actor: Actor): Actor {
-  if (isRequest(actor)) return { operation: actor.operation, caller: actor.caller, instance: actor.instance };
+  if (isRequest(actor)) {
+    const { operation, caller, instance, waitMillis } = actor;
+    return { operation, caller, instance, ...(waitMillis && { waitMillis }) };
+  }
   const { job, caller, copy, isPoller } = actor;
   return { job, caller, ...(copy && { copy }), ...(isPoller && { isPoller }) };
 }
@@ -98,6 +103,11 @@ export function plainActor(actor: Actor): Actor {
 /** The step that delays or loses a call, if any. */
 export function faultOf({ steps }: Experiment): Step | undefined {
   return steps.find(({ loses, delayMillis }) => loses ?? delayMillis);
+}
+
+/** How long an experiment waits for keys to expire; 0 if it does not. */
+export function waitMillisOf({ actors }: Experiment): number {
+  return Math.max(0, ...actors.filter(isRequest).map(({ waitMillis = 0 }) => waitMillis));
 }
 
 /** For each subject of a race, the serial order without the other subjects and the requests that triggered them. */
@@ -128,7 +138,7 @@ export function nameActor(actor: Actor, others: readonly Actor[]): string {
 export function nameExperiment(experiment: Experiment): string {
   const { kind, actors, subjects, steps, isCold } = experiment;
   const nameAt = (position: number): string => nameActor(actors[position]!, actors);
-  const ending = isCold ? ' after a restart' : '';
+  const ending = isCold ? ' after a restart' : waitMillisOf(experiment) > 0 ? ' after an expiry' : '';
   if (kind === 'serial') return (steps.map(({ actor }) => nameAt(actor)).join(', then ') || 'no request') + ending;
   const names = subjects.map(nameAt).sort().join(' + ');
   if (faultOf(experiment)?.delayMillis !== undefined) return `${names} with a slow call`;

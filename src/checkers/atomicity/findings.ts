@@ -34,8 +34,14 @@ export function findingOf(all: readonly Comparison[], specification: Specificati
   const alike = repeatedAmong(all);
   // Only the last repetition has source lines.
   const shown = alike.findLast(({ trial }) => trial.calls !== undefined);
-  if (alike.length < MIN_REPEATS || shown === undefined || isRandom(shown, specification)) return undefined;
-  if (!specification.ordersOf(shown.trial).every((order) => specification.repeats(order))) return undefined;
+  if (shown === undefined) return undefined;
+  // A flaw of a serial run is not compared with anything, so it cannot be chance.
+  const isConfirmed =
+    shown.trial === shown.serial ||
+    (alike.length >= MIN_REPEATS &&
+      !isRandom(shown, specification) &&
+      specification.ordersOf(shown.trial).every((order) => specification.repeats(order)));
+  if (!isConfirmed) return undefined;
   const diagnosis = classify(shown, specification);
   const severity = severityOf(shown, diagnosis, specification);
   return {
@@ -48,10 +54,14 @@ export function findingOf(all: readonly Comparison[], specification: Specificati
   };
 }
 
-/** The largest group of trials that differ in the same tables. Empty if background work repairs those tables. */
+/**
+ * The largest group of trials that differ in the same tables. Empty if background work repairs those tables. Warnings
+ * count only if there is nothing worse.
+ */
 export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[] {
   const different = all.filter((one) => isImmediate(one, all) && one.differences.length > 0);
-  const groups = groupBy(different, ({ differences }) => tablesOf(differences).join());
+  const worse = different.filter(({ warning }) => warning === undefined);
+  const groups = groupBy(worse.length > 0 ? worse : different, ({ differences }) => tablesOf(differences).join());
   const [alike = []] = [...groups.values()].sort((a, b) => b.length - a.length);
   // Rare background work may change unrelated tables meanwhile.
   const damaged = tablesOf(

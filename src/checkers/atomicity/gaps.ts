@@ -4,7 +4,7 @@ import type { Analysis, TestAnalysis } from './analysis.ts';
 import { combinationsOf } from './combinations.ts';
 import { describeIdleOperations, describeUnraced } from './coverage.ts';
 import { placesOf } from './differences.ts';
-import { nameExperiment, operationsOf, type Experiment } from './experiment.ts';
+import { nameExperiment, operationsOf, type Experiment, waitMillisOf } from './experiment.ts';
 import { isRandom } from './findings.ts';
 import { knownAmong, partsOf } from './known-damage.ts';
 import { type Cell, isTime } from './masks.ts';
@@ -110,7 +110,8 @@ function describeKnownCase({ scope, compared, baseline }: Analysis): readonly st
 
 function describeUnstable(specification: Specification): readonly string[] {
   const unstable = new Map<string, string>();
-  for (const order of specification.orders) {
+  // The waits for an expiry add up, and may outlast a session from `setup`. The search reports that as untested.
+  for (const order of specification.orders.filter((one) => waitMillisOf(one) === 0)) {
     const reason = whyNotRepeatable(specification, order);
     if (reason !== undefined && !operationsOf(order).some((name) => unstable.has(name)))
       unstable.set(nameExperiment(order), `${nameExperiment(order)} ${reason}`);
@@ -120,10 +121,10 @@ function describeUnstable(specification: Specification): readonly string[] {
 
 /** Reports unconfirmed differences. One that occurred only once is skipped, since a rare job may have caused it. */
 function describeUnconfirmed({ different, findings, specification }: Analysis): readonly string[] {
-  const reported = new Set(findings.map(({ trial }) => nameExperiment(trial.experiment)));
+  const reported = new Set(findings.flatMap(({ trial, warning }) => (warning ? [] : nameExperiment(trial.experiment))));
   return different.flatMap(([one, again]) => {
     const name = nameExperiment(one!.trial.experiment);
-    if (again === undefined || reported.has(name)) return [];
+    if (again === undefined || again.warning || reported.has(name)) return [];
     const places = placesOf(again.differences).join(', ');
     if (isRandom(again, specification)) return [`${name} ${describeVariation(places)}`];
     return [

@@ -3,9 +3,18 @@ import { isEffect } from '../../history/effects.ts';
 import { CallLog, includes } from './call-log.ts';
 import { claimOf } from './claims.ts';
 import { type Difference, rowOf } from './differences.ts';
-import { faultOf, isJob } from './experiment.ts';
+import { faultOf, isJob, isPoll, kindOf } from './experiment.ts';
 import { isReplyTable } from './outcome.ts';
-import { isGet, JOBS, jobStateOf, repliesOf, type RowChange, type Trial, type TrialCall } from './trial.ts';
+import {
+  type FinishedActor,
+  isGet,
+  JOBS,
+  jobStateOf,
+  repliesOf,
+  type RowChange,
+  type Trial,
+  type TrialCall,
+} from './trial.ts';
 
 function lostCallOfJob({ calls, actors }: Trial): TrialCall | undefined {
   return calls?.find(({ fate, actor }) => fate === 'lost' && isJob(actors[actor]!));
@@ -17,7 +26,7 @@ function lostCallOfJob({ calls, actors }: Trial): TrialCall | undefined {
  */
 export function isUndoneWork({ table, column, actual }: Difference, trial: Trial, serial: Trial): boolean {
   const lost = lostCallOfJob(trial);
-  if (lost === undefined || isRedone(lost, trial) || isReplyTable(table)) return false;
+  if (lost === undefined || isRedone(lost, trial, serial) || isReplyTable(table)) return false;
   const isStored = trial.actors.some((actor) => !isJob(actor) && actor.hasWritten);
   if (!isStored && !repliesOf(trial).every(isGet)) return false;
   const claim = claimOf(trial, lost.actor);
@@ -51,7 +60,7 @@ export function isQueueRecord(difference: Difference, trial: Trial, serial: Tria
   const work = jobCallsOf(serial).filter((call) => !claim.some(({ name }) => name === call.name));
   if (isQueue(table, claim)) {
     const isResult = column === undefined || work.some(({ assigns = [] }) => includes(assigns, column.split('.')[0]!));
-    return !isResult || (faulty.fate === 'lost' && !isRedone(faulty, trial));
+    return !isResult || (faulty.fate === 'lost' && !isRedone(faulty, trial, serial));
   }
   const writers = trial.calls!.filter(({ writes }) => includes(writes, table));
   const isErrorLog =
@@ -69,7 +78,7 @@ export function isQueueRecord(difference: Difference, trial: Trial, serial: Tria
 export function isUncertainEffect({ table, column }: Difference, trial: Trial, serial: Trial): boolean {
   const lost = lostCallOfJob(trial);
   if (lost === undefined || !isEffect(table) || column !== undefined) return false;
-  return serial.changes.some((change) => change.table === table) || !isRedone(lost, trial);
+  return serial.changes.some((change) => change.table === table) || !isRedone(lost, trial, serial);
 }
 
 /** If the serial run also leaves jobs waiting, they are part of the result and must not be lost or duplicated. */
@@ -83,9 +92,17 @@ function isQueue(table: string, claim: readonly TrialCall[]): boolean {
 }
 
 /** Whether a retry made the lost call successfully. */
-function isRedone(lost: TrialCall, { calls, actors }: Trial): boolean {
-  const isRetry = ({ actor, turn, text }: TrialCall): boolean =>
-    actor !== lost.actor && actors[actor]!.ranOnTimer ? true : turn > lost.turn && text === lost.text;
+function isRedone(lost: TrialCall, { calls, actors }: Trial, serial: Trial): boolean {
+  // If no more jobs of a kind ran than without the fault, they are all first attempts, however alike their calls are.
+  const isSibling = (job: FinishedActor): boolean => {
+    const count = (all: readonly FinishedActor[]): number =>
+      all.filter((one) => one.turns && kindOf(one) === kindOf(job)).length;
+    return isJob(job) && !isPoll(job) && count(actors) <= count(serial.actors);
+  };
+  const isRetry = ({ actor, turn, text }: TrialCall): boolean => {
+    const isSame = turn > lost.turn && text === lost.text;
+    return actor === lost.actor ? isSame : !isSibling(actors[actor]!) && (actors[actor]!.ranOnTimer ?? isSame);
+  };
   return calls!.some((call) => call.name === lost.name && call.reply && !call.reply.isError && isRetry(call));
 }
 

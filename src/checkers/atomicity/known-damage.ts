@@ -2,7 +2,7 @@
 import { compareCanonically } from '../../history/canonical.ts';
 import { appliesTo, type Baseline, covers, type KnownDifference } from './accept.ts';
 import { type Difference, rowOf } from './differences.ts';
-import { faultOf } from './experiment.ts';
+import { faultOf, waitMillisOf } from './experiment.ts';
 import { areAlike, type Cell } from './masks.ts';
 import { isReplyTable } from './outcome.ts';
 import { repliesOf, type Trial } from './trial.ts';
@@ -30,6 +30,7 @@ export function circumstancesOf(trial: Trial): Pick<KnownDifference, 'needsFault
   return {
     ...(fault && { needsFault: fault.delayMillis === undefined ? 'lost' : 'slow' }),
     ...(trial.experiment.isCold && { needsFault: 'restart' }),
+    ...(waitMillisOf(trial.experiment) > 0 && { needsFault: 'expiry' }),
     ...(repliesOf(trial).some(({ outcome }) => outcome !== 'ok') && { needsFailure: true }),
   };
 }

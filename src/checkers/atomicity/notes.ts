@@ -9,6 +9,7 @@ import { placesOf, tablesOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
 import { describeGaps } from './gaps.ts';
 import { knownAmong, partsOf } from './known-damage.ts';
+import type { Comparison } from './specification.ts';
 
 export function notesOf(analysis: TestAnalysis): readonly string[] {
   const { accept, compared, copies } = analysis;
@@ -25,6 +26,9 @@ export function notesOf(analysis: TestAnalysis): readonly string[] {
     ...describeBaseline(analysis),
     ...list('differed once, but not when repeated', copies.flatMap(describeUnrepeated)),
     ...list('allowed by an exception', uses),
+    ...list('invariants checked after every trial', copies[0]!.scope.invariants ?? []),
+    ...suggestInvariant(analysis),
+    ...list('safeguards that no race contested, so their removal might go unnoticed', uncontestedSafeguards(analysis)),
     ...list('not tested', describeUntested(analysis)),
   ];
 }
@@ -49,11 +53,36 @@ function describeBaseline(analysis: TestAnalysis): readonly string[] {
 }
 
 function describeUnrepeated({ findings, different, limits }: Analysis): readonly string[] {
-  const reported = new Set(findings.map(({ trial }) => nameExperiment(trial.experiment)));
+  const keyOf = ({ trial, warning }: Comparison): string => `${nameExperiment(trial.experiment)} ${warning?.name}`;
+  const reported = new Set(findings.map(keyOf));
   return (limits === undefined ? [] : different).flatMap(([one, again]) => {
     const name = nameExperiment(one!.trial.experiment);
-    return again !== undefined || reported.has(name) ? [] : [`${name} in ${tablesOf(one!.differences).join(', ')}`];
+    return again !== undefined || reported.has(keyOf(one!))
+      ? []
+      : [`${name} in ${tablesOf(one!.differences).join(', ')}`];
   });
+}
+
+/** Serial orders count as correct. One that takes a number below zero often is not, but only an invariant can say so. */
+function suggestInvariant({ copies }: TestAnalysis): readonly string[] {
+  const runs = copies.flatMap(({ scope, specification }) => (scope.invariants?.length ? [] : specification.plainRuns));
+  const negative = runs.flatMap(({ experiment, changes }) =>
+    changes.flatMap(({ table, before, after }) =>
+      Object.entries(after ?? {})
+        .filter(([column, value]) => Number(value) < 0 && Number(before?.[column] ?? NaN) >= 0)
+        .map(([column, value]) => `${nameExperiment(experiment)} leaves ${table}.${column} at ${String(value)}`),
+    ),
+  );
+  return negative
+    .slice(0, 1)
+    .map((text) => `${text}. Serial orders count as correct; if this one is not, add an invariant`);
+}
+
+function uncontestedSafeguards({ copies, causes }: TestAnalysis): readonly string[] {
+  const all = causes.length > 0 ? [] : copies.flatMap(({ limits }) => Object.entries(limits?.safeguards ?? {}));
+  return [...groupBy(all, ([name]) => name)].flatMap(([name, own]) =>
+    own.some(([, isContested]) => isContested) ? [] : [name],
+  );
 }
 
 function describeUntested({ copies, untestedTimers = [] }: TestAnalysis): readonly string[] {
@@ -75,7 +104,7 @@ function describeUntested({ copies, untestedTimers = [] }: TestAnalysis): readon
     ...(skipped > 0 ? [`${countOf(skipped, 'schedule')} beyond the budget (add --exhaustive)`] : []),
     ...(untestedTimers.length > 0 ? [`infrequent timers that write to ${untestedTimers.join(', ')}`] : []),
     ...(rare > 0 ? [`${countOf(rare, 'kind')} of infrequent background work`] : []),
-    'in-memory races between threads, files, SQLite, and bugs that also occur without concurrency',
+    `in-memory races between threads, files, SQLite, and ${scope.invariants?.length ? 'other ' : ''}bugs that also occur without concurrency`,
   ];
 }
 

@@ -76,21 +76,38 @@ export function keyOf({ actors, steps, repairMillis = 0, isCold, branches }: Exp
 function formsOf(trial: Trial, position: number): readonly Form[] {
   const actor = trial.actors[position]!;
   const { turns } = actor;
-  if (turns === undefined || (actor.ranOnTimer && isJob(actor))) return [{ parts: [], exceptions: [] }];
+  const absent: Form = { parts: [], exceptions: [] };
+  if (turns === undefined) return [absent];
   const forms: Form[] = [{ parts: [{ actor, turns }], exceptions: [] }];
+  // Work that ran while time passed usually runs unlisted. But a job that overtook a sibling needs its place in the order.
+  if (actor.ranOnTimer && isJob(actor)) return hasOvertaken(trial, actor) ? [absent, ...forms] : [absent];
   // Whether a failed request may be missing is decided when its reply is compared.
-  if (isRequest(actor) && actor.outcome !== 'ok') forms.unshift({ parts: [], exceptions: [] });
+  if (isRequest(actor) && actor.outcome !== 'ok') forms.unshift(absent);
   const calls = dataCallsOf(trial, position);
   for (const { name, allowsAbsence, allowsWaitAfter } of EXCEPTIONS) {
     if (allowsAbsence?.(trial, position)) forms.push({ parts: [], exceptions: [name] });
-    const last = allowsWaitAfter?.(trial, position);
-    const next = last && calls[calls.indexOf(last) + 1];
-    if (last === undefined || next === undefined) continue;
-    const until = { name: next.name, occurrence: next.occurrence };
-    const start: Part = { actor, turns: [turns[0], last.turn], until };
-    forms.push({ parts: [start, { actor, turns: [next.turn, turns[1]] }], exceptions: [name] });
+    for (const last of allowsWaitAfter?.(trial, position) ?? []) {
+      const next = calls[calls.indexOf(last) + 1];
+      if (next === undefined) continue;
+      const until = { name: next.name, occurrence: next.occurrence };
+      const start: Part = { actor, turns: [turns[0], last.turn], until };
+      forms.push({ parts: [start, { actor, turns: [next.turn, turns[1]] }], exceptions: [name] });
+    }
   }
   return forms;
+}
+
+/** Whether a job was already queued when a slow call began, and ran before that call. */
+function hasOvertaken({ experiment, actors }: Trial, job: FinishedActor): boolean {
+  const fault = faultOf(experiment);
+  const slow = fault?.delayMillis === undefined ? undefined : actors[fault.actor]!;
+  return (
+    slow?.turns !== undefined &&
+    job.hasWritten &&
+    job.readyTurn !== undefined &&
+    !isPoll(job) &&
+    job.turns![0] < slow.turns[1]
+  );
 }
 
 function linearizations(parts: readonly Part[]): readonly (readonly Part[])[] {

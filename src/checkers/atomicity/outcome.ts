@@ -30,6 +30,8 @@ export interface MaskedRow {
 export interface Outcome {
   readonly rows: readonly MaskedRow[];
   readonly replies: ReadonlyMap<Reply, MaskedRow>;
+  /** The broken invariants, as rows of the tables `invariant:NAME` with the column `message`. */
+  readonly invariants: readonly MaskedRow[];
 }
 
 /** Replies are compared like rows of the table `reply:OPERATION`. */
@@ -91,6 +93,9 @@ export function outcomeOf(options: MaskOptions): Outcome {
   return {
     rows: trial.changes.map((change) => maskRow(change, identityOf(change))),
     replies: new Map(repliesOf(trial).map((reply) => [reply, maskRow(rowOf(reply), REPLY + reply.caller)])),
+    invariants: Object.entries(trial.brokenInvariants ?? {}).map(([name, message]) =>
+      maskRow({ table: `invariant:${name}`, key: [], before: null, after: { message } }, undefined),
+    ),
   };
 }
 

@@ -2,10 +2,10 @@
 import { isEffect } from '../../history/effects.ts';
 import type { Diagnosis } from './classify.ts';
 import { type Difference, inData, isInTimestamp, rowOf } from './differences.ts';
-import { isJob, ordersAlone } from './experiment.ts';
+import { isJob, isRequest, ordersAlone } from './experiment.ts';
 import { isReplyTable, type MaskedRow } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
-import { FINISHED_JOBS, JOBS, jobStateOf, repliesOf, type Trial } from './trial.ts';
+import { FINISHED_JOBS, JOBS, jobStateOf, repliesOf, type Reply, type Trial } from './trial.ts';
 
 /** The classes of findings, the worst first. */
 export const SEVERITIES = ['lost or repeated', 'wrong data', 'error', 'leftover'] as const;
@@ -15,6 +15,9 @@ export type Severity = (typeof SEVERITIES)[number];
 export function severityOf(comparison: Comparison, { kind }: Diagnosis, specification: Specification): Severity {
   const { trial, differences } = comparison;
   if (kind === 'lost-write' && trial.changes.length === 0) return 'lost or repeated';
+  if (differences.some(({ damage }) => damage === 'repeated-effect')) return 'lost or repeated';
+  if (missingRefusalsOf(comparison, specification).length > 0) return 'lost or repeated';
+  if (kind === 'failed-job') return 'error';
   const serious = differences.filter((one) => !isMinor(one, comparison, specification));
   if (kind === 'double-success' && writeDifferentData(trial, specification)) return 'lost or repeated';
   const hasFailedJob = trial.calls?.some(({ actor, reply }) => reply?.isError && isJob(trial.actors[actor]!));
@@ -32,6 +35,19 @@ export function severityOf(comparison: Comparison, { kind }: Diagnosis, specific
     : 'wrong data';
 }
 
+/**
+ * If all requests of a race changed data, although one of them fails in every serial order, returns that failure for
+ * each order. Otherwise, returns none.
+ */
+export function missingRefusalsOf({ trial }: Comparison, specification: Specification): readonly Reply[] {
+  const requests = trial.actors.filter(isRequest);
+  if (trial.experiment.kind !== 'race' || !requests.every(({ outcome, hasWritten }) => outcome === 'ok' && hasWritten))
+    return [];
+  const runs = specification.ordersOf(trial).flatMap((order) => specification.runsOf(order));
+  const refusals = runs.flatMap((run) => repliesOf(run).find(({ outcome }) => outcome !== 'ok') ?? []);
+  return refusals.length === runs.length ? refusals : [];
+}
+
 /** Whether the two requests, run alone, write different values. If only one change remains, the other is then lost. */
 function writeDifferentData({ experiment }: Trial, specification: Specification): boolean {
   const [one, other] = ordersAlone(experiment).map((order) => specification.runsOf(order).at(-1));
@@ -45,6 +61,7 @@ function writeDifferentData({ experiment }: Trial, specification: Specification)
  */
 function isMinor(difference: Difference, { trial }: Comparison, specification: Specification): boolean {
   const { table, damage, actual } = difference;
+  if (damage === 'broken-invariant') return false;
   if (isInTimestamp(difference)) return true;
   if (table.startsWith(JOBS) || table.startsWith(FINISHED_JOBS))
     return (jobStateOf(rowOf(difference).change) ?? 'waiting') !== 'waiting';

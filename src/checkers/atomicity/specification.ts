@@ -3,13 +3,15 @@
 import { type Accepted, appliesTo, covers } from './accept.ts';
 import { compareRows, type Difference, isInTimestamp, rowOf } from './differences.ts';
 import { cachesIn, exceptionFor, type ServiceFacts } from './exceptions.ts';
-import { type Experiment, inOrder, kindOf } from './experiment.ts';
+import { type Experiment, inOrder, kindOf, waitMillisOf } from './experiment.ts';
+import { brokenInvariantsIn, failedJobsIn, repeatedEffectsIn } from './flaws.ts';
 import { knownAmong, partsOf } from './known-damage.ts';
 import { type Candidate, candidatesOf, idleJobsOf, keyOf } from './orders.ts';
 import { isReplyTable, learnShapes, learnValues, type Outcome, outcomeOf } from './outcome.ts';
 import { pairReplies } from './replies.ts';
-import type { Trial } from './trial.ts';
+import { repliesOf, type Trial } from './trial.ts';
 import { Variation } from './variation.ts';
+import { type Warning, WARNINGS } from './warnings.ts';
 
 /** The result of comparing a trial with the closest serial run. */
 export interface Comparison {
@@ -21,6 +23,8 @@ export interface Comparison {
   readonly accepted: readonly Difference[];
   /** The names of the exceptions that this comparison relies on. */
   readonly exceptions: readonly string[];
+  /** Set if the differences do not fail the test. */
+  readonly warning?: Warning;
 }
 
 const NO_REQUEST: Trial = {
@@ -60,6 +64,11 @@ export class Specification implements ServiceFacts {
     return all.filter(({ repairMillis }) => repairMillis === undefined);
   }
 
+  /** The first run of each of the `orders`. */
+  get plainRuns(): readonly Trial[] {
+    return this.orders.map((order) => this.runsOf(order)[0]!);
+  }
+
   /** Learns from a serial run. Other trials are ignored. */
   add(run: Trial): void {
     const { experiment: order } = run;
@@ -71,8 +80,10 @@ export class Specification implements ServiceFacts {
     if (earlier.length > 0) this.#forget();
     if (order.repairMillis !== undefined) return;
     for (const table of run.reads) this.readTables.add(table);
-    for (const { table } of run.changes) this.changedTables.add(table);
-    for (const table of cachesIn(run)) this.caches.add(table);
+    if (waitMillisOf(order) === 0) {
+      for (const { table } of run.changes) this.changedTables.add(table);
+      for (const table of cachesIn(run)) this.caches.add(table);
+    }
     if (earlier.length === 0 || this.compareWith(run, earlier.at(-1)!).differences.length === 0) return;
     learnShapes(this.variation, this.runsOf(order));
     this.#forget();
@@ -128,29 +139,41 @@ export class Specification implements ServiceFacts {
     const [nearest] = comparisons.sort(
       (a, b) => sizeOf(a.differences) - sizeOf(b.differences) || sizeOf(a.accepted) - sizeOf(b.accepted),
     );
+    if (!nearest?.differences.length || this.#accepted.failOnWarnings) return nearest;
+    for (const comparison of comparisons) {
+      const warning = WARNINGS.find((one) => one.covers(comparison, this));
+      if (warning !== undefined) return { ...comparison, warning };
+    }
     return nearest;
   }
 
+  /** Checks a serial run. Its differences are the flaws that need no other run to show them. */
+  judge(run: Trial): Comparison {
+    const outcome = this.outcomeOf(run);
+    const flaws = [...brokenInvariantsIn(outcome), ...failedJobsIn(outcome)];
+    const differences = this.#unacceptedAmong(flaws, run, []);
+    return {
+      trial: run,
+      serial: run,
+      differences,
+      accepted: flaws.filter((one) => !differences.includes(one)),
+      exceptions: [],
+    };
+  }
+
   compareWith(trial: Trial, serial: Trial): Comparison {
-    const { accept, baseline } = this.#accepted;
-    const entries = accept.filter((entry) => appliesTo(entry, trial.experiment));
     const own = this.outcomeOf(trial);
     const other = this.outcomeOf(serial);
     const context = { trial, serial, outcome: own, service: this };
     const isCorrect = (difference: Difference): boolean => exceptionFor(difference, context) !== undefined;
     const replies = pairReplies(trial, own, other);
-    const unacceptedAmong = (some: readonly Difference[]): readonly Difference[] => {
-      const parts = some.map((one) => (baseline?.entries.length ? partsOf(one) : [one]));
-      const known = knownAmong([...parts.flat(), ...replies.differences], trial, baseline);
-      return some.filter(
-        (one, i) => !parts[i]!.every((part) => known.has(part)) && !entries.some((entry) => covers(entry, one)),
-      );
-    };
+    const unacceptedAmong = (some: readonly Difference[]): readonly Difference[] =>
+      this.#unacceptedAmong(some, trial, replies.differences);
     const rows = compareRows([...own.rows, ...replies.actual], [...other.rows, ...replies.expected], (found) =>
       unacceptedAmong(found).every(isCorrect),
     );
     const all = [...rows, ...replies.differences];
-    const wrong = all.filter((difference) => !isCorrect(difference));
+    const wrong = [...all.filter((difference) => !isCorrect(difference)), ...this.#flawsBeyond(trial, serial)];
     const differences = unacceptedAmong(wrong);
     return {
       trial,
@@ -169,6 +192,31 @@ export class Specification implements ServiceFacts {
   outcomeOf(trial: Trial): Outcome {
     if (!this.#outcomes.has(trial)) this.#outcomes.set(trial, outcomeOf({ variation: this.variation, trial }));
     return this.#outcomes.get(trial)!;
+  }
+
+  /** @param replies the trial's differences in the outcomes of requests, which may make a new reply field known */
+  #unacceptedAmong(some: readonly Difference[], trial: Trial, replies: readonly Difference[]): readonly Difference[] {
+    const { accept, baseline } = this.#accepted;
+    const entries = accept.filter((entry) => appliesTo(entry, trial.experiment));
+    const parts = some.map((one) => (baseline?.entries.length ? partsOf(one) : [one]));
+    const known = knownAmong([...parts.flat(), ...replies], trial, baseline);
+    return some.filter(
+      (one, i) => !parts[i]!.every((part) => known.has(part)) && !entries.some((entry) => covers(entry, one)),
+    );
+  }
+
+  /** The flaws of a race or an interruption. An invariant that the serial run breaks too is reported for that run. */
+  #flawsBeyond(trial: Trial, serial: Trial): readonly Difference[] {
+    if (trial.experiment.kind === 'serial') return [];
+    const outcome = this.outcomeOf(trial);
+    const known = this.outcomeOf(serial).invariants.map(({ change }) => change.table);
+    const broken = brokenInvariantsIn(outcome).filter(({ table }) => !known.includes(table));
+    // Compared with a single request, a repeated effect already shows as an extra row.
+    if (repliesOf(serial).length < 2) return broken;
+    const singles = this.ordersOf(trial)
+      .flatMap((order) => this.runsOf(order))
+      .filter((run) => repliesOf(run).length === 1);
+    return [...broken, ...repeatedEffectsIn(trial, outcome, singles)];
   }
 
   /** Jobs multiply the number of orders, so idle jobs are only reordered if they turn out to write in some order. */

@@ -26,6 +26,9 @@ export class Suspects {
     const first = calls[0];
     const last = calls.at(-1);
     const held = experiment.steps.find(({ until }) => until !== undefined);
+    // Each operation needs its own idempotency key, but an invariant or a job fails in every order that leads there.
+    if (kind === 'broken-invariant' || kind === 'failed-job') return `${kind} ${placesOf(main).join()}`;
+    if (kind === 'repeated-effect') return `${nameExperiment(experiment)} repeats ${placesOf(main).join()}`;
     if (main.every(isInTimestamp)) return `stale ${placesOf(main).join()}`;
     if (kind === 'lost-update')
       return `${this.#handlerOf(trial, last!.actor)} overwrites ${last!.writes.join()} after ${first!.name}`;

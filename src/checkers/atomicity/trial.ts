@@ -58,6 +58,8 @@ export interface Activity {
   readonly accesses: readonly Access[];
   /** Whether the actor changed data or recorded an effect. */
   readonly hasWritten: boolean;
+  /** Set if the actor recorded an effect, or made another node record one. */
+  readonly hasEffects?: true;
   /** Set if every write by the actor failed, or was rolled back after an error such as a deadlock. */
   readonly isAborted?: true;
   /** Set if the actor ran only because time passed, such as during a slow call or a repair. */
@@ -85,6 +87,8 @@ export interface Trial {
   /** The experiment's actors, followed by any retries and additional jobs. */
   readonly actors: readonly FinishedActor[];
   readonly changes: readonly RowChange[];
+  /** The test's invariants that did not hold at the end, by name, each with its explanation. */
+  readonly brokenInvariants?: Readonly<Record<string, string>>;
   /** The ranges of values that database sequences generated. */
   readonly sequenceRanges: readonly (readonly [first: number, last: number])[];
   /** Wall-clock time, in milliseconds since the Unix epoch. */
@@ -118,6 +122,8 @@ export interface Scope {
   readonly readers: readonly string[];
   /** The tables that pollers keep changing while the service is idle. */
   readonly tablesChangedWhileIdle: readonly string[];
+  /** The names of the test's invariants. */
+  readonly invariants?: readonly string[];
   /** Set if the plan lists its experiments. */
   readonly isCase: boolean;
 }
@@ -135,6 +141,8 @@ export interface Limits {
   /** The background work that ran too rarely to be raced, with the tables that it may write. */
   readonly rareJobs: readonly { readonly job: string; readonly writes: readonly string[] }[];
   readonly suspectedQueues?: readonly SuspectedQueue[];
+  /** The locks, version checks and unique keys that the trials used, and whether a race made each of them act. */
+  readonly safeguards?: Readonly<Record<string, boolean>>;
 }
 
 /** Tables that appear to belong to an undeclared job queue. */

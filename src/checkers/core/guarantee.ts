@@ -9,6 +9,9 @@ import type { HistoryFile } from './history-file.ts';
 import type { OnlineCheck } from './online/incremental-check.ts';
 import type { Verdict } from './verdict.ts';
 
+/** A note that begins with this reports a problem that the guarantee allows. */
+export const WARNING = 'warning: ';
+
 /** A property that a system can claim, together with a check that decides whether a history satisfies it. */
 export interface Guarantee {
   /** Kebab-case, unique: claims, results and `--guarantee` refer to it by this name. */

@@ -9,6 +9,13 @@ export interface Capabilities {
   readonly catalogue: {
     /** Returns the tables that a call touches, including those reached through views or foreign keys. */
     footprintOf(call: Call): Footprint;
+    /** The columns of each unique index of a table, including its primary key. */
+    uniqueKeysOf(table: string): readonly (readonly string[])[];
+  };
+  /** For stores that delete keys by themselves. */
+  readonly expiry: {
+    /** For each table with saved keys that expire, the longest time that one of them has left after a restore. */
+    readonly lifetimes: ReadonlyMap<string, number>;
   };
   /**
    * For stores that generate numeric ids. Ids are never reused or shared between sequences, so a new id identifies one

@@ -65,7 +65,7 @@ function parseFinding(field: string, stored: StoredFinding): readonly KnownDiffe
     checkOptionNames(place, difference, ['operations', 'needsFault', 'needsFailure', 'table', 'damage', 'columns']);
     const { columns = [undefined], needsFault, needsFailure, ...rest } = difference;
     if (!Array.isArray(difference.columns ?? [])) throw new Error(`${place}: "columns" must be a list.`);
-    if (needsFault !== undefined) parseName('fault', needsFault, ['lost', 'slow', 'restart']);
+    if (needsFault !== undefined) parseName('fault', needsFault, ['lost', 'slow', 'restart', 'expiry']);
     return columns.map((column) => {
       const entry = { ...rest, ...(column !== undefined && { column }), reason };
       checkEntry(place, entry);

@@ -1,8 +1,11 @@
+import type * as Net from 'node:net';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { importPackage } from '../../support/machine.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import type { Querier } from '../nodes/node-implementation.ts';
+import { within } from '../../support/within.ts';
+import type { ConnectionErrorCode, Querier, QueryResult } from '../nodes/node-implementation.ts';
 import { hostsOf, type TestContent } from './test.ts';
 
 /** The query of an invariant. */
@@ -48,6 +51,26 @@ export function finalQueriesOf(test: Pick<TestContent, 'nodes' | 'workload' | 'g
       );
     return [{ query, host: host!, querier: nodes[role]!.query! }];
   });
+}
+
+/** Performs a query over a socket of the calling process. It never throws. */
+export async function performQuery(
+  { query, host, querier }: PlannedQuery,
+  timeoutMillis: number,
+): Promise<QueryResult> {
+  const { connect } = await importPackage<typeof Net>('node:net');
+  const result = new Promise<QueryResult>((resolve) =>
+    querier(
+      (port, { onData, onEnd, onError }) => {
+        const socket = connect(port, host).on('data', onData).on('end', onEnd);
+        socket.on('error', ({ code }: NodeJS.ErrnoException) => onError(code as ConnectionErrorCode));
+        return { write: (bytes) => void socket.write(bytes), close: () => void socket.destroy() };
+      },
+      query.sql,
+      resolve,
+    ),
+  );
+  return within(timeoutMillis, result).catch(() => ({ failure: 'timeout' }));
 }
 
 /** The observation with the result of a query. */

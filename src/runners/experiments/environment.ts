@@ -20,7 +20,7 @@ export interface Environment {
     fields?: Readonly<Record<string, unknown>>,
   ): void;
   /** The effects that were recorded since the last call. */
-  takeEffects(): readonly Pick<Operation, 'f' | 'value'>[];
+  takeEffects(): readonly Pick<Operation, 'process' | 'f' | 'value'>[];
   /** Waits for any services that exited to finish restarting. */
   awaitReady(): Promise<void>;
   /**

@@ -14,6 +14,7 @@ import {
   nameExperiment,
   operationsOf,
   ordersAlone,
+  waitMillisOf,
 } from '../../checkers/atomicity/experiment.ts';
 import { type Finding, findingOf, mayBeRandom, MIN_REPEATS, repeatedAmong } from '../../checkers/atomicity/findings.ts';
 import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
@@ -28,9 +29,11 @@ import {
   type Trial,
   TRIAL,
 } from '../../checkers/atomicity/trial.ts';
+import { withRefusals } from '../../checkers/atomicity/warnings.ts';
 import { overlap } from './conflicts.ts';
 import type { DataCall } from './data-call.ts';
 import { Progress } from './progress.ts';
+import { Safeguards } from './safeguards.ts';
 import type { Scheduler } from './scheduler/scheduler.ts';
 import { runTrial, type TrialResult } from './scheduler/trial-run.ts';
 import type { RacePair } from './search/race-pairs.ts';
@@ -49,7 +52,9 @@ export class Stopped extends Error {}
 export class Experimenter {
   readonly service: ServiceUnderTest;
   readonly specification: Specification;
+  /** Excludes warnings. */
   readonly findings: Finding[] = [];
+  readonly safeguards: Safeguards;
   readonly scheduler: Scheduler;
   /** See `Limits.untested`. */
   readonly untested: Set<string> = new Set();
@@ -73,6 +78,7 @@ export class Experimenter {
     this.service = scheduler.service;
     const accepted = this.service.test.workload.atomic!;
     this.specification = new Specification(accepted, scope.tablesChangedWhileIdle);
+    this.safeguards = new Safeguards(this.service);
     this.progress = new Progress(this.service.environment);
     // For pairs that this copy does not test, rely on the baseline to know which ones would have differed.
     const isOwn = coveredBy([scope]);
@@ -82,9 +88,11 @@ export class Experimenter {
 
   async runOrder(order: Experiment): Promise<TrialResult> {
     const result = await this.#run(order);
+    const judged = this.specification.judge(result.trial);
+    if (judged.differences.length > 0) await this.#confirmFlaw(judged);
     // Keep a single operation's calls, since they show what its interrupted jobs should have done.
-    this.#record(result.trial, operationsOf(order).length === 1 && result.trial.actors.some(isJob));
-    if (!order.isCold && !order.repairMillis && order.steps.every(({ until }) => !until))
+    else this.#record(result.trial, operationsOf(order).length === 1 && result.trial.actors.some(isJob));
+    if (!order.isCold && !order.repairMillis && waitMillisOf(order) === 0 && order.steps.every(({ until }) => !until))
       this.#unexplored.set(keyOf(order), { names: operationsOf(order), result });
     this.#latest.set(keyOf(order), result);
     for (const { actor, calls } of result.runs) for (const call of calls) this.#serialCalls.add(nameCall(actor, call));
@@ -139,17 +147,22 @@ export class Experimenter {
 
   /** Performs an experiment, confirms any new difference, and returns its first trial. */
   async perform(experiment: Experiment): Promise<TrialResult> {
+    if (experiment.kind === 'serial') return this.runOrder(experiment);
     this.experimentCount++;
     const result = await this.#run(experiment);
-    const first = await this.#compareAndRecord(result.trial);
-    if (first === undefined || first.differences.length + first.accepted.length === 0) return result;
+    const compared = await this.#compareAndRecord(result.trial);
+    if (compared === undefined || compared.differences.length + compared.accepted.length === 0) return result;
     const { kind, actors, subjects } = experiment;
     // Classifying the anomaly requires knowing what each actor does on its own.
-    if (kind === 'race' && first.differences.length > 0)
+    if (kind === 'race' && compared.differences.length > 0)
       for (const order of ordersAlone(experiment)) await this.observe(order);
+    const declared = compared.differences.length > 0 && withRefusals(result.trial, this.specification);
+    if (declared) for (const order of this.specification.ordersOf(declared)) await this.observe(order);
+    const first = declared ? this.specification.compare(result.trial)! : compared;
     const isKnown = (): boolean => this.#keysOf(first).every((key) => this.#confirmed.has(key));
     if (!isKnown()) await this.#confirm(first);
-    if (kind === 'race' && isKnown())
+    // A warning must not end the search for a worse outcome.
+    if (kind === 'race' && isKnown() && first.warning === undefined)
       this.#differing.add(
         nameRace(
           operationsOf(experiment),
@@ -192,10 +205,32 @@ export class Experimenter {
     for (const order of orders) await this.stabilize(order);
     const finding = findingOf(compared(), specification);
     if (repeats() >= MIN_REPEATS) for (const key of this.#keysOf(finding ?? first)) this.#confirmed.add(key);
-    if (finding === undefined) return;
+    this.#announce(finding);
+  }
+
+  /** Gives background work time to repair a flawed serial run. Both are recorded together, in case the user interrupts. */
+  async #confirmFlaw(first: Comparison): Promise<void> {
+    const { specification } = this;
+    const { experiment } = first.trial;
+    const isFirst = specification.runsOf(experiment).length === 0;
+    const repairMillis = isFirst ? this.#repairTimes(first).at(-1) : undefined;
+    const repaired = repairMillis === undefined ? [] : [(await this.#run({ ...experiment, repairMillis })).trial];
+    const runs = [first.trial, ...repaired];
+    for (const run of runs) this.#record(run, true);
+    if (isFirst)
+      this.#announce(
+        findingOf(
+          runs.map((run) => specification.judge(run)),
+          specification,
+        ),
+      );
+  }
+
+  #announce(finding: Finding | undefined): void {
+    if (finding === undefined || finding.warning !== undefined) return;
     const causes = groupByCause(this.findings).length;
     this.findings.push(finding);
-    if (groupByCause(this.findings).length > causes) service.environment.progress(`found ${summarize(finding)}`);
+    if (groupByCause(this.findings).length > causes) this.service.environment.progress(`found ${summarize(finding)}`);
   }
 
   /** Runs serial orders until one explains the trial: new orders first, then repeats to learn what varies. */
@@ -239,7 +274,10 @@ export class Experimenter {
     const hasFailedJob =
       trial.changes.some((change) => jobStateOf(change) === 'retrying') ||
       trial.calls!.some(({ actor, reply, fate }) => isJob(actors[actor]!) && (reply?.isError ?? fate === 'lost'));
-    const isRepairable = faultOf(experiment) ? isPolled || repairMillis !== undefined : isPolled && actors.some(isPoll);
+    // An invariant may be waiting for any poller, since pollers are held back unless they are listed.
+    const mayBeEarly = trial.brokenInvariants !== undefined && (polls.length > 0 || repairMillis !== undefined);
+    const isRepairable =
+      mayBeEarly || (faultOf(experiment) ? isPolled || repairMillis !== undefined : isPolled && actors.some(isPoll));
     if (experiment.repairMillis !== undefined || !(hasFailedJob || isRepairable)) return [];
     const limit = this.service.repairMillis;
     return limit > PAUSE_MILLIS && !this.service.environment.isSimulated ? [PAUSE_MILLIS, limit] : [limit];
@@ -248,7 +286,7 @@ export class Experimenter {
   #keysOf(comparison: Comparison): readonly string[] {
     const { experiment } = comparison.trial;
     const { kind } = classify(comparison, this.specification);
-    const subject = [nameExperiment(experiment), operationsOf(experiment), kind].join();
+    const subject = [nameExperiment(experiment), operationsOf(experiment), kind, comparison.warning?.name].join();
     return comparison.differences.map(({ table, column, damage }) => [subject, table, column, damage].join());
   }
 
@@ -256,6 +294,7 @@ export class Experimenter {
     if (this.service.environment.isStopped?.()) throw new Stopped();
     const result = await runTrial(this.scheduler, experiment);
     this.progress.countTrial();
+    this.safeguards.add(result);
     return result;
   }
 

@@ -34,6 +34,7 @@ export async function limitsOf(
 
   const gaps = [
     ...(await describeStores(service, runs)),
+    ...service.invariants.describeGaps(),
     ...[...scheduler.endless].map((job) => `background work did not end within "timeoutMillis" (${job})`),
   ];
   const untested = [...describeNodes(service, runs), ...experimenter.untested];
@@ -54,7 +55,8 @@ export async function limitsOf(
     if (test.overrides.operations) untested.push(`the queue ${name}, which the selected operations do not use`);
     else gaps.push(`the entry ${name} of "queues" matched no call and no row; remove it, or check its prefix`);
   const suspectedQueues = suspectedQueuesOf(experimenter, operations);
-  return { gaps, untested, skipped, rareJobs, suspectedQueues, ...(mayLackThreads && { isConcurrent }) };
+  const safeguards = experimenter.safeguards.list(experimenter.specification);
+  return { gaps, untested, skipped, rareJobs, suspectedQueues, safeguards, ...(mayLackThreads && { isConcurrent }) };
 }
 
 function describeNodes({ test, environment }: ServiceUnderTest, runs: readonly ActorRun[]): readonly string[] {

@@ -1,5 +1,5 @@
 import { type Combination, combinationsIn, combinationsOf } from '../../checkers/atomicity/combinations.ts';
-import { type Experiment, inOrder, operationsOf } from '../../checkers/atomicity/experiment.ts';
+import { type Experiment, inOrder, operationsOf, waitMillisOf } from '../../checkers/atomicity/experiment.ts';
 import { EXPERIMENTER, FIRST_TRIAL, LAST_TRIAL, type Scope } from '../../checkers/atomicity/trial.ts';
 import type { Plan } from '../../definition/plan.ts';
 import { Experimenter } from './experimenter.ts';
@@ -37,6 +37,7 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
         [...scheduler.actorTable.pollers.values()].flatMap(({ tablesChangedWhileIdle }) => tablesChangedWhileIdle),
       ),
     ],
+    ...(service.invariants.names.length > 0 && { invariants: service.invariants.names }),
     ...(touching && { touching }),
     ...(plan.shard && { shard: plan.shard }),
     hasInterruptions: plan.preset !== 'none',
@@ -61,9 +62,10 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   );
   for (const order of experimenter.specification.orders)
     if (experimenter.specification.variantsOf(order).length > 1) await experimenter.stabilize(order);
-  // Restarts come last, since they may end the sessions that `setup` created.
+  // Restarts and expiries come last, since they may end the sessions that `setup` created.
   if (plan.experiments?.some(({ isCold }) => isCold) ?? true)
     await search.raceColdStarts((race) => combinations.some((own) => own.join() === operationsOf(race).join()));
+  if (plan.experiments?.some(waitMillisOf) ?? true) await search.raceAfterExpiry();
   environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await limitsOf(experimenter, operations, search.races));
 }
 

@@ -12,6 +12,7 @@ import { clipped } from '../../history/text/plain-text.ts';
 import { within } from '../../support/within.ts';
 import type { AtomicContext, AtomicOperations } from '../../workloads/workload.ts';
 import { type Environment, Waiter } from './environment.ts';
+import { Invariants } from './invariants.ts';
 import { Queues } from './queues/queues.ts';
 import { describeFailure, describeResult, type Ending, isClosedConnection } from './reply.ts';
 import { LEASE_MILLIS, REPAIR_MILLIS, STORE_TIMEOUT_MILLIS } from './timing.ts';
@@ -33,6 +34,7 @@ export class ServiceUnderTest {
   readonly environment: Environment;
   readonly waiter: Waiter;
   readonly queues: Queues;
+  readonly invariants: Invariants;
   /** Called with each HTTP request that an operation sends. */
   onExchange: ((exchange: Exchange) => void) | undefined = undefined;
   readonly #atomic: AtomicOperations;
@@ -40,7 +42,9 @@ export class ServiceUnderTest {
   readonly #setup: unknown;
   readonly #snapshots = new Map<string, Snapshot>();
   /** Each caller's process number in the history. */
-  readonly #processes = [0, 1, 2];
+  readonly #processes = [0, 1, 2, 3, 4];
+  /** The operations that have read their `caller`. */
+  readonly #usingCaller = new Set<string>();
   readonly #footprints = new WeakMap<Call, Footprint>();
   readonly #listen = (exchange: unknown): void => this.onExchange?.(exchange as Exchange);
   #running = 0;
@@ -51,6 +55,7 @@ export class ServiceUnderTest {
     this.environment = environment;
     this.waiter = new Waiter(environment);
     this.queues = new Queues(atomic.queues);
+    this.invariants = new Invariants(test, setup, environment);
     this.#atomic = atomic;
     this.#contract = new ClientContract(test, { connects: 0, writes: 0 });
     this.#setup = setup;
@@ -72,6 +77,18 @@ export class ServiceUnderTest {
 
   get hasReset(): boolean {
     return this.#atomic.reset !== undefined;
+  }
+
+  /** See `Capabilities.expiry`. */
+  get savedLifetimes(): ReadonlyMap<string, number> {
+    return new Map(
+      [...this.#snapshots.values()].flatMap(({ capabilities }) => [...(capabilities.expiry?.lifetimes ?? [])]),
+    );
+  }
+
+  /** Whether an operation may send different data for each caller. Known once it has run. */
+  usesCaller(operation: string): boolean {
+    return this.#usingCaller.has(operation);
   }
 
   /** Saves the data of each store. The first host of a role is its primary. */
@@ -101,15 +118,20 @@ export class ServiceUnderTest {
   /** Calls the workload's `reset`. */
   async reset(): Promise<void> {
     await this.#attempt('"reset"', async () =>
-      this.#atomic.reset!(this.#contextOf({ caller: 0, instance: 0 }, new Set())),
+      this.#atomic.reset!(this.#contextOf({ operation: '"reset"', caller: 0, instance: 0 }, new Set())),
     );
   }
 
   /** The effects since the last call, as new rows. */
   takeEffects(): readonly RowChange[] {
-    return this.environment
-      .takeEffects()
-      .map(({ f, value }) => ({ table: f, key: [], before: null, after: isPlainObject(value) ? value : { value } }));
+    const effects = this.environment.takeEffects();
+    for (const { process, f, value } of effects) this.invariants.record({ process, type: 'info', f, value });
+    return effects.map(({ f, value }) => ({
+      table: f,
+      key: [],
+      before: null,
+      after: isPlainObject(value) ? value : { value },
+    }));
   }
 
   /** The capabilities of a host's store. Empty if the host's data is not saved. */
@@ -145,7 +167,7 @@ export class ServiceUnderTest {
   }
 
   /** Performs and records a request. It never throws. */
-  async perform(request: Request, { avoided, exchanges, calls }: Sender): Promise<Reply> {
+  async perform(request: Request, { avoided, exchanges, calls }: Sender, isFinal = false): Promise<Reply> {
     const { operation, caller } = request;
     const process = this.#processes[caller]!;
     const call = async (): Promise<Ending> =>
@@ -157,6 +179,8 @@ export class ServiceUnderTest {
       return call();
     };
     this.environment.record(process, 'invoke', operation, null);
+    const entry = { process, f: operation, ...(isFinal && { 'final?': true }) };
+    this.invariants.record({ ...entry, type: 'invoke', value: { caller: caller % 2 } });
     if (this.#running++ === 0) EXCHANGES.subscribe(this.#listen);
     const ending = await within(this.test.timeoutMillis, call().catch(retryIfUnsent).catch(describeFailure)).catch(
       (): Ending => ({
@@ -168,17 +192,27 @@ export class ServiceUnderTest {
     const type = ending.outcome === 'ok' ? 'ok' : ending.outcome === 'refused' ? 'fail' : 'info';
     const fields = type === 'ok' ? {} : { error: clipped(String(ending.body), MAX_ERROR_LENGTH) };
     this.environment.record(process, type, operation, null, fields);
+    this.invariants.record({ ...entry, ...fields, type, value: ending.body });
     if (type === 'info') this.#processes[caller] = process + this.#processes.length;
     return { ...request, ...ending, methods: exchanges.flatMap(({ method }) => method ?? []) };
   }
 
-  #contextOf({ caller, instance }: Omit<Request, 'operation'>, avoided: Set<string>): AtomicContext {
+  #contextOf({ operation, caller, instance }: Request, avoided: Set<string>): AtomicContext {
     const { setup, pick, hosts } = this.#contract.context(caller % 2, this.#setup, (names) => {
       const picked = names[instance % names.length]!;
       for (const name of names) if (name !== picked) avoided.add(name);
       return picked;
     });
-    return { setup, caller: caller % 2, pick, hosts };
+    const usingCaller = this.#usingCaller;
+    return {
+      setup,
+      pick,
+      hosts,
+      get caller() {
+        usingCaller.add(operation);
+        return caller % 2;
+      },
+    };
   }
 
   async #attempt<T>(what: string, action: () => Promise<T>): Promise<T> {

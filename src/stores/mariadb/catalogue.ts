@@ -48,6 +48,10 @@ export async function readCatalogue(
   const views = await query<{ name: string; body: string }>(
     `select lower(table_name) as name, lower(view_definition) as body from information_schema.views where table_schema ${isTested}`,
   );
+  const keyParts = await query<Named & { id: string; field: string }>(
+    `select table_schema as db, table_name as name, index_name as id, column_name as field from information_schema.statistics
+    where table_schema ${isTested} and non_unique = 0 order by seq_in_index`,
+  );
   const assignable = (columns: readonly string[]): string[] | null => {
     const lower = columns.map((name) => name.toLowerCase());
     return lower.some((name) => computed.includes(name)) ? null : lower;
@@ -66,6 +70,10 @@ export async function readCatalogue(
         return { name, parts: reads, runsCodeOn: runsCode ? 'access' : null };
       }),
     ],
+    uniqueKeys: [...groupBy(keyParts, (part) => pathOf(part) + part.id).values()].map((key) => ({
+      table: key[0]!.name.toLowerCase(),
+      columns: key.map(({ field }) => field),
+    })),
     foreignKeys: references.map(({ child, parent, columns, cascades }) => ({
       child: child.name.toLowerCase(),
       parent: parent.name.toLowerCase(),

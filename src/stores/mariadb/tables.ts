@@ -2,7 +2,7 @@
 import type { Row } from '../../checkers/atomicity/trial.ts';
 import { hasSteps } from '../../definition/nodes/capabilities.ts';
 import { compareTables, type Snapshot } from '../../definition/nodes/snapshot.ts';
-import { footprintsIn } from '../sql/footprint.ts';
+import { inspect } from '../sql/footprint.ts';
 import { describeNewTable } from '../sql/new-tables.ts';
 import type { Sequences } from '../sql/sequences.ts';
 import { readCatalogue, readReferences } from './catalogue.ts';
@@ -47,7 +47,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
       return compareTables(versions);
     },
     capabilities: {
-      catalogue: { footprintOf: footprintsIn(catalogue) },
+      catalogue: inspect(catalogue),
       sequences: { issuedRanges: () => issuedRanges },
       locks: { hasWaiter: () => hasLockWait(session) },
       lockstep: { stall: () => (hasTriggers ? stallInTriggers(session) : stallAtTables(session, paths)) },

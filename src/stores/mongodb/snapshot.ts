@@ -63,7 +63,14 @@ export async function saveCollections(host: string): Promise<Snapshot> {
       return changes.flat();
     },
     capabilities: {
-      catalogue: { footprintOf: (call) => footprintOf(call, listings.values()) },
+      catalogue: {
+        footprintOf: (call) => footprintOf(call, listings.values()),
+        uniqueKeysOf: (table) =>
+          [...saved.values()]
+            .filter(({ collection }) => collection.collectionName.toLowerCase() === table)
+            .flatMap(({ indexes }) => indexes.filter(({ unique, name }) => unique ?? name === '_id_'))
+            .map(({ key }) => Object.keys(key)),
+      },
       locks: {
         // A write that conflicts with an open transaction takes no lock, but retries until the transaction ends.
         hasWaiter: async () =>

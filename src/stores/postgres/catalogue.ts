@@ -36,6 +36,10 @@ select json_build_object(
         when c.oid in (select owner from uses where is_code union select tgrelid from pg_trigger where not tgisinternal
           union select ev_class from pg_rewrite where ev_type <> '1') then 'write' end)
     from pg_class c where relkind in ('r', 'p', 'v', 'm', 'f', 'S')),
+  'uniqueKeys', array(select json_build_object(
+      'table', (select lower(relname) from pg_class where oid = indrelid),
+      'columns', array(select trim('"' from pg_get_indexdef(indexrelid, k, true)) from generate_series(1, indnkeyatts) k))
+    from pg_index where indisunique and indrelid >= ${FIRST_USER_OID}),
   'foreignKeys', array(select json_build_object(
       'child', (select lower(relname) from pg_class where oid = conrelid),
       'parent', (select lower(relname) from pg_class where oid = confrelid),

@@ -3,7 +3,7 @@
 import { quoteLongNumbers } from '../../checkers/atomicity/values.ts';
 import { hasSteps } from '../../definition/nodes/capabilities.ts';
 import { compareTables, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
-import { type Catalogue, footprintsIn } from '../sql/footprint.ts';
+import { type Catalogue, inspect } from '../sql/footprint.ts';
 import { describeNewTable } from '../sql/new-tables.ts';
 import { type Sequence, Sequences } from '../sql/sequences.ts';
 import { CATALOGUE } from './catalogue.ts';
@@ -128,7 +128,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
       return compareTables(tables);
     },
     capabilities: {
-      catalogue: { footprintOf: footprintsIn(catalogue) },
+      catalogue: inspect(catalogue),
       sequences: { issuedRanges: () => sequences.issuedRanges },
       // PGlite has a single session, so we can't query for waiters without blocking. Assume that there is one.
       locks: { hasWaiter: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't' },

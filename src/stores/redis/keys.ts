@@ -110,8 +110,13 @@ export async function saveKeys(host: string, password: string | undefined): Prom
     return new Set([0, ...saved.keys(), ...used]);
   };
   for (const database of await databases()) saved.set(database, lasting(await readAll(send, database)));
+  const expiring = [...saved.values()]
+    .flatMap((entries) => [...entries])
+    .filter(([, { ttlMillis }]) => ttlMillis >= 0)
+    .sort(([, a], [, b]) => a.ttlMillis - b.ttlMillis);
+  const lifetimes = new Map(expiring.map(([key, entry]) => [patternOf(decode(key)), restoredTtlOf(entry)]));
   return {
-    capabilities: {},
+    capabilities: { expiry: { lifetimes } },
     async restore(isKept) {
       const changes: RowChange[] = [];
       for (const database of await databases()) {
@@ -187,8 +192,11 @@ function compareEntries(
 /** The commands that restore a key. Its TTL is reset, so that it doesn't expire before a later experiment. */
 function undo(key: string, old: Entry | undefined, now: Entry | undefined): readonly Words[] {
   if (old === undefined) return [['DEL', key]];
-  const ttl = String(Math.max(old.ttlMillis, MIN_RESTORED_TTL_MILLIS));
-  const expiry = old.ttlMillis < 0 ? ['PERSIST', key] : ['PEXPIRE', key, ttl];
+  const expiry = old.ttlMillis < 0 ? ['PERSIST', key] : ['PEXPIRE', key, String(restoredTtlOf(old))];
   if (!sameValue(old.commands, now?.commands)) return [['DEL', key], ...old.commands, expiry];
   return old.ttlMillis < 0 && now!.ttlMillis < 0 ? [] : [expiry];
+}
+
+function restoredTtlOf({ ttlMillis }: Entry): number {
+  return Math.max(ttlMillis, MIN_RESTORED_TTL_MILLIS);
 }

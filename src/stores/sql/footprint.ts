@@ -1,4 +1,4 @@
-import type { Footprint } from '../../definition/nodes/capabilities.ts';
+import type { Capabilities, Footprint } from '../../definition/nodes/capabilities.ts';
 import type { Call } from '../../history/call.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { isBuiltIn } from './functions.ts';
@@ -7,6 +7,8 @@ import { isBuiltIn } from './functions.ts';
 export interface Catalogue {
   readonly relations: readonly Relation[];
   readonly foreignKeys: readonly ForeignKey[];
+  /** The columns keep their case, as in rows. */
+  readonly uniqueKeys: readonly { readonly table: string; readonly columns: readonly string[] }[];
   /** The application's own functions. Their names may clash with another database's built-in functions. */
   readonly functions: readonly string[];
 }
@@ -31,6 +33,14 @@ export interface ForeignKey {
   readonly parentColumns: readonly string[] | null;
   /** Whether a change of the parent may change the child. */
   readonly cascades: boolean;
+}
+
+/** Implements the capability `catalogue`. */
+export function inspect(catalogue: Catalogue): Capabilities['catalogue'] {
+  return {
+    footprintOf: footprintsIn(catalogue),
+    uniqueKeysOf: (name) => catalogue.uniqueKeys.flatMap(({ table, columns }) => (table === name ? [columns] : [])),
+  };
 }
 
 /** Implements `catalogue.footprintOf`. */

@@ -14,6 +14,10 @@ import type { AtomicContext, AtomicOperation, Workload } from '../workload.ts';
 export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
   /** Differences that should not fail the test, in addition to the baseline. Unused entries are reported. */
   readonly accept?: readonly AcceptedDifference<Name>[];
+  /** Makes the test fail on differences that are otherwise only warnings, such as a lost message. Default: false. */
+  readonly failOnWarnings?: boolean;
+  /** The operations to send at the end of each trial, so that invariants can read their replies with `final()`. */
+  readonly final?: readonly Name[];
   /** Job queues that capcheck does not detect automatically. If an entry matches nothing, the verdict is `unknown`. */
   readonly queues?: readonly JobQueue[];
   /** Read-only operations that don't use `http.get`. Other operations that never change data count as untested. */
@@ -61,14 +65,34 @@ export function atomic<Name extends string, Setup = Untyped>(
   if (names.length === 0 || Array.isArray(operations))
     throw invalid(`expected an object of named operations, such as { pay: () => api.post('/pay') }`);
   for (const name of names) if (typeof operations[name] !== 'function') throw invalid(`"${name}" must be a function`);
-  checkOptionNames('atomic()', options, ['accept', 'queues', 'readers', 'reset', 'repairMillis', 'untestedTimers']);
-  const { accept = [], queues = [], readers = [], untestedTimers = [], reset, repairMillis } = options;
+  checkOptionNames('atomic()', options, [
+    'accept',
+    'failOnWarnings',
+    'final',
+    'queues',
+    'readers',
+    'reset',
+    'repairMillis',
+    'untestedTimers',
+  ]);
+  const {
+    accept = [],
+    failOnWarnings = false,
+    final = [],
+    queues = [],
+    readers = [],
+    untestedTimers = [],
+    reset,
+    repairMillis,
+  } = options;
   if (!Array.isArray(options.untestedTimers ?? []) || !untestedTimers.every((table) => typeof table === 'string'))
     throw invalid('"untestedTimers" must be a list of tables');
   if (!Array.isArray(options.accept ?? [])) throw invalid('"accept" must be a list');
   if (!Array.isArray(options.queues ?? [])) throw invalid('"queues" must be a list');
   if (!Array.isArray(options.readers ?? [])) throw invalid('"readers" must be a list of operations');
-  for (const name of readers) parseName('operation', name, names);
+  if (!Array.isArray(options.final ?? [])) throw invalid('"final" must be a list of operations');
+  if (typeof failOnWarnings !== 'boolean') throw invalid('"failOnWarnings" must be true or false');
+  for (const name of [...readers, ...final]) parseName('operation', name, names);
   if (reset !== undefined && typeof reset !== 'function') throw invalid('"reset" must be a function');
   if (repairMillis !== undefined && !(Number.isInteger(repairMillis) && repairMillis > 0))
     throw invalid('"repairMillis" must be a positive integer');
@@ -83,6 +107,8 @@ export function atomic<Name extends string, Setup = Untyped>(
     atomic: {
       operations,
       accept,
+      failOnWarnings,
+      final,
       readers,
       untestedTimers,
       queues: queues.map((queue, i) => completeQueue(`queues[${i}] of workloads.atomic()`, queue)),

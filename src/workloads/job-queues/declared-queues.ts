@@ -39,7 +39,7 @@ const TABLE: Readonly<Record<keyof JobTable, Rule>> = {
   where: CONDITION,
   states: ['an object', isObject],
 };
-const STATES = { finished: CONDITION, failed: CONDITION, retrying: CONDITION };
+const STATES = { finished: CONDITION, cancelled: CONDITION, failed: CONDITION, retrying: CONDITION };
 
 /**
  * Validates a user's queue declaration. If its name matches a known queue, missing fields are filled in from that

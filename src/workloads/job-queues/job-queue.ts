@@ -46,5 +46,7 @@ export interface JobTable {
   /** Job keys ending in one of these suffixes, such as `:lock`, are treated as `records`. */
   readonly suffixes?: readonly string[];
   /** Conditions for each job state, in the format of `where`. The first match wins. Unmatched jobs are waiting. */
-  readonly states?: Readonly<Partial<Record<'finished' | 'failed' | 'retrying', Readonly<Record<string, RegExp>>>>>;
+  readonly states?: Readonly<
+    Partial<Record<'finished' | 'cancelled' | 'failed' | 'retrying', Readonly<Record<string, RegExp>>>>
+  >;
 }

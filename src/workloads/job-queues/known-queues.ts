@@ -64,7 +64,8 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
         where: { name: /^(?!__pgboss__)/ },
         states: {
           finished: { state: /completed/ },
-          failed: { state: /failed|cancelled/ },
+          cancelled: { state: /cancelled/ },
+          failed: { state: /failed/ },
           retrying: { state: /retry/ },
         },
       },
@@ -132,7 +133,8 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
         columns: ['origin', 'description'],
         states: {
           finished: { status: /finished/ },
-          failed: { status: /failed|stopped|canceled/ },
+          cancelled: { status: /stopped|canceled/ },
+          failed: { status: /failed/ },
           retrying: { ended_at: /\d/ },
         },
       },
@@ -147,5 +149,29 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
     bookkeeping: [
       /^(?![LR]PUSH |LREM (?!\S+:intermediate )|ZADD \S+:(scheduled|deferred|canceled):|DEL \S+:job:|EVAL \w+ \S+:(job|queue):)/,
     ],
+  },
+  {
+    name: 'asynq',
+    signature: / (asynq:)(?:\{[^}]+\}:|queues\b|servers\b)/,
+    jobs: [
+      {
+        // The message is a protocol buffer with a random id and timestamps, so only the state can be compared.
+        table: '{*}:t:*',
+        where: { state: PRESENT },
+        columns: [],
+        states: { finished: { state: /completed/ }, failed: { state: /archived/ }, retrying: { state: /retry/ } },
+      },
+    ],
+    records: words(
+      't:* pending active lease scheduled retry archived completed paused processed processed:* failed failed:* unique:* groups g:* aggregation_sets',
+    ).map((name) => `{*}:${name}`),
+    workerKeys: words('queues servers servers:* workers workers:* schedulers schedulers:* scheduler_history:* cancel'),
+    bookkeeping: [
+      /\}:(active|lease|completed) /,
+      /^EVAL \w+ \S+:(scheduled|retry) \S+:pending /,
+      /^SMEMBERS \S+:groups /,
+      / asynq:(queues|servers|workers|schedulers|scheduler_history)\b/,
+    ],
+    dequeues: [/^EVAL \w+ \S+:pending \S+:paused /],
   },
 ];

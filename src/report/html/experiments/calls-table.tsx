@@ -3,7 +3,7 @@ import type { Finding } from '../../../checkers/atomicity/findings.ts';
 import type { Trial, TrialCall } from '../../../checkers/atomicity/trial.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { ScrollTable, ValueCell } from '../document.tsx';
-import { describeFate, GUESSED, isEcho, shortText, shownActors, type Step, stepsOf, titleOf } from './steps.ts';
+import { barsOf, describeFate, GUESSED, isEcho, shortText, shownActors, type Step, stepsOf, titleOf } from './steps.ts';
 
 /** The calls of a trial in the order of execution, with a column for each request, attempt or job. */
 export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
@@ -11,16 +11,11 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
   const { experiment, calls = [], exchanges = [] } = trial;
   const actors = shownActors(trial);
   const steps = stepsOf(finding);
-  const transactionsOf = (actor: number, part: readonly Step[]): readonly number[] =>
-    part.flatMap((step) => (step.actor === actor ? step.calls.flatMap(({ transaction }) => transaction ?? []) : []));
-  const isInTransaction = (actor: number, at: number): boolean => {
-    const later = new Set(transactionsOf(actor, steps.slice(at)));
-    return transactionsOf(actor, steps.slice(0, at + 1)).some((transaction) => later.has(transaction));
-  };
+  const bars = new Map(actors.map((actor) => [actor, barsOf(steps, actor)]));
   const caption = [
     'Calls, in execution order.',
     calls.some(({ transaction }) => transaction !== undefined)
-      ? 'A bar marks a transaction.'
+      ? 'Each bar is one transaction.'
       : calls.some(({ isBatched }) => isBatched)
         ? 'Statements that are sent together form one transaction.'
         : 'None of the calls is in a transaction.',
@@ -59,7 +54,21 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
         {steps.map((step, at) => (
           <tr key={at}>
             {actors.map((actor) => (
-              <td key={actor} class={isInTransaction(actor, at) ? 'transaction' : undefined}>
+              <td
+                key={actor}
+                class="step"
+                style={`--lanes: ${Math.max(0, ...bars.get(actor)!.map(({ lane }) => lane + 1))}`}
+              >
+                {bars
+                  .get(actor)!
+                  .filter(({ first, last }) => first <= at && at <= last)
+                  .map(({ first, last, lane }) => (
+                    <span
+                      key={lane}
+                      class={['bar', ...(first === at ? ['first'] : []), ...(last === at ? ['last'] : [])].join(' ')}
+                      style={`--lane: ${lane}`}
+                    />
+                  ))}
                 {step.actor === actor && <StepCell step={step} proof={diagnosis.calls} />}
               </td>
             ))}

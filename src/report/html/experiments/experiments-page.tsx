@@ -6,6 +6,7 @@ import {
   adviceOn,
   anomaliesOf,
   headlineOf as headlineOfFinding,
+  keyFactsOf,
   otherExperiments,
 } from '../../../checkers/atomicity/describe.ts';
 import { asSentence, countOf, words } from '../../../history/text/plain-text.ts';
@@ -26,7 +27,7 @@ interface Props {
   readonly analysis: TestAnalysis;
 }
 
-/** The run report for an atomicity test: each cause with its calls and rows, then everything that was tested. */
+/** The run report for an atomicity test: each cause with its outcome and calls, then everything that was tested. */
 export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlone: boolean }): VNode {
   const { view, failure, analysis } = props;
   const { result } = failure;
@@ -89,6 +90,11 @@ function Cause({
       <h2 id={id}>
         {position + 1}. {title}
       </h2>
+      {keyFactsOf(finding).map((fact) => (
+        <p key={fact} class="key-fact">
+          {fact}
+        </p>
+      ))}
       <p class="standing bug">
         {kind !== 'not-atomic' && <strong>{asSentence(words(kind))} </strong>}
         {ANOMALIES[kind]}
@@ -99,8 +105,8 @@ function Cause({
           </>
         )}
       </p>
-      <CallsTable finding={finding} />
       <RowsTable finding={finding} />
+      <CallsTable finding={finding} />
       <p class="quiet">
         It happened in {repeats} of {countOf(attempts, 'trial')} of this experiment
         {others.length > 0 && `, and also in ${others.join(', ')}`}. {adviceOn(finding).join(' ')}

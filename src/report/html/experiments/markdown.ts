@@ -1,6 +1,7 @@
+import { isFlaw } from '../../../checkers/atomicity/accept.ts';
 import { ANOMALIES, FIXES } from '../../../checkers/atomicity/anomalies.ts';
 import { describeDifferences, headlineOf } from '../../../checkers/atomicity/describe.ts';
-import { faultOf } from '../../../checkers/atomicity/experiment.ts';
+import { faultOf, waitMillisOf } from '../../../checkers/atomicity/experiment.ts';
 import type { Finding } from '../../../checkers/atomicity/findings.ts';
 import type { Trial } from '../../../checkers/atomicity/trial.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
@@ -13,6 +14,7 @@ export function findingAsMarkdown(finding: Finding): string {
   const { trial, diagnosis, repeats, attempts } = finding;
   const isRace = trial.experiment.kind === 'race';
   const { loses, delayMillis } = faultOf(trial.experiment) ?? {};
+  const waitMillis = waitMillisOf(trial.experiment);
   const fix = FIXES[diagnosis.kind];
   const paragraphs = [
     `## ${headlineOf(finding)}`,
@@ -20,6 +22,9 @@ export function findingAsMarkdown(finding: Finding): string {
     '### Requests',
     fenced(shownActors(trial).flatMap((position) => actorLines(trial, position))),
     '### Steps to reproduce',
+    ...(waitMillis > 0
+      ? [`Wait ${waitMillis / 1_000} seconds before the overlapping requests, so that their key expires.`]
+      : []),
     ...(trial.experiment.isCold ? ['Restart the service first.'] : []),
     ...(delayMillis ? [`First delay the marked call by up to ${delayMillis / 1_000} seconds.`] : []),
     isRace
@@ -29,9 +34,11 @@ export function findingAsMarkdown(finding: Finding): string {
         : 'The calls then run in this order:',
     fenced(callLines(finding)),
     '### Expected',
-    isRace
-      ? 'The same replies and data as in a serial order, that is, when they run one after the other.'
-      : 'The same data as in a serial order, in which each attempt takes effect completely or not at all.',
+    finding.differences.every(isFlaw)
+      ? 'No broken invariant, no failed job, and no repeated effect.'
+      : isRace
+        ? 'The same replies and data as in a serial order, that is, when they run one after the other.'
+        : 'The same data as in a serial order, in which each attempt takes effect completely or not at all.',
     '### Actual',
     fenced([describeDifferences(finding).message]),
     `This happened in ${repeats} of ${attempts} attempts.`,

@@ -25,20 +25,31 @@ interface Content {
 /** The rows and replies that differ in a trial, next to their values before the trial and after each serial order. */
 export function RowsTable({ finding }: { readonly finding: Finding }): VNode {
   const { trial, specification } = finding;
-  const serial = specification
-    .ordersOf(trial)
-    .flatMap((order) => (order.actors.length > 0 ? specification.runsOf(order).slice(-1) : []));
+  const isSerial = trial.experiment.kind === 'serial';
+  const serial = (isSerial ? [] : specification.ordersOf(trial)).flatMap((order) =>
+    order.actors.length > 0 ? specification.runsOf(order).slice(-1) : [],
+  );
   const outcomes = [trial, ...serial].map((one) => specification.outcomeOf(one));
   const lineOf = (difference: Difference): string => rowOf(difference).identity ?? difference.table;
-  const lines = new Map([...groupBy(finding.differences, lineOf)].map(([line, [first]]) => [line, rowOf(first!)]));
+  // An invariant doesn't say which rows it is about, so show all that changed.
+  const rows = finding.differences.flatMap((one) =>
+    one.damage === 'broken-invariant' ? outcomes[0]!.rows : rowOf(one),
+  );
+  const lines = new Map(
+    [...groupBy(rows, (row) => row.identity ?? row.change.table)].map(([line, [first]]) => [line, first!]),
+  );
   // For every serial order, show at least one row that differs from the trial.
   for (const { differences } of serial.map((one) => specification.compareWith(trial, one)))
-    if (differences[0] && !differences.some((one) => lines.has(lineOf(one))))
+    if (
+      differences[0] &&
+      differences[0].damage !== 'broken-invariant' &&
+      !differences.some((one) => lines.has(lineOf(one)))
+    )
       lines.set(lineOf(differences[0]), rowOf(differences[0]));
   const omitted = lines.size > MAX_LINES ? ` The history has ${lines.size - MAX_LINES} more.` : '';
   return (
     <ScrollTable
-      caption={`The rows and replies that differ. Generated values are shown as placeholders.${omitted}`}
+      caption={`${isSerial ? 'The rows that changed' : 'The rows and replies that differ'}. Generated values are shown as placeholders.${omitted}`}
       class="states"
     >
       <thead>
@@ -46,7 +57,7 @@ export function RowsTable({ finding }: { readonly finding: Finding }): VNode {
           <th scope="col">row</th>
           <th scope="col">before</th>
           <th scope="col" class="actual">
-            after these calls
+            after the calls below
           </th>
           {serial.map((one, i) => (
             <th key={i} scope="col">

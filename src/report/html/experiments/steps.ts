@@ -84,6 +84,32 @@ export function stepsOf(finding: Finding): readonly Step[] {
   return steps;
 }
 
+/** The extent of a transaction, in steps. Transactions that are open at the same time have different lanes. */
+export interface Bar {
+  readonly first: number;
+  readonly last: number;
+  readonly lane: number;
+}
+
+/** One bar for each transaction of an actor. A transaction that is collapsed into a single step gets none. */
+export function barsOf(steps: readonly Step[], actor: number): readonly Bar[] {
+  const members = steps.flatMap((step, at) =>
+    step.actor === actor
+      ? step.calls.flatMap(({ transaction }) => (transaction === undefined ? [] : [{ transaction, at }]))
+      : [],
+  );
+  const bars: Bar[] = [];
+  for (const own of groupBy(members, ({ transaction }) => transaction).values()) {
+    const [first, last] = [own[0]!.at, own.at(-1)!.at];
+    if (first === last && !steps[first]!.isRelevant) continue;
+    const taken = new Set(bars.filter((bar) => bar.last >= first).map((bar) => bar.lane));
+    let lane = 0;
+    while (taken.has(lane)) lane++;
+    bars.push({ first, last, lane });
+  }
+  return bars;
+}
+
 /**
  * Selects the calls that prove the anomaly. If there is no proof, selects the writes to the tables that differ, and the
  * reads that may have led to those writes.

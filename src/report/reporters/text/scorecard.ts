@@ -1,3 +1,4 @@
+import { WARNING } from '../../../checkers/core/guarantee.ts';
 import { describeNeverFailed } from '../../../checkers/core/claims/call-counts.ts';
 import {
   type AvailabilityCost,
@@ -74,7 +75,7 @@ export function notesOf(score: Score): readonly string[] {
 }
 
 export function noteLines(notes: readonly string[] = []): readonly string[] {
-  return notes.map((note) => `  note: ${note}`);
+  return notes.map((note) => (note.startsWith(WARNING) ? `  ${note}` : `  note: ${note}`));
 }
 
 function describeCost(availabilityCost: AvailabilityCost): string {

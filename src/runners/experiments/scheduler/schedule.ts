@@ -20,6 +20,7 @@ export class Schedule {
   readonly #scheduler: Scheduler;
   readonly #experiment: Experiment;
   #stall: Stall | undefined;
+  #hasWaited = false;
 
   constructor(scheduler: Scheduler, experiment: Experiment) {
     this.#scheduler = scheduler;
@@ -61,6 +62,11 @@ export class Schedule {
   async #step(step: Step): Promise<void> {
     const scheduler = this.#scheduler;
     const isFirst = this.listed[step.actor] === undefined;
+    const { waitMillis } = this.#experiment.actors[step.actor] as Partial<Request>;
+    if (waitMillis !== undefined && !this.#hasWaited) {
+      this.#hasWaited = true;
+      await scheduler.actorTable.runFreely(() => scheduler.service.waiter.sleep(waitMillis));
+    }
     const actor = (this.listed[step.actor] ??= await start(
       scheduler,
       this.#experiment.actors[step.actor]!,

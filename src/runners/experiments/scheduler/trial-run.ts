@@ -39,16 +39,18 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
     [actorTable.current, ...actorTable.actors.toReversed()]
       .find((actor) => actor?.awaitsReply)
       ?.exchanges.push(exchange);
+  service.invariants.begin();
   await schedule.perform();
+  const further = actorTable.actors
+    .filter((one) => one.turns && !schedule.listed.includes(one) && (!one.isPoll || hasWritten(one, scheduler)))
+    .sort((a, b) => a.turns![0] - b.turns![0]);
+  const invariants = await checkInvariants(scheduler);
   actorTable.beginTurn();
   await actorTable.traffic.drain();
   actorTable.traffic.hasWritten = false;
   const { changes, sequenceRanges } = await service.restore();
   service.assertValid();
 
-  const further = actorTable.actors
-    .filter((one) => one.turns && !schedule.listed.includes(one) && (!one.isPoll || hasWritten(one, scheduler)))
-    .sort((a, b) => a.turns![0] - b.turns![0]);
   const actors = [...schedule.listed, ...further];
   const runs = actors.map((active, i) =>
     active ? runOf(active, scheduler) : absentRunOf(experiment.actors[i] as Job),
@@ -60,6 +62,7 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
     experiment,
     actors: runs.map(({ actor }) => actor),
     changes: [...changes, ...actorTable.effects, ...service.takeEffects()],
+    ...invariants,
     sequenceRanges,
     startMillis: Math.floor(endMillis - (scheduler.nowMillis - sinceMillis)),
     endMillis,
@@ -107,6 +110,19 @@ async function prepare(scheduler: Scheduler, { actors, isCold }: Experiment): Pr
   if (actorTable.traffic.hasArrivals) await actorTable.settle(false);
   service.takeEffects();
   actorTable.clear();
+}
+
+/** Sends the final operations, and checks the test's invariants. */
+async function checkInvariants(scheduler: Scheduler): Promise<Pick<Trial, 'brokenInvariants'>> {
+  const { actorTable, service } = scheduler;
+  // A request that timed out may still be running.
+  if (actorTable.actors.some(({ reply }) => reply?.outcome === 'timeout')) return {};
+  for (const operation of service.test.workload.atomic!.final) {
+    const request = { operation, caller: 0, instance: 0 };
+    await startRequest(scheduler, request, (sender) => service.perform(request, sender, true));
+    await scheduler.finish();
+  }
+  return service.invariants.check();
 }
 
 function runOf(active: ActiveActor, scheduler: Scheduler): ActorRun {

@@ -96,13 +96,20 @@ export class CombinationSearch {
   async raceRequests(): Promise<void> {
     const [one, other] = this.members;
     const picksHost = this.members.every(({ alone }) => alone.runs[0]!.picksHost);
-    for (const instance of picksHost ? [1, 0] : [1])
-      await this.#run({
-        before: [],
-        first: requestOf(one!.name, 0),
-        between: [],
-        second: { ...requestOf(other!.name, 1), instance },
-      });
+    for (const caller of this.#secondCallers)
+      for (const instance of picksHost ? [1, 0] : [1])
+        await this.#run({
+          before: [],
+          first: requestOf(one!.name, 0),
+          between: [],
+          second: { ...requestOf(other!.name, caller), instance },
+        });
+  }
+
+  /** Caller 2 sends the same data as caller 0, as the second click of a double click does. */
+  get #secondCallers(): readonly number[] {
+    const [one, other] = this.members;
+    return one === other && this.#experimenter.service.usesCaller(one!.name) ? [1, 2] : [1];
   }
 
   async raceBackgroundWork(): Promise<void> {
@@ -148,8 +155,8 @@ export class CombinationSearch {
 
   /** Both orders of two operations with their jobs, and then the pollers that may find work only after both. */
   #ordersOf(one: Operation, other: Operation): readonly Experiment[] {
-    const sides = [actorsOf(one, 0), actorsOf(other, 1)];
-    return (one === other ? [sides] : [sides, sides.toReversed()]).map(([first, second]) => {
+    const pairs = this.#secondCallers.map((caller) => [actorsOf(one, 0), actorsOf(other, caller)]);
+    return (one === other ? pairs : [pairs[0]!, pairs[0]!.toReversed()]).map(([first, second]) => {
       const polls = pollsSharing(this.#experimenter, second![0]!.caller, one.calls, other.calls);
       return inOrder(
         ...first!,

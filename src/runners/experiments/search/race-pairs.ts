@@ -77,7 +77,7 @@ export function racePairsIn(result: TrialResult, isExhaustive: boolean): readonl
   );
 }
 
-/** A key that is the same for race pairs that differ only in their callers, or in which actor goes first. */
+/** A key that is the same for race pairs that differ only in which caller sends which data, or in which actor goes first. */
 export function nameRacePair({ before, first, between, second }: RacePair): string {
   const nameOf = (actor: Actor): string =>
     [
@@ -88,7 +88,7 @@ export function nameRacePair({ before, first, between, second }: RacePair): stri
     ].join();
   const pair = [first, second].map(nameOf);
   const context = [before, between].map((actors) => [...new Set(actors.map(kindOf))].sort());
-  return JSON.stringify([between.length > 0 ? pair : pair.sort(), context, first.caller === second.caller]);
+  return JSON.stringify([between.length > 0 ? pair : pair.sort(), context, Math.abs(first.caller - second.caller)]);
 }
 
 /** The `kinds` and `paths` of every conflicting pair of actors, including each actor paired with itself. */

@@ -8,8 +8,11 @@ import type { TrialResult } from '../scheduler/trial-run.ts';
 import { coldRacesOf } from './cold-starts.ts';
 import { CombinationSearch, type SearchOptions } from './combination-search.ts';
 import { conflictKeysAmong, sequenceOf } from './race-pairs.ts';
+import { racePairsAfterExpiry, worksAfterExpiry } from './expiry.ts';
 import { faultsOf, slowRacesAfter } from './faults.ts';
 import { type Operation, pollsSharing } from './operations.ts';
+import type { RacePair } from './race-pairs.ts';
+import { Races } from './races.ts';
 
 /** Restarts are expensive, so all operations share this many cold-start races. Each gets at least one. */
 const MAX_COLD_RACES = 4;
@@ -92,6 +95,23 @@ export class Search {
     await experimenter.progress.perform(
       'racing after a restart',
       warming.map((one) => ({ name: one.name, size: 50, run: () => race(one) })),
+    );
+  }
+
+  async raceAfterExpiry(): Promise<void> {
+    const experimenter = this.#experimenter;
+    const work = this.#pairs.flatMap(({ names, members }) =>
+      racePairsAfterExpiry(experimenter, members).map((racePair) => ({ name: nameCombination(names), racePair })),
+    );
+    if (work.length > 0 && !experimenter.service.environment.isSimulated && !this.#options.isExhaustive)
+      return void experimenter.untested.add('races after a key has expired (use `capcheck run`, or add --exhaustive)');
+    const race = async (name: string, racePair: RacePair): Promise<void> => {
+      if (await worksAfterExpiry(experimenter, racePair)) await new Races(experimenter, racePair, this.#options).run();
+      else experimenter.untested.add(`${name} after an expiry, when both fail`);
+    };
+    await experimenter.progress.perform(
+      'racing after an expiry',
+      work.map(({ name, racePair }) => ({ name, size: 10, run: () => race(name, racePair) })),
     );
   }
 

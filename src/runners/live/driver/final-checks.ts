@@ -1,14 +1,12 @@
 // What a live run reads after the final operations.
-import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { REPLICA } from '../../../checkers/convergence/replicas-agree.ts';
 import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../../checkers/recovery/recovery.ts';
-import type { ConnectionErrorCode, QueryResult } from '../../../definition/nodes/node-implementation.ts';
+import type { QueryResult } from '../../../definition/nodes/node-implementation.ts';
 import type { Plan } from '../../../definition/plan.ts';
-import { FINAL_QUERY, finalQueriesOf, type PlannedQuery } from '../../../definition/tests/final-queries.ts';
+import { FINAL_QUERY, finalQueriesOf, performQuery } from '../../../definition/tests/final-queries.ts';
 import { replicaHostsOf, type ServiceTest } from '../../../definition/tests/test.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
-import { within } from '../../../support/within.ts';
 import { codecOf } from '../../../workloads/padding.ts';
 import { compareReplicas, readReplicas } from '../../replica-comparison.ts';
 import type { Clients } from './clients.ts';
@@ -51,25 +49,10 @@ export async function recordReplicas(
 /** Performs the queries of a test's invariants, and records their results. */
 export async function performQueries(test: ServiceTest, journal: Journal): Promise<void> {
   for (const planned of finalQueriesOf(test)) {
-    const attempt = (): Promise<QueryResult> =>
-      within(Math.max(MIN_TIMEOUT_MILLIS, test.timeoutMillis), perform(planned)).catch(() => ({ failure: 'timeout' }));
+    const attempt = (): Promise<QueryResult> => performQuery(planned, Math.max(MIN_TIMEOUT_MILLIS, test.timeoutMillis));
     let result = await attempt();
     for (let attempts = 1; 'failure' in result && attempts < FINAL_ATTEMPTS; attempts++)
       result = await sleep(RETRY_MICROS / MICROS_PER_MILLI).then(attempt);
     journal.observe(planned.host, FINAL_QUERY, { ...planned.query, ...result });
   }
-}
-
-function perform({ query, host, querier }: PlannedQuery): Promise<QueryResult> {
-  return new Promise((resolve) =>
-    querier(
-      (port, { onData, onEnd, onError }) => {
-        const socket = connect(port, host).on('data', onData).on('end', onEnd);
-        socket.on('error', ({ code }: NodeJS.ErrnoException) => onError(code as ConnectionErrorCode));
-        return { write: (bytes) => void socket.write(bytes), close: () => void socket.destroy() };
-      },
-      query.sql,
-      resolve,
-    ),
-  );
 }

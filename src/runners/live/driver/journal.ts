@@ -24,7 +24,7 @@ export class Journal {
   /** The entries since the final operations began. */
   readonly finalPhase: Operation[] = [];
   /** An extra listener for effects. */
-  onEffect: ((f: string, value: unknown) => void) | undefined = undefined;
+  onEffect: ((host: string, f: string, value: unknown) => void) | undefined = undefined;
   /** Returns advice for a line of output that shows a known problem. */
   advise: ((line: string) => string | undefined) | undefined;
   readonly #advice = new Map<string, string>();
@@ -142,7 +142,7 @@ export class Journal {
   /** Returns a function that takes the standard output of one process, and records its effects. */
   effectsOf(host: string): (text: string) => void {
     return effectReader((f, value) => {
-      this.onEffect?.(f, value);
+      this.onEffect?.(host, f, value);
       if (this.#recordsEffects) this.keep(host, f, value);
     });
   }
