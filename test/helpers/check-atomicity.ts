@@ -1,0 +1,15 @@
+import type { Accepted } from '../../src/checkers/atomicity/accept.ts';
+import { atomicity } from '../../src/checkers/atomicity/atomicity.ts';
+import { nameExperiment } from '../../src/checkers/atomicity/experiment.ts';
+import type { History } from '../../src/history/history.ts';
+
+/** Returns the verdict with its notes, and one line for each cause, such as `move + rename: lost-update`. */
+export function checkAtomicity(history: History, accepted: Accepted = { accept: [] }) {
+  const guarantee = atomicity(accepted);
+  const { causes } = guarantee.analyze(history)!;
+  return {
+    ...guarantee.check(history),
+    findings: causes.map(([first]) => `${nameExperiment(first!.trial.experiment)}: ${first!.diagnosis.kind}`),
+    notes: guarantee.notes!(history).join('\n'),
+  };
+}
