@@ -5,6 +5,7 @@ import type { ServiceUnderTest } from '../service-under-test.ts';
 import { PAUSE_MILLIS, REPAIR_MILLIS, STALL_MILLIS, STEP_MILLIS } from '../timing.ts';
 import type { ActiveActor, Event } from './active-actor.ts';
 import { ActorTable } from './actor-table.ts';
+import { lastReplyOf, lockWaitOf, signsOf, silenceOf, timeoutFor, waitForActivity } from './silence.ts';
 import type { Sending } from './traffic.ts';
 
 /** An actor counts as spinning after this many identical replies, depending on whether it sleeps in between. */
@@ -159,61 +160,28 @@ export class Scheduler {
 
   /** Waits for a quiet actor to show a sign of life, for example after a sleep. Returns whether it did. */
   async #awaitSign(actor: ActiveActor): Promise<boolean> {
-    const { actorTable, service } = this;
     if (actor.events.length > 0) return false;
-    // Another request's parked job may hold a mutex, so silence proves nothing while one exists.
-    const isAlone =
-      this.isAlone(actor) &&
-      !actorTable.actors.some((one) => one.isParked && one.origin === 'fork' && one.caller !== actor.caller);
-    const signs = signsOf(actor);
-    const startMillis = this.nowMillis;
-    // After a long silence, only a call from the actor counts, since queues also wake their workers on timers.
-    const hasSign = (): boolean =>
-      signsOf(actor) !== signs &&
-      (actor.origin === 'request' || actor.events.length > 0 || this.nowMillis - startMillis <= PAUSE_MILLIS);
-    const query = actor.unanswered.find(({ held }) => service.isStore(held.call.to));
-    if (
-      query !== undefined &&
-      !isAlone &&
-      (query.fate === 'blocked' || (await service.capabilitiesOf(query.held.call.to).locks?.hasWaiter()))
-    ) {
-      await actorTable.settle(true);
-      if (hasSign()) return true;
-      if (query.fate !== 'held-halfway') query.fate = 'blocked';
+    const silence = silenceOf(actor, this);
+    const blocked = await lockWaitOf(silence, this);
+    if (blocked !== undefined) {
+      await this.actorTable.settle(true);
+      if (silence.hasSign()) return true;
+      if (blocked.fate !== 'held-halfway') blocked.fate = 'blocked';
       actor.waitedFor = 'lock';
       return false;
     }
 
-    const behaviour = actorTable.behaviours.current(actor);
+    const behaviour = this.actorTable.behaviours.current(actor);
     const reply = lastReplyOf(actor);
-    // Periodic wake-ups or effects would look like signs of life forever.
-    const isFinal =
-      query === undefined &&
-      (behaviour.isFinal(reply) ||
-        (this.nowMillis - actor.eventMillis > 2 * PAUSE_MILLIS && !actor.awaitsReply && actor.consequences > 1));
-    const millis = Math.max(behaviour.waitMillis, isFinal ? 0 : isAlone ? this.#longestPauseOf(actor) : STALL_MILLIS);
-    for (let waited = 0; !hasSign() && waited < millis; waited = this.nowMillis - startMillis) {
-      actorTable.beginTurn(actor);
-      // Effects trigger no callback, so wait in slices and check in between.
-      const slice = Math.min(millis - waited, STEP_MILLIS + waited);
-      await service.waiter.until(() => actorTable.traffic.hasArrivals || hasSign(), slice);
-      await actorTable.settle(query !== undefined);
-    }
-    if (hasSign()) behaviour.learnPause(Math.min(this.nowMillis - startMillis, REPAIR_MILLIS));
-    else if (isAlone) {
+    const { millis, isFinal } = timeoutFor(silence, this);
+    await waitForActivity(silence, millis, this);
+    const waitedMillis = this.nowMillis - silence.startMillis;
+    if (silence.hasSign()) behaviour.learnPause(Math.min(waitedMillis, REPAIR_MILLIS));
+    else if (silence.isAlone) {
       behaviour.learnSilence(reply);
-      if (!actor.isUnderWay) this.#silentMillis += this.nowMillis - startMillis;
+      if (!actor.isUnderWay) this.#silentMillis += waitedMillis;
     } else if (!isFinal && actor.reply === undefined) actor.waitedFor = 'memory';
-    return hasSign();
-  }
-
-  /** We wait this long once for each way an actor can end. Long waits add up live, and let other leases expire. */
-  #longestPauseOf({ origin, reply }: ActiveActor): number {
-    const { isSimulated } = this.service.environment;
-    const hasOneRequest = this.actorTable.actors.filter((actor) => actor.origin === 'request').length === 1;
-    if (origin !== 'request' && isSimulated && hasOneRequest && !this.hasLostCall) return REPAIR_MILLIS;
-    if (reply !== undefined && reply.outcome !== 'ok') return STALL_MILLIS;
-    return reply === undefined || isSimulated ? PAUSE_MILLIS : 2 * STALL_MILLIS;
+    return silence.hasSign();
   }
 
   #isSpinning(actor: ActiveActor, firstCall: number, sleeps: number, millis: number): boolean {
@@ -263,13 +231,4 @@ export class Scheduler {
     );
     for (const call of actors.flatMap(({ calls }) => calls)) call.hasEnded = true;
   }
-}
-
-/** A fingerprint that changes whenever the actor does anything. */
-function signsOf({ events, unanswered, consequences, reply }: ActiveActor): string {
-  return [events.length, unanswered.length, consequences, reply?.outcome].join();
-}
-
-function lastReplyOf({ calls, wakeUp }: ActiveActor): string {
-  return (calls.length === 0 ? wakeUp : calls.at(-1)!.reply)?.text ?? '';
 }
