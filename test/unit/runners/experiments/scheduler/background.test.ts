@@ -110,6 +110,26 @@ describe('work that a request does not wait for is a job', () => {
     expect(calls).toBe('0 INSERT, 1 INSERT, 2 SELECT, 2 UPDATE, 3 SELECT, 3 UPDATE');
     expect(trial.actors.slice(2)).toMatchObject([0, 1].map((caller) => ({ job: `api: ${READ.name}`, caller })));
   });
+
+  test('if its first call is still held when the request replies', async () => {
+    const toy: Toy = {
+      operations: {
+        async order({ db, caller }) {
+          void increase(db, 1);
+          // Calls that arrive together are released in alphabetical order.
+          await db.insert('orders', { id: caller });
+        },
+      },
+    };
+    expect((await trialOf(toy, inOrder(PAIR[0]))).calls).toBe('0 INSERT, 1 SELECT, 1 UPDATE');
+  });
+
+  test('which interleaves a serial order if it blocks the connection of the next request', async () => {
+    const order = ({ db }: ToyContext) => db.add('counters', { id: 1 }, { n: 5 }).then(() => void increase(db, 1));
+    const { calls, trial } = await trialOf({ operations: { order }, sharesConnection: true }, inOrder(...PAIR));
+    expect(calls).toBe('0 UPDATE, 2 SELECT, 1 UPDATE, 2 UPDATE, 3 SELECT, 3 UPDATE');
+    expect(trial.isInterleaved).toBe(true);
+  });
 });
 
 describe('a poller', () => {
@@ -121,6 +141,7 @@ describe('a poller', () => {
   }
   const OUTBOX: Toy = { operations: { order: ({ db }) => db.insert('outbox', { id: 1 }) }, pollers: [relay] };
   const POLL: Job = { job: 'worker: SELECT * FROM outbox', caller: 0, isPoller: true };
+  const API_POLL: Job = { ...POLL, job: 'api: SELECT * FROM outbox' };
 
   test('is found with its loops, and with the tables that it changes by itself', async () => {
     const tick = ({ db }: ToyContext) => db.add('counters', { id: 2 }, { n: 1 });
@@ -157,14 +178,16 @@ describe('a poller', () => {
 
   test('is not confused with a request that sends the same statement from the same host', async () => {
     const order = (context: ToyContext) => context.db.insert('outbox', { id: 1 }).then(() => relay(context));
-    const { calls } = await trialOf({ ...OUTBOX, operations: { order }, hasOneHost: true }, inOrder(PAIR[0]));
-    expect(calls).toBe('0 INSERT, 0 SELECT, 0 DELETE');
+    // Once its round has run, the poller could begin another at any time.
+    const experiment = inOrder(API_POLL, PAIR[0]);
+    const { calls, scheduler } = await trialOf({ ...OUTBOX, operations: { order }, hasOneHost: true }, experiment);
+    expect(calls).toBe('0 SELECT, 1 INSERT, 1 SELECT, 1 DELETE');
+    expect(scheduler.actorTable.pollers.get(API_POLL.job)!.isShared).toBe(true);
   });
 
   test('is not confused with a request that is asleep when a round begins', async () => {
     const order = ({ db }: ToyContext) => sleep(3 * POLL_MILLIS).then(() => increase(db, 1));
-    const poll = { ...POLL, job: 'api: SELECT * FROM outbox' };
-    const { calls } = await trialOf({ ...OUTBOX, operations: { order }, hasOneHost: true }, inOrder(poll, PAIR[0]));
+    const { calls } = await trialOf({ ...OUTBOX, operations: { order }, hasOneHost: true }, inOrder(API_POLL, PAIR[0]));
     expect(calls).toBe('0 SELECT, 1 SELECT, 1 UPDATE');
   });
 });

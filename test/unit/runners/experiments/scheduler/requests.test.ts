@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { inOrder } from '../../../../../src/checkers/atomicity/experiment.ts';
+import { PAUSE_MILLIS, STALL_MILLIS } from '../../../../../src/runners/experiments/timing.ts';
+import type { Database } from '../../../../helpers/toy-service/database.ts';
 import { TIMEOUT_MILLIS } from '../../../../helpers/toy-service/environment.ts';
 import { sleep, type Toy } from '../../../../helpers/toy-service/toy.ts';
 import { ADD, increase, race, READ, request, trialOf, WRITE } from '../../../../helpers/toy-service/trials.ts';
@@ -138,6 +140,41 @@ describe('a request that has to wait for the preempted one', () => {
       `0 INSERT, 0 SELECT, ${'1 INSERT, '.repeat(5)}0 UPDATE held, 0 DELETE, 1 INSERT, 1 SELECT, 1 UPDATE, 1 DELETE`,
     );
     expect(n).toBe(3);
+  });
+});
+
+describe('a pause', () => {
+  async function addSlowly(db: Database, id: number): Promise<void> {
+    await db.select('counters', { id });
+    await sleep(2 * STALL_MILLIS);
+    await db.update('counters', { id }, { n: 1 });
+  }
+
+  test('that the scheduler has seen before is not mistaken for a wait', async () => {
+    const toy: Toy = { operations: { add: ({ db }) => addSlowly(db, 1) } };
+    const { calls, runs } = await trialOf(toy, inOrder(PAIR[0]), BEFORE_WRITE);
+    expect([calls, runs[1]!.waitedFor]).toEqual(['0 SELECT, 1 SELECT, 1 UPDATE, 0 UPDATE held', undefined]);
+  });
+
+  test("that ends in another request's turn leaves a transaction with its owner", async () => {
+    const toy: Toy = {
+      operations: { add: ({ transaction, caller }) => transaction((db) => addSlowly(db, caller + 1)) },
+    };
+    // Request 1 is set aside halfway through its pause, and wakes up during that of request 0.
+    const { runs } = await trialOf(toy, race(PAIR, { actor: 0, until: READ }, { actor: 1 }));
+    expect(runs.map(({ calls }) => calls.map(({ text, isGuessed }) => isGuessed ?? text))).toEqual(
+      [1, 2].map((id) => [
+        `SELECT * FROM counters WHERE id = ${id}`,
+        `UPDATE counters SET n = 1 WHERE id = ${id}`,
+        'COMMIT',
+      ]),
+    );
+  });
+
+  test('after the reply is waited for only in the first trial', async () => {
+    const alone = inOrder(PAIR[0]);
+    const trials = [await trialOf(COUNTER, alone), await trialOf(COUNTER, alone, alone)];
+    expect(trials.map(({ trial }) => trial.endMillis - trial.startMillis >= PAUSE_MILLIS)).toEqual([true, false]);
   });
 });
 
