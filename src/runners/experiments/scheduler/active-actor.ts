@@ -2,7 +2,6 @@ import { type Actor, type CallPoint, isPoll, kindOf } from '../../../checkers/at
 import type { Reply, TrialCall } from '../../../checkers/atomicity/trial.ts';
 import type { HeldCall, HeldMessage } from '../../../definition/calls/interceptor.ts';
 import type { Exchange } from '../../../history/exchange.ts';
-import type { ObservedBehaviour } from './behaviour.ts';
 import type { WakeUp } from './traffic.ts';
 
 /** A data call in the current trial. */
@@ -10,7 +9,7 @@ export interface ActiveCall {
   readonly held: HeldCall;
   readonly isGuessed: boolean;
   /** The actor's behaviour at the time the call arrived. */
-  readonly behaviour: ObservedBehaviour;
+  readonly behaviour: { readonly forks: Set<string> };
   owner: ActiveActor;
   /** `turn` and `occurrence` are set when the call is released. */
   turn: number;
