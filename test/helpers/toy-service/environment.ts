@@ -86,9 +86,15 @@ function serviceOf(toy: Toy, history: Operation[], settling: (() => void)[]): Se
   const context = startToy(toy, { calls, store, keys, effect });
   const operations = Object.entries(toy.operations).map(([name, handle]): [string, AtomicOperation] => [
     name,
-    async ({ caller }) => {
+    async (request) => {
       try {
-        return await handle({ ...context, caller });
+        // The search notices whether an operation reads its `caller`.
+        return await handle({
+          ...context,
+          get caller() {
+            return request.caller;
+          },
+        });
       } catch (error) {
         throw Object.assign(new Error((error as Error).message), { status: 500 }, error);
       }
@@ -99,6 +105,6 @@ function serviceOf(toy: Toy, history: Operation[], settling: (() => void)[]): Se
     reset: () => keys.clear(),
     ...toy.options,
   });
-  const test = { file: 'toy', nodes, workload, timeoutMillis: TIMEOUT_MILLIS, overrides: {} };
+  const test = { file: 'toy', nodes, workload, guarantees: [], timeoutMillis: TIMEOUT_MILLIS, overrides: {} };
   return new ServiceUnderTest(test as unknown as ServiceTest, workload.atomic!, undefined, environment);
 }
