@@ -32,6 +32,18 @@ export function claimOf(trial: Trial, position: number): readonly TrialCall[] {
 }
 
 /**
+ * Returns the last call of a raced job's claim. If the job marks the rows of an unlocked list one by one, the first mark
+ * does not protect the others. A race before that mark shows whether the job acts on an outdated list, so it gets no wait.
+ */
+export function claimEndOf(trial: Trial, position: number): readonly TrialCall[] {
+  const claim = trial.experiment.subjects.includes(position) ? claimOf(trial, position) : [];
+  const [poll, mark] = claim;
+  const isBeforeMark = mark !== undefined && !poll!.locks && mark.turn > (trial.actors[position]!.heldTurn ?? Infinity);
+  const isLoop = dataCallsOf(trial, position).filter(({ name }) => name === mark?.name).length > 1;
+  return isBeforeMark && isLoop ? [] : claim.slice(-1);
+}
+
+/**
  * Returns the call that locked a row which another actor's SKIP LOCKED may have skipped. Returns none if the actor
  * had already read other data that the other actor changes, since allowing a wait would then hide a stale read.
  */

@@ -1,7 +1,7 @@
 // Deviations from a serial order that are acceptable in any service. See docs/reference/atomicity.md.
 import { isEffect } from '../../history/effects.ts';
 import { includes, isDenied } from './call-log.ts';
-import { claimOf, itemEndsOf, skippedLockOf } from './claims.ts';
+import { claimEndOf, itemEndsOf, skippedLockOf } from './claims.ts';
 import { type Difference, rowOf } from './differences.ts';
 import { faultOf, isJob, isPoll } from './experiment.ts';
 import { isQueueRecord, isUncertainEffect, isUndoneWork } from './interrupted-jobs.ts';
@@ -56,11 +56,7 @@ export const EXCEPTIONS: readonly Exception[] = [
       return isPoll(actor) && (!actor.hasWritten || actor.isAborted === true);
     },
   },
-  {
-    name: 'a job waited after claiming its work',
-    allowsWaitAfter: (trial, position) =>
-      trial.experiment.subjects.includes(position) ? claimOf(trial, position).slice(-1) : [],
-  },
+  { name: 'a job waited after claiming its work', allowsWaitAfter: claimEndOf },
   { name: 'SKIP LOCKED passed over a row', allowsWaitAfter: skippedLockOf },
   { name: 'a timer waited between two items', allowsWaitAfter: itemEndsOf },
   {

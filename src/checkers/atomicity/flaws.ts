@@ -3,7 +3,7 @@ import { canonicalText } from '../../history/canonical.ts';
 import { isEffect, isPayment } from '../../history/effects.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Difference } from './differences.ts';
-import { isRequest } from './experiment.ts';
+import { isJob, isRequest } from './experiment.ts';
 import type { MaskedRow, Outcome } from './outcome.ts';
 import { JOBS, jobStateOf, repliesOf, type RowChange, type Trial } from './trial.ts';
 
@@ -11,12 +11,13 @@ export function brokenInvariantsIn({ invariants }: Outcome): readonly Difference
   return invariants.map((row) => flawIn(row, 'broken-invariant'));
 }
 
-/** The jobs that their queue lists as failed. In a serial run, no fault or race excuses that. */
-export function failedJobsIn({ rows }: Outcome): readonly Difference[] {
+/** The jobs that their queue lists as failed. In a serial run, only a delay by the scheduler excuses that. */
+export function failedJobsIn({ actors }: Trial, { rows }: Outcome): readonly Difference[] {
+  if (actors.some((actor) => isJob(actor) && actor.wasDelayed)) return [];
   return rows.filter(({ change }) => isFailedJob(change)).map((row) => flawIn(row, 'failed-job'));
 }
 
-function isFailedJob(change: RowChange): boolean {
+export function isFailedJob(change: RowChange): boolean {
   const state = jobStateOf(change);
   return change.table.startsWith(JOBS) && change.after !== null && (state === 'failed' || state === 'retrying');
 }

@@ -150,7 +150,7 @@ export class Specification implements ServiceFacts {
   /** Checks a serial run. Its differences are the flaws that need no other run to show them. */
   judge(run: Trial): Comparison {
     const outcome = this.outcomeOf(run);
-    const flaws = [...brokenInvariantsIn(outcome), ...failedJobsIn(outcome)];
+    const flaws = [...brokenInvariantsIn(outcome), ...failedJobsIn(run, outcome)];
     const differences = this.#unacceptedAmong(flaws, run, []);
     return {
       trial: run,

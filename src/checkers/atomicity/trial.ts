@@ -60,6 +60,8 @@ export interface Activity {
   readonly hasWritten: boolean;
   /** Set if the actor recorded an effect, or made another node record one. */
   readonly hasEffects?: true;
+  /** Set if the scheduler held one of the actor's calls so long that it may have timed out. */
+  readonly wasDelayed?: true;
   /** Set if every write by the actor failed, or was rolled back after an error such as a deadlock. */
   readonly isAborted?: true;
   /** Set if the actor ran only because time passed, such as during a slow call or a repair. */

@@ -17,6 +17,7 @@ import {
   waitMillisOf,
 } from '../../checkers/atomicity/experiment.ts';
 import { type Finding, findingOf, mayBeRandom, MIN_REPEATS, repeatedAmong } from '../../checkers/atomicity/findings.ts';
+import { isFailedJob } from '../../checkers/atomicity/flaws.ts';
 import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
 import { keyOf } from '../../checkers/atomicity/orders.ts';
 import { cellAfter } from '../../checkers/atomicity/outcome.ts';
@@ -87,7 +88,10 @@ export class Experimenter {
   }
 
   async runOrder(order: Experiment): Promise<TrialResult> {
-    const result = await this.#run(order);
+    let result = await this.#run(order);
+    // The scheduler waits for each new kind of silence once, and a job may time out meanwhile.
+    const { actors, changes } = result.trial;
+    if (changes.some(isFailedJob) && actors.some(({ wasDelayed }) => wasDelayed)) result = await this.#run(order);
     const judged = this.specification.judge(result.trial);
     if (judged.differences.length > 0) await this.#confirmFlaw(judged);
     // Keep a single operation's calls, since they show what its interrupted jobs should have done.

@@ -167,7 +167,7 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
     ).map((name) => `{*}:${name}`),
     workerKeys: words('queues servers servers:* workers workers:* schedulers schedulers:* scheduler_history:* cancel'),
     bookkeeping: [
-      /\}:(active|lease|completed) /,
+      /\}:(active|lease|completed|aggregation_sets) /,
       /^EVAL \w+ \S+:(scheduled|retry) \S+:pending /,
       /^SMEMBERS \S+:groups /,
       / asynq:(queues|servers|workers|schedulers|scheduler_history)\b/,

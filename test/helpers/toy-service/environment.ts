@@ -105,6 +105,13 @@ function serviceOf(toy: Toy, history: Operation[], settling: (() => void)[]): Se
     reset: () => keys.clear(),
     ...toy.options,
   });
-  const test = { file: 'toy', nodes, workload, guarantees: [], timeoutMillis: TIMEOUT_MILLIS, overrides: {} };
+  const test = {
+    file: 'toy',
+    nodes,
+    workload,
+    guarantees: toy.invariants ?? [],
+    timeoutMillis: TIMEOUT_MILLIS,
+    overrides: {},
+  };
   return new ServiceUnderTest(test as unknown as ServiceTest, workload.atomic!, undefined, environment);
 }

@@ -1,5 +1,6 @@
 // A toy service is a few async functions. It runs on the hosts `api` and `worker`, and calls `db` and `provider`.
 import type { Row } from '../../../src/checkers/atomicity/trial.ts';
+import type { Guarantee } from '../../../src/checkers/core/guarantee.ts';
 import type { CallLayer } from '../../../src/definition/calls/call-layer.ts';
 import type { Untyped } from '../../../src/support/json-data.ts';
 import type { AtomicOptions } from '../../../src/workloads/catalogue/atomic.ts';
@@ -26,6 +27,7 @@ export interface Toy {
   /** Pipelines each host's statements on one connection, except those of transactions. */
   readonly sharesConnection?: true;
   readonly options?: AtomicOptions;
+  readonly invariants?: readonly Guarantee[];
 }
 
 export interface ToyContext {

@@ -8,6 +8,7 @@ import type { WakeUp } from './traffic.ts';
 export interface ActiveCall {
   readonly held: HeldCall;
   readonly isGuessed: boolean;
+  readonly arrivalMillis: number;
   /** The actor's behaviour at the time the call arrived. */
   readonly behaviour: { readonly forks: Set<string> };
   owner: ActiveActor;
@@ -52,6 +53,8 @@ export class ActiveActor {
   consequences = 0;
   eventMillis: number;
   hasEffects = false;
+  /** See `Activity.wasDelayed`. */
+  wasDelayed = false;
   wakeUp: WakeUp | undefined = undefined;
   /** See `Activity` for these four. */
   turns: [number, number] | undefined = undefined;

@@ -6,6 +6,7 @@ import { roleOf } from '../../../definition/tests/test.ts';
 import type { Call } from '../../../history/call.ts';
 import { compareCanonically } from '../../../history/canonical.ts';
 import type { ServiceUnderTest } from '../service-under-test.ts';
+import { PAUSE_MILLIS } from '../timing.ts';
 import { ActiveActor, type ActiveCall, type Event, type Origin } from './active-actor.ts';
 import { callerOfQueued, senderOf } from './attribution.ts';
 import { Behaviours } from './behaviour.ts';
@@ -175,6 +176,9 @@ export class ActorTable {
     const { owner, held } = call;
     call.occurrence = owner.pointOf(call).occurrence;
     call.turn = this.turn;
+    // A poll that has not begun has no work to fail.
+    const hasWork = !owner.isPoll || owner.calls.length > 0;
+    owner.wasDelayed ||= hasWork && this.#service.environment.nowMillis() - call.arrivalMillis >= PAUSE_MILLIS;
     owner.calls.push(call);
     this.log.add(call);
     this.traffic.send(held, sending, (reply, unsent) => {
@@ -198,7 +202,18 @@ export class ActorTable {
     const isGuessed = sender !== 'timer' && 'isGuessed' in sender && sender.isGuessed;
     const behaviour = this.behaviours.afterCall(owner);
     if (owner === cause && !isGuessed) behaviour.next.add(name);
-    const call = { held, owner, behaviour, isGuessed, turn: 0, occurrence: 0, hasEnded: false, isHeld: false };
+    const arrivalMillis = this.#service.environment.nowMillis();
+    const call = {
+      held,
+      owner,
+      behaviour,
+      isGuessed,
+      arrivalMillis,
+      turn: 0,
+      occurrence: 0,
+      hasEnded: false,
+      isHeld: false,
+    };
     this.#latest.set(sessionOf(held.call), call);
     // The newest calls come first, so that concurrent branches of an actor run one after the other.
     const siblings = owner.events.filter((event) => event.call?.held.turn === held.turn).length;

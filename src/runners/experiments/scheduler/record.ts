@@ -15,6 +15,7 @@ export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): Fini
     ...(readyTurn && { readyTurn }),
     ...(heldTurn && { heldTurn }),
     ...(ranOnTimer && { ranOnTimer }),
+    ...(active.wasDelayed && { wasDelayed: true }),
     ...(active.hasEffects && { hasEffects: true }),
     ...(!active.hasEffects && isAborted(calls) && { isAborted: true }),
     accesses: accessesOf(calls),

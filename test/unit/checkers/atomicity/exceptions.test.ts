@@ -42,6 +42,38 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
       'a refusal with an effect': race('a0 a1:409', [row('t', 2)]),
     },
   }),
+  'a request lost a race and said so'() {
+    const losing = (status: number, rows: number, n = 1) =>
+      withActor(
+        scripted(
+          [A, B],
+          [read(1, 't'), write(0, 't'), write(1, 't', { ...HELD, reply: { text: '', rows } })],
+          [row('t', n)],
+        ),
+        1,
+        { outcome: 'refused', status },
+      );
+    return {
+      runs: [serial('a0', [row('t')])],
+      inside: losing(400, 0),
+      outside: { 'a claim about the data': losing(404, 0), 'a refusal with an effect': losing(400, 0, 2) },
+    };
+  },
+  'a timer waited between two items'() {
+    const list = (rows: number) => read(0, 'u', { reply: { text: '', rows } });
+    const second = write(0, 't', { occurrence: 1 });
+    const run = (...calls: TrialCall[]) => scripted([POLL, B], calls, [row('t')]);
+    const between = [write(0, 't'), write(1, 't'), { ...second, ...HELD }];
+    return {
+      runs: [waitingAt(second, run())],
+      inside: run(list(2), ...between),
+      outside: {
+        'two writes for one item': run(list(1), ...between),
+        'items in one transaction': run(list(2), ...between.map((call) => ({ ...call, transaction: 1 + call.actor }))),
+        'a request before the first item': run(list(2), write(1, 't'), write(0, 't', HELD), second),
+      },
+    };
+  },
   'a poll did nothing'() {
     const during = (call: TrialCall) => [read(0, 't'), call, write(0, 't', HELD)];
     return {
