@@ -4,9 +4,9 @@ import { CallLog, includes, isDenied } from './call-log.ts';
 import { type Difference, inData } from './differences.ts';
 import { isVagueRefusal } from './exceptions.ts';
 import { faultOf, isRequest } from './experiment.ts';
-import { cellAfter } from './outcome.ts';
+import { cellAfter, type MaskedRow } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
-import { type FinishedActor, isGet, repliesOf, type Reply, type RowChange, type Trial } from './trial.ts';
+import { type FinishedActor, isGet, type Reply, type RowChange, type Trial, type TrialCall } from './trial.ts';
 import { leavesIn } from './values.ts';
 
 export interface Warning {
@@ -116,31 +116,44 @@ export function withRefusals(trial: Trial, specification: Specification): Trial 
 /** The requests of a race that gave up without changing anything, and whose reply may be saying so. */
 function losersOf(trial: Trial, specification: Specification): readonly Reply[] {
   if (trial.experiment.kind !== 'race' || trial.calls === undefined) return [];
-  const log = new CallLog(trial.calls);
-  const hasChangedData = (position: number): boolean =>
-    [...specification.changedTables].some((table) => !log.writesOf(position, table).every(isDenied));
-  const successes = specification.plainRuns.flatMap(({ actors }) =>
-    actors.filter(isRequest).filter(({ outcome, hasWritten }) => outcome === 'ok' && hasWritten),
+  const successes = specification.plainRuns.flatMap((run) =>
+    [...specification.outcomeOf(run).replies].filter(
+      ([reply]) => reply.outcome === 'ok' && (reply as FinishedActor).hasWritten,
+    ),
   );
-  return repliesOf(trial).filter((reply) => {
-    if (isGet(reply) || !successes.some(({ operation }) => operation === reply.operation)) return false;
-    if (reply.outcome !== 'ok') return isVagueRefusal(reply);
-    return !hasChangedData(trial.actors.indexOf(reply as FinishedActor)) && saysMore(reply, successes, trial);
+  const usual = new Set(successes.flatMap(([, row]) => factsIn(row)).map((fact) => fact.join()));
+  const stored = JSON.stringify([trial.changes, trial.calls.map(({ reply }) => reply?.text)]).replaceAll('\\', '');
+  // A refusal has a flag or a text that no successful write returns, and that is not stored data.
+  const isOwnWord = ([column, value]: Fact): boolean =>
+    !usual.has([column, value].join()) &&
+    !stored.includes(value.startsWith('"') ? value.slice(1, -1) : `"${column.split('.').at(-1)}":${value}`);
+  return [...specification.outcomeOf(trial).replies].flatMap(([reply, row]) => {
+    if (isGet(reply) || !successes.some(([{ operation }]) => operation === reply.operation)) return [];
+    const hasGivenUp =
+      reply.outcome === 'ok'
+        ? hasKeptOut(reply as FinishedActor, trial, specification) && factsIn(row).some(isOwnWord)
+        : isVagueRefusal(reply);
+    return hasGivenUp ? [reply] : [];
   });
 }
 
-/** Whether a reply has a status, flag or text that no successful write returns, and that is not stored data. */
-function saysMore(reply: Reply, successes: readonly Reply[], trial: Trial): boolean {
-  const factsOf = ({ body }: Reply): readonly string[] =>
-    leavesIn(body, '', trial).flatMap(({ path, value }) =>
-      typeof value === 'boolean' || (typeof value === 'string' && /\p{L}/u.test(value)) ? [`${path} ${value}`] : [],
-    );
-  const usual = new Set(successes.flatMap(factsOf));
-  const stored = JSON.stringify([trial.changes, trial.calls!.map((call) => call.reply?.text)]);
-  const isStored = (fact: string): boolean => {
-    const [path, ...words] = fact.split(' ');
-    const value = words.join(' ');
-    return stored.includes(['true', 'false'].includes(value) ? `"${path!.split('.').at(-1)}":${value}` : value);
-  };
-  return factsOf(reply).some((fact) => !usual.has(fact) && !isStored(fact));
+/** Whether the calls show that an actor changed no data. It may have taken a lock, or rolled its writes back. */
+function hasKeptOut(actor: FinishedActor, { actors, calls = [] }: Trial, { changedTables }: Specification): boolean {
+  if (!actor.hasWritten) return true;
+  const own = calls.filter((call) => actors[call.actor] === actor && call.kind === 'write');
+  const log = new CallLog(calls);
+  const isHarmless = (call: TrialCall): boolean =>
+    isDenied(call) ||
+    (!call.isGuessed && log.commitOf(call) < 0) ||
+    (call.writes.length > 0 && call.writes.every((table) => !includes([...changedTables], table)));
+  return !actor.hasEffects && own.length > 0 && own.every(isHarmless);
+}
+
+type Fact = readonly [column: string, json: string];
+
+/** The flags and the constant texts of a reply. Numbers and generated values, such as a token, say nothing. */
+function factsIn({ cells }: MaskedRow): readonly Fact[] {
+  return [...(cells ?? [])].flatMap(([column, { shape, generated, measures }]): readonly Fact[] =>
+    generated.length + measures.length === 0 && /^(true|false|".*\p{L}.*")$/u.test(shape) ? [[column, shape]] : [],
+  );
 }

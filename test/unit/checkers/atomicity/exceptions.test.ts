@@ -38,7 +38,7 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
     runs: [serial('a0', [row('t')]), serial('a0 a1', [row('t', 2)])],
     inside: race('a0 a1:409', [row('t')]),
     outside: {
-      'another status': race('a0 a1:400', [row('t')]),
+      'another status': race('a0 a1:403', [row('t')]),
       'a refusal with an effect': race('a0 a1:409', [row('t', 2)]),
     },
   }),

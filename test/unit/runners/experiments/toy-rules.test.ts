@@ -1,4 +1,5 @@
 // What fails an atomicity test, what only warns, and what is allowed. Each tolerated service has harmful neighbours.
+import { randomUUID } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { invariant } from '../../../../src/definition/invariants/invariant.ts';
 import type { Database } from '../../../helpers/toy-service/database.ts';
@@ -161,6 +162,20 @@ describe('the loser of a race', () => {
       },
     };
     expect(await expectPass(toy, [WARNING], 'none')).toContain(`{ refusals: { 400: 'conflict' } }`);
+  });
+
+  test('fails if it changes nothing, but hands out what only the winner may get', async () => {
+    const toy: Toy = {
+      tables: { codes: [ONE] },
+      operations: {
+        async redeem({ db }) {
+          if ((await db.select('codes', ONE)).length === 0) refuse(404);
+          await db.delete('codes', ONE);
+          return { token: randomUUID() };
+        },
+      },
+    };
+    await expectFinding(toy, 'redeem + redeem: double-success', 'none');
   });
 
   test.for<[string, (db: Database) => unknown]>([
