@@ -4,6 +4,7 @@ import { runBuiltCli } from './run-built-cli.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 interface Project {
+  readonly cwd: string;
   readonly cli: (line: string) => ReturnType<typeof runBuiltCli>;
   readonly read: (path: string) => string;
   readonly write: (path: string, text: string) => void;
@@ -23,6 +24,7 @@ export function copyProject(folder: string, engine = 'server'): Project {
   cpSync(folder, cwd, { recursive: true });
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
   return {
+    cwd,
     cli: (line: string) =>
       runBuiltCli([...line.split(' '), '--module', 'atomic.ts'], { cwd, env: { CAPCHECK_POSTGRES: engine } }),
     read: (path: string) => readFileSync(join(cwd, path), 'utf8'),

@@ -45,6 +45,9 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
   expectInOrder(page, [
     'Lost update',
     'FOR UPDATE',
+    'after A, then B',
+    'after B, then A',
+    ...['A1', 'A1', 'B1', 'B1'].map((room) => `room "${room}"`),
     'A: rename',
     'B: move',
     'PATCH http://api:3000/courses/1 {"title":"Logic 0"}',
@@ -56,11 +59,6 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
     `server.mjs:${line}`,
     'held',
     "room = 'A1'",
-  ]);
-  expectInOrder(page, [
-    'after A, then B',
-    'after B, then A',
-    ...['A1', 'A1', 'B1', 'B1'].map((room) => `room "${room}"`),
     failures[0]!.reproduce,
   ]);
   expectInOrder(page, ['Write skew', '2 new rows', '1 new row', '1 new row', failures[1]!.reproduce]);
@@ -92,4 +90,20 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
   expectInOrder(fixed.out, shownOutput(1));
   expect(fixed.out).toMatch(/fixed since the baseline.*move \+ rename: lost update/);
   expect(fixed.code).toBe(0);
+
+  const guarantees = /```js\n([^`]*)/.exec(TUTORIAL)![1]!;
+  write(
+    'atomic.ts',
+    read('atomic.ts')
+      .replace('http,', 'http, invariant,')
+      .replace(/}\);\n$/, `${guarantees}});\n`),
+  );
+  expect((await cli('run --select enroll')).code).toBe(0);
+  write('server.mjs', read('server.mjs').replace('>=', '>'));
+  const overbooked = await cli('run --select enroll');
+  expectInOrder(overbooked.out, shownOutput(2));
+  expect(overbooked.code).toBe(1);
+  expect((await cli(`replay ${/replay (\S+)/.exec(overbooked.out)![1]}`)).code).toBe(1);
+  expect((await cli('run --select enroll --update-baseline')).code).toBe(0);
+  expect((await cli('run --select enroll')).code).toBe(0);
 });

@@ -1,9 +1,13 @@
+import { execFileSync } from 'node:child_process';
 import { expect, test, type TestContext } from 'vitest';
 import { KNOWN_QUEUES } from '../../src/workloads/job-queues/known-queues.ts';
+import { copyProject } from '../helpers/courses.ts';
+import { requireTools } from '../helpers/programs.ts';
 import { expectQueueTwins, runOnQueue } from '../helpers/queue-twins.ts';
 import { fullOnly, IS_FULL } from '../helpers/scale.ts';
 
-const ALL = KNOWN_QUEUES.map(({ name }) => name);
+/** asynq has a service of its own, in Go. */
+const ALL = KNOWN_QUEUES.map(({ name }) => name).filter((name) => name !== 'asynq');
 
 async function expectRepeatedMail(context: TestContext, env: NodeJS.ProcessEnv): Promise<string> {
   const output = await runOnQueue(context, 'mails', env);
@@ -36,6 +40,17 @@ test.for(fullOnly(['dramatiq', 'huey']))('the printed declaration of %s can be p
   // Huey pickles the due time into the payload, so the payload never repeats.
   const accept = "accept: [{ table: 'jobs:huey', column: 'member', reason: 'binary' }]";
   await expectRepeatedMail(context, { QUEUE, DECLARED: `${env.DECLARED}, ${accept}` });
+});
+
+test.for(fullOnly(['asynq']))('a race in a task of %s is found, and its twin holds', async (queue, context) => {
+  requireTools(context, 'go');
+  const { cli, cwd } = copyProject(`test/fixtures/services/queues/${queue}`);
+  execFileSync('go', ['build', '-mod=mod', '-buildvcs=false'], { cwd });
+  expect(await cli('run --variant correct')).toMatchObject({ code: 0 });
+  expect(await cli('run --variant buggy')).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('lost update in visits'),
+  });
 });
 
 test('a declaration that matches nothing makes the verdict unknown', async (context) => {

@@ -73,6 +73,7 @@ export function nameFinding(finding: Finding): string {
 
 function nameAnomaly(finding: Finding): string {
   const { diagnosis } = finding;
+  if (diagnosis.kind === 'broken-invariant') return `broken invariant ${diagnosis.table!.split(':')[1]}`;
   const main = mainDifferences(finding);
   const alike = main.filter(({ damage }) => diagnosis.kind !== 'not-atomic' || damage === main[0]!.damage);
   const tables = diagnosis.table ?? tablesOf(inData(alike)).slice(0, MAX_ROWS).join(', ');

@@ -44,6 +44,19 @@ test.for([
   expect(declare({ name: 'pg-boss', prefix: 'work.' }).classify(sql(text))?.role).toBe(role);
 });
 
+test('the counters of asynq are its own records, and a task that failed is a job', () => {
+  const queues = declare();
+  expect(queues.classify(redis('EVAL add 2 asynq:{low}:t:7 asynq:{low}:pending'))?.role).toBe('use');
+  expect(queues.classify(redis('EVAL take 2 asynq:{low}:pending asynq:{low}:paused'))?.role).toBe('dequeue');
+  expect(queues.classify(redis('EVAL done 2 asynq:{low}:active asynq:{low}:lease'))?.role).toBe('bookkeeping');
+  const counters = ['failed', 'processed', 'processed:2027-01-04'].map((name) => inserted(`asynq:{low}:${name}`));
+  const own = inserted('asynq:{low}:total');
+  expect(queues.withoutRecords([...counters, own, inserted('asynq:{low}:t:7', { state: 'archived' })])).toEqual([
+    own,
+    inserted('jobs:asynq', { '(state)': 'failed' }),
+  ]);
+});
+
 test('a named queue is polled freely until its first job', () => {
   const queues = declare();
   const roleOfPoll = (name: string): unknown =>
