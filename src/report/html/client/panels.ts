@@ -152,7 +152,7 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
   );
   const draw = (): void => {
     const atNanos = Math.max(state.cursorNanos, firstNanos);
-    title.textContent = `At ${instantText(atNanos)}. Select another time in the diagrams above. Keys on which replicas differ are marked.`;
+    title.textContent = `At ${instantText(atNanos)}. Select another time in the diagrams. Keys on which replicas differ are marked.`;
     body.replaceChildren(...keys.slice(0, MAX_KEYS).map((key) => rowOf(key, nodes, replicaRow(changes, key, atNanos))));
     const reported = changes.filter(({ key }) => key === select.value);
     history.replaceChildren(
