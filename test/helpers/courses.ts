@@ -5,7 +5,10 @@ import { temporaryFolder } from './temporary-folder.ts';
 
 interface Project {
   readonly cwd: string;
-  readonly cli: (line: string) => ReturnType<typeof runBuiltCli>;
+  readonly cli: (
+    line: string,
+    onError?: (err: string, interrupt: () => void) => void,
+  ) => ReturnType<typeof runBuiltCli>;
   readonly read: (path: string) => string;
   readonly write: (path: string, text: string) => void;
 }
@@ -25,8 +28,12 @@ export function copyProject(folder: string, engine = 'server'): Project {
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
   return {
     cwd,
-    cli: (line: string) =>
-      runBuiltCli([...line.split(' '), '--module', 'atomic.ts'], { cwd, env: { CAPCHECK_POSTGRES: engine } }),
+    cli: (line, onError) =>
+      runBuiltCli([...line.split(' '), '--module', 'atomic.ts'], {
+        cwd,
+        env: { CAPCHECK_POSTGRES: engine },
+        ...(onError && { onError }),
+      }),
     read: (path: string) => readFileSync(join(cwd, path), 'utf8'),
     write: (path: string, text: string) => writeFileSync(join(cwd, path), text),
   };

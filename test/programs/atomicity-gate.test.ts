@@ -31,6 +31,7 @@ describe.skipIf(!hasRealPostgres())('a forum with four defects', { timeout: 300_
     expect(second.err).toContain('copy 2: racing requests');
     const merged = await cli('merge shards --out merged --update-baseline');
     expect([merged.code, findingsIn(merged.out)]).toEqual([0, findingsIn(whole.out)]);
+    expect(merged.out).toContain('note: not tested: lost and slow calls');
     expect(merged.out + merged.err).not.toMatch(/runs? failed/);
     expect(JSON.parse(read('atomic.baseline.json'))).toHaveProperty('accept.length', 4);
     expect((await cli('merge shards --out again')).err).toContain('was run with a different baseline');
@@ -59,6 +60,21 @@ describe.skipIf(!hasRealPostgres())('a forum with four defects', { timeout: 300_
     const { cli } = copyProject(FORUM);
     expect((await cli('run --faults none --select raise,claim --shard 1/2 --out shards')).code).toBe(0);
     expect((await cli('merge shards --out merged')).code).toBe(2);
+  });
+
+  test('keeps the findings of an interrupted update, which a later one completes', async () => {
+    const { cli, read } = copyProject(FORUM);
+    const stopped = await cli('run --update-baseline', (err, interrupt) => err.includes(' found [') && interrupt());
+    expect(stopped).toMatchObject({ code: 130, err: expect.stringContaining('It is partial') });
+    expect(stopped.out).toMatch(/note: the experiments did not finish.*note: not tested/s);
+    expect(read('atomic.baseline.json')).toContain('"partial": true');
+
+    const completed = await cli('run --faults none --update-baseline');
+    expect(completed).toMatchObject({
+      code: 0,
+      err: expect.stringContaining('0 removed). Commit this file'),
+    });
+    expect(completed.out).not.toContain('the baseline accepts');
   });
 
   test('gets no verdict if the time is up before its races', async () => {

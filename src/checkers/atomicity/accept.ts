@@ -75,6 +75,8 @@ export interface KnownDifference extends AcceptedDifference {
   readonly needsFault?: 'lost' | 'slow' | 'restart' | 'expiry';
   /** Set if the difference occurred only when a client saw its request fail. */
   readonly needsFailure?: true;
+  /** Set if an interrupted run added the entry. It did not see all columns, so none counts as new beside this one. */
+  readonly partial?: true;
 }
 
 /**

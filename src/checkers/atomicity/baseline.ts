@@ -37,7 +37,11 @@ export function entriesToAccept(findings: readonly Finding[]): readonly Accepted
 export function nextBaseline(analysis: TestAnalysis, old: Baseline): Baseline {
   const { causes, compared } = analysis;
   const unused = unusedAmong(old.entries, analysis);
-  const kept = old.entries.filter((entry) => !unused.includes(entry));
+  const tested = testedAmong(old.entries, analysis);
+  const whole = ({ partial: _, ...entry }: KnownDifference): KnownDifference => entry;
+  const kept = old.entries
+    .filter((one) => !unused.includes(one))
+    .map((one) => (tested.includes(one) ? whole(one) : one));
   // Known damage may have spread to new columns. Once those columns are recorded, they need their own entries.
   const spread = compared.flatMap(({ trial, accepted }) =>
     [...knownAmong(accepted.flatMap(partsOf), trial, old)].flatMap(([one, entry]) =>
@@ -67,6 +71,12 @@ export function nextBaseline(analysis: TestAnalysis, old: Baseline): Baseline {
     compareCanonically(keyOf(a), keyOf(b)),
   );
   return { file: old.file, entries, columns: columnsFor(entries, analysis, old) };
+}
+
+/** Adds the findings of an interrupted run to the baseline, and changes nothing else. */
+export function extendBaseline(analysis: TestAnalysis, old: Baseline): Baseline {
+  const found = nextBaseline(analysis, old).entries.map((entry): KnownDifference => ({ ...entry, partial: true }));
+  return { ...old, entries: distinct([...old.entries, ...found]) };
 }
 
 /** Groups entries by finding name. Format 1 has no names, so its entries are grouped by operations and reason. */

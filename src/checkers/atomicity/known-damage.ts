@@ -60,7 +60,7 @@ export function knownAmong(
     return entry === undefined ? [] : [[one, entry] as const];
   });
   const added = differences.flatMap((one) => {
-    const [, entry] = listed.find(([known]) => isAddedBeside(one, known, baseline)) ?? [];
+    const [, entry] = listed.find(([known, { partial }]) => !partial && isAddedBeside(one, known, baseline)) ?? [];
     return entry === undefined ? [] : [[one, entry] as const];
   });
   return new Map([...added, ...listed]);

@@ -14,6 +14,7 @@ import { variantName } from './test-names.ts';
 const FORMAT = 'capcheck-baseline/2';
 /** The old format lists each difference as an `accept` entry. */
 const OLD_FORMAT = 'capcheck-baseline/1';
+const DIFFERENCE_FIELDS = ['operations', 'needsFault', 'needsFailure', 'table', 'damage', 'columns', 'partial'];
 
 interface StoredFinding {
   readonly finding: string;
@@ -62,14 +63,20 @@ function parseFinding(field: string, stored: StoredFinding): readonly KnownDiffe
     throw new Error(`${field} needs a "finding", a "reason" and a list of "differences".`);
   return differences.flatMap((difference, i) => {
     const place = `${field}.differences[${i}]`;
-    checkOptionNames(place, difference, ['operations', 'needsFault', 'needsFailure', 'table', 'damage', 'columns']);
-    const { columns = [undefined], needsFault, needsFailure, ...rest } = difference;
+    checkOptionNames(place, difference, DIFFERENCE_FIELDS);
+    const { columns = [undefined], needsFault, needsFailure, partial, ...rest } = difference;
     if (!Array.isArray(difference.columns ?? [])) throw new Error(`${place}: "columns" must be a list.`);
     if (needsFault !== undefined) parseName('fault', needsFault, ['lost', 'slow', 'restart', 'expiry']);
     return columns.map((column) => {
       const entry = { ...rest, ...(column !== undefined && { column }), reason };
       checkEntry(place, entry);
-      return { ...entry, finding, ...(needsFault && { needsFault }), ...(needsFailure && { needsFailure }) };
+      return {
+        ...entry,
+        finding,
+        ...(needsFault && { needsFault }),
+        ...(needsFailure && { needsFailure }),
+        ...(partial && { partial }),
+      };
     });
   });
 }
@@ -89,11 +96,11 @@ export function writeBaseline({ file, entries, columns = {} }: Baseline): void {
 }
 
 function storedDifferences(entries: readonly KnownDifference[]): readonly StoredDifference[] {
-  const groups = groupBy(entries, ({ operations, needsFault, needsFailure, table, damage, column }) =>
-    [operations, needsFault, needsFailure, table, damage, column === undefined].join(),
+  const groups = groupBy(entries, ({ operations, needsFault, needsFailure, table, damage, column, partial }) =>
+    [operations, needsFault, needsFailure, table, damage, column === undefined, partial].join(),
   );
   return [...groups.values()].map((own) => {
-    const { operations, needsFault, needsFailure, table, damage, column } = own[0]!;
+    const { operations, needsFault, needsFailure, table, damage, column, partial } = own[0]!;
     return {
       operations,
       needsFault,
@@ -101,6 +108,7 @@ function storedDifferences(entries: readonly KnownDifference[]): readonly Stored
       table,
       damage,
       columns: column && own.map((one) => one.column),
+      partial,
     } as StoredDifference;
   });
 }

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Baseline } from '../../../../src/checkers/atomicity/accept.ts';
-import { nextBaseline } from '../../../../src/checkers/atomicity/baseline.ts';
+import { extendBaseline, nextBaseline } from '../../../../src/checkers/atomicity/baseline.ts';
 import type { Row, Trial } from '../../../../src/checkers/atomicity/trial.ts';
 import { readBaseline, writeBaseline } from '../../../../src/definition/tests/baseline-file.ts';
 import {
@@ -117,6 +117,35 @@ describe('a finding that does not occur', () => {
   ] as const)('stays if %s has left its pair out', ([, scope]) => {
     expect(checkTrials(trials, { baseline, scope }).notes).not.toContain('fixed');
     expect(update(trials, baseline, scope)).toEqual(baseline);
+  });
+});
+
+describe('an interrupted run', () => {
+  const extend = (trials: readonly Trial[], old = EMPTY): Baseline =>
+    extendBaseline(checkTrials(trials, { baseline: old, isCutOff: true }).analysis, old);
+  /** It has not seen the column `money`. */
+  const early = [...orders(['views']), ...races({ views: 1 })];
+
+  test('adds its findings, and keeps all entries and columns', () => {
+    const other = [...orders(['edits'], {}, 'a0 c1'), ...races({ edits: 1 }, {}, 'a0 c1')];
+    const extended = extend(other, baseline);
+    expect(extended).toMatchObject({ entries: [...baseline.entries, { operations: ['a', 'c'], partial: true }] });
+    expect(extended.columns).toEqual(baseline.columns);
+    expect(checkTrials(other, { baseline: extended }).verdict).toBe('holds');
+  });
+
+  test.for([EMPTY, { ...EMPTY, columns: { totals: ['id', 'views'] } }])(
+    'does not let a column that it has not seen count as new',
+    (old) => {
+      const worse = [...ORDERS, ...races({ views: 1, money: 1 })];
+      expect(checkTrials(worse, { baseline: extend(early, old) }).verdict).toBe('violated');
+    },
+  );
+
+  test('is completed by a run that tests its findings', () => {
+    const partial = extend(early);
+    expect(update(LOSES_VIEWS, partial, { operations: ['a'], omitted: ['b'] }).entries).toEqual(partial.entries);
+    expect(update(LOSES_VIEWS, partial)).toEqual(baseline);
   });
 });
 
