@@ -1,4 +1,5 @@
 import { ClientContract, type Outcome, SETUP_TIMEOUT_MILLIS } from '../definition/clients/client-functions.ts';
+import { namingFailedRequest } from '../definition/clients/http/failed-request.ts';
 import type { Plan } from '../definition/plan.ts';
 import type { ServiceTest } from '../definition/tests/test.ts';
 import { within } from '../support/within.ts';
@@ -13,8 +14,8 @@ export async function runSetup(test: ServiceTest, { seed, topology }: Plan): Pro
   const random = new Random(`${test.name}/${seed}/setup`);
   const contract = new ClientContract(test, { connects: 0, writes: 0 });
   const { pick, hosts } = contract.context(0, undefined, (names) => random.pick(names));
-  const call = async (): Promise<unknown> => test.setup?.({ pick, hosts, clients: topology.clients.length });
-  return contract.setupResultOf(await settle(SETUP_TIMEOUT_MILLIS, call()));
+  const call = (): unknown => test.setup?.({ pick, hosts, clients: topology.clients.length });
+  return contract.setupResultOf(await settle(SETUP_TIMEOUT_MILLIS, namingFailedRequest(call)));
 }
 
 /**

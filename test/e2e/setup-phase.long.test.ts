@@ -54,6 +54,6 @@ test('the preset startup finds a migration that cannot be resumed, and passes on
 test('a setup that fails ends the test', async () => {
   expect(await run('--variant bad-setup')).toMatchObject({
     code: 254,
-    err: expect.stringContaining('notes.ts: setup failed: POST /logon returned 401: log in first'),
+    err: expect.stringContaining('notes.ts: setup failed: POST http://api:3000/logon returned 401: log in first'),
   });
 });

@@ -8,6 +8,17 @@ test.each(['run', 'live --proxies'])('%s: a worker needs no ready hook', async (
   expect(await runStarting(command, 'default')).toMatchObject({ code: 0 });
 });
 
+test.each(['run', 'live --proxies'])(
+  '%s: a failed setup names its request, and quotes only that host',
+  async (command) => {
+    const { err } = await runStarting(command, 'hanging-up');
+    expect(err).toMatch(
+      /setup failed: GET http:\/\/api:8000\/hang-up: fetch failed: .*\nLast output of api:\n  hanging up\n/,
+    );
+    expect(err).not.toContain('unrelated');
+  },
+);
+
 test('a refusal of the simulation has the command for a live run', async () => {
   const { err } = await runStarting('run', 'forking');
   expect(err).toMatch(

@@ -24,9 +24,21 @@ export function isErrorLine(text: string): boolean {
   return ERROR.test(stripVTControlCharacters(text));
 }
 
+function linesOf(output: string): readonly string[] {
+  return stripVTControlCharacters(output).replaceAll(MIDDLE_FRAMES, '$1\n    …$2').match(/.+/g) ?? [];
+}
+
+/** Formats the last lines of one host, to append to an error message. Empty if it has written nothing. */
+export function formatLastLines(all: readonly Line[], host: string): string {
+  const own = all.flatMap(({ node, text }) => (node.toLowerCase() === host ? [text] : []));
+  const lines = linesOf(own.join('\n')).slice(-LAST_LINES);
+  if (lines.length === 0) return '';
+  return [`\nLast output of ${host}:`, ...lines.map((line) => clipped(line, MAX_LINE_LENGTH))].join('\n  ');
+}
+
 /** The lines around the first error, and the last ones. */
 export function excerptOf(output: string, maxLastLines: number = MAX_LINES): readonly string[] {
-  const lines = stripVTControlCharacters(output).replaceAll(MIDDLE_FRAMES, '$1\n    …$2').match(/.+/g) ?? [];
+  const lines = linesOf(output);
   const first = lines.findIndex(isErrorLine);
   const rest = first < 0 ? lines.slice(-maxLastLines) : lines.slice(Math.max(0, first - LINES_BEFORE_ERROR));
   const head = LINES_BEFORE_ERROR + LINES_FROM_ERROR;

@@ -1,5 +1,6 @@
 import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import { describeSetupFailure, type Outcome, SETUP_TIMEOUT_MILLIS } from '../../definition/clients/client-functions.ts';
+import { namingFailedRequest } from '../../definition/clients/http/failed-request.ts';
 import { allHosts, type ServiceTest } from '../../definition/tests/test.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
@@ -92,7 +93,8 @@ export class SetupPhase {
 
   *#call(host: Host, { process, contract, load }: TestProcess): Task<Outcome> {
     const { pick, hosts } = contract.context(0, undefined, (names) => names[host.randomBelow(names.length)]!);
-    const call = process.call(async () => (await load()).setup!({ pick, hosts, clients: this.#options.clients }));
+    const setup = async (): Promise<unknown> => (await load()).setup!({ pick, hosts, clients: this.#options.clients });
+    const call = process.call(() => namingFailedRequest(setup));
     return yield* host.wait(call, SETUP_TIMEOUT_MILLIS * MICROS_PER_MILLI, 'setup to return');
   }
 }

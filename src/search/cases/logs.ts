@@ -1,6 +1,7 @@
 import { join } from 'node:path';
+import { hostAskedIn } from '../../definition/clients/http/failed-request.ts';
 import { ErrorWithLogs } from '../../definition/tests/error-with-logs.ts';
-import { excerptOf, formatOutput, isErrorLine } from '../../history/text/last-output.ts';
+import { excerptOf, formatLastLines, formatOutput, isErrorLine } from '../../history/text/last-output.ts';
 import { formatLogLine, type OutputLine } from '../../history/text/output-lines.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
@@ -17,8 +18,13 @@ export function writeLogs(directory: string, output: readonly OutputLine[]): rea
   });
 }
 
-/** Appends the output around the first error to a broken test's message, unless it already quotes an error. */
-export function withFirstError(message: string, output: readonly OutputLine[]): string {
+/**
+ * Appends the output around the first error to a broken test's message, unless it already quotes an error. If a request
+ * of `setup` has failed, appends only the last lines of its host.
+ */
+export function withOutput(message: string, output: readonly OutputLine[]): string {
+  const asked = hostAskedIn(message);
+  if (asked !== undefined) return message + formatLastLines(output, asked);
   const errors = output.filter(({ text }) => isErrorLine(text));
   const isQuoted = errors.some(({ text }) => message.includes(excerptOf(text)[0]!.trim()));
   return errors.length === 0 || isQuoted ? message : `${message}\n${formatOutput(output).trimStart()}`;
@@ -33,7 +39,7 @@ export async function savingLogs<T>(directory: string, action: () => T | Promise
     return await action();
   } catch (error) {
     if (!(error instanceof ErrorWithLogs) || error.output.length === 0) throw error;
-    throw new InvalidTestError(`${withFirstError(error.message, error.output)}\n${tryToSave(directory, error.output)}`);
+    throw new InvalidTestError(`${withOutput(error.message, error.output)}\n${tryToSave(directory, error.output)}`);
   }
 }
 

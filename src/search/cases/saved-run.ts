@@ -27,7 +27,7 @@ import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import { caseOf, readJson, writeCase } from './case-file.ts';
 import { causeFile } from './cause-file.ts';
 import { keepsOriginal } from './confirm-failure.ts';
-import { savingLogs, withFirstError, writeLogs } from './logs.ts';
+import { savingLogs, withOutput, writeLogs } from './logs.ts';
 
 /** Options of `runAndSave`. */
 export interface SaveOptions extends Pick<RunOptions, 'signal' | 'onOperation' | 'onProgress'> {
@@ -95,7 +95,7 @@ export async function runAndSave(system: System, plan: Plan, options: SaveOption
   options.onSaved?.(saved);
   if (run.ending?.type === 'failed' && result.claimResult.verdict !== 'violated')
     throw new InvalidTestError(
-      `${withFirstError(run.ending.message, run.output ?? [])}${directory === undefined ? '' : `\nlogs: ${directory}`}`,
+      `${withOutput(run.ending.message, run.output ?? [])}${directory === undefined ? '' : `\nlogs: ${directory}`}`,
     );
   return saved;
 }

@@ -182,7 +182,12 @@ export class Journal {
   }
 
   lastOutputOf(...nodes: readonly string[]): string {
+    return this.#lastOutput.of(...nodes) + this.adviceOn(...nodes);
+  }
+
+  /** The first advice on these nodes, as a line to append to an error message. Empty if there is none. */
+  adviceOn(...nodes: readonly string[]): string {
     const [advice] = nodes.flatMap((node) => this.#advice.get(node) ?? []);
-    return this.#lastOutput.of(...nodes) + (advice === undefined ? '' : `\n${advice}`);
+    return advice === undefined ? '' : `\n${advice}`;
   }
 }
