@@ -19,6 +19,15 @@ test.each(['run', 'live --proxies'])(
   },
 );
 
+test.each([
+  ['run', 'second-port'],
+  ['live', 'second-port'],
+  ['live --proxies', 'second-port'],
+  ['run', 'unused-port'],
+])('%s: a command is awaited on the port that the test names, but not forever (%s)', async (command, variant) => {
+  expect(await runStarting(command, variant)).toMatchObject({ code: 0 });
+});
+
 test('a refusal of the simulation has the command for a live run', async () => {
   const { err } = await runStarting('run', 'forking');
   expect(err).toMatch(

@@ -166,7 +166,7 @@ export interface RoleHooks {
   prepare?(context: RoleContext): unknown;
   /**
    * A readiness check, polled after startup and after the last fault until it stops throwing or returning `false`.
-   * Default: the host is ready once it listens on any TCP port.
+   * Default: the host is ready once it listens on a TCP port. A command must also open the ports that the test names.
    */
   ready?(context: HostContext): unknown;
   /** Called once when all of the role's hosts are ready. Use it to form a cluster or create tables, for example. */

@@ -1,6 +1,6 @@
 // Distinguishes a queue worker, which never listens, from a server that isn't listening yet. Used by both runners.
-import { readFileSync } from 'node:fs';
 import { hostsOf, isDependency, isSupervised, type Test } from '../tests/test.ts';
+import { textOfTest } from './named-ports.ts';
 
 /** A worker is ready once it has connected to another host, and has then been idle for this time. */
 export const WORKER_IDLE_MILLIS = 3_000;
@@ -11,10 +11,10 @@ export const WORKER_IDLE_MILLIS = 3_000;
  * mentioned, the first service is assumed to be the server.
  */
 export function possibleWorkersOf(test: Test): readonly string[] {
-  const { nodes, file } = test;
+  const { nodes } = test;
   const services = Object.keys(nodes).filter((role) => !isDependency(nodes[role]!));
   if (services.length < 2) return [];
-  const text = readFileSync(file, 'utf8') + JSON.stringify(Object.values(nodes).map((node) => node.configuration));
+  const text = textOfTest(test);
   const servers = services.filter((role) => {
     const name = `(?:${[role, ...hostsOf(test, role)].join('|')})`;
     // A URL, `name:port`, `pick('name')`, `hosts('name')`, or a setting such as `API_HOST: 'name'`.

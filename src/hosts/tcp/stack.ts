@@ -114,6 +114,11 @@ export class TcpStack implements EndpointOwner {
     return [...this.listeners.sockets].some((listener) => covers(listener, this.address));
   }
 
+  /** Whether other hosts can connect to this port. */
+  listensOn(port: number): boolean {
+    return [...this.listeners.sockets].some((listener) => listener.port === port && covers(listener, this.address));
+  }
+
   /** Attaches a new boot of the program. */
   boot(program: Program): void {
     this.#program = program;

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { migratingRolesOf } from '../../definition/nodes/migrations.ts';
 import type { PreparedNode } from '../../definition/nodes/node-implementation.ts';
+import { type NamedPorts, namedPortsOf } from '../../definition/nodes/named-ports.ts';
 import { possibleWorkersOf } from '../../definition/nodes/workers.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { SimulateOptions } from '../../definition/run.ts';
@@ -91,6 +92,7 @@ export class Deployment {
   /** Removes the nodes' temporary files. This also happens when the thread exits. */
   readonly close: () => void;
   readonly #possibleWorkers: readonly string[];
+  readonly #namedPorts: NamedPorts;
   /** The output of the latest simulation. */
   output: LastOutput = new LastOutput();
 
@@ -102,6 +104,7 @@ export class Deployment {
     this.watcher = parts.watcher;
     this.close = parts.close;
     this.#possibleWorkers = possibleWorkersOf(parts.test);
+    this.#namedPorts = namedPortsOf(parts.test);
   }
 
   /**
@@ -160,6 +163,7 @@ export class Deployment {
       migrators,
       restored,
       possibleWorkers: this.#possibleWorkers,
+      namedPorts: this.#namedPorts,
       onStep: watcher.onStep,
     };
     return { cluster, operator: new RoleOperator(simulation, cluster, options) };

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { describeFailedMigration, describeMigration, MIGRATION_MILLIS } from '../../definition/nodes/migrations.ts';
+import { type NamedPorts, PortWait } from '../../definition/nodes/named-ports.ts';
 import {
   describeExits,
   describeReadyError,
@@ -57,6 +58,7 @@ interface OperatorOptions {
   readonly restored: readonly string[];
   /** See `possibleWorkersOf`. */
   readonly possibleWorkers: readonly string[];
+  readonly namedPorts: NamedPorts;
   readonly onStep: (step: string) => void;
 }
 
@@ -82,6 +84,7 @@ export class RoleOperator implements Operator {
   readonly #possibleWorkers: Set<string>;
   /** When each possible worker connected, and its exit count at that time. */
   readonly #connected = new Map<string, { readonly micros: number; readonly exits: number }>();
+  readonly #portWait: PortWait;
   #host!: Host;
   #hooks!: HookProcess;
   #faults!: SimulatedFaults;
@@ -96,6 +99,7 @@ export class RoleOperator implements Operator {
     this.#test = test;
     this.#output = output;
     this.#possibleWorkers = new Set(options.possibleWorkers.flatMap((role) => hostsOf(test, role)));
+    this.#portWait = new PortWait(options.namedPorts);
     this.finalPhase = new Future(simulation.kernel);
     simulation.operator = this;
     simulation.kernel.network.spared = HOOK_HOST;
@@ -319,7 +323,12 @@ export class RoleOperator implements Operator {
   }
 
   #whyNotListening(name: string): string | undefined {
-    if (this.#cluster.listeners().includes(name)) return void this.#possibleWorkers.delete(name);
+    if (this.#cluster.listeners().includes(name)) {
+      this.#possibleWorkers.delete(name);
+      const open = this.#portWait.expectedOf(name).filter((port) => this.#cluster.tcpOf(name).listensOn(port));
+      // Virtual time passes only while a program waits.
+      return this.#portWait.whyNotReady(name, open, () => true);
+    }
     if (this.#isIdleWorker(name)) return void this.#cluster.tcpOf(name).holdConnections();
     const [hidden] = this.#cluster.hiddenListenersOf(name);
     return hidden === undefined

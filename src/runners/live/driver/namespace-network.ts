@@ -92,8 +92,8 @@ export class NamespaceNetwork implements Network {
     return argv === undefined ? commands : [...commands, { argv, env: {}, cwd: 'data' }];
   }
 
-  async isListening(host: string): Promise<boolean> {
-    return this.#portsOf(host).length > 0;
+  async isListening(host: string, port?: number): Promise<boolean> {
+    return this.#portsOf(host).some((own) => own === (port ?? own));
   }
 
   hasSettled({ pids, groups }: Host): boolean {

@@ -26,8 +26,8 @@ export interface Network {
   prefixOf(host: string): readonly string[];
   /** Adapts a host's commands to this network, and adds any helper processes that they need. */
   adapt(host: string, commands: readonly ProcessCommand[]): readonly ProcessCommand[];
-  /** Whether others can reach a host on some TCP port. */
-  isListening(host: string): Promise<boolean>;
+  /** Whether others can reach a host on a TCP port; by default, on any. */
+  isListening(host: string, port?: number): Promise<boolean>;
   /** Whether a Node program that isn't listening has been idle long enough to count as started. Called repeatedly. */
   hasSettled(host: Host): boolean;
   /** Whether a host has connected to another one since its processes started. */

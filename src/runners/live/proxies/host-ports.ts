@@ -78,9 +78,10 @@ export class HostPorts {
     return real === undefined ? undefined : { address: addresses.get(real) ?? LOOPBACK, port: real };
   }
 
-  /** Whether any of the host's known ports accepts a connection. */
-  async accepts(): Promise<boolean> {
-    for (const { address, port } of this.known.flatMap((known) => this.endpointOf(known) ?? [])) {
+  /** Whether a port accepts a connection; by default, any of the host's known ports. */
+  async accepts(only?: number): Promise<boolean> {
+    const ports = only === undefined ? this.known : [only];
+    for (const { address, port } of ports.flatMap((known) => this.endpointOf(known) ?? [])) {
       const probe = connectDirectly(address, port);
       const [result] = await Promise.allSettled([once(probe, 'connect')]);
       probe.destroy();

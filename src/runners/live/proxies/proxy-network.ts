@@ -157,11 +157,11 @@ export class ProxyNetwork implements Network {
     return adapted;
   }
 
-  async isListening(host: string): Promise<boolean> {
+  async isListening(host: string, port?: number): Promise<boolean> {
     const { node, ports } = this.#member(host);
     // Node programs report their ports. For other programs, we have to scan.
     const isSilent = node.live?.mayNotListen !== true;
-    const accepts = (await ports.accepts()) || (isSilent && (await this.#scan().then(() => ports.accepts())));
+    const accepts = (await ports.accepts(port)) || (isSilent && (await this.#scan().then(() => ports.accepts(port))));
     this.#publish();
     return accepts;
   }

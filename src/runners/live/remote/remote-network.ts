@@ -86,12 +86,14 @@ export class RemoteNetwork implements Network {
     }));
   }
 
-  async isListening(host: string): Promise<boolean> {
+  async isListening(host: string, port?: number): Promise<boolean> {
     const site = this.#sites.get(host)!;
     const sockets = (await socketsOn(site.machine)).filter(({ isOurs }) => isOurs);
     for (const { isListening, local } of sockets) if (isListening) site.serverPorts.add(local.port);
     site.hasConnected = sockets.some(({ peer }) => (this.hostAt(host, peer) ?? host) !== host);
-    return sockets.some(({ isListening, protocol }) => isListening && protocol === 'tcp');
+    return sockets.some(
+      ({ isListening, protocol, local }) => isListening && protocol === 'tcp' && local.port === (port ?? local.port),
+    );
   }
 
   hasSettled({ groups }: Host): boolean {
