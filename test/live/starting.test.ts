@@ -28,6 +28,10 @@ test.each([
   expect(await runStarting(command, variant)).toMatchObject({ code: 0 });
 });
 
+test('with proxies, two hosts can have the same port in a variable of any name', async () => {
+  expect(await runStarting('live --proxies', 'named-variable')).toMatchObject({ code: 0 });
+});
+
 test('a refusal of the simulation has the command for a live run', async () => {
   const { err } = await runStarting('run', 'forking');
   expect(err).toMatch(

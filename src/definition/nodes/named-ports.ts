@@ -14,15 +14,16 @@ export function textOfTest({ file, nodes }: Test): string {
   return readFileSync(file, 'utf8') + JSON.stringify(Object.values(nodes).map((node) => node.configuration));
 }
 
-/** The ports of each `command()` host that the test mentions, as in `api:8000` or `${pick('api')}:8000`. */
+/** The ports that the test mentions for the role of each `command()` host, as in `api:8000` or `${pick('api')}:8000`. */
 export function namedPortsOf(test: Test): NamedPorts {
   const roles = Object.entries(test.nodes).filter(([, node]) => isSupervised(node) && node.isStore !== true);
   const text = roles.length === 0 ? '' : textOfTest(test);
-  const portsOf = (role: string, host: string): readonly number[] => {
-    const address = new RegExp(String.raw`(?<![\w.-])(?:${role}|${host})(?:\\?["']\)\})?:(\d{2,5})\b`, 'g');
+  const portsOf = (role: string): readonly number[] => {
+    const names = [role, ...hostsOf(test, role)].join('|');
+    const address = new RegExp(String.raw`(?<![\w.-])(?:${names})(?:\\?["']\)\})?:(\d{2,5})\b`, 'g');
     return [...new Set([...text.matchAll(address)].map(([, port]) => Number(port)))];
   };
-  return new Map(roles.flatMap(([role]) => hostsOf(test, role).map((host) => [host, portsOf(role, host)])));
+  return new Map(roles.flatMap(([role]) => hostsOf(test, role).map((host) => [host, portsOf(role)])));
 }
 
 /** Decides how long to wait for the named ports of hosts that already listen on some port. */

@@ -1,5 +1,5 @@
 export const PORT_ADVICE =
-  'With proxies, all hosts share this machine\'s ports. Specify the port in the arguments or in "env", as in --port 8000 or PORT, so that capcheck can give each host a free port. See docs/reference/proxies.md.';
+  'With proxies, all hosts share this machine\'s ports. Specify the port in the arguments or in "env", as in --port 8000 or PORT, so that capcheck can give each host a free port. If it is there under another name, wrap it in host.port(), as in env: ({ host }) => ({ ADMIN_PORT: String(host.port(9000)) }). See docs/reference/proxies.md.';
 
 export const ADDRESS_ADVICE =
   'With proxies, only Node programs can resolve host names. For other programs, pass each address in "env" or as an argument: either a URL, or a host and port such as DB_HOST and DB_PORT. See docs/reference/proxies.md.';

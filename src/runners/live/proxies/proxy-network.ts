@@ -5,10 +5,11 @@ import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CallLayer } from '../../../definition/calls/call-layer.ts';
 import type { Front, LiveHost, ProcessCommand } from '../../../definition/nodes/live-role.ts';
+import { type NamedPorts, namedPortsOf } from '../../../definition/nodes/named-ports.ts';
 import type { NodeImplementation } from '../../../definition/nodes/node-implementation.ts';
 import { POLL_MILLIS, startTimeoutOf } from '../../../definition/nodes/role-life.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { aliasesOf, type ServiceTest } from '../../../definition/tests/test.ts';
+import { aliasesOf, roleOf, type ServiceTest } from '../../../definition/tests/test.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { packageFile, PRELOAD } from '../../../support/package-files.ts';
 import { secureContextFor } from '../aliases.ts';
@@ -72,6 +73,7 @@ export class ProxyNetwork implements Network {
   readonly #named = new Map<string, Member>();
   /** For each caller, the ports of its proxies by `ADDRESS:PORT`. */
   readonly #routes = new Map<string, Record<string, number>>([[CLIENTS, {}]]);
+  readonly #namedPorts: NamedPorts;
   readonly #sources: WriteSources;
   readonly #haveConnected = new Set<string>();
   readonly #held = new Set<string>();
@@ -91,6 +93,7 @@ export class ProxyNetwork implements Network {
     const layout = layOut(test);
     const defaults = deadDefaults(reservePort());
     this.#options = options;
+    this.#namedPorts = namedPortsOf(test);
     this.#sources = new WriteSources(disks.root);
     if (options.calls) options.calls.onFindsSources = (isOn) => this.#sources.request(isOn);
     this.#secureContext = secureContextFor(test);
@@ -216,6 +219,14 @@ export class ProxyNetwork implements Network {
     return [...ports.realPorts, ...Object.values(this.#routes.get(name)!)];
   }
 
+  #ownPortsOf(host: string): readonly number[] {
+    const { test } = this.#options;
+    const foreign = [...this.#namedPorts].flatMap(([name, ports]) =>
+      roleOf(test, name) === roleOf(test, host) ? [] : ports,
+    );
+    return (this.#namedPorts.get(host) ?? []).filter((port) => !foreign.includes(port));
+  }
+
   #translate(member: Member, { argv, env }: ProcessCommand): Pick<ProcessCommand, 'argv' | 'env'> {
     const [program = '', ...args] = argv.map(String);
     const text = JSON.stringify([args, env]);
@@ -224,6 +235,7 @@ export class ProxyNetwork implements Network {
     const keepsPorts = member.bind !== LOOPBACK && (text.includes(member.bind) || text.includes('CAPCHECK_BIND'));
     const book: AddressBook = {
       self: member.name,
+      ownPorts: this.#ownPortsOf(member.name),
       find: (name) => {
         const other = this.#named.get(name);
         if (other === undefined || other === member) return undefined;

@@ -8,6 +8,8 @@ import { LOOPBACK } from './ports.ts';
 export interface AddressBook {
   /** The name of the process's own host. */
   readonly self: string;
+  /** The ports that the test names for this host, and for no host of another role. */
+  readonly ownPorts: readonly number[];
   /** Looks up another host by name, or returns undefined. `port` is set for a store. */
   find(name: string): { readonly port: number | undefined } | undefined;
   /** Returns the real port for another host's port. */
@@ -46,6 +48,8 @@ const WORD_AND_PORT = new RegExp(String.raw`(?<=${SPACE})([\w.-]+)(${SPACE}+)(\d
 const BETWEEN_COMMANDS = /(&&|\||\n|[;&]\s(?![\w ]+=))/;
 /** Prefixes of `port` settings that refer to the program's own port. */
 const OWN_PORT = /^(d?server|app|web|api|listen|bind|flaskrun|uvicorn|puma|rails|\w*(http|httpserver))?$/;
+/** A word that marks a `port` setting as the program's own, as in `SERVE_ADMIN_PORT`. */
+const OWN_WORD = /(?<![a-z])(serve|listen|bind)(?![a-z])/i;
 
 interface Setting {
   readonly key: string;
@@ -153,7 +157,12 @@ function translateSettings(settings: readonly Setting[], book: AddressBook, hasS
   for (const port of settings.filter(({ key, value }) => PORT.test(key) && /^\d{2,5}$/.test(value))) {
     const prefix = prefixOf(port, PORT)!;
     const host = [...hosts].find((one) => prefixOf(one, HOST) === prefix && areAlike(one, port));
-    const isOwn = OWN_PORT.test(prefix) && (host === undefined || (port.key === 'PORT' && !book.find(host.value)));
+    // `BANK_PORT` is the port of the host `bank`, even if this host has the same one.
+    const isNamed = book.ownPorts.includes(Number(port.value)) && book.find(prefix) === undefined;
+    const isOwn =
+      host === undefined
+        ? OWN_PORT.test(prefix) || OWN_WORD.test(port.key) || isNamed
+        : port.key === 'PORT' && !book.find(host.value);
     if (host === undefined && !isOwn) continue;
     const real = realPortOf(isOwn ? '' : host!.value, Number(port.value), book);
     if (real === undefined) continue;

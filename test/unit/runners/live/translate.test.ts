@@ -12,6 +12,7 @@ const HOSTS = new Map(
 /** Own ports move up by 10,000, and those of other hosts by 20,000. */
 const BOOK: AddressBook = {
   self: 'api',
+  ownPorts: [4433],
   find: (name) => (HOSTS.has(name) ? { port: HOSTS.get(name) } : undefined),
   remotePort: (_, port) => 20_000 + port,
   localPort: (port) => (port < 10_000 ? 10_000 + port : port),
@@ -82,6 +83,8 @@ test.for([
     'SERVER_PORT=8080 SMTP_HOST=mail.example.com SMTP_PORT=25',
     'SERVER_PORT=18080 SMTP_HOST=mail.example.com SMTP_PORT=25',
   ],
+  ['SERVE_ADMIN_PORT=4434 OBSERVER_PORT=4435', 'SERVE_ADMIN_PORT=14434 OBSERVER_PORT=4435'],
+  ['PUBLIC_PORT=4433 BANK_PORT=4433 MAIL_PORT=25', 'PUBLIC_PORT=14433 BANK_PORT=4433 MAIL_PORT=25'],
   // With 127.0.0.1 and its default port, the program would reach the user's own server.
   ['DB_HOST=db', 'DB_HOST=db'],
 ])('the environment %s becomes %s', ([given = '', expected = '']) => {
