@@ -10,7 +10,7 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 const FILE = resolve('test/fixtures/services/quiescence/tests.ts');
 /** PostgreSQL pauses only in some statements, so the route without work is repeated. */
 const IN_PROCESS = [...Array<string>(10).fill('nothing'), 'cpu', 'pool', 'disk', 'immediates'];
-const ALL_WORK = [...IN_PROCESS, 'thread', 'thread', 'child'];
+const ALL_WORK = [...IN_PROCESS, 'thread', 'thread', 'replace', 'child'];
 
 const folder = temporaryFolder(afterAll);
 beforeAll(() => buildProbe(folder));

@@ -10,7 +10,7 @@ const SILENCE_MILLIS = 20;
 const MIN_SETTLE_MILLIS = 50;
 const MAX_SETTLE_MILLIS = 5_000;
 /** The pause between scans, as a fraction of the time waited so far. */
-const PAUSE_SHARE = 0.1;
+const PAUSE_SHARE = 0.2;
 
 /** Implements `Environment.settle`. This process runs the proxies and the client, so it must be idle too. */
 export class Quiescence {

@@ -4,6 +4,8 @@ import { treeOf, unlessExited } from '../../../support/processes.ts';
 /** Programs that run the service outside their own process tree, where we can't watch its threads. */
 const WRAPPER = /\((docker|podman|nerdctl|kubectl|ssh)(-\w+)?\)/;
 const RUNNABLE_OR_IN_DISK_WAIT = /\) [RD] [^)]*$/;
+/** The 20th field of `stat`. */
+const THREAD_COUNT = /\) (?:[^ )]+ ){17}(\d+) [^)]*$/;
 /** A thread counts as active for this many scans after it has run. */
 const ACTIVE_SCANS = 20;
 const buffer = Buffer.alloc(65_536);
@@ -43,6 +45,7 @@ export class ThreadWatch {
   readonly #own = new Thread(process.pid, process.pid);
   readonly #threads = new Map<number, Thread>();
   readonly #hasProc = this.#own.read('children') !== undefined && /[1-9]/.test(this.#own.read('schedstat') ?? '');
+  #lastBusy: Thread | undefined;
   #scans = 0;
 
   /**
@@ -65,6 +68,8 @@ export class ThreadWatch {
    */
   scan(): State {
     if (!this.#hasProc) return 'still';
+    if (RUNNABLE_OR_IN_DISK_WAIT.test(this.#lastBusy?.read('stat') ?? '')) return 'busy';
+    this.#lastBusy = undefined;
     this.#scans++;
     // Most threads rarely run, so scan the recently active threads first, and the rest only if those are idle.
     const state = this.#scanThreads(true);
@@ -75,32 +80,43 @@ export class ThreadWatch {
 
   #scanThreads(areActive: boolean): State {
     let hasMoved = false;
+    const shrunk = new Set<number>();
     for (const [id, thread] of this.#threads) {
       const isActive = this.#scans < thread.activeUntilScan;
       if (isActive !== areActive) continue;
+      // Once a thread has moved, another scan must follow. All that is left for this one is to update the counters.
+      if (hasMoved && thread.read('schedstat') === thread.counters) continue;
       const stat = thread.read('stat') ?? '';
       const isBusy = RUNNABLE_OR_IN_DISK_WAIT.test(stat);
       const counters = thread.read('schedstat');
       if (!isBusy && counters === thread.counters) continue;
       thread.activeUntilScan = this.#scans + ACTIVE_SCANS;
-      if (isBusy) return 'busy';
+      if (isBusy) {
+        this.#lastBusy = thread;
+        break;
+      }
       hasMoved = true;
       if (counters === undefined) {
         thread.close();
         this.#threads.delete(id);
-        // Another thread inherits the exited thread's children.
-        for (const pid of treeOf(thread.pid)) this.add(pid);
+        shrunk.add(thread.pid);
       } else {
         thread.counters = counters;
         thread.isWrapper = WRAPPER.test(stat);
         this.#addOffspring(thread);
       }
     }
-    return hasMoved ? 'moved' : 'still';
+    // Another thread inherits the exited thread's children.
+    for (const pid of [...shrunk].flatMap(treeOf)) this.add(pid);
+    return this.#lastBusy ? 'busy' : hasMoved ? 'moved' : 'still';
   }
 
   #addOffspring(thread: Thread): void {
-    this.add(thread.pid);
+    let known = Number(thread.pid === process.pid);
+    for (const { pid } of this.#threads.values()) if (pid === thread.pid) known++;
+    // Listing threads is slow. If a new one has replaced an old one, the count is the same, but a scan notices the exit.
+    // `stat` is read anew, since the count must not be older than the thread's counters.
+    if (Number(THREAD_COUNT.exec(thread.read('stat') ?? '')?.[1]) !== known) this.add(thread.pid);
     for (const pid of thread.read('children')?.match(/\d+/g)?.map(Number) ?? [])
       if (!this.#threads.has(pid)) this.add(pid);
   }
