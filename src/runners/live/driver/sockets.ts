@@ -17,15 +17,19 @@ export interface TcpSocket extends Endpoint {
   readonly inode: string;
 }
 
-/** The TCP sockets in the network namespace of a process. */
-export function socketsOf(pid: number | 'self'): readonly TcpSocket[] {
+/**
+ * The TCP sockets in the network namespace of a process.
+ * @param onlyOpen whether to skip sockets that no process holds, which are most if each request has its own connection
+ */
+export function socketsOf(pid: number | 'self', onlyOpen = false): readonly TcpSocket[] {
   return [`/proc/${pid}/net/tcp`, `/proc/${pid}/net/tcp6`].filter(existsSync).flatMap((table) =>
     readFileSync(table, 'utf8')
       .trim()
       .split('\n')
       .slice(1)
-      .map((line) => {
+      .flatMap((line) => {
         const [, local = '', peer = '', state = '', , , , , , inode = ''] = line.trim().split(/\s+/);
+        if (onlyOpen && inode === '0') return [];
         return { ...parseEndpoint(local), peer: parseEndpoint(peer), state: STATES[state] ?? 'other', inode };
       }),
   );

@@ -274,7 +274,7 @@ export class ProxyNetwork implements Network {
       if (now < nextScan) continue;
       await this.#scan();
       // Don't throttle scans for a cluster, whose servers can't reach each other until we find their ports.
-      if (!this.#members.some(({ node }) => needsOwnAddress(node)))
+      if (this.#members.filter(({ node }) => needsOwnAddress(node)).length < 2)
         nextScan = now + SCAN_SHARE * (performance.now() - now);
     }
   }

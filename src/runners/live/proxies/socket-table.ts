@@ -27,7 +27,7 @@ export async function listSockets(hosts: readonly Owner[]): Promise<readonly Own
 }
 
 export function socketsFromProc(hosts: readonly Owner[]): readonly OwnedSocket[] {
-  const sockets = socketsOf('self').filter(({ inode }) => inode !== '0');
+  const sockets = socketsOf('self', true);
   const linksOf = (pid: number): readonly (string | undefined)[] =>
     (unlessExited(() => readdirSync(`/proc/${pid}/fd`)) ?? []).map((fd) =>
       unlessExited(() => readlinkSync(`/proc/${pid}/fd/${fd}`)),
