@@ -1,7 +1,6 @@
 // Runs two small live tests in this checkout and in another one, at the same time, and compares the CPU times of their
 // drivers. Fails if the findings differ. Needs two builds, perf, PostgreSQL and MongoDB.
 // Run: npm run bench -- atomicity-driver OTHER-CHECKOUT
-import { deepEqual } from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -40,7 +39,7 @@ async function measure(checkout: string, file: string, variant: string) {
     console.log(
       `${checkout}, ${variant}: driver ${driverSeconds.toFixed(1)} of ${cpuSeconds.toFixed(1)} CPU seconds; ${causes.length} findings in ${seconds.toFixed(0)} s`,
     );
-    return { driverSeconds, causes };
+    return { driverSeconds, causes: causes.join('; ') };
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
@@ -49,5 +48,5 @@ async function measure(checkout: string, file: string, variant: string) {
 for (const { file, variant } of TESTS) {
   const [now, before] = await Promise.all([measure(HERE, file, variant), measure(resolve(other), file, variant)]);
   console.log(`the driver takes ${(before.driverSeconds / now.driverSeconds).toFixed(2)} times less CPU time`);
-  deepEqual(now.causes, before.causes);
+  if (now.causes !== before.causes) throw new Error(`the findings differ:\n${now.causes}\n${before.causes}`);
 }

@@ -127,7 +127,7 @@ export class Cluster {
     return this.#stacks.get(server)!.hasAccepted;
   }
 
-  tcpOf(name: string): Pick<TcpStack, 'hasConnected' | 'holdConnections'> {
+  tcpOf(name: string): Pick<TcpStack, 'hasConnected' | 'holdConnections' | 'listensOn'> {
     return this.#stacks.get(name)!;
   }
 

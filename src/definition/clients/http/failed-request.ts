@@ -18,17 +18,7 @@ export async function namingFailedRequest<T>(action: () => T | Promise<T>): Prom
   try {
     return await action();
   } catch (thrown) {
-    const text = textOf(thrown);
-    for (const { request, error } of reports) {
-      // The query is left out, since it may hold a credential.
-      const path = request.path.split('?')[0]!;
-      const name = `${request.method} ${new URL(request.origin).origin}${path}`;
-      if (error !== undefined && isCausedBy(thrown, error)) throw new Error(`${name}: ${text}`);
-      // An `HttpError` has only the path.
-      const start = `${request.method} ${path} returned `;
-      if (text.startsWith(start)) throw new Error(`${name} returned ${text.slice(start.length)}`);
-    }
-    throw thrown;
+    throw withRequest(thrown, reports);
   } finally {
     for (const name of CHANNELS) unsubscribe(name, keep);
   }
@@ -37,6 +27,20 @@ export async function namingFailedRequest<T>(action: () => T | Promise<T>): Prom
 /** The host of the request that made `setup` fail. Read from the message, which is all that leaves a run's process. */
 export function hostAskedIn(message: string): string | undefined {
   return /\bsetup failed: [A-Z]+ https?:\/\/([^\s:/]+)/.exec(message)?.[1];
+}
+
+function withRequest(thrown: unknown, reports: readonly Report[]): unknown {
+  const text = textOf(thrown);
+  for (const { request, error } of reports) {
+    // The query is left out, since it may hold a credential.
+    const path = request.path.split('?')[0]!;
+    const name = `${request.method} ${new URL(request.origin).origin}${path}`;
+    if (error !== undefined && isCausedBy(thrown, error)) return new Error(`${name}: ${text}`);
+    // An `HttpError` has only the path.
+    const start = `${request.method} ${path} returned `;
+    if (text.startsWith(start)) return new Error(`${name} returned ${text.slice(start.length)}`);
+  }
+  return thrown;
 }
 
 function isCausedBy(error: unknown, cause: unknown): boolean {
