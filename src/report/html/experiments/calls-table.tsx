@@ -54,19 +54,14 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
         {steps.map((step, at) => (
           <tr key={at}>
             {actors.map((actor) => (
-              <td
-                key={actor}
-                class="step"
-                style={`--lanes: ${Math.max(0, ...bars.get(actor)!.map(({ lane }) => lane + 1))}`}
-              >
+              <td key={actor} class={`step lanes-${Math.max(0, ...bars.get(actor)!.map(({ lane }) => lane + 1))}`}>
                 {bars
                   .get(actor)!
                   .filter(({ first, last }) => first <= at && at <= last)
                   .map(({ first, last, lane }) => (
                     <span
                       key={lane}
-                      class={['bar', ...(first === at ? ['first'] : []), ...(last === at ? ['last'] : [])].join(' ')}
-                      style={`--lane: ${lane}`}
+                      class={`transaction lane-${lane}${first === at ? ' begins' : ''}${last === at ? ' ends' : ''}`}
                     />
                   ))}
                 {step.actor === actor && <StepCell step={step} proof={diagnosis.calls} />}

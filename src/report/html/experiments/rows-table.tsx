@@ -8,7 +8,7 @@ import { repliesOf, type Trial } from '../../../checkers/atomicity/trial.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { ScrollTable, ValueCell } from '../document.tsx';
-import { letterOf } from './steps.ts';
+import { letterOf, shownActors, titleOf } from './steps.ts';
 
 const MAX_LINES = 12;
 const MAX_NEW_ROWS = 6;
@@ -49,7 +49,11 @@ export function RowsTable({ finding }: { readonly finding: Finding }): VNode {
   const omitted = lines.size > MAX_LINES ? ` The history has ${lines.size - MAX_LINES} more.` : '';
   return (
     <ScrollTable
-      caption={`${isSerial ? 'The rows that changed' : 'The rows and replies that differ'}. Generated values are shown as placeholders.${omitted}`}
+      caption={`${shownActors(trial)
+        .map((actor) => titleOf(trial, actor))
+        .join(
+          '; ',
+        )}. ${isSerial ? 'The rows that changed' : 'The rows and replies that differ'}. Generated values are shown as placeholders.${omitted}`}
       class="states"
     >
       <thead>

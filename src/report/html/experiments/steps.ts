@@ -36,6 +36,8 @@ export function describeFate({ fate, retryId }: TrialCall): string | undefined {
 export const GUESSED = 'its sender is uncertain';
 
 const MAX_UNFOLDED_CALLS = 14;
+/** The stylesheet has room for this many bars side by side. */
+const MAX_LANES = 3;
 
 /** `A` for the first actor of a trial. */
 export function letterOf(actor: number): string {
@@ -104,7 +106,7 @@ export function barsOf(steps: readonly Step[], actor: number): readonly Bar[] {
     if (first === last && !steps[first]!.isRelevant) continue;
     const taken = new Set(bars.filter((bar) => bar.last >= first).map((bar) => bar.lane));
     let lane = 0;
-    while (taken.has(lane)) lane++;
+    while (taken.has(lane) && lane < MAX_LANES - 1) lane++;
     bars.push({ first, last, lane });
   }
   return bars;

@@ -5,10 +5,14 @@ export const EXPERIMENTS = `
 .calls thead th { padding-bottom: .4rem; }
 .calls thead b { color: var(--ink); font-size: 1rem; }
 .calls td { border-bottom: 0; }
-.calls td.step { position: relative; padding-left: calc(.4rem + max(var(--lanes) - 1, 0) * 7px); }
-.calls .bar { position: absolute; inset: 0 auto 0 calc(var(--lane) * 7px - 2px); width: 4px; background: var(--ok); }
-.calls .bar.first { top: 4px; border-radius: 2px 2px 0 0; }
-.calls .bar.last { bottom: 4px; border-bottom-left-radius: 2px; border-bottom-right-radius: 2px; }
+.calls td.step { position: relative; }
+.calls td.lanes-2 { padding-left: calc(.4rem + 7px); }
+.calls td.lanes-3 { padding-left: calc(.4rem + 14px); }
+.calls .transaction { position: absolute; top: 0; bottom: 0; left: -2px; width: 4px; background: var(--ok); }
+.calls .lane-1 { left: 5px; }
+.calls .lane-2 { left: 12px; }
+.calls .begins { top: 5px; }
+.calls .ends { bottom: 5px; }
 .key-fact { font-size: 1.1rem; font-weight: 600; white-space: pre-wrap; }
 .calls tfoot td { border-top: 1px solid var(--strong-rule); padding-top: .4rem; }
 .calls .sent td { border-bottom: 1px solid var(--strong-rule); padding-block: .4rem; }
