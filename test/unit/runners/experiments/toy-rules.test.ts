@@ -69,7 +69,7 @@ describe('a message after the commit', () => {
       closing(({ db, effect }) => db.insert('invoices', { total: 5 }).then(() => effect('mail'))),
       'partial-write',
     ],
-  ])('fails if %s', async ([, toy, kind]) => void (await expectFinding(toy, `close interrupted: ${kind}`)));
+  ])('fails if %s', ([, toy, kind]) => expectFinding(toy, `close interrupted: ${kind}`));
 
   test('fails if the request hides the failure', async () => {
     const toy = closing(({ post }) => post('parcel', { to: 'ada' }).catch(() => undefined));
@@ -106,7 +106,7 @@ describe('a number from a counter', () => {
     options: { readers: Object.keys(more) },
   });
 
-  test('may be skipped after a lost call', () => expectPass(numbering(1), ['a number was skipped']).then(() => {}));
+  test('may be skipped after a lost call', () => expectPass(numbering(1), ['a number was skipped']));
 
   test.for<[string, Toy]>([
     ['it is an amount', numbering(5)],
@@ -300,13 +300,13 @@ describe("a client's retry", () => {
     ]);
   });
 
-  test('holds with an idempotency key', () => expectPass(toppingUp(true), []).then(() => {}));
+  test('holds with an idempotency key', () => expectPass(toppingUp(true), []));
 
   test('may create a second row, which a job announces', () =>
     expectPass(
       announcing('mail', (id) => ({ id })),
       [],
-    ).then(() => {}));
+    ));
 
   test.for<[string, Toy]>([
     ['charge twice', announcing('charge', (id) => ({ id }))],
@@ -339,7 +339,7 @@ describe('a job in a serial order', () => {
 
   test('may be accepted', () => {
     const accept = [{ damage: 'failed-job', reason: 'posts are rarely removed' }] as const;
-    return expectPass(publishing(strict, { options: { accept } }), [], 'none').then(() => {});
+    return expectPass(publishing(strict, { options: { accept } }), [], 'none');
   });
 
   test('may fail once if its retry succeeds', async () => {
