@@ -42,6 +42,18 @@ export function isDenied({ kind, locks, reply }: Pick<TrialCall, 'kind' | 'locks
   return kind === 'write' && (reply.rows === 0 || ['nil', '0'].includes(reply.text));
 }
 
+/** Whether an update filters by a column that it sets, as a version check or a change of status does. */
+export function checksOldValue({
+  name,
+  assigns = [],
+  inserts,
+}: Pick<TrialCall, 'name' | 'assigns' | 'inserts'>): boolean {
+  // MongoDB has the filter before the update.
+  const filter = /\bwhere\b(.*?)(\breturning\b|$)/is.exec(name)?.[1] ?? /^[^{]*(\{.*?\}) \{/.exec(name)?.[1] ?? '';
+  const words: readonly string[] = filter.toLowerCase().match(/\w+/g) ?? [];
+  return !inserts && assigns.some((column) => words.includes(column.toLowerCase()));
+}
+
 /** Whether the list contains a table, ignoring case. */
 export function includes(tables: readonly string[], table: string): boolean {
   return tables.some((one) => one.toLowerCase() === table.toLowerCase());

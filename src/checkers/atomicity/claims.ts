@@ -1,5 +1,6 @@
 // Finds the calls that an actor uses to claim work. Waiting right after a claim is like being later in the queue.
-import { includes } from './call-log.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { includes, isDenied } from './call-log.ts';
 import { isJob, isPoll } from './experiment.ts';
 import { dataCallsOf, type Trial, type TrialCall } from './trial.ts';
 
@@ -74,7 +75,17 @@ export function itemEndsOf(trial: Trial, position: number): readonly TrialCall[]
   const starts = calls.flatMap(({ name }, i) => (name === calls[first]!.name ? [i] : []));
   // Either each item begins with its own poll, or an earlier reply lists the items. Otherwise, the repeated calls may be
   // the parts of one item, such as the two sides of a transfer.
-  if (first > 0 && !calls.slice(0, first).some((call) => countItems(call) >= starts.length)) return [];
+  const list = calls.slice(0, first).findLast((call) => countItems(call) >= starts.length);
+  if (first > 0 && list === undefined) return [];
+  if (
+    shareData(
+      trial,
+      position,
+      calls.slice(0, first).filter((call) => call !== list),
+      calls.slice(first),
+    )
+  )
+    return [];
   const begun = starts.filter((start) => calls[start]!.turn <= actor.heldTurn!).length;
   const isEnd = (start: number): boolean =>
     calls.slice(first, start).some(({ kind }) => kind === 'write') &&
@@ -83,6 +94,26 @@ export function itemEndsOf(trial: Trial, position: number): readonly TrialCall[]
     .slice(Math.max(1, begun - 1), begun + 1)
     .filter(isEnd)
     .map((start) => calls[start - 1]!);
+}
+
+/**
+ * Whether the items of a loop depend on each other through data that another actor writes, such as a balance: either it
+ * was read once before the loop, or one statement of the loop writes the same row for several items.
+ */
+function shareData(
+  { calls, changes }: Trial,
+  position: number,
+  before: readonly TrialCall[],
+  loop: readonly TrialCall[],
+): boolean {
+  const isWrittenAgain = (table: string): boolean => {
+    const writes = loop.filter((call) => includes(call.writes, table) && call.kind === 'write' && !isDenied(call));
+    const rows = changes.filter((change) => includes([table], change.table)).length;
+    return [...groupBy(writes, ({ name }) => name).values()].some(({ length }) => length > Math.max(1, rows));
+  };
+  return calls!
+    .flatMap((call) => (call.actor === position || isDenied(call) ? [] : call.writes))
+    .some((table) => before.some(({ reads }) => includes(reads, table)) || isWrittenAgain(table));
 }
 
 /** Redis reports no number of rows, but lists them. */

@@ -11,7 +11,7 @@ import type { Finding } from './findings.ts';
 import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
 import { missingRefusalsOf } from './severity.ts';
 import type { Comparison } from './specification.ts';
-import { repliesOf, type Reply } from './trial.ts';
+import { jobStateOf, repliesOf, type Reply } from './trial.ts';
 
 const MAX_ROWS = 3;
 const MAX_COLUMNS = 4;
@@ -120,6 +120,8 @@ export function adviceOn({ trial, differences, diagnosis }: Finding): readonly s
     );
   else if (trial.experiment.kind === 'interruption' && ['partial-write', 'not-atomic'].includes(diagnosis.kind))
     advice.push('If background work repairs this later, set "repairMillis" to how long the repair takes.');
+  if (diagnosis.kind === 'failed-job' && jobStateOf(rowOf(differences[0]!).change) === 'retrying')
+    advice.push('If a later retry succeeds, set "repairMillis" to how long that takes.');
   if (diagnosis.kind === 'lost-write' && differences.some(({ table }) => isReplyTable(table)))
     advice.push('If the response body reports the failure, make the operation throw Refused.');
   return advice;

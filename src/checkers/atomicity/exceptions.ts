@@ -136,10 +136,15 @@ export function isVagueRefusal(reply: Reply): boolean {
   return (reply.status === 400 || reply.status === 422) && !isGet(reply);
 }
 
-/** Whether a request gave up after it was denied a lock or a conditional write. */
+/** Whether a request gave up after it was denied a lock or a conditional write, on data that another actor had taken. */
 function hasLostRace(reply: Reply, { experiment, actors, calls = [] }: Trial): boolean {
   const own = calls.filter(({ actor }) => actors[actor] === reply);
-  return experiment.kind === 'race' && isVagueRefusal(reply) && own.some(isDenied);
+  const granted = calls.filter(
+    (call) => !own.includes(call) && (call.locks ?? call.kind === 'write') && !isDenied(call),
+  );
+  const isTaken = ({ name, reads, writes }: TrialCall): boolean =>
+    granted.some((one) => one.name === name || [...reads, ...writes].some((table) => includes(one.writes, table)));
+  return experiment.kind === 'race' && isVagueRefusal(reply) && own.filter(isDenied).some(isTaken);
 }
 
 /** The tables in which a GET request created expiring keys. GET should not change data, so these are caches. */

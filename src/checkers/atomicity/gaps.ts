@@ -124,7 +124,12 @@ function describeUnconfirmed({ different, findings, specification }: Analysis): 
   const reported = new Set(findings.flatMap(({ trial, warning }) => (warning ? [] : nameExperiment(trial.experiment))));
   return different.flatMap(([one, again]) => {
     const name = nameExperiment(one!.trial.experiment);
-    if (again === undefined || again.warning || reported.has(name)) return [];
+    if (one!.warning || reported.has(name)) return [];
+    if (waitMillisOf(one!.trial.experiment) > 0)
+      return [
+        `${name} differed from all serial orders, but could not be confirmed. The waits add up, so let sessions from "setup" last a day`,
+      ];
+    if (again === undefined) return [];
     const places = placesOf(again.differences).join(', ');
     if (isRandom(again, specification)) return [`${name} ${describeVariation(places)}`];
     return [

@@ -1,13 +1,25 @@
 // Differences that are real, but that a correct service may have. They are shown, and fail a test only on request.
+import { sameValue } from '../../history/canonical.ts';
 import { isEffect, isPayment } from '../../history/effects.ts';
-import { CallLog, includes, isDenied } from './call-log.ts';
+import { CallLog, checksOldValue, includes, isDenied } from './call-log.ts';
 import { type Difference, inData } from './differences.ts';
 import { isVagueRefusal } from './exceptions.ts';
-import { faultOf, isRequest } from './experiment.ts';
+import { faultOf, isJob, isRequest } from './experiment.ts';
 import { cellAfter, type MaskedRow } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
-import { type FinishedActor, isGet, type Reply, type RowChange, type Trial, type TrialCall } from './trial.ts';
+import {
+  type Access,
+  type FinishedActor,
+  isGet,
+  JOBS,
+  type Reply,
+  type RowChange,
+  type Trial,
+  type TrialCall,
+} from './trial.ts';
 import { leavesIn } from './values.ts';
+
+const NUMBER = /^"?-?[\d.]+"?$/;
 
 export interface Warning {
   readonly name: string;
@@ -45,33 +57,55 @@ export const WARNINGS: readonly Warning[] = [
 
 /**
  * A store and a message cannot be committed together. So if a request is cut off after its commit, and says so, the
- * message is lost in every service without an outbox.
+ * message is lost in every service without an outbox. If a job sends it, the job's record of sending it is missing too.
  */
-function isUnsentMessage({ trial, differences }: Comparison): boolean {
+function isUnsentMessage({ trial, serial, differences }: Comparison): boolean {
   const { experiment, actors, changes } = trial;
   const fault = faultOf(experiment);
   const sender = fault?.loses && actors[fault.actor];
   if (sender === undefined || !isRequest(sender) || sender.outcome === 'ok') return false;
-  const debits = debitsIn(changes);
+  const ids = changes.flatMap(({ key, before, after }) => key.map((column) => String((after ?? before)![column])));
+  const isAmount = (value: unknown): boolean => NUMBER.test(String(value)) && !ids.includes(String(value));
   const movesMoney = ({ table, expected }: Difference): boolean =>
-    isPayment(table) || leavesIn(expected!.change.after, '', trial).some(({ value }) => debits.includes(Number(value)));
-  return differences.every((one) => one.damage === 'missing-row' && isEffect(one.table) && !movesMoney(one));
+    isPayment(table) ||
+    (hasDebit(changes) && leavesIn(expected!.change.after, '', trial).some(({ value }) => isAmount(value)));
+  const isMessage = (one: Difference): boolean =>
+    one.damage === 'missing-row' && isEffect(one.table) && !movesMoney(one);
+  // The accesses of a request include its lost call, so they prove its writes only if the fault lost a reply.
+  const hasDoneItsPart =
+    fault!.loses === 'reply' && sameValue(storeWritesOf(sender), storeWritesOf(serial.actors.find(isRequest)));
+  const jobTables = serial.actors.filter(isJob).flatMap(({ accesses }) => accesses.flatMap(({ writes }) => writes));
+  const isRecordOfJob = ({ table, column, damage, expected }: Difference): boolean =>
+    includes(jobTables, table) &&
+    (column === undefined
+      ? table.startsWith(JOBS) && damage === 'missing-row'
+      : !NUMBER.test(cellAfter(expected!, column).shape));
+  return (
+    differences.some(isMessage) && differences.every((one) => isMessage(one) || (hasDoneItsPart && isRecordOfJob(one)))
+  );
 }
 
-/** The amounts that left a column, and did not arrive in another of its rows. A decrease of one is only a count. */
-function debitsIn(changes: readonly RowChange[]): readonly number[] {
+/** The writes of an actor, other than to a job queue. */
+function storeWritesOf(actor: FinishedActor | undefined): readonly Access[] {
+  return (
+    actor?.accesses.filter(({ writes }) => writes.length > 0 && !writes.some((table) => table.startsWith(JOBS))) ?? []
+  );
+}
+
+/** Whether an amount left a column, and did not arrive in another of its rows. A decrease of one is only a count. */
+function hasDebit(changes: readonly RowChange[]): boolean {
   const totals = new Map<string, number>();
   for (const { table, before, after } of changes)
     for (const [column, value] of Object.entries(after ?? {})) {
       const place = `${table}.${column}`;
       totals.set(place, (totals.get(place) ?? 0) + (Number(before?.[column] ?? 0) - Number(value) || 0));
     }
-  return [...totals.values()].map((total) => Number(total.toPrecision(12))).filter((total) => total > 0 && total !== 1);
+  return [...totals.values()].map((total) => Number(total.toPrecision(12))).some((total) => total > 0 && total !== 1);
 }
 
 /**
  * Whether a retry merely drew the next number from a counter, as it would from a sequence. Each differing value must be
- * higher by one, the number must label a new row, and no other actor may ever read the counter.
+ * higher by one, the number must label a new row, and nothing may read the counter or put a limit on it.
  */
 function isSkippedNumber({ trial, differences }: Comparison, specification: Specification): boolean {
   const fault = faultOf(trial.experiment);
@@ -84,10 +118,11 @@ function isSkippedNumber({ trial, differences }: Comparison, specification: Spec
   const counters = inData(differences).filter(({ table }) => includes(kept, table));
   const labels = inData(differences).filter((one) => !counters.includes(one));
   if (counters.length !== 1 || labels.length === 0 || labels.some(({ actual }) => actual!.identity)) return false;
-  const onlyReads = ({ accesses }: FinishedActor): boolean =>
-    accesses.some(({ reads }) => includes(reads, counters[0]!.table)) &&
-    !accesses.some(({ writes }) => includes(writes, counters[0]!.table));
-  return !specification.plainRuns.some(({ actors }) => actors.some(onlyReads));
+  const { table } = counters[0]!;
+  const isRead = ({ accesses }: FinishedActor): boolean =>
+    accesses.some(({ reads, writes }) => includes(reads, table) && !includes(writes, table));
+  const isLimited = trial.calls!.some((call) => includes(call.writes, table) && checksOldValue(call));
+  return !isLimited && !specification.plainRuns.some(({ actors }) => actors.some(isRead));
 }
 
 function isNextNumber({ column, actual, expected }: Difference): boolean {
@@ -121,17 +156,24 @@ function losersOf(trial: Trial, specification: Specification): readonly Reply[] 
       ([reply]) => reply.outcome === 'ok' && (reply as FinishedActor).hasWritten,
     ),
   );
-  const usual = new Set(successes.flatMap(([, row]) => factsIn(row)).map((fact) => fact.join()));
+  // A message may go on with data, so only its first word counts.
+  const gistOf = ([column, json]: Fact): string => `${column} ${json.split(' ')[0]}`;
+  const usual = new Set(successes.flatMap(([, row]) => factsIn(row)).map(gistOf));
   const stored = JSON.stringify([trial.changes, trial.calls.map(({ reply }) => reply?.text)]).replaceAll('\\', '');
   // A refusal has a flag or a text that no successful write returns, and that is not stored data.
   const isOwnWord = ([column, value]: Fact): boolean =>
-    !usual.has([column, value].join()) &&
+    !usual.has(gistOf([column, value])) &&
     !stored.includes(value.startsWith('"') ? value.slice(1, -1) : `"${column.split('.').at(-1)}":${value}`);
   return [...specification.outcomeOf(trial).replies].flatMap(([reply, row]) => {
-    if (isGet(reply) || !successes.some(([{ operation }]) => operation === reply.operation)) return [];
+    const own = successes
+      .filter(([{ operation }]) => operation === reply.operation)
+      .map(([, one]) => factsIn(one).map(String));
+    if (isGet(reply) || own.length === 0) return [];
+    const flags = own[0]!.filter((fact) => fact.endsWith(',true') && own.every((facts) => facts.includes(fact)));
+    const claimsSuccess = factsIn(row).some((fact) => flags.includes(String(fact)));
     const hasGivenUp =
       reply.outcome === 'ok'
-        ? hasKeptOut(reply as FinishedActor, trial, specification) && factsIn(row).some(isOwnWord)
+        ? hasKeptOut(reply as FinishedActor, trial, specification) && !claimsSuccess && factsIn(row).some(isOwnWord)
         : isVagueRefusal(reply);
     return hasGivenUp ? [reply] : [];
   });

@@ -59,6 +59,8 @@ export class Experimenter {
   readonly scheduler: Scheduler;
   /** See `Limits.untested`. */
   readonly untested: Set<string> = new Set();
+  /** The calls of all serial runs, each as its name with the kind of its actor. */
+  readonly serialCalls: Set<string> = new Set();
   readonly progress: Progress;
   /** The number of races and interruptions so far, excluding serial runs and repeats. */
   experimentCount = 0;
@@ -68,7 +70,6 @@ export class Experimenter {
   readonly #unexplored = new Map<string, { readonly names: readonly string[]; readonly result: TrialResult }>();
   /** The latest run of each serial order. */
   readonly #latest = new Map<string, TrialResult>();
-  readonly #serialCalls = new Set<string>();
   /** The differences that are already confirmed. */
   readonly #confirmed = new Set<string>();
   /** Races that matched no serial order, even if only in accepted ways. Keyed by operations and subject kinds. */
@@ -99,7 +100,7 @@ export class Experimenter {
     if (!order.isCold && !order.repairMillis && waitMillisOf(order) === 0 && order.steps.every(({ until }) => !until))
       this.#unexplored.set(keyOf(order), { names: operationsOf(order), result });
     this.#latest.set(keyOf(order), result);
-    for (const { actor, calls } of result.runs) for (const call of calls) this.#serialCalls.add(nameCall(actor, call));
+    for (const { actor, calls } of result.runs) for (const call of calls) this.serialCalls.add(nameCall(actor, call));
     return result;
   }
 
@@ -120,7 +121,7 @@ export class Experimenter {
 
   /** Whether an actor of this kind made this call in any serial run. */
   isOnSerialPath(actor: Actor, call: DataCall): boolean {
-    return this.#serialCalls.has(nameCall(actor, call));
+    return this.serialCalls.has(nameCall(actor, call));
   }
 
   /** Whether a race of any two of the subjects has already shown a difference. */
@@ -191,7 +192,7 @@ export class Experimenter {
       // In live runs, every trial with repair time takes seconds, so don't repeat its serial orders.
       await this.#compareAndRecord(trials.at(-1)!, again === experiment || service.environment.isSimulated);
     };
-    for (const repairMillis of this.#repairTimes(first))
+    for (const repairMillis of experiment.repairMillis === undefined ? this.#repairTimes(first) : [])
       if (repeats() > 0) await repeat({ ...experiment, repairMillis });
     let attempts = 1;
     for (; attempts < MAX_TRIALS && repeats() > 0 && repeats() < MIN_REPEATS; attempts++) {
@@ -216,9 +217,10 @@ export class Experimenter {
   async #confirmFlaw(first: Comparison): Promise<void> {
     const { specification } = this;
     const { experiment } = first.trial;
-    const isFirst = specification.runsOf(experiment).length === 0;
-    const repairMillis = isFirst ? this.#repairTimes(first).at(-1) : undefined;
-    const repaired = repairMillis === undefined ? [] : [(await this.#run({ ...experiment, repairMillis })).trial];
+    const isFirst = specification.runsOf(experiment).every((run) => specification.judge(run).differences.length === 0);
+    const repairMillis = this.service.longestPeriodMillis;
+    const mayBeRepaired = isFirst && experiment.repairMillis !== repairMillis && this.#repairTimes(first).length > 0;
+    const repaired = mayBeRepaired ? [(await this.#run({ ...experiment, repairMillis })).trial] : [];
     const runs = [first.trial, ...repaired];
     for (const run of runs) this.#record(run, true);
     if (isFirst)
@@ -282,7 +284,7 @@ export class Experimenter {
     const mayBeEarly = trial.brokenInvariants !== undefined && (polls.length > 0 || repairMillis !== undefined);
     const isRepairable =
       mayBeEarly || (faultOf(experiment) ? isPolled || repairMillis !== undefined : isPolled && actors.some(isPoll));
-    if (experiment.repairMillis !== undefined || !(hasFailedJob || isRepairable)) return [];
+    if (!(hasFailedJob || isRepairable)) return [];
     const limit = this.service.repairMillis;
     return limit > PAUSE_MILLIS && !this.service.environment.isSimulated ? [PAUSE_MILLIS, limit] : [limit];
   }

@@ -68,7 +68,9 @@ export class Invariants {
     return [...this.#verdicts].flatMap(([name, verdicts]) => {
       const unknown = verdicts.find((one) => one.verdict === 'unknown');
       if (unknown !== undefined) {
-        const advice = unknown.reason.startsWith('no final') ? '. Final operations must be listed in "final"' : '';
+        const [, missing] = /^no final (\S+)/.exec(unknown.reason) ?? [];
+        const isUnlisted = missing !== undefined && !this.#test.workload.atomic!.final.includes(missing);
+        const advice = isUnlisted ? `. Add ${missing} to the option "final"` : '';
         return [`the invariant ${name} could not be checked in a trial: ${unknown.reason}${advice}`];
       }
       const reads = verdicts.flatMap((one) => Object.entries(('reads' in one && one.reads) || {}));

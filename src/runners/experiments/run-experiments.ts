@@ -51,7 +51,7 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   const operations = await observeOperations(experimenter, names);
   const timestampWrites = isExhaustive ? new Set<string>() : timestampWritesOf(experimenter, operations);
   const combinations = plan.experiments ? await performCase(experimenter, plan.experiments) : combinationsOf(scope);
-  if (touching ?? plan.shard) for (const one of operations) await findPrerequisite(experimenter, one, operations);
+  for (const one of operations) await findPrerequisite(experimenter, one, operations);
   const search = new Search(experimenter, combinations, { operations, isExhaustive, timestampWrites });
   await search.race();
   if (scope.hasInterruptions) await search.interrupt(scope.hasSlowCalls);

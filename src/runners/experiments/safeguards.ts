@@ -1,8 +1,8 @@
 // Tracks the locks, version checks and unique keys that the trials used. If no race made one of them act, the test
 // says nothing about the bug that it prevents.
-import { includes, isDenied } from '../../checkers/atomicity/call-log.ts';
+import { checksOldValue, includes, isDenied } from '../../checkers/atomicity/call-log.ts';
 import { isPoll } from '../../checkers/atomicity/experiment.ts';
-import { cellAfter } from '../../checkers/atomicity/outcome.ts';
+import { cellAfter, type MaskedRow } from '../../checkers/atomicity/outcome.ts';
 import type { Specification } from '../../checkers/atomicity/specification.ts';
 import { JOBS } from '../../checkers/atomicity/trial.ts';
 import { clipped } from '../../history/text/plain-text.ts';
@@ -57,9 +57,11 @@ export class Safeguards {
     const rows = specification.plainRuns.flatMap((run) => specification.outcomeOf(run).rows);
     const keys = [...this.#tables].flatMap(([table, { host, hasCollided }]) => {
       const added = rows.filter(({ change }) => change.before === null && includes([table], change.table));
-      // Two requests never collide on a value that each generates for itself.
+      // An id that the service or its store generates is not a safeguard. A random value from the client may be one.
+      const isId = (row: MaskedRow, column: string): boolean =>
+        cellAfter(row, column).generated.some(({ kind }) => kind === 'id' || row.change.key.includes(column));
       const isChosen = (columns: readonly string[]): boolean =>
-        added.some((row) => columns.every((column) => cellAfter(row, column).generated.length === 0));
+        added.some((row) => !columns.some((column) => isId(row, column)));
       return (this.#service.capabilitiesOf(host).catalogue?.uniqueKeysOf(table) ?? [])
         .filter(isChosen)
         .map((columns) => [`the unique key (${columns.join(', ')}) of ${table}`, hasCollided] as const);
@@ -71,12 +73,4 @@ export class Safeguards {
 function kindOfCheck(call: DataCall): 'lock' | 'condition' | undefined {
   if (call.locks ? !/unlock|release_/i.test(call.name) : REDIS_LOCK.test(call.text)) return 'lock';
   return checksOldValue(call) ? 'condition' : undefined;
-}
-
-/** Whether an update filters by a column that it sets, as a version check or a change of status does. */
-function checksOldValue({ name, assigns = [], inserts }: DataCall): boolean {
-  // MongoDB has the filter before the update.
-  const filter = /\bwhere\b(.*?)(\breturning\b|$)/is.exec(name)?.[1] ?? /^[^{]*(\{.*?\}) \{/.exec(name)?.[1] ?? '';
-  const words: readonly string[] = filter.toLowerCase().match(/\w+/g) ?? [];
-  return !inserts && assigns.some((column) => words.includes(column.toLowerCase()));
 }

@@ -237,6 +237,8 @@ export function validateCase(systems: readonly System[], path: string, given: un
         path,
         `field "plan.experiments" refers to an actor beyond the ${actors.length} that it lists.`,
       );
+    if (kind !== 'serial' && subjects.length === 0)
+      throw new CaseError(path, `a ${kind} in "plan.experiments" needs "subjects".`);
     if (kind === 'interruption' && faultOf(experiment) === undefined)
       throw new CaseError(path, 'an interruption in "plan.experiments" needs a step with "loses" or "delayMillis".');
   }

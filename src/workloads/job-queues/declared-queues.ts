@@ -29,6 +29,7 @@ const QUEUE: Readonly<Record<keyof JobQueue, Rule>> = {
   workerKeys: NAMES,
   bookkeeping: PATTERNS,
   dequeues: PATTERNS,
+  failures: PATTERNS,
   polledName: FINDER,
 };
 const CONDITION: Rule = ['like { status: /failed/ }', isCondition];

@@ -25,6 +25,8 @@ export interface JobQueue {
   readonly bookkeeping?: readonly RegExp[];
   /** Bookkeeping calls whose reply may make a worker start a job. Blocking calls such as `BRPOP` need no entry. */
   readonly dequeues?: readonly RegExp[];
+  /** Bookkeeping calls that mark a job as failed for good. Needed only if the queue may then delete the job. */
+  readonly failures?: readonly RegExp[];
   /**
    * If each named queue is polled separately, group 1 extracts the name from the call. A poll is held only after its
    * name has appeared in a job's columns, since holding every queue's poll would exhaust the connection pool.

@@ -26,6 +26,7 @@ const BULL_LAYOUT = {
     limiter limiter:* metrics:* repeat repeat:* de:*`),
   bookkeeping: [/^EVAL .*:stalled /, /^EVAL \w+ \S+:delayed \S+:active /],
   dequeues: [/^EVAL (?!.*:stalled-check)(?=.*:active ).*:stalled /],
+  failures: [/^EVAL .*:metrics:failed /],
 };
 
 export const KNOWN_QUEUES: readonly JobQueue[] = [

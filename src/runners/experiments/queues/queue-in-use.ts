@@ -9,6 +9,8 @@ export class QueueInUse {
   readonly prefix: string;
   /** The name used for the queue's job tables, such as `mails` for the prefix `bull:mails:`. */
   readonly label: string;
+  /** Set if a call has marked a job as failed since the last call of `jobsIn`. */
+  hasSeenFailure = false;
   readonly #jobs: readonly (JobTable & { readonly pattern: RegExp })[];
   readonly #records: readonly RegExp[];
   readonly #workerKeys: readonly RegExp[];
@@ -76,8 +78,13 @@ export class QueueInUse {
     const finished = changes
       .filter((change) => change.before === null && isFinished(this.#jobOf(change, 'after')))
       .map(() => ({ queue: this.label }));
+    const isDeleted = this.hasSeenFailure && !open('after').some((job) => job['(state)'] === 'failed');
+    this.hasSeenFailure = false;
     return [
-      ...compareRows(JOBS + this.label, [], open('before'), open('after')),
+      ...compareRows(JOBS + this.label, [], open('before'), [
+        ...open('after'),
+        ...(isDeleted ? [{ '(state)': 'failed' }] : []),
+      ]),
       ...compareRows(FINISHED_JOBS + this.label, [], [], finished),
     ];
   }

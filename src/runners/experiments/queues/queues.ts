@@ -75,6 +75,7 @@ export class Queues {
     const words = polledName ?? plainWordsOf(call);
     const isAmong = (patterns: readonly RegExp[] = []): boolean =>
       patterns.some((pattern) => pattern.test(`${description} ${words}`));
+    queue.hasSeenFailure ||= isAmong(layout.failures);
     const roleOf = (): QueueCall['role'] => {
       if (isAmong(layout.dequeues)) return 'dequeue';
       if (!isAmong(layout.bookkeeping))

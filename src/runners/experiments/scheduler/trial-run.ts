@@ -1,5 +1,5 @@
 // Runs one trial of an experiment, starting from the saved data and restoring it afterwards.
-import { type Experiment, isJob, type Job, kindOf } from '../../../checkers/atomicity/experiment.ts';
+import { type Experiment, isJob, type Job, kindOf, waitMillisOf } from '../../../checkers/atomicity/experiment.ts';
 import type { FinishedActor, Trial } from '../../../checkers/atomicity/trial.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { shareData } from '../conflicts.ts';
@@ -44,7 +44,7 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
   const further = actorTable.actors
     .filter((one) => one.turns && !schedule.listed.includes(one) && (!one.isPoll || hasWritten(one, scheduler)))
     .sort((a, b) => a.turns![0] - b.turns![0]);
-  const invariants = await checkInvariants(scheduler);
+  const invariants = await checkInvariants(scheduler, experiment);
   actorTable.beginTurn();
   await actorTable.traffic.drain();
   actorTable.traffic.hasWritten = false;
@@ -113,14 +113,16 @@ async function prepare(scheduler: Scheduler, { actors, isCold }: Experiment): Pr
 }
 
 /** Sends the final operations, and checks the test's invariants. */
-async function checkInvariants(scheduler: Scheduler): Promise<Pick<Trial, 'brokenInvariants'>> {
+async function checkInvariants(scheduler: Scheduler, experiment: Experiment): Promise<Pick<Trial, 'brokenInvariants'>> {
   const { actorTable, service } = scheduler;
   // A request that timed out may still be running.
   if (actorTable.actors.some(({ reply }) => reply?.outcome === 'timeout')) return {};
   for (const operation of service.test.workload.atomic!.final) {
     const request = { operation, caller: 0, instance: 0 };
-    await startRequest(scheduler, request, (sender) => service.perform(request, sender, true));
+    const final = await startRequest(scheduler, request, (sender) => service.perform(request, sender, true));
     await scheduler.finish();
+    // The wait for an expiry may have ended the session from `setup`.
+    if (final.reply?.outcome === 'refused' && waitMillisOf(experiment) > 0) return {};
   }
   return service.invariants.check();
 }

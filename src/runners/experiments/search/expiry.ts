@@ -27,8 +27,8 @@ export function racePairsAfterExpiry(
     [one!, other!].every(({ alone }) => alone.runs[0]!.calls.some(({ reads }) => reads.includes(table.toLowerCase())));
   if (![one!, other!].some(({ alone }) => alone.trial.changes.length > 0)) return [];
   return [undefined, ...new Set([one!, other!])].flatMap((creator) => {
-    const all = [...(creator ? lifetimesAfter(experimenter, creator) : service.savedLifetimes)].filter(([table]) =>
-      isRead(table),
+    const all = [...(creator ? lifetimesAfter(experimenter, creator, limit) : service.savedLifetimes)].filter(
+      ([table]) => isRead(table),
     );
     for (const [table, millis] of all)
       if (millis > limit)
@@ -58,11 +58,17 @@ export async function worksAfterExpiry(
   return repliesOf(trial).some(({ waitMillis, outcome }) => waitMillis !== undefined && outcome === 'ok');
 }
 
-function lifetimesAfter({ specification }: Experimenter, { alone }: Operation): Lifetimes {
+/** @param limit the lifetime to assume for a row that stores the current time, if a query compares that column */
+function lifetimesAfter({ specification, serialCalls }: Experimenter, { alone }: Operation, limit: number): Lifetimes {
+  const compared = [...serialCalls].flatMap((name) =>
+    [...name.matchAll(/(\w+)["`]? ?(?:[<>]|[+-] ?interval)/gi)].map(([, column]) => column),
+  );
   const lifetimes = new Map<string, number>();
   for (const { change, cells } of specification.outcomeOf(alone.trial).rows)
-    for (const { low, high } of [...(cells?.values() ?? [])].filter(isTime).flatMap(({ measures }) => measures))
-      if (low > 0 && !change.table.startsWith(JOBS))
-        lifetimes.set(change.table, Math.max(high, lifetimes.get(change.table) ?? 0));
+    for (const [column, cell] of change.table.startsWith(JOBS) ? [] : (cells ?? [])) {
+      const [time] = isTime(cell) ? cell.measures : [];
+      const millis = time && (time.low > 0 ? time.high : compared.includes(column) ? limit : undefined);
+      if (millis !== undefined) lifetimes.set(change.table, Math.max(millis, lifetimes.get(change.table) ?? 0));
+    }
   return lifetimes;
 }

@@ -97,7 +97,7 @@ async function repeatOperation(
 
 /**
  * If an operation fails or changes nothing on its own, tries it after each other operation until it works. For example,
- * a refund works only after a payment, and would look broken to a shard that doesn't test that pair.
+ * a refund works only after a payment. That may have to be a payment by the same caller, which no race of a pair tries.
  */
 export async function findPrerequisite(
   experimenter: Experimenter,
@@ -108,10 +108,11 @@ export async function findPrerequisite(
     const reply = repliesOf(trial).at(-1)!;
     return reply.outcome === 'ok' && (hasChangedData(trial, reply) || isGet(reply));
   };
-  if (works(alone)) return;
-  for (const other of all)
-    for (const caller of [0, 1])
-      if (works(await experimenter.observe(inOrder(...actorsOf(other, caller), requestOf(name, 1 - caller))))) return;
+  const { service } = experimenter;
+  if (works(alone) || service.test.workload.atomic!.readers.includes(name)) return;
+  for (const [first, second] of [[0, 1], [1, 0], ...(service.usesCaller(name) ? [[0, 2]] : [])] as const)
+    for (const other of all)
+      if (works(await experimenter.observe(inOrder(...actorsOf(other, first), requestOf(name, second))))) return;
 }
 
 /** Adds poller rounds to a run until they find no more work. Idle rounds are kept, since a race may give them work. */

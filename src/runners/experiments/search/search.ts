@@ -107,7 +107,10 @@ export class Search {
       return void experimenter.untested.add('races after a key has expired (use `capcheck run`, or add --exhaustive)');
     const race = async (name: string, racePair: RacePair): Promise<void> => {
       if (await worksAfterExpiry(experimenter, racePair)) await new Races(experimenter, racePair, this.#options).run();
-      else experimenter.untested.add(`${name} after an expiry, when both fail`);
+      else
+        experimenter.untested.add(
+          `${name} after an expiry, since both requests then fail (has a session from "setup" expired too?)`,
+        );
     };
     await experimenter.progress.perform(
       'racing after an expiry',

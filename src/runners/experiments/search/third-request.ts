@@ -55,11 +55,13 @@ export function racePairsAfter(result: TrialResult, operations: readonly Operati
       ? [operation]
       : [];
   const before = workersAmong(sequence.filter(({ actor }) => actor.turns![0] < later.turns![0]));
-  // Callers 1 and 2 send different data, as the two callers of any race do.
+  // Callers 1 and 2 send different data, as the two callers of any race do. But if the later request needed an earlier one
+  // with its own data, both racers need that too.
+  const [first, second] = isNew && later.caller % 2 === earlier!.caller % 2 ? [2, 4] : [1, 2];
   return others.map(({ name }) => ({
     before: before.map((actor) => ({ ...actor, caller: 0 })),
-    first: requestOf(later.operation, 1),
+    first: requestOf(later.operation, first),
     between: [],
-    second: requestOf(name, 2),
+    second: requestOf(name, second),
   }));
 }

@@ -63,13 +63,14 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
     const list = (rows: number) => read(0, 'u', { reply: { text: '', rows } });
     const second = write(0, 't', { occurrence: 1 });
     const run = (...calls: TrialCall[]) => scripted([POLL, B], calls, [row('t')]);
-    const between = [write(0, 't'), write(1, 't'), { ...second, ...HELD }];
+    const between = [write(0, 't'), write(1, 'u'), { ...second, ...HELD }];
     return {
       runs: [waitingAt(second, run())],
       inside: run(list(2), ...between),
       outside: {
         'two writes for one item': run(list(1), ...between),
         'items in one transaction': run(list(2), ...between.map((call) => ({ ...call, transaction: 1 + call.actor }))),
+        'a row that both items and the request write': run(list(2), ...between.with(1, write(1, 't'))),
         'a request before the first item': run(list(2), write(1, 't'), write(0, 't', HELD), second),
       },
     };

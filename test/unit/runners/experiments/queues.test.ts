@@ -57,6 +57,13 @@ test('the counters of asynq are its own records, and a task that failed is a job
   ]);
 });
 
+test('a failed job counts even if the queue deletes it', () => {
+  const queues = declare({ name: 'bullmq', prefix: 'bull:mails:' });
+  queues.classify(redis('EVAL finish 2 bull:mails:metrics:failed bull:mails:active'));
+  expect(queues.withoutRecords([])).toEqual([inserted('jobs:mails', { '(state)': 'failed' })]);
+  expect(queues.withoutRecords([])).toEqual([]);
+});
+
 test('a named queue is polled freely until its first job', () => {
   const queues = declare();
   const roleOfPoll = (name: string): unknown =>

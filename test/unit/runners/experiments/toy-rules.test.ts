@@ -58,12 +58,35 @@ describe('a message after the commit', () => {
     await expectPass(toy, [WARNING]);
   });
 
+  const delivering = (record: (db: Database) => Promise<unknown>): Toy => ({
+    ...closing(({ db }) => db.enqueue('deliver').catch(() => db.enqueue('deliver'))),
+    jobs: {
+      async deliver({ db, effect }) {
+        if ((await db.update('orders', { id: 1, state: 'closed' }, { state: 'mailed' })).length === 0) return;
+        effect('mail', { to: 'ada' });
+        await record(db);
+      },
+    },
+  });
+
+  test('is a warning if the job that sends it is never queued', () =>
+    expectPass(
+      delivering(async () => {}),
+      [WARNING],
+    ));
+
+  test('fails if that job also books an amount', () =>
+    expectFinding(
+      delivering((db) => db.add('accounts', ONE, { balance: 5 })),
+      'close interrupted: not-atomic',
+    ));
+
   test('fails on request', () =>
     expectFinding({ ...mailing, options: { failOnWarnings: true } }, 'close interrupted: not-atomic'));
 
   test.for<[string, Toy, string]>([
     ['it is a refund', closing(({ effect }) => effect('refund', { order: 'a' })), 'not-atomic'],
-    ['it pays out what the commit took', closing(({ effect }) => effect('wire', { sum: 30 }), 30), 'not-atomic'],
+    ['it pays out what the commit took', closing(({ effect }) => effect('wire', { sum: '0.30' }), 30), 'not-atomic'],
     [
       'a row is lost with it',
       closing(({ db, effect }) => db.insert('invoices', { total: 5 }).then(() => effect('mail'))),
@@ -111,6 +134,20 @@ describe('a number from a counter', () => {
   test.for<[string, Toy]>([
     ['it is an amount', numbering(5)],
     ['it labels nothing', numbering(1, {}, false)],
+    [
+      'it has a limit',
+      {
+        ...numbering(1),
+        operations: {
+          async bill({ db }) {
+            const [{ n }] = await db
+              .add('counters', { id: 1, n: 9 }, { n: 1 })
+              .then((rows) => (rows.length > 0 ? rows : db.add('counters', { id: 1, n: 10 }, { n: 1 })));
+            await db.insert('invoices', { label: `INV-${n}` });
+          },
+        },
+      },
+    ],
     ['another operation reads it', numbering(1, { count: ({ db }) => db.select('counters') })],
   ])('fails if %s', async ([, toy]) => {
     expect((await checkToy(toy)).findings.join()).toMatch(/bill interrupted/);
@@ -155,6 +192,8 @@ describe('the loser of a race', () => {
       tables: { accounts },
       operations: {
         async deposit({ db }) {
+          // This matches no row in any trial, so it is no sign of a lost race.
+          await db.delete('holds', ONE);
           if (isBusy) refuse(400);
           isBusy = true;
           await db.add('accounts', ONE, { balance: 5 }).finally(() => (isBusy = false));
@@ -182,6 +221,7 @@ describe('the loser of a race', () => {
     ['replies with 500', () => refuse(500)],
     ['claims that the row is gone', () => refuse(404)],
     ['claims success', () => ({ isSaved: true })],
+    ['claims success with a new message', () => ({ isSaved: true, text: 'Saved as undefined' })],
     [
       "returns the winner's text as its own",
       async (db) => ({ isSaved: true, text: (await db.select('pages'))[0].text }),
@@ -225,6 +265,33 @@ describe('a timer with a loop', () => {
 
   test('must not act on an outdated list, even for its last item', async () => {
     expect((await checkToy(expiring(false), 'none')).findings.join()).toMatch(/pay \+ poller/);
+  });
+
+  test('must not check a balance once for all items', async () => {
+    const toy: Toy = {
+      tables: { accounts, orders: due },
+      operations: {
+        open: ({ db }) => db.update('orders', { state: 'new' }, { state: 'due' }).then(() => null),
+        spend: ({ transaction }) =>
+          transaction(async (db) => {
+            if ((await db.select('accounts', ONE, 'FOR UPDATE'))[0].balance < 30) refuse(409);
+            await db.add('accounts', ONE, { balance: -30 });
+          }),
+      },
+      pollers: [
+        async ({ db, transaction }) => {
+          const orders = await db.select('orders', { state: 'due' });
+          for (const [i, { id }] of orders.entries())
+            await transaction(async (tx) => {
+              const [{ balance }] = await tx.select('accounts', ONE, 'FOR UPDATE');
+              if (i === 0 && balance < 15 * orders.length) refuse(402);
+              await tx.add('accounts', ONE, { balance: -15 });
+              await tx.update('orders', { id }, { state: 'paid' });
+            });
+        },
+      ],
+    };
+    expect((await checkToy(toy, 'none')).findings.join()).toContain('poller + spend');
   });
 
   test('must not be seen between the two sides of one transfer', async () => {
@@ -454,6 +521,20 @@ describe('the search', () => {
     expect(messageOf(result)).toMatch(
       /^Both identical requests succeeded, but in every serial order one of them failed with 409/,
     );
+  });
+
+  test('races an operation that needs an earlier request by the same caller', async () => {
+    const toy: Toy = {
+      operations: {
+        order: ({ db, caller }) => db.insert('invoices', { id: caller, isPaid: false }, 'DO NOTHING').then(() => null),
+        async pay({ db, caller, effect }) {
+          if ((await db.select('invoices', { id: caller, isPaid: false })).length === 0) refuse(404);
+          await db.update('invoices', { id: caller }, { isPaid: true });
+          effect('charge');
+        },
+      },
+    };
+    expect((await checkToy(toy, 'none')).findings.join()).toContain('pay + pay');
   });
 
   const leasing = (isFixed: boolean, millis: number): Toy => ({
