@@ -3,10 +3,9 @@ import { sameValue } from '../../history/canonical.ts';
 import { isEffect, isPayment } from '../../history/effects.ts';
 import { CallLog, checksOldValue, includes, isDenied } from './call-log.ts';
 import { type Difference, inData } from './differences.ts';
-import { isVagueRefusal } from './exceptions.ts';
+import { isVagueRefusal, type ServiceFacts } from './exceptions.ts';
 import { faultOf, isJob, isRequest } from './experiment.ts';
-import { cellAfter, type MaskedRow } from './outcome.ts';
-import type { Comparison, Specification } from './specification.ts';
+import { cellAfter, type MaskedRow, type Outcome } from './outcome.ts';
 import {
   type Access,
   type FinishedActor,
@@ -21,12 +20,26 @@ import { leavesIn } from './values.ts';
 
 const NUMBER = /^"?-?[\d.]+"?$/;
 
+/** See `Comparison`. */
+interface Mismatch {
+  readonly trial: Trial;
+  readonly serial: Trial;
+  readonly differences: readonly Difference[];
+}
+
+/** See `Specification`. */
+interface SerialRuns extends ServiceFacts {
+  readonly plainRuns: readonly Trial[];
+  outcomeOf(trial: Trial): Outcome;
+  compare(trial: Trial): Mismatch | undefined;
+}
+
 export interface Warning {
   readonly name: string;
   /** Whether the warning accounts for all the differences of a comparison. */
-  covers(comparison: Comparison, specification: Specification): boolean;
+  covers(comparison: Mismatch, runs: SerialRuns): boolean;
   /** What the user can do about it. */
-  advise(comparison: Comparison, specification: Specification): string;
+  advise(comparison: Mismatch, runs: SerialRuns): string;
 }
 
 export const WARNINGS: readonly Warning[] = [
@@ -42,12 +55,12 @@ export const WARNINGS: readonly Warning[] = [
   },
   {
     name: 'a reply may be a refusal',
-    covers({ trial }, specification) {
-      const declared = withRefusals(trial, specification);
-      return declared !== undefined && specification.compare(declared)?.differences.length === 0;
+    covers({ trial }, runs) {
+      const declared = withRefusals(trial, runs);
+      return declared !== undefined && runs.compare(declared)?.differences.length === 0;
     },
-    advise({ trial }, specification) {
-      const { operation, outcome, status } = losersOf(trial, specification)[0]!;
+    advise({ trial }, runs) {
+      const { operation, outcome, status } = losersOf(trial, runs)[0]!;
       return outcome === 'ok'
         ? `If this reply tells the client to try again, make ${operation} throw new Refused() when it gets it.`
         : `If this reply tells the client to try again, send ${operation} with { refusals: { ${status}: 'conflict' } }.`;
@@ -59,7 +72,7 @@ export const WARNINGS: readonly Warning[] = [
  * A store and a message cannot be committed together. So if a request is cut off after its commit, and says so, the
  * message is lost in every service without an outbox. If a job sends it, the job's record of sending it is missing too.
  */
-function isUnsentMessage({ trial, serial, differences }: Comparison): boolean {
+function isUnsentMessage({ trial, serial, differences }: Mismatch): boolean {
   const { experiment, actors, changes } = trial;
   const fault = faultOf(experiment);
   const sender = fault?.loses && actors[fault.actor];
@@ -107,7 +120,7 @@ function hasDebit(changes: readonly RowChange[]): boolean {
  * Whether a retry merely drew the next number from a counter, as it would from a sequence. Each differing value must be
  * higher by one, the number must label a new row, and nothing may read the counter or put a limit on it.
  */
-function isSkippedNumber({ trial, differences }: Comparison, specification: Specification): boolean {
+function isSkippedNumber({ trial, differences }: Mismatch, runs: SerialRuns): boolean {
   const fault = faultOf(trial.experiment);
   const lost = trial.calls?.find(({ fate }) => fate === 'lost' || fate === 'reply-lost');
   if (fault === undefined || lost === undefined || !differences.every(isNextNumber)) return false;
@@ -122,7 +135,7 @@ function isSkippedNumber({ trial, differences }: Comparison, specification: Spec
   const isRead = ({ accesses }: FinishedActor): boolean =>
     accesses.some(({ reads, writes }) => includes(reads, table) && !includes(writes, table));
   const isLimited = trial.calls!.some((call) => includes(call.writes, table) && checksOldValue(call));
-  return !isLimited && !specification.plainRuns.some(({ actors }) => actors.some(isRead));
+  return !isLimited && !runs.plainRuns.some(({ actors }) => actors.some(isRead));
 }
 
 function isNextNumber({ column, actual, expected }: Difference): boolean {
@@ -136,8 +149,8 @@ function isNextNumber({ column, actual, expected }: Difference): boolean {
 const declarations = new WeakMap<Trial, Trial>();
 
 /** The trial as it would be if its losers had thrown `Refused`. Undefined if it has none. */
-export function withRefusals(trial: Trial, specification: Specification): Trial | undefined {
-  const losers = losersOf(trial, specification);
+export function withRefusals(trial: Trial, runs: SerialRuns): Trial | undefined {
+  const losers = losersOf(trial, runs);
   if (losers.length === 0) return undefined;
   const declare = (actor: FinishedActor): FinishedActor => {
     if (!isRequest(actor) || !losers.includes(actor)) return actor;
@@ -149,12 +162,10 @@ export function withRefusals(trial: Trial, specification: Specification): Trial 
 }
 
 /** The requests of a race that gave up without changing anything, and whose reply may be saying so. */
-function losersOf(trial: Trial, specification: Specification): readonly Reply[] {
+function losersOf(trial: Trial, runs: SerialRuns): readonly Reply[] {
   if (trial.experiment.kind !== 'race' || trial.calls === undefined) return [];
-  const successes = specification.plainRuns.flatMap((run) =>
-    [...specification.outcomeOf(run).replies].filter(
-      ([reply]) => reply.outcome === 'ok' && (reply as FinishedActor).hasWritten,
-    ),
+  const successes = runs.plainRuns.flatMap((run) =>
+    [...runs.outcomeOf(run).replies].filter(([reply]) => reply.outcome === 'ok' && (reply as FinishedActor).hasWritten),
   );
   // A message may go on with data, so only its first word counts.
   const gistOf = ([column, json]: Fact): string => `${column} ${json.split(' ')[0]}`;
@@ -164,7 +175,7 @@ function losersOf(trial: Trial, specification: Specification): readonly Reply[] 
   const isOwnWord = ([column, value]: Fact): boolean =>
     !usual.has(gistOf([column, value])) &&
     !stored.includes(value.startsWith('"') ? value.slice(1, -1) : `"${column.split('.').at(-1)}":${value}`);
-  return [...specification.outcomeOf(trial).replies].flatMap(([reply, row]) => {
+  return [...runs.outcomeOf(trial).replies].flatMap(([reply, row]) => {
     const own = successes
       .filter(([{ operation }]) => operation === reply.operation)
       .map(([, one]) => factsIn(one).map(String));
@@ -173,14 +184,14 @@ function losersOf(trial: Trial, specification: Specification): readonly Reply[] 
     const claimsSuccess = factsIn(row).some((fact) => flags.includes(String(fact)));
     const hasGivenUp =
       reply.outcome === 'ok'
-        ? hasKeptOut(reply as FinishedActor, trial, specification) && !claimsSuccess && factsIn(row).some(isOwnWord)
+        ? hasKeptOut(reply as FinishedActor, trial, runs) && !claimsSuccess && factsIn(row).some(isOwnWord)
         : isVagueRefusal(reply);
     return hasGivenUp ? [reply] : [];
   });
 }
 
 /** Whether the calls show that an actor changed no data. It may have taken a lock, or rolled its writes back. */
-function hasKeptOut(actor: FinishedActor, { actors, calls = [] }: Trial, { changedTables }: Specification): boolean {
+function hasKeptOut(actor: FinishedActor, { actors, calls = [] }: Trial, { changedTables }: SerialRuns): boolean {
   if (!actor.hasWritten) return true;
   const own = calls.filter((call) => actors[call.actor] === actor && call.kind === 'write');
   const log = new CallLog(calls);

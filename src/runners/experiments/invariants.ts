@@ -9,6 +9,9 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../support/units.ts';
 import type { Environment } from './environment.ts';
 
+/** A position in a trial's own history would be mistaken for one in the run's history. */
+const POSITION = / \((?:operation|observation)s? \d[^)]*\)/g;
+
 export class Invariants {
   readonly #test: ServiceTest;
   readonly #setup: unknown;
@@ -58,7 +61,9 @@ export class Invariants {
     const broken = guarantees.flatMap(({ name, check }) => {
       const verdict = check(history);
       this.#verdicts.get(name)!.push(verdict);
-      return verdict.verdict === 'violated' ? [[name, verdict.anomalies[0].message] as const] : [];
+      return verdict.verdict === 'violated'
+        ? [[name, verdict.anomalies[0].message.replaceAll(POSITION, '')] as const]
+        : [];
     });
     return broken.length === 0 ? {} : { brokenInvariants: Object.fromEntries(broken) };
   }

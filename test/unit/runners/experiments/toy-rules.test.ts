@@ -92,7 +92,9 @@ describe('a message after the commit', () => {
       closing(({ db, effect }) => db.insert('invoices', { total: 5 }).then(() => effect('mail'))),
       'partial-write',
     ],
-  ])('fails if %s', ([, toy, kind]) => expectFinding(toy, `close interrupted: ${kind}`));
+  ])('fails if %s', async ([, toy, kind]) => {
+    await expectFinding(toy, `close interrupted: ${kind}`);
+  });
 
   test('fails if the request hides the failure', async () => {
     const toy = closing(({ post }) => post('parcel', { to: 'ada' }).catch(() => undefined));
