@@ -44,7 +44,7 @@ export function inspect(catalogue: Catalogue): Capabilities['catalogue'] {
 }
 
 /** Implements `catalogue.footprintOf`. */
-export function footprintsIn(catalogue: Catalogue): (call: Call) => Footprint {
+function footprintsIn(catalogue: Catalogue): (call: Call) => Footprint {
   const relations = groupBy(catalogue.relations, ({ name }) => name);
   const keysFrom = groupBy(catalogue.foreignKeys, ({ child }) => child);
   const keysTo = groupBy(catalogue.foreignKeys, ({ parent }) => parent);
