@@ -43,11 +43,14 @@ export async function search(
 
   const variant = entry.variant === undefined ? [] : ['--variant', entry.variant];
   const only = entry.guarantee === undefined ? [] : ['--guarantee', entry.guarantee];
-  const flags = [...variant, ...only, '--bail', '--no-shrink', '--out', `../reports/${entry.name}-${role}`];
+  // A fixed version gets its whole budget in one command. Restarting after each exit of a server might never end.
+  const isFixed = role === 'good';
+  const bail = isFixed ? [] : ['--bail'];
+  const flags = [...variant, ...only, ...bail, '--no-shrink', '--out', `../reports/${entry.name}-${role}`];
   const symptom = new RegExp('violation' in entry && role === 'bad' ? entry.violation : ANY_BUT_AN_EXIT);
   const cost: { runs: number; cpuSeconds: number; otherViolations?: number } = { runs: 0, cpuSeconds: 0 };
   let failure: GroupEntry | undefined;
-  while (failure === undefined) {
+  for (;;) {
     if (cost.runs === lastSeed) return { verdict: 'untested', ...cost };
     const seeds = `${cost.runs + 1}..${lastSeed ?? MAX_SEED}`;
     const maxSeconds = lastSeed === undefined ? SEARCH_SECONDS : Infinity;
@@ -55,14 +58,16 @@ export async function search(
     const { runs, failures } = document as RunDocument;
     cost.runs += runs.finished;
     cost.cpuSeconds += cpuSeconds;
-    // A control that is undecided for the seed of the find proves nothing.
-    const minHolds = role === 'good' ? (lastSeed ?? 1) : 1;
-    if (failures.length === 0)
-      return { verdict: isTested(document as RunDocument, minHolds) ? 'holds' : 'untested', ...cost };
     for (const { seed, guarantee, anomaly, message } of failures)
       console.log(`  seed ${seed}, ${guarantee}/${anomaly}: ${message}`);
     failure = failures.find(({ guarantee, anomaly }) => symptom.test(`${guarantee}/${anomaly}`));
-    if (failure === undefined) cost.otherViolations = (cost.otherViolations ?? 0) + 1;
+    if (failure !== undefined) break;
+    const failedRuns = (document as RunDocument).results.flatMap((result) => result.failures).length;
+    if (failedRuns > 0) cost.otherViolations = (cost.otherViolations ?? 0) + failedRuns;
+    // A control that is undecided for the seed of the find proves nothing.
+    const minHolds = isFixed ? (lastSeed ?? 1) : 1;
+    if (isFixed || failures.length === 0)
+      return { verdict: isTested(document as RunDocument, minHolds) ? 'holds' : 'untested', ...cost };
   }
 
   if (!shrinks) return { verdict: 'violated', ...cost, guarantee: failure.guarantee };
@@ -78,8 +83,8 @@ function isTested({ broken, results }: RunDocument, minHolds: number): boolean {
   const guarantees = results.flatMap((result) => result.guarantees);
   for (const guarantee of guarantees) console.log(`  ${guarantee.name}: ${JSON.stringify(guarantee.runs)}`);
   if (broken.length > 0) console.log(`  broken: ${JSON.stringify(broken[0])}`);
-  // Recovery is vacuous for a workload without final operations.
-  const own = guarantees.filter(({ name }) => name !== 'recovery');
+  // Recovery is vacuous for a workload without final operations, and exits are counted apart.
+  const own = guarantees.filter(({ name }) => name !== 'recovery' && name !== 'no-unexpected-exit');
   return (
     broken.length === 0 &&
     own.length > 0 &&
