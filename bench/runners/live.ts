@@ -1,13 +1,13 @@
 // Measures how many operations per second can be recorded from a real store and checked, and the recorder's overhead.
 // Requires the store's servers.
 // Run: npm run bench -- live [store] [clients] [seconds]
-import { recorder } from '../../src/definition/clients/recorder.ts';
-import { loadTest } from '../../src/definition/tests/load-test.ts';
-import { liveSystem } from '../../src/runners/live/live-system.ts';
 import { checkRun } from '../../src/search/plans/check-run.ts';
 import { drawPlan } from '../../src/search/plans/draw-plan.ts';
 import { execute } from '../../src/search/plans/run-plan.ts';
-import { storeFile } from '../../src/stores/catalogue.ts';
+import { recorder } from '../../src/services/definition/clients/recorder.ts';
+import { loadTest } from '../../src/services/definition/tests/load-test.ts';
+import { liveSystem } from '../../src/services/live/live-system.ts';
+import { storeFile } from '../../src/services/stores/catalogue.ts';
 import { cpuSeconds, median } from '../support/measure.ts';
 
 const RECORDED = 200_000;

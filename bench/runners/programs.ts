@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildGoPackage } from '../../src/hosts/wasi/build-go-package.ts';
+import { buildGoPackage } from '../../src/services/hosts/wasi/build-go-package.ts';
 import { measureScript } from '../support/command-usage.ts';
 
 const VIRTUAL_SECONDS = 60;

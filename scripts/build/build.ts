@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build, type OutputFile } from 'esbuild';
 import manifest from '../../package.json' with { type: 'json' };
-import { STORE_NAMES, storeEntry } from '../../src/stores/catalogue.ts';
+import { STORE_NAMES, storeEntry } from '../../src/services/stores/catalogue.ts';
 import { STAMP_FILE, stampSources } from '../../src/support/fresh-build.ts';
 import { entryFile, packageFile, PRELOAD, PROGRAMS, publicEntries } from '../../src/support/package-files.ts';
 import { makeFolderFor, writeAtomically } from '../../src/support/write-atomically.ts';
@@ -41,7 +41,8 @@ async function bundle(): Promise<readonly OutputFile[]> {
   const entries = [...Object.values(publicEntries()), ...Object.values(PROGRAMS), ...STORE_NAMES.map(storeEntry)];
   // These must not import the shared chunk: they have to start quickly, or run before a checkout is rebuilt.
   const standalone: readonly string[] = ['api/runtime', PROGRAMS.tlsFront, PROGRAMS.samplerWorker, PROGRAMS.command];
-  const isStandalone = (entry: string): boolean => standalone.includes(entry) || entry.startsWith('hosts/guest/');
+  const isStandalone = (entry: string): boolean =>
+    standalone.includes(entry) || entry.startsWith('services/hosts/guest/');
   const separate = await build({
     ...common,
     entryPoints: entries.filter(isStandalone).map(sourceOf),

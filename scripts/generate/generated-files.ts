@@ -1,18 +1,18 @@
-import { compileFromFile } from 'json-schema-to-typescript';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import { compileFromFile } from 'json-schema-to-typescript';
 import { format, resolveConfig } from 'prettier';
 import { formatMeasurements } from '../../bench/real-software/tables.ts';
+import { durationText } from '../../src/api/unstable/checkers.ts';
 import { checkProperty, PROPERTIES } from '../../src/checkers/core/claims/properties.ts';
 import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
-import { LIMITS } from '../../src/definition/limits/limits.ts';
-import { durationText } from '../../src/api/unstable/checkers.ts';
 import { systems } from '../../src/models/index.ts';
 import type { FaultFields } from '../../src/nemesis/fault-definition.ts';
 import type { FaultModel } from '../../src/nemesis/fault-model.ts';
 import { FAULTS } from '../../src/nemesis/faults/catalogue.ts';
 import { PARTITION_SHAPES } from '../../src/nemesis/partition-shapes.ts';
 import { SCOPES } from '../../src/nemesis/targets.ts';
+import { LIMITS } from '../../src/services/definition/limits/limits.ts';
 import { groupBy } from '../../src/support/group-by.ts';
 
 interface GeneratedFile {

@@ -1,8 +1,8 @@
 // Compares the embedded engine of `redis()` with the installed Redis on random sequences of commands, and prints each
 // difference with only the steps that it needs.
 // Run: npm run soak -- redis [sequences] [first seed]
-import { embeddedRedis } from '../../src/stores/redis/embedded.ts';
-import { realRedis } from '../../src/stores/redis/server.ts';
+import { embeddedRedis } from '../../src/services/stores/redis/embedded.ts';
+import { realRedis } from '../../src/services/stores/redis/server.ts';
 import { compareRedis } from '../../test/helpers/stores/compare-redis.ts';
 import { randomSequence, type Sequence } from '../../test/helpers/stores/redis-sequences.ts';
 

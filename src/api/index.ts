@@ -3,19 +3,19 @@
 
 // Tests and their nodes
 export { runTest, type TestOptions, type TestResult } from '../actions/run/run-test.ts';
-export { Refused } from '../definition/clients/client-errors.ts';
-export { defineFault } from '../definition/tests/define-fault.ts';
-export { type DefinedTest, defineTest } from '../definition/tests/define-test.ts';
+export { Refused } from '../services/definition/clients/client-errors.ts';
+export { defineFault } from '../services/definition/tests/define-fault.ts';
+export { type DefinedTest, defineTest } from '../services/definition/tests/define-test.ts';
 export {
   http,
   type Http,
   type HttpClient,
   type HttpClientOptions,
   type HttpMethods,
-} from '../definition/clients/http/http.ts';
-export { HttpError } from '../definition/clients/http/http-error.ts';
-export type { FormFields, HttpHeaders } from '../definition/clients/http/request-body.ts';
-export type { RequestOptions } from '../definition/clients/http/send.ts';
+} from '../services/definition/clients/http/http.ts';
+export { HttpError } from '../services/definition/clients/http/http-error.ts';
+export type { FormFields, HttpHeaders } from '../services/definition/clients/http/request-body.ts';
+export type { RequestOptions } from '../services/definition/clients/http/send.ts';
 export type {
   Argv,
   DefinedFault,
@@ -27,14 +27,14 @@ export type {
   RoleContext,
   RoleHooks,
   StartContext,
-} from '../definition/nodes/live-role.ts';
-export type { LibraryNode, NodeDefinition } from '../definition/nodes/node-definition.ts';
-export { command, type CommandOptions } from '../definition/nodes/command.ts';
-export { library } from '../definition/nodes/library.ts';
-export type { MigrationOptions } from '../definition/nodes/migrations.ts';
-export { node, type NodeOptions } from '../definition/nodes/node.ts';
-export { paymentProvider, type PaymentProviderOptions } from '../definition/nodes/payment-provider.ts';
-export { maelstromNode, type MaelstromNodeOptions } from '../definition/nodes/maelstrom-node.ts';
+} from '../services/definition/nodes/live-role.ts';
+export type { LibraryNode, NodeDefinition } from '../services/definition/nodes/node-definition.ts';
+export { command, type CommandOptions } from '../services/definition/nodes/command.ts';
+export { library } from '../services/definition/nodes/library.ts';
+export type { MigrationOptions } from '../services/definition/nodes/migrations.ts';
+export { node, type NodeOptions } from '../services/definition/nodes/node.ts';
+export { paymentProvider, type PaymentProviderOptions } from '../services/definition/nodes/payment-provider.ts';
+export { maelstromNode, type MaelstromNodeOptions } from '../services/definition/nodes/maelstrom-node.ts';
 export type { Secrets } from '../definition/secrets/secrets.ts';
 export type {
   CapRoles,
@@ -50,29 +50,29 @@ export type {
   OperationMessages,
   SetupContext,
   TestDefinition,
-} from '../definition/tests/test-definition.ts';
+} from '../services/definition/tests/test-definition.ts';
 
 // Stores
-export { etcd } from '../stores/etcd/etcd.ts';
-export { galera } from '../stores/galera/galera.ts';
-export { kafkaCluster } from '../stores/kafka/kafka.ts';
-export type { ServerSettings, StoreOptions } from '../stores/command-store.ts';
-export { mariadb, type MariadbOptions } from '../stores/mariadb/mariadb.ts';
-export { mongodb } from '../stores/mongodb/mongodb.ts';
-export { nats } from '../stores/nats/nats.ts';
-export { postgres, type PostgresOptions } from '../stores/postgres/postgres.ts';
-export { redisCluster } from '../stores/redis-cluster/redis-cluster.ts';
-export { redis, type RedisOptions, redisReplica } from '../stores/redis/redis.ts';
-export { zookeeper } from '../stores/zookeeper/zookeeper.ts';
+export { etcd } from '../services/stores/etcd/etcd.ts';
+export { galera } from '../services/stores/galera/galera.ts';
+export { kafkaCluster } from '../services/stores/kafka/kafka.ts';
+export type { ServerSettings, StoreOptions } from '../services/stores/command-store.ts';
+export { mariadb, type MariadbOptions } from '../services/stores/mariadb/mariadb.ts';
+export { mongodb } from '../services/stores/mongodb/mongodb.ts';
+export { nats } from '../services/stores/nats/nats.ts';
+export { postgres, type PostgresOptions } from '../services/stores/postgres/postgres.ts';
+export { redisCluster } from '../services/stores/redis-cluster/redis-cluster.ts';
+export { redis, type RedisOptions, redisReplica } from '../services/stores/redis/redis.ts';
+export { zookeeper } from '../services/stores/zookeeper/zookeeper.ts';
 
 // Database clients
 export * as clients from './clients.ts';
-export type { ConnectionOptions, DatabaseClient } from '../stores/clients/database-client.ts';
-export type { ListClient, ListOptions, ListSession } from '../stores/clients/lists.ts';
-export type { RegisterClient, RegisterSession } from '../stores/clients/registers.ts';
-export type { SqlListOptions, SqlOptions } from '../stores/clients/sql.ts';
-export type { EtcdClientOptions } from '../stores/etcd/client.ts';
-export type { ZookeeperClientOptions } from '../stores/zookeeper/client.ts';
+export type { ConnectionOptions, DatabaseClient } from '../services/stores/clients/database-client.ts';
+export type { ListClient, ListOptions, ListSession } from '../services/stores/clients/lists.ts';
+export type { RegisterClient, RegisterSession } from '../services/stores/clients/registers.ts';
+export type { SqlListOptions, SqlOptions } from '../services/stores/clients/sql.ts';
+export type { EtcdClientOptions } from '../services/stores/etcd/client.ts';
+export type { ZookeeperClientOptions } from '../services/stores/zookeeper/client.ts';
 
 // Models and runners
 export type { FaultName } from '../nemesis/fault-names.ts';
@@ -98,15 +98,15 @@ export { type PhaseLengths, phasesOf } from '../simulation/phases.ts';
 // Workloads
 export * as workloads from './workloads.ts';
 export type { BankWorkloadOptions, LevelOptions, Transfer } from '../workloads/catalogue/anomalies.ts';
-export type { AtomicOptions } from '../workloads/catalogue/atomic.ts';
-export type { JobQueue, JobTable } from '../workloads/job-queues/job-queue.ts';
+export type { AtomicOptions } from '../services/atomicity/workload.ts';
+export type { JobQueue, JobTable } from '../services/atomicity/queues/job-queue.ts';
 export type {
   Accepted,
   AcceptedDifference,
   Baseline,
   DifferenceKind,
   KnownDifference,
-} from '../checkers/atomicity/accept.ts';
+} from '../services/atomicity/checker/accept.ts';
 export type { PaddingOptions, StoredValue } from '../workloads/padding.ts';
 export type { WorkloadOptions } from '../workloads/catalogue/catalogue.ts';
 export type { ConvergentOptions } from '../workloads/catalogue/convergent.ts';
@@ -162,16 +162,16 @@ export { boundedStaleness, type StalenessOptions } from '../checkers/staleness/c
 export { type StalenessBound, type VersionOptions, visibility } from '../checkers/staleness/stale-reads.ts';
 export { externalConsistency, type TimestampedNames } from '../checkers/timestamps/external-consistency.ts';
 export { type Anomaly, type Verdict, type VerdictKind, verdictOf } from '../checkers/core/verdict.ts';
-export { invariant } from '../definition/invariants/invariant.ts';
+export { invariant } from '../services/definition/invariants/invariant.ts';
 export type {
   InvariantContext,
   InvariantOptions,
   PerformedOperation,
   RecordedEffect,
-} from '../definition/invariants/invariant-context.ts';
-export { linearizableModel, type ModelDefinition } from '../definition/model/linearizable-model.ts';
-export { noLogLine, type NoLogLineOptions } from '../definition/servers/no-log-line.ts';
-export type { ExpectedExit, ServerOptions } from '../definition/servers/server-options.ts';
+} from '../services/definition/invariants/invariant-context.ts';
+export { linearizableModel, type ModelDefinition } from '../services/definition/model/linearizable-model.ts';
+export { noLogLine, type NoLogLineOptions } from '../services/definition/servers/no-log-line.ts';
+export type { ExpectedExit, ServerOptions } from '../services/definition/servers/server-options.ts';
 export { cite, sentence } from '../history/text/sentence.ts';
 
 // Histories and their checkers
@@ -196,7 +196,7 @@ export {
   type RecordedClient,
   type Recorder,
   recorder,
-} from '../definition/clients/recorder.ts';
+} from '../services/definition/clients/recorder.ts';
 
 // Other option types
 export type { ExpectedVerdict } from '../checkers/core/claims/expected-verdict.ts';
@@ -209,7 +209,7 @@ export type { SpecName } from '../checkers/linearizability/specs/catalog.ts';
 export type { ProgressOptions } from '../checkers/progress/fault-windows.ts';
 export type { SessionGuarantee } from '../checkers/sessions/check-session-guarantees.ts';
 export type { Capabilities } from '../definition/systems/capabilities.ts';
-export type { TestGuarantee } from '../definition/tests/call-types.ts';
+export type { TestGuarantee } from '../services/definition/tests/call-types.ts';
 export type { TimeUnit } from '../history/clock.ts';
 export type { Format } from '../history/format.ts';
 export type { ReadOptions } from '../history/input.ts';

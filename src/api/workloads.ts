@@ -1,6 +1,6 @@
 // The `workloads` namespace of the `capcheck` entry point.
 export { bank, causalReverse, g2, longFork } from '../workloads/catalogue/anomalies.ts';
-export { atomic } from '../workloads/catalogue/atomic.ts';
+export { atomic } from '../services/atomicity/workload.ts';
 export { workloadNamed as named } from '../workloads/catalogue/catalogue.ts';
 export { convergent } from '../workloads/catalogue/convergent.ts';
 export { healthCheck } from '../workloads/catalogue/health-check.ts';

@@ -1,7 +1,7 @@
-import type { Experiment } from '../checkers/atomicity/experiment.ts';
 import type { SavedChanges } from '../history/lost-changes.ts';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
+import type { Experiment } from '../services/atomicity/checker/experiment.ts';
 import type { Deviation } from '../simulation/deviations.ts';
 import type { PriorityPlan } from '../simulation/link-priorities.ts';
 import type { Topology } from '../simulation/topology.ts';

@@ -1,3 +1,5 @@
+import cliProgress from 'cli-progress';
+import { capabilitiesOf } from '../definition/runners/runner-of.ts';
 import type { System } from '../definition/systems/system.ts';
 import { faultEventOf } from '../history/fault-event.ts';
 import { countOf, durationText, instantText, roughDuration } from '../history/text/plain-text.ts';
@@ -6,8 +8,6 @@ import type { Topology } from '../simulation/topology.ts';
 import { NANOS_PER_MILLI } from '../support/units.ts';
 import { faultText } from './html/faults.ts';
 import type { Terminal } from './terminal.ts';
-import cliProgress from 'cli-progress';
-import { capabilitiesOf } from '../runners/runner-of.ts';
 
 /** Reports the progress of a campaign on standard error. */
 export interface Progress {

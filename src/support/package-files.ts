@@ -5,28 +5,28 @@
 export const PROGRAMS = {
   command: 'cli/main',
   commandStart: 'cli/start',
-  testProcess: 'actions/run/test-process',
-  batchWorker: 'search/engine/batch-worker',
+  testProcess: 'cli/workers/test-process',
+  batchWorker: 'cli/workers/batch-worker',
   partWorker: 'search/parallel-check/part-worker',
-  probeWorker: 'search/shrink/probe-worker',
+  probeWorker: 'cli/workers/probe-worker',
   samplerWorker: 'support/endless-loops/sampler-worker',
-  serviceWorker: 'runners/service/service-worker',
-  prepareMain: 'runners/service/commands/prepare-main',
-  wasiWorker: 'hosts/wasi/wasi-worker',
-  processWorker: 'runners/maelstrom/engines/real-time/process-worker',
-  liveDriver: 'runners/live/driver/main',
-  typescriptRegister: 'runners/live/typescript/register',
-  typescriptHooks: 'runners/live/typescript/hooks',
-  postgresFront: 'stores/postgres/front',
-  storeGateway: 'stores/gateway/main',
-  tlsFront: 'runners/live/tls-front',
-  libraryServer: 'hosts/guest/library-server',
-  paymentProvider: 'hosts/guest/payment-provider',
-  determinismJob: 'search/determinism/job-process',
+  serviceWorker: 'services/simulated/service-worker',
+  prepareMain: 'services/simulated/commands/prepare-main',
+  wasiWorker: 'services/hosts/wasi/wasi-worker',
+  processWorker: 'services/maelstrom/engines/real-time/process-worker',
+  liveDriver: 'services/live/driver/main',
+  typescriptRegister: 'services/live/typescript/register',
+  typescriptHooks: 'services/live/typescript/hooks',
+  postgresFront: 'services/stores/postgres/front',
+  storeGateway: 'services/stores/gateway/main',
+  tlsFront: 'services/live/tls-front',
+  libraryServer: 'services/hosts/guest/library-server',
+  paymentProvider: 'services/hosts/guest/payment-provider',
+  determinismJob: 'cli/workers/determinism-process',
 } as const;
 
 /** The module that live Node processes load behind proxies. It is built as one CommonJS file, for `--require`. */
-export const PRELOAD = 'runners/live/proxies/preload';
+export const PRELOAD = 'services/live/proxies/preload';
 
 /** The folder of the running code: `dist` or `src`. */
 export const CODE_ROOT: URL = new URL('../', import.meta.url);

@@ -1,14 +1,14 @@
-import type { Accepted } from '../checkers/atomicity/accept.ts';
 import type { CopyReaders } from '../checkers/convergence/replicas-agree.ts';
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import type { Vocabulary } from '../history/text/vocabulary.ts';
+import type { Accepted } from '../services/atomicity/checker/accept.ts';
+import type { JobQueue } from '../services/atomicity/queues/job-queue.ts';
 import type { Phases } from '../simulation/phases.ts';
 import type { Untyped } from '../support/json-data.ts';
 import { MICROS_PER_MILLI } from '../support/units.ts';
 import type { Padding } from './padding.ts';
 import type { Completion, DrawnOperation, PlannedOperation } from './planned-operation.ts';
 import type { Random } from './random.ts';
-import type { JobQueue } from './job-queues/job-queue.ts';
 
 /**
  * A set of client operations and the guarantees on their history, independent of where they run (as in Jepsen). Any

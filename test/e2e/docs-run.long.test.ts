@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
+import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
 import { excerptPattern } from '../helpers/docs-pages.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

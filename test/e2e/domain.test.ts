@@ -79,7 +79,7 @@ test('a final query returns typed rows after the operations of all clients', asy
   });
 });
 
-test.each(['api/runtime', 'hosts/guest/library-server', 'hosts/guest/payment-provider'])(
+test.each(['api/runtime', 'services/hosts/guest/library-server', 'services/hosts/guest/payment-provider'])(
   '%s imports only modules of Node',
   (name) => {
     const code = readFileSync(new URL(`../../dist/${name}.js`, import.meta.url), 'utf8');

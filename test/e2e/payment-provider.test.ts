@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { implementationOf } from '../../src/definition/nodes/node-definition.ts';
-import { paymentProvider } from '../../src/definition/nodes/payment-provider.ts';
+import { implementationOf } from '../../src/services/definition/nodes/node-definition.ts';
+import { paymentProvider } from '../../src/services/definition/nodes/payment-provider.ts';
 import { runHosts } from '../helpers/service-run.ts';
 
 const directory = fileURLToPath(new URL('../fixtures/services/domain/', import.meta.url));

@@ -26,7 +26,7 @@ test('the cache of compiled modules notices a change to an imported type', async
 
 test.each(['commonjs', 'module'])('a real process transpiles as a simulated one does: %s', (type) => {
   const cwd = writeProject({ ...DECORATED, ...TYPESCRIPT, 'package.json': JSON.stringify({ type }) });
-  const args = ['--import', resolve('dist/runners/live/typescript/register.js'), 'app.ts'];
+  const args = ['--import', resolve('dist/services/live/typescript/register.js'), 'app.ts'];
   expect(execFileSync(process.execPath, args, { cwd, encoding: 'utf8' })).toBe(
     'Number,String,Object,Team,Date role 13\n',
   );

@@ -1,11 +1,11 @@
 // The search API for the bundled systems, which it finds by the name in a request or a plan.
+import type { Catalog } from '../../src/definition/catalog.ts';
 import type { Plan } from '../../src/definition/plan.ts';
 import type { Run, SimulateOptions } from '../../src/definition/run.ts';
 import * as lookUp from '../../src/definition/systems/look-up.ts';
 import type { System } from '../../src/definition/systems/system.ts';
 import { systems } from '../../src/models/index.ts';
 import { type Preset, presetOf, PRESETS } from '../../src/nemesis/preset.ts';
-import type { Catalog } from '../../src/runners/catalog.ts';
 import * as cases from '../../src/search/cases/case-file.ts';
 import type { CheckedRun } from '../../src/search/plans/check-run.ts';
 import * as draw from '../../src/search/plans/draw-plan.ts';

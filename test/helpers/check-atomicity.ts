@@ -1,7 +1,7 @@
-import type { Accepted } from '../../src/checkers/atomicity/accept.ts';
-import { atomicity } from '../../src/checkers/atomicity/atomicity.ts';
-import { nameExperiment } from '../../src/checkers/atomicity/experiment.ts';
 import type { History } from '../../src/history/history.ts';
+import type { Accepted } from '../../src/services/atomicity/checker/accept.ts';
+import { atomicity } from '../../src/services/atomicity/checker/atomicity.ts';
+import { nameExperiment } from '../../src/services/atomicity/checker/experiment.ts';
 
 /** Returns the verdict with its notes, and one line for each cause, such as `move + rename: lost-update`. */
 export function checkAtomicity(history: History, accepted: Accepted = { accept: [] }) {

@@ -5,10 +5,10 @@
 // that fails prints its error, and the script goes on.
 import { cpSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { command } from '../../src/definition/nodes/command.ts';
-import type { BootedMachine } from '../../src/hosts/node/process/machine.ts';
-import { prepareSupervised } from '../../src/runners/service/commands/supervised-role.ts';
-import type { FileSystemName } from '../../src/simulation/files/disk-files.ts';
+import { command } from '../../src/services/definition/nodes/command.ts';
+import type { FileSystemName } from '../../src/services/hosts/files/disk-files.ts';
+import type { BootedMachine } from '../../src/services/hosts/node/process/machine.ts';
+import { prepareSupervised } from '../../src/services/simulated/commands/supervised-role.ts';
 import { on, runHosts, type RunOptions, type ServiceRun } from './service-run.ts';
 import { serviceTest } from './service-test.ts';
 import { temporaryFolder } from './temporary-folder.ts';

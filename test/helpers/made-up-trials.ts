@@ -1,6 +1,8 @@
 // Trials from short forms. Requests are written as `pay0 cancel1:409`: operation, caller, and any status of failure or `timeout`.
-import { atomicity } from '../../src/checkers/atomicity/atomicity.ts';
-import { inOrder, plainActor } from '../../src/checkers/atomicity/experiment.ts';
+import { History } from '../../src/history/history.ts';
+import type { Accepted } from '../../src/services/atomicity/checker/accept.ts';
+import { atomicity } from '../../src/services/atomicity/checker/atomicity.ts';
+import { inOrder, plainActor } from '../../src/services/atomicity/checker/experiment.ts';
 import {
   EXPERIMENTER,
   FIRST_TRIAL,
@@ -14,10 +16,8 @@ import {
   TRIAL,
   type Trial,
   type TrialCall,
-} from '../../src/checkers/atomicity/trial.ts';
-import type { Accepted } from '../../src/checkers/atomicity/accept.ts';
-import { History } from '../../src/history/history.ts';
-import { sqlRequest } from '../../src/stores/sql/statement.ts';
+} from '../../src/services/atomicity/checker/trial.ts';
+import { sqlRequest } from '../../src/services/stores/sql/statement.ts';
 import { operationsOf } from './operations.ts';
 
 export const inserted = (table: string, after: Row): RowChange => ({ table, key: ['id'], before: null, after });

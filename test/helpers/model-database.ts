@@ -1,7 +1,7 @@
 // Runs two handlers of a generated service on a model of READ COMMITTED with row locks, one call at a time.
-import type { CallPoint } from '../../src/checkers/atomicity/experiment.ts';
-import type { TrialCall } from '../../src/checkers/atomicity/trial.ts';
-import type { DataCall } from '../../src/runners/experiments/data-call.ts';
+import type { CallPoint } from '../../src/services/atomicity/checker/experiment.ts';
+import type { TrialCall } from '../../src/services/atomicity/checker/trial.ts';
+import type { DataCall } from '../../src/services/atomicity/experiments/data-call.ts';
 import type { GeneratedService, Statement } from './generated-services.ts';
 
 type Step = { readonly statement?: Statement; readonly transaction?: number };

@@ -2,8 +2,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { basename, join, resolve } from 'node:path';
 import type { TestContext } from 'vitest';
-import { whyNoHosts, whyNoSupervisor } from '../../src/hosts/linux/availability.ts';
-import { hasProgram } from '../../src/support/machine.ts';
+import { whyNoHosts, whyNoSupervisor } from '../../src/services/hosts/linux/availability.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 type Skippable = Pick<TestContext, 'skip'>;

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import { CallLayer } from '../../src/definition/calls/call-layer.ts';
-import type { HeldCall } from '../../src/definition/calls/interceptor.ts';
-import type { Protocol } from '../../src/definition/calls/protocol.ts';
-import type { Call, CallReply } from '../../src/history/call.ts';
+import type { Call, CallReply } from '../../src/services/definition/calls/call.ts';
+import { CallLayer } from '../../src/services/definition/calls/call-layer.ts';
+import type { HeldCall } from '../../src/services/definition/calls/interceptor.ts';
+import type { Protocol } from '../../src/services/definition/calls/protocol.ts';
 
 export type Decision = 'forward' | 'loseReply' | 'lose' | 'hold';
 

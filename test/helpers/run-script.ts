@@ -2,9 +2,9 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach } from 'vitest';
 import type { Operation } from '../../src/history/operation.generated.ts';
-import { whyNoHosts } from '../../src/hosts/linux/availability.ts';
 import type { Step } from '../../src/nemesis/scenario.generated.ts';
-import { hasProgram } from '../../src/support/machine.ts';
+import { whyNoHosts } from '../../src/services/hosts/linux/availability.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
 import { runBuiltCli } from './run-built-cli.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 

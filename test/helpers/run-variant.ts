@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import type { TestContext } from 'vitest';
-import { whyNoHosts } from '../../src/hosts/linux/availability.ts';
-import { pathOf } from '../../src/stores/postgres/programs.ts';
-import { hasProgram } from '../../src/support/machine.ts';
+import { whyNoHosts } from '../../src/services/hosts/linux/availability.ts';
+import { pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
 import { runBuiltCli } from './run-built-cli.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 

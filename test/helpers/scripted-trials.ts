@@ -1,6 +1,12 @@
 // Trials with jobs, whose turns and accesses follow from a list of calls.
-import { type Actor, type Experiment, inOrder, isJob, type Step } from '../../src/checkers/atomicity/experiment.ts';
-import type { FinishedActor, RowChange, Trial, TrialCall } from '../../src/checkers/atomicity/trial.ts';
+import {
+  type Actor,
+  type Experiment,
+  inOrder,
+  isJob,
+  type Step,
+} from '../../src/services/atomicity/checker/experiment.ts';
+import type { FinishedActor, RowChange, Trial, TrialCall } from '../../src/services/atomicity/checker/trial.ts';
 import { serial, statement } from './made-up-trials.ts';
 
 export const A = { operation: 'a', caller: 0, instance: 0 } as const;

@@ -1,12 +1,12 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { CallLayer } from '../../src/definition/calls/call-layer.ts';
-import type { Protocol } from '../../src/definition/calls/protocol.ts';
-import type { PreparedNode, ProcessOptions } from '../../src/definition/nodes/node-implementation.ts';
 import type { Fault as PlannedFault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
-import { Cluster } from '../../src/runners/service/cluster.ts';
+import type { CallLayer } from '../../src/services/definition/calls/call-layer.ts';
+import type { Protocol } from '../../src/services/definition/calls/protocol.ts';
+import type { PreparedNode, ProcessOptions } from '../../src/services/definition/nodes/node-implementation.ts';
+import { Cluster } from '../../src/services/simulated/cluster.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import { zonePlace } from '../../src/simulation/topology.ts';
 

@@ -1,10 +1,10 @@
 import type { System } from '../../src/definition/systems/system.ts';
-import { contentOf } from '../../src/definition/tests/define-test.ts';
-import { asServiceTest, completeTest } from '../../src/definition/tests/load-test.ts';
-import type { ServiceTest } from '../../src/definition/tests/test.ts';
-import type { TestDefinition } from '../../src/definition/tests/test-definition.ts';
-import { serviceSystem } from '../../src/runners/service/service-system.ts';
-import { fitOperations, fitTiming } from '../../src/runners/service/timing.ts';
+import { contentOf } from '../../src/services/definition/tests/define-test.ts';
+import { asServiceTest, completeTest } from '../../src/services/definition/tests/load-test.ts';
+import type { ServiceTest } from '../../src/services/definition/tests/test.ts';
+import type { TestDefinition } from '../../src/services/definition/tests/test-definition.ts';
+import { serviceSystem } from '../../src/services/simulated/service-system.ts';
+import { fitOperations, fitTiming } from '../../src/services/simulated/timing.ts';
 
 /** A definition as it is loaded from the default export of a file. */
 export function serviceTest(definition: TestDefinition, file = 'shop.ts'): ServiceTest {

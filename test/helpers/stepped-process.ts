@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
-import type { Engine, ProgramDisk, ProgramProcess, Step } from '../../src/hosts/engine.ts';
+import type { Engine, ProgramDisk, ProgramProcess, Step } from '../../src/services/hosts/engine.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const START_MICROS = 1e9;

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { command } from '../../src/definition/nodes/command.ts';
-import type { NodeDefinition } from '../../src/definition/nodes/node-definition.ts';
-import { Cluster } from '../../src/runners/service/cluster.ts';
-import { prepareSupervised } from '../../src/runners/service/commands/supervised-role.ts';
+import { command } from '../../src/services/definition/nodes/command.ts';
+import type { NodeDefinition } from '../../src/services/definition/nodes/node-definition.ts';
+import { Cluster } from '../../src/services/simulated/cluster.ts';
+import { prepareSupervised } from '../../src/services/simulated/commands/supervised-role.ts';
 import { EventLog } from '../../src/simulation/digest.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import { zonePlace } from '../../src/simulation/topology.ts';

@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
-import { Clocks, whyClockIsFixed, writeGoOverlay } from '../../src/runners/live/clocks.ts';
-import { hasProgram } from '../../src/support/machine.ts';
-import { treeOf } from '../../src/support/processes.ts';
+import { Clocks, whyClockIsFixed, writeGoOverlay } from '../../src/services/live/clocks.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
+import { treeOf } from '../../src/services/support/processes.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const HOUR = 3_600_000;

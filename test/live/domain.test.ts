@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, type TestContext, test } from 'vitest';
-import { loadTests } from '../../src/definition/tests/load-test.ts';
-import { missingFor } from '../../src/runners/live/doctor.ts';
+import { loadTests } from '../../src/services/definition/tests/load-test.ts';
+import { missingFor } from '../../src/services/live/doctor.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { inFullRun } from '../helpers/scale.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

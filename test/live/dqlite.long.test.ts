@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { hasProgram, whyNoNamespaces } from '../../src/support/machine.ts';
+import { hasProgram, whyNoNamespaces } from '../../src/services/support/machine.ts';
 import { runCliHere } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

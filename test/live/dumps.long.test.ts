@@ -5,9 +5,9 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { initdb, pathOf } from '../../src/stores/postgres/programs.ts';
-import { findPackage, hasProgram, spawnAsNobody } from '../../src/support/machine.ts';
-import { forEachLine } from '../../src/support/processes.ts';
+import { initdb, pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { findPackage, hasProgram, spawnAsNobody } from '../../src/services/support/machine.ts';
+import { forEachLine } from '../../src/services/support/processes.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { hasProgram } from '../../src/support/machine.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
 import { runCliHere } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -2,9 +2,9 @@ import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { obstacleTo } from '../../src/hosts/lockstep/workspace.ts';
-import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
-import { REDIS_SERVER } from '../../src/stores/redis/connection.ts';
+import { obstacleTo } from '../../src/services/hosts/lockstep/workspace.ts';
+import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
+import { REDIS_SERVER } from '../../src/services/stores/redis/connection.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const WAIT = { timeout: 300_000, interval: 20 };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasProgram } from '../../src/support/machine.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
 import { startMachines } from '../helpers/live/ssh-machines.ts';
 
 /** A stale read needs a partition that lasts until the majority has elected a new leader and accepted a write. */

@@ -1,7 +1,7 @@
 import { symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { whyNoNamespaces } from '../../src/support/machine.ts';
+import { whyNoNamespaces } from '../../src/services/support/machine.ts';
 import { migratedProject } from '../helpers/migrated-project.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { writeProject } from '../helpers/project.ts';

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { Duplex, Readable } from 'node:stream';
 import { createConnection } from 'mysql2/promise';
 import { expect, onTestFinished, test } from 'vitest';
-import { mysqlProtocol } from '../../src/stores/mariadb/protocol.ts';
-import { hasProgram } from '../../src/support/machine.ts';
+import { mysqlProtocol } from '../../src/services/stores/mariadb/protocol.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
 import { expectSameInPieces, type Traffic } from '../helpers/recorded-calls.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import { type OwnedSocket, socketsFromLsof, socketsFromProc } from '../../src/runners/live/proxies/socket-table.ts';
-import { hasProgram } from '../../src/support/machine.ts';
-import { treeFromPs, treeOf } from '../../src/support/processes.ts';
+import { type OwnedSocket, socketsFromLsof, socketsFromProc } from '../../src/services/live/proxies/socket-table.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
+import { treeFromPs, treeOf } from '../../src/services/support/processes.ts';
 import { runConfined } from '../helpers/live/atomic-examples.ts';
 import { besideNeighbours } from '../helpers/live/neighbours.ts';
 

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { obstacleTo } from '../../src/hosts/lockstep/workspace.ts';
-import { REDIS_SERVER } from '../../src/stores/redis/connection.ts';
-import { embeddedRedis } from '../../src/stores/redis/embedded.ts';
-import { realRedis } from '../../src/stores/redis/server.ts';
+import { obstacleTo } from '../../src/services/hosts/lockstep/workspace.ts';
+import { REDIS_SERVER } from '../../src/services/stores/redis/connection.ts';
+import { embeddedRedis } from '../../src/services/stores/redis/embedded.ts';
+import { realRedis } from '../../src/services/stores/redis/server.ts';
 import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
 import { compareRedis } from '../helpers/stores/compare-redis.ts';

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test, type TestContext } from 'vitest';
-import { pathOf } from '../../src/stores/postgres/programs.ts';
-import { hasProgram } from '../../src/support/machine.ts';
+import { pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
 import { type RunningServer, startMysql, startPostgres, startRedis } from '../helpers/live/running-servers.ts';
 import { runVariant } from '../helpers/run-variant.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
-import { hasProgram } from '../../src/support/machine.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { serverOf } from '../helpers/run-variant.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

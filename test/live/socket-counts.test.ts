@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
-import { isAbandoned } from '../../src/definition/clients/client-errors.ts';
-import { countingSockets } from '../../src/runners/live/driver/socket-counts.ts';
+import { isAbandoned } from '../../src/services/definition/clients/client-errors.ts';
+import { countingSockets } from '../../src/services/live/driver/socket-counts.ts';
 
 const post = (url: string): Promise<unknown> =>
   new Promise((resolve, reject) => request(url, { method: 'POST' }, resolve).on('error', reject).end('body'));

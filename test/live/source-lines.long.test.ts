@@ -3,10 +3,10 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { lineOf } from '../../src/definition/calls/source-line.ts';
-import { pathOf } from '../../src/stores/postgres/programs.ts';
-import { sqlRequest } from '../../src/stores/sql/statement.ts';
-import { findProgram, hasProgram } from '../../src/support/machine.ts';
+import { lineOf } from '../../src/services/definition/calls/source-line.ts';
+import { pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { sqlRequest } from '../../src/services/stores/sql/statement.ts';
+import { findProgram, hasProgram } from '../../src/services/support/machine.ts';
 import { type RunningServer, startPostgres } from '../helpers/live/running-servers.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { loadTests } from '../../src/definition/tests/load-test.ts';
-import { missingFor } from '../../src/runners/live/doctor.ts';
-import { STORE_NAMES, storeFile } from '../../src/stores/catalogue.ts';
+import { loadTests } from '../../src/services/definition/tests/load-test.ts';
+import { missingFor } from '../../src/services/live/doctor.ts';
+import { STORE_NAMES, storeFile } from '../../src/services/stores/catalogue.ts';
 import { MAIN_STORE_CASES, OTHER_STORE_CASES } from '../helpers/live/store-cases.ts';
 import { testStores } from '../helpers/live/test-stores.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';

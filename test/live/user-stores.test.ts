@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { test } from 'vitest';
-import { loadTests } from '../../src/definition/tests/load-test.ts';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
-import { missingFor } from '../../src/runners/live/doctor.ts';
+import { loadTests } from '../../src/services/definition/tests/load-test.ts';
+import { missingFor } from '../../src/services/live/doctor.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { fullOnly } from '../helpers/scale.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

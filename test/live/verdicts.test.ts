@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, test } from 'vitest';
 import type * as integration from '../../src/api/vitest.ts';
-import { loadTests } from '../../src/definition/tests/load-test.ts';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
-import { missingFor } from '../../src/runners/live/doctor.ts';
 import { readCaseFile } from '../../src/search/cases/case-file.ts';
+import { loadTests } from '../../src/services/definition/tests/load-test.ts';
+import { missingFor } from '../../src/services/live/doctor.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { inFullRun } from '../helpers/scale.ts';
 

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
-import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
+import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
 import { BUILT_MAIN } from '../helpers/campaign/built-process.ts';
 import { CAUSES, copyCourses } from '../helpers/courses.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

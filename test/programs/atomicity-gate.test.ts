@@ -1,6 +1,6 @@
 // An atomicity test as the gate of a pull request: shards, workers, --touching, a time limit and a baseline.
 import { describe, expect, test } from 'vitest';
-import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
+import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
 import { copyProject } from '../helpers/courses.ts';
 
 const FORUM = 'test/fixtures/services/forum';

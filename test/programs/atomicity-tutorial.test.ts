@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
 import type { CaseFile } from '../../src/search/cases/case-file.ts';
-import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
+import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
 import { CAUSES, copyCourses } from '../helpers/courses.ts';
 
 const TUTORIAL = readFileSync('docs/tutorials/atomicity.md', 'utf8');

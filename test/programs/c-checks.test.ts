@@ -1,9 +1,9 @@
 // The checks that find bugs in capcheck's own C: assertions, and the flags of CAPCHECK_CFLAGS.
 import { spawnSync } from 'node:child_process';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { Clocks } from '../../src/runners/live/clocks.ts';
-import { buildPreload } from '../../src/hosts/linux/build-supervisor.ts';
-import { Session } from '../../src/hosts/linux/session.ts';
+import { buildPreload } from '../../src/services/hosts/linux/build-supervisor.ts';
+import { Session } from '../../src/services/hosts/linux/session.ts';
+import { Clocks } from '../../src/services/live/clocks.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

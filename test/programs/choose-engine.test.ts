@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { chooseEngine } from '../../src/runners/maelstrom/engines/choose-engine.ts';
+import { chooseEngine } from '../../src/services/maelstrom/engines/choose-engine.ts';
 import { requireSupervisor, requireTools } from '../helpers/programs.ts';
 import { SteppedProcess } from '../helpers/stepped-process.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

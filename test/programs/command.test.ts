@@ -1,4 +1,4 @@
-// The command with real programs. The fake engine of test/unit/runners/maelstrom covers the details.
+// The command with real programs. The fake engine of test/unit/services/maelstrom covers the details.
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

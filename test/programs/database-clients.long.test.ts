@@ -1,7 +1,7 @@
 // The clients and options that no bundled test simulates.
 import { resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { pathOf } from '../../src/stores/postgres/programs.ts';
+import { pathOf } from '../../src/services/stores/postgres/programs.ts';
 import { requireProgram, runScript } from '../helpers/run-script.ts';
 
 describe.each([

@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { test } from 'vitest';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
-import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
+import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

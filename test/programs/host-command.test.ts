@@ -4,9 +4,9 @@ import { randomUUID } from 'node:crypto';
 import { chmodSync, cpSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
-import { buildSupervisor } from '../../src/hosts/linux/build-supervisor.ts';
-import { asNobody } from '../../src/support/machine.ts';
-import { unlessExited } from '../../src/support/processes.ts';
+import { buildSupervisor } from '../../src/services/hosts/linux/build-supervisor.ts';
+import { asNobody } from '../../src/services/support/machine.ts';
+import { unlessExited } from '../../src/services/support/processes.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -1,9 +1,9 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { describeLimit } from '../../src/definition/limits/limits.ts';
-import { LINUX_LIMITS } from '../../src/definition/limits/linux.ts';
-import { openSupervisorEngine } from '../../src/runners/maelstrom/engines/supervisor-engine.ts';
+import { describeLimit } from '../../src/services/definition/limits/limits.ts';
+import { LINUX_LIMITS } from '../../src/services/definition/limits/linux.ts';
+import { openSupervisorEngine } from '../../src/services/maelstrom/engines/supervisor-engine.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { SteppedProcess } from '../helpers/stepped-process.ts';
 import { python, runHosts } from '../helpers/supervised-hosts.ts';

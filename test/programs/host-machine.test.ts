@@ -5,8 +5,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { command } from '../../src/definition/nodes/command.ts';
-import { NotSimulatedError } from '../../src/definition/tests/service-error.ts';
+import { command } from '../../src/services/definition/nodes/command.ts';
+import { NotSimulatedError } from '../../src/services/definition/tests/service-error.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { python, runHosts } from '../helpers/supervised-hosts.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

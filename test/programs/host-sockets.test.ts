@@ -1,7 +1,7 @@
 // The same programs use sockets on the real Linux and in the simulation.
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { command } from '../../src/definition/nodes/command.ts';
+import { command } from '../../src/services/definition/nodes/command.ts';
 import { runNatively, runSimulated } from '../helpers/linux-both-ways.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { runHosts } from '../helpers/supervised-hosts.ts';

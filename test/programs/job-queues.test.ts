@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test, type TestContext } from 'vitest';
-import { KNOWN_QUEUES } from '../../src/workloads/job-queues/known-queues.ts';
+import { KNOWN_QUEUES } from '../../src/services/atomicity/queues/known-queues.ts';
 import { copyProject } from '../helpers/courses.ts';
 import { requireTools } from '../helpers/programs.ts';
 import { expectQueueTwins, runOnQueue } from '../helpers/queue-twins.ts';

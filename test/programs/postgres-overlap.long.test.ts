@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { pathOf } from '../../src/stores/postgres/programs.ts';
+import { pathOf } from '../../src/services/stores/postgres/programs.ts';
 import { requireProgram, runScript } from '../helpers/run-script.ts';
 
 requireProgram(pathOf('postgres'));

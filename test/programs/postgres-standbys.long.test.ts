@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Step } from '../../src/nemesis/scenario.generated.ts';
-import { pathOf } from '../../src/stores/postgres/programs.ts';
+import { pathOf } from '../../src/services/stores/postgres/programs.ts';
 import { requireProgram, runScript } from '../helpers/run-script.ts';
 
 describe('PostgreSQL with standbys', () => {

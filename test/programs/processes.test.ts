@@ -6,8 +6,8 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { chooseEngine } from '../../src/runners/maelstrom/engines/choose-engine.ts';
-import { openRealTimeEngine } from '../../src/runners/maelstrom/engines/real-time/real-time-engine.ts';
+import { chooseEngine } from '../../src/services/maelstrom/engines/choose-engine.ts';
+import { openRealTimeEngine } from '../../src/services/maelstrom/engines/real-time/real-time-engine.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { stateOf, SteppedProcess } from '../helpers/stepped-process.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -55,7 +55,7 @@ describe.each(['supervisor', 'real-time'] as const)('%s', (name) => {
   test('nothing is left running when capcheck is killed', async () => {
     const folder = temporaryFolder();
     const script = `
-      import { chooseEngine } from './src/runners/maelstrom/engines/choose-engine.ts';
+      import { chooseEngine } from './src/services/maelstrom/engines/choose-engine.ts';
       const { engine } = chooseEngine({ path: '/bin/sh', args: ['-c', 'sleep 1000 & touch ready; while :; do :; done'] }, '${name}');
       engine.start({ seed: 1, folder: () => ${JSON.stringify(folder)} }).step({ monotonicMicros: 0, wallMicros: 0 }, '');
       setInterval(() => {}, 1000);`;

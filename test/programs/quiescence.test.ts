@@ -1,9 +1,9 @@
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, type TestContext } from 'vitest';
-import { whyNoHosts } from '../../src/hosts/linux/availability.ts';
-import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
-import { hasProgram } from '../../src/support/machine.ts';
-import { execute } from '../../src/support/processes.ts';
+import { whyNoHosts } from '../../src/services/hosts/linux/availability.ts';
+import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
+import { hasProgram } from '../../src/services/support/machine.ts';
+import { execute } from '../../src/services/support/processes.ts';
 import { buildProbe } from '../helpers/quiescence/build-probe.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { openSupervisorEngine } from '../../src/runners/maelstrom/engines/supervisor-engine.ts';
+import { openSupervisorEngine } from '../../src/services/maelstrom/engines/supervisor-engine.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { START_WALL_SECONDS, SteppedProcess } from '../helpers/stepped-process.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

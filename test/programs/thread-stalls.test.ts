@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { beforeEach, expect, test } from 'vitest';
-import { command } from '../../src/definition/nodes/command.ts';
 import { type FaultInterval, pairFaults } from '../../src/history/fault-intervals.ts';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
+import { command } from '../../src/services/definition/nodes/command.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { writeProject } from '../helpers/project.ts';
 import { during } from '../helpers/service-run.ts';

@@ -1,11 +1,11 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type Engine, type ProgramDisk, ProgramFailure, type Step } from '../../src/hosts/engine.ts';
-import { buildGoPackage } from '../../src/hosts/wasi/build-go-package.ts';
-import { patchGoModule } from '../../src/hosts/wasi/patch-go-module.ts';
-import { openWasiEngine, type WasiLimits } from '../../src/hosts/wasi/wasi-engine.ts';
-import { WasmBinary } from '../../src/hosts/wasi/wasm-binary.ts';
+import { type Engine, type ProgramDisk, ProgramFailure, type Step } from '../../src/services/hosts/engine.ts';
+import { buildGoPackage } from '../../src/services/hosts/wasi/build-go-package.ts';
+import { patchGoModule } from '../../src/services/hosts/wasi/patch-go-module.ts';
+import { openWasiEngine, type WasiLimits } from '../../src/services/hosts/wasi/wasi-engine.ts';
+import { WasmBinary } from '../../src/services/hosts/wasi/wasm-binary.ts';
 import type { SyncScope } from '../../src/simulation/disk.ts';
 import * as packageFiles from '../../src/support/package-files.ts';
 import { requireTools } from '../helpers/programs.ts';

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { compareRows, placesOf } from '../../src/checkers/atomicity/differences.ts';
-import { learnValues, outcomeOf } from '../../src/checkers/atomicity/outcome.ts';
-import type { RowChange, Trial } from '../../src/checkers/atomicity/trial.ts';
-import { Variation } from '../../src/checkers/atomicity/variation.ts';
+import { compareRows, placesOf } from '../../src/services/atomicity/checker/differences.ts';
+import { learnValues, outcomeOf } from '../../src/services/atomicity/checker/outcome.ts';
+import type { RowChange, Trial } from '../../src/services/atomicity/checker/trial.ts';
+import { Variation } from '../../src/services/atomicity/checker/variation.ts';
 import { inserted, nextId, nowMillis, serial, withReplies } from '../helpers/made-up-trials.ts';
 import { scaled } from '../helpers/scale.ts';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { combinationsOf } from '../../src/checkers/atomicity/combinations.ts';
+import { combinationsOf } from '../../src/services/atomicity/checker/combinations.ts';
 import { subdivide } from '../../src/support/shard.ts';
 
 const NAMES = ['pay', 'cancel', 'ship', 'list', 'refund'];

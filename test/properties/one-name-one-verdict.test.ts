@@ -9,7 +9,7 @@ import { overallVerdict, type Verdict, type VerdictKind } from '../../src/checke
 import { defineSystem } from '../../src/definition/systems/define-system.ts';
 import { HistoryError } from '../../src/history/history-error.ts';
 import { historyFrom, type OperationRecord } from '../../src/history/read.ts';
-import { maelstromWorkload } from '../../src/runners/maelstrom/workloads/catalogue.ts';
+import { maelstromWorkload } from '../../src/services/maelstrom/workloads/catalogue.ts';
 import { CATALOGUE, catalogueEntry, workloadNamed } from '../../src/workloads/catalogue/catalogue.ts';
 import { MAELSTROM_WORKLOADS } from '../../src/workloads/catalogue/maelstrom-names.ts';
 import type { Workload } from '../../src/workloads/workload.ts';

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import type { Run } from '../../definition/run.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { partOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { caseCommand } from '../../report/command-line.ts';
@@ -12,7 +13,6 @@ import { caseName, nameSetting, replayCommand } from '../../report/reporters/tex
 import { formatScore, notesOf } from '../../report/reporters/text/scorecard.ts';
 import { paintVerdict } from '../../report/reporters/text/words.ts';
 import { type Terminal, EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf } from '../../report/terminal.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { countMarks } from '../../search/campaign/mark-counts.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { canExplain } from '../../search/cases/recorded-case.ts';

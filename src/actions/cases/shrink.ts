@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { shownKind } from '../../checkers/core/invariants.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import { caseCommand } from '../../report/command-line.ts';
 import { type CaseView, caseViewOf, witnessText } from '../../report/html/case/case-view.ts';
@@ -13,7 +14,6 @@ import { noteLines } from '../../report/reporters/text/scorecard.ts';
 import { count } from '../../report/reporters/text/words.ts';
 import { describeSize, reportShrinking } from '../../report/shrink-progress.ts';
 import { type Terminal, EXIT_INCOMPLETE, EXIT_INTERRUPTED, exitCodeOf } from '../../report/terminal.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { type OpenedCase, canExplain, chooseFailure, runCase } from '../../search/cases/recorded-case.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
@@ -21,8 +21,8 @@ import { type ShrinkCaseOptions, shrinkCase } from '../../search/shrink/shrink-c
 import { adviseOnFileSystem, type ShrunkFrom } from '../../search/shrink/shrunk-from.ts';
 import { shrunkFile } from '../../search/shrink/shrunk-run.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import { writeOwnFile } from '../../support/own-files.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { ATTEMPTS_FOLDER } from '../folders.ts';
 import { keepingViolation } from '../keep-violation.ts';
 import { diagnose } from './diagnose.ts';

@@ -1,9 +1,9 @@
 import { describeUncalled } from '../../checkers/core/claims/claim-result.ts';
+import type { Catalog } from '../../definition/catalog.ts';
 import { completeRequest } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { replayCommand } from '../../report/reporters/text/reproduce.ts';
 import type { Terminal } from '../../report/terminal.ts';
-import type { Catalog } from '../../runners/catalog.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { recall } from '../../search/recall/recall.ts';
 import type { RecallOutcome, RecallTask } from '../../search/recall/recall-task.ts';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import type { Catalog } from '../../definition/catalog.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { describeNondeterminism, describePair } from '../../report/reporters/text/determinism-text.ts';
 import { replayCommand } from '../../report/reporters/text/reproduce.ts';
 import { EXIT_INTERNAL, type Terminal } from '../../report/terminal.ts';
-import type { Catalog } from '../../runners/catalog.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { systemsOf } from '../../search/campaign/choose-settings.ts';
 import { type Nondeterminism, type Pair, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
 import { groupBy } from '../../support/group-by.ts';

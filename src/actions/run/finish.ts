@@ -1,6 +1,4 @@
 import { join } from 'node:path';
-import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
-import { resultsByCombination } from '../../checkers/atomicity/combination-results.ts';
 import { withChoice } from '../../checkers/core/claims/choice.ts';
 import { describeUnexpected } from '../../checkers/core/claims/expected-verdict.ts';
 import { partialScore, type Score } from '../../checkers/core/claims/scorecard.ts';
@@ -32,6 +30,8 @@ import type { CheckedRun } from '../../search/plans/check-run.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import type { Setting } from '../../search/plans/setting.ts';
 import { adviseOnFileSystem } from '../../search/shrink/shrunk-from.ts';
+import { analysisOf } from '../../services/atomicity/checker/atomicity.ts';
+import { resultsByCombination } from '../../services/atomicity/checker/combination-results.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';

@@ -1,5 +1,6 @@
 // Groups the failing runs of a search by the faults that they need, so that one shallow bug does not hide the others.
 import type { Plan } from '../../definition/plan.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact, presetNamed, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { exclusionOf, isExclusion, kindsOf } from '../../nemesis/exclusions.ts';
@@ -9,7 +10,6 @@ import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { commandLine } from '../../report/command-line.ts';
 import type { FailureCase } from '../../report/html/report-view.ts';
 import type { Terminal } from '../../report/terminal.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { defaultOperationsOf, presetsFor } from '../../search/campaign/choose-settings.ts';
 import type { FailingSeed, FaultNeeds, SettingScore } from '../../search/campaign/summary.ts';
 import { type FailingPlan, findNeededKinds } from '../../search/explain/needed-kinds.ts';

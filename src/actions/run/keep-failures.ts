@@ -1,5 +1,7 @@
 import { join } from 'node:path';
+import type { Catalog } from '../../definition/catalog.ts';
 import { requestOf } from '../../definition/plan.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { formatWitness } from '../../history/text/part.ts';
@@ -11,8 +13,6 @@ import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
 import { titleOf } from '../../report/reporters/text/group-text.ts';
 import { caseName, replayCommand } from '../../report/reporters/text/reproduce.ts';
 import type { Terminal } from '../../report/terminal.ts';
-import type { Catalog } from '../../runners/catalog.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { absorb, explains, type FailureGroup } from '../../search/campaign/failure-groups.ts';
 import type { KeptGroup } from '../../search/campaign/summary.ts';
 import { readCaseFile, writeCase } from '../../search/cases/case-file.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { FailureCase } from '../../report/html/report-view.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { isEdited } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { confirmFailure, keepsOriginal } from '../../search/cases/confirm-failure.ts';

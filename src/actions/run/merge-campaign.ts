@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
+import type { Catalog } from '../../definition/catalog.ts';
 import type { Terminal } from '../../report/terminal.ts';
-import type { Catalog } from '../../runners/catalog.ts';
 import { findResults, readResultsFile, resultsPath } from '../../search/campaign/earlier-results.ts';
 import { mergeResults } from '../../search/campaign/results-file.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import type { Catalog } from '../../definition/catalog.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import { narrateRuns } from '../../report/progress.ts';
 import type { Terminal } from '../../report/terminal.ts';
-import type { Catalog } from '../../runners/catalog.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { systemsOf } from '../../search/campaign/choose-settings.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
 import { bullmqEngine } from '../../search/engine/bullmq/bullmq-engine.ts';

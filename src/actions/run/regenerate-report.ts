@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { FailureCase } from '../../report/html/report-view.ts';
 import { writeReport } from '../../report/html/write-report.ts';
 import { type Terminal, EXIT_USAGE } from '../../report/terminal.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { RESULTS_FILE } from '../../search/campaign/stored-results.ts';
 import { hasRecording } from '../../search/cases/case-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';

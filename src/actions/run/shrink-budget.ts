@@ -1,11 +1,11 @@
 import { NO_LIVELOCK } from '../../checkers/core/no-livelock.ts';
 import type { Run } from '../../definition/run.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { lostChangesOf } from '../../history/lost-changes.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { reportShrinking } from '../../report/shrink-progress.ts';
 import type { Terminal } from '../../report/terminal.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { LOST_WRITE_RUNS } from '../../search/shrink/lost-writes.ts';
 import { shrinkPlan } from '../../search/shrink/shrink-plan.ts';
 import { type ShrunkRun, traceShrunk } from '../../search/shrink/shrunk-run.ts';

@@ -1,7 +1,7 @@
 import { PROPERTIES } from '../../checkers/core/claims/properties.ts';
+import type { Catalog } from '../../definition/catalog.ts';
 import { countOf, listText } from '../../history/text/plain-text.ts';
 import { EXIT_INTERRUPTED, type Terminal } from '../../report/terminal.ts';
-import type { Catalog } from '../../runners/catalog.ts';
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { MemoryResults } from '../../search/campaign/memory-results.ts';
 import { chooseWorkers, localEngine } from '../../search/engine/choose-engine.ts';

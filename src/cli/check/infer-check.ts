@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { isAccountName } from '../../checkers/bank/bank-history.ts';
+import type { Catalog } from '../../definition/catalog.ts';
 import { utf8Of } from '../../history/bytes.ts';
 import { EdnParser, EdnText } from '../../history/edn/edn-parser.ts';
 import type { Invocation } from '../../history/history.ts';
@@ -9,7 +10,6 @@ import { stringifyJson } from '../../history/json/exact-json.ts';
 import { readHistory } from '../../history/read.ts';
 import { isEtcdReport, JEPSEN_FILES, SAVED_HISTORY } from '../../history/run-folder.ts';
 import { openSource } from '../../history/source.ts';
-import type { Catalog } from '../../runners/catalog.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
 import type { CommandInput } from '../command.ts';

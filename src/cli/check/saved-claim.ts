@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
+import type { Catalog } from '../../definition/catalog.ts';
 import type { Run } from '../../definition/run.ts';
-import type { Catalog } from '../../runners/catalog.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandInput } from '../command.ts';

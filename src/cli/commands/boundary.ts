@@ -1,7 +1,7 @@
+import { selectSystems } from '../../definition/catalog.ts';
 import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
 import { formatLines, formatMarkdown } from '../../report/reporters/text/boundary-text.ts';
 import { replayCommand } from '../../report/reporters/text/reproduce.ts';
-import { selectSystems } from '../../runners/catalog.ts';
 import { isAsClaimed, measureBoundary } from '../../search/campaign/boundary.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import type { CommandDefinition } from '../command.ts';

@@ -1,7 +1,7 @@
 import { explainCase } from '../../actions/cases/explain.ts';
-import { showExperiments } from '../../actions/cases/show-experiments.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { DEFAULT_LIKELIHOOD } from '../../search/explain/explain-plan.ts';
+import { showExperiments } from '../../services/atomicity/actions/show-experiments.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { openCase, refuseSearchFlags } from '../options/open-case.ts';
 

@@ -1,11 +1,11 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
-import { adviseOn } from '../../actions/init/advice.ts';
-import { parseStart, type Service, toArgv } from '../../actions/init/service.ts';
-import { isSql, parseStores, STORE_NAMES } from '../../actions/init/stores.ts';
-import { formatTest } from '../../actions/init/template.ts';
-import { whyNoHosts } from '../../hosts/linux/availability.ts';
+import { whyNoHosts } from '../../services/hosts/linux/availability.ts';
+import { adviseOn } from '../../services/init/advice.ts';
+import { parseStart, type Service, toArgv } from '../../services/init/service.ts';
+import { isSql, parseStores, STORE_NAMES } from '../../services/init/stores.ts';
+import { formatTest } from '../../services/init/template.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { TOOL_OPTIONS } from '../options/tool-options.ts';

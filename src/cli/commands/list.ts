@@ -1,4 +1,3 @@
-import { isSourceFile } from '../../actions/run/find-modules.ts';
 import { presetsOf, systemNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { termsText } from '../../history/text/guarantee-terms.ts';
@@ -10,10 +9,11 @@ import { SCHEDULE_PARTS } from '../../nemesis/schedules/catalogue.ts';
 import { ROTATIONS } from '../../nemesis/schedules/rotation.ts';
 import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
 import { withCap } from '../../report/reporters/text/words.ts';
-import { SIMULATED_STORES } from '../../stores/catalogue.ts';
+import { SIMULATED_STORES } from '../../services/stores/catalogue.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import type { CommandDefinition } from '../command.ts';
+import { isSourceFile } from '../options/find-modules.ts';
 
 export const LIST: CommandDefinition = {
   description:

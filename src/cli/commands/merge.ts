@@ -1,7 +1,7 @@
-import { mergeShards, readShards } from '../../actions/run/atomicity-shards.ts';
 import { finish } from '../../actions/run/finish.ts';
 import { mergeCampaign } from '../../actions/run/merge-campaign.ts';
-import { updateBaseline } from '../../actions/run/update-baseline.ts';
+import { mergeShards, readShards } from '../../services/atomicity/actions/shards.ts';
+import { updateBaseline } from '../../services/atomicity/actions/update-baseline.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { optionNames } from '../options/option.ts';

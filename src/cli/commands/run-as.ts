@@ -1,13 +1,13 @@
 // The commands that are `run` with other defaults.
-import { isSourceFile } from '../../actions/run/find-modules.ts';
-import { loadTests } from '../../definition/tests/load-test.ts';
-import type { Test } from '../../definition/tests/test.ts';
 import { EXIT_USAGE } from '../../report/terminal.ts';
-import { STORE_NAMES, storeFile } from '../../stores/catalogue.ts';
+import { loadTests } from '../../services/definition/tests/load-test.ts';
+import type { Test } from '../../services/definition/tests/test.ts';
+import { STORE_NAMES, storeFile } from '../../services/stores/catalogue.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { chooseSeeds } from '../options/campaign-options.ts';
+import { isSourceFile } from '../options/find-modules.ts';
 import { optionNames } from '../options/option.ts';
 import { type OptionName, refuseFlags } from '../options/table.ts';
 import { PROGRAM_OPTIONS } from '../options/test-options.ts';
@@ -45,7 +45,7 @@ export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
   async run(input) {
     const { flags, terminal } = input;
     if (flags.goOverlay !== undefined)
-      terminal.out(`${(await import('../../runners/live/clocks.ts')).writeGoOverlay(flags.goOverlay)}\n`);
+      terminal.out(`${(await import('../../services/live/clocks.ts')).writeGoOverlay(flags.goOverlay)}\n`);
     else if (flags.doctor === true) return describeMachine(input);
     else return run(input);
     return 0;
@@ -62,7 +62,7 @@ async function describeMachine({ args, flags, given, terminal }: CommandInput): 
     throw new UsageError(
       '--variant requires a test file or a store, as in: capcheck live etcd --variant serializable --doctor.',
     );
-  const { examine, missingFor } = await import('../../runners/live/doctor.ts');
+  const { examine, missingFor } = await import('../../services/live/doctor.ts');
   const load = async (name: string): Promise<ReadonlyMap<string, Test>> => {
     const tests = await loadTests(isSourceFile(name) ? name : storeFile(parseName('store', name, STORE_NAMES)));
     if (variant === undefined) return tests;

@@ -1,9 +1,9 @@
-import { showExperiments } from '../../actions/cases/show-experiments.ts';
 import { shrinkAndReport } from '../../actions/cases/shrink.ts';
 import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { DEFAULT_BUDGET } from '../../search/shrink/shrink-plan.ts';
+import { showExperiments } from '../../services/atomicity/actions/show-experiments.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { openCase, refuseSearchFlags } from '../options/open-case.ts';
 import { refuseFlags } from '../options/table.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
-import type { Catalog } from '../../runners/catalog.ts';
+import type { Catalog } from '../../definition/catalog.ts';
 import { ofThisCode, resultsPath } from '../../search/campaign/earlier-results.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';

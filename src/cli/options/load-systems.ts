@@ -1,16 +1,16 @@
 // Translates the flags that name, change or define a test into the modules of a catalog.
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { findModules, isSourceFile, type WantedCode } from '../../actions/run/find-modules.ts';
-import { maelstromNode } from '../../definition/nodes/maelstrom-node.ts';
+import type { Catalog, Module } from '../../definition/catalog.ts';
 import type { Plan, RecordedOptions } from '../../definition/plan.ts';
-import type { TestOverrides } from '../../definition/tests/test.ts';
-import type { TestDefinition } from '../../definition/tests/test-definition.ts';
-import { variantName } from '../../definition/tests/test-names.ts';
-import type { Catalog, Module } from '../../runners/catalog.ts';
-import { SIMULATED_STORES, STORE_NAMES } from '../../stores/catalogue.ts';
+import { maelstromNode } from '../../services/definition/nodes/maelstrom-node.ts';
+import type { TestOverrides } from '../../services/definition/tests/test.ts';
+import type { TestDefinition } from '../../services/definition/tests/test-definition.ts';
+import { variantName } from '../../services/definition/tests/test-names.ts';
+import { SIMULATED_STORES, STORE_NAMES } from '../../services/stores/catalogue.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
+import { findModules, isSourceFile, type WantedCode } from './find-modules.ts';
 import { optionNames } from './option.ts';
 import { type Flags, type OptionName, parseFlags, refuseFlags, type TypedFlags } from './table.ts';
 import { PROGRAM_OPTIONS, TEST_OPTIONS } from './test-options.ts';
@@ -71,7 +71,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
             names: [...code.names, ...store],
           });
     const key = JSON.stringify(modules);
-    const catalog = catalogs.get(key) ?? (await (await import('../../runners/catalog.ts')).loadCatalog(modules));
+    const catalog = catalogs.get(key) ?? (await (await import('../../definition/catalog.ts')).loadCatalog(modules));
     catalogs.set(key, catalog);
     return catalog;
   };

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
+import { runnerOf } from '../../definition/runners/runner-of.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
-import { runnerOf } from '../../runners/runner-of.ts';
 import { readCaseFile, validateCase } from '../../search/cases/case-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';

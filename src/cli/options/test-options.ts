@@ -1,5 +1,5 @@
 // The flags that choose a test, and those that change or define it.
-import type { MaelstromSettings } from '../../definition/tests/test-definition.ts';
+import type { MaelstromSettings } from '../../services/definition/tests/test-definition.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { parseDuration } from './arguments.ts';
 import { count, inGroup, repeated, type Table, text, toggle, value } from './option.ts';

@@ -1,7 +1,7 @@
 import { parseJson, stringifyJson } from '../../history/json/exact-json.ts';
 import type { OutputLine } from '../../history/text/output-lines.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { ErrorWithLogs } from '../tests/error-with-logs.ts';
+import { ErrorWithLogs } from '../error-with-logs.ts';
 import { ELLIPSIS, KnownSecrets, PLACEHOLDER, placeholderOf } from './known-secrets.ts';
 import { findNamedValues, findNestedValues } from './named-values.ts';
 import { findRedisResults } from './redis-values.ts';

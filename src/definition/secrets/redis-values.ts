@@ -1,6 +1,6 @@
 // Pairs the values in Redis commands and replies with their keys and fields.
 import { exists, hasFlag } from '@ioredis/commands';
-import { keyPositionsOf } from '../calls/redis-keys.ts';
+import { keyPositionsOf } from '../../support/redis-keys.ts';
 import type { NamedValue } from './secret-names.ts';
 
 /** An HTTP request, such as `GET /token`, is not a command. */

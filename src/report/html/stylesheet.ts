@@ -1,4 +1,4 @@
-import { EXPERIMENTS } from './experiments/styles.ts';
+import { EXPERIMENTS } from './case/call-styles.ts';
 import { OVERVIEW } from './overview/styles.ts';
 
 /** Colours by meaning. Text has a contrast of at least 4.5 on the background, signs and bars at least 3. */

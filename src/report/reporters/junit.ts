@@ -1,4 +1,3 @@
-import type { CombinationResult } from '../../checkers/atomicity/combination-results.ts';
 import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
 import { shownKind } from '../../checkers/core/invariants.ts';
 import type {
@@ -10,6 +9,7 @@ import type {
 } from '../../search/campaign/summary.ts';
 import type { BrokenRun } from '../../search/engine/run-batch.ts';
 import { type Setting, settingKey, settingOf } from '../../search/plans/setting.ts';
+import type { CombinationResult } from '../../services/atomicity/checker/combination-results.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { describeGroup, titleOf } from './text/group-text.ts';
 import { nameSetting } from './text/reproduce.ts';

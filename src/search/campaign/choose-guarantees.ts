@@ -1,6 +1,6 @@
 import { narrowResult } from '../../checkers/core/claims/claim-result.ts';
+import type { Catalog } from '../../definition/catalog.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
-import type { Catalog } from '../../runners/catalog.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { RunOutcome } from '../engine/run-batch.ts';

@@ -1,4 +1,4 @@
-import type { Catalog } from '../../runners/catalog.ts';
+import type { Catalog } from '../../definition/catalog.ts';
 import type { Shard } from '../../support/shard.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';

@@ -1,9 +1,9 @@
 // Results written by an earlier command. They are used only if the code is unchanged and produces the same runs.
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Catalog } from '../../definition/catalog.ts';
 import { requestOf } from '../../definition/plan.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
-import type { Catalog } from '../../runners/catalog.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { codeVersion, withoutTestIdentity } from '../cases/code-version.ts';
 import { drawPlan } from '../plans/draw-plan.ts';

@@ -1,8 +1,8 @@
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { presetNamed, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { hasColdStart } from '../../nemesis/schedules/catalogue.ts';
 import { LONG_ROUND_SEEDS } from '../../nemesis/schedules/rotation.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { Setting } from '../plans/setting.ts';
 
 /** The seeds of a model that runs all of its presets: enough for each schedule and each lasting fault to get a turn. */

@@ -1,13 +1,13 @@
 // Supervised processes are real programs and may be nondeterministic, so we rerun each failure to confirm that it can
 // be replayed.
 import type { Run, RunOutput, SimulateOptions } from '../../definition/run.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { History } from '../../history/history.ts';
 import { formatOperation, parseJson, stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { clipped } from '../../history/text/plain-text.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';
 import { completeRun, runPlan } from '../plans/run-plan.ts';
 import { findDivergence } from './replay.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import type { Run } from '../../definition/run.ts';
+import { runnerOf } from '../../definition/runners/runner-of.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { readHistory } from '../../history/read.ts';
-import { runnerOf } from '../../runners/runner-of.ts';
 import { describeVariables, variablesIn } from '../../support/variables.ts';
 import { isEdited } from './case-file.ts';
 import { codeVersion } from './code-version.ts';

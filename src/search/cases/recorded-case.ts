@@ -1,11 +1,11 @@
 import { IMPLICIT_GUARANTEES } from '../../checkers/core/claims/guarantees.ts';
+import type { Catalog } from '../../definition/catalog.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Run, SimulateOptions } from '../../definition/run.ts';
+import { runnerOf } from '../../definition/runners/runner-of.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { show } from '../../history/history-error.ts';
-import type { Catalog } from '../../runners/catalog.ts';
-import { runnerOf } from '../../runners/runner-of.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CheckedRun } from '../plans/check-run.ts';

@@ -1,8 +1,8 @@
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import type { Module } from '../../definition/catalog.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import type { Module } from '../../runners/catalog.ts';
 import { EventLog } from '../../simulation/digest.ts';
 import { NondeterminismError } from '../../simulation/guards.ts';
 import type { Trail } from '../cases/replay.ts';

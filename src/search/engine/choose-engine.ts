@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
+import type { Catalog } from '../../definition/catalog.ts';
 import type { System } from '../../definition/systems/system.ts';
-import type { Catalog } from '../../runners/catalog.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { inPlaceProber, type Prober, threadProber } from '../shrink/prober.ts';
 import { parseRedisUrl } from './bullmq/redis.ts';

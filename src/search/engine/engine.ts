@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import type { Piscina } from 'piscina';
+import type { Module } from '../../definition/catalog.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
-import type { Module } from '../../runners/catalog.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { startThreads } from '../../support/thread-pool.ts';
 import type { SaveOptions } from '../cases/saved-run.ts';

@@ -1,6 +1,8 @@
+import CRC32 from 'crc-32';
 import { declared } from '../../checkers/core/claims/check-claim.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Ending, Run, RunOptions, RunOutput, SimulateOptions } from '../../definition/run.ts';
+import { runnerOf } from '../../definition/runners/runner-of.ts';
 import { requireSupportedCluster } from '../../definition/systems/supported-cluster.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
@@ -9,8 +11,6 @@ import { whyInvalid } from '../../nemesis/invalid-faults.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { type CheckedRun, checkRun } from './check-run.ts';
-import CRC32 from 'crc-32';
-import { runnerOf } from '../../runners/runner-of.ts';
 
 const ENDINGS: readonly Ending['type'][] = ['stopped', 'not-recovered', 'damaged', 'failed'];
 

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
+import type { Module } from '../../definition/catalog.ts';
 import type { System, Variant } from '../../definition/systems/system.ts';
-import type { Module } from '../../runners/catalog.ts';
 import { inPlaceEngine, type LocalEngine, threadEngine } from '../engine/engine.ts';
 import type { CleanRuns, CleanTask, Detection, DetectTask, RecallOutcome, RecallTask } from './recall-task.ts';
 

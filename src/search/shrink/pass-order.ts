@@ -1,6 +1,6 @@
 import type { Plan } from '../../definition/plan.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import {
   dropAllFaults,
   dropFaultPairs,

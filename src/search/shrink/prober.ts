@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
+import type { Module } from '../../definition/catalog.ts';
 import type { System } from '../../definition/systems/system.ts';
-import type { Module } from '../../runners/catalog.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { startThreads } from '../../support/thread-pool.ts';
 import { runAndSave, type SaveOptions } from '../cases/saved-run.ts';

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { areApart } from '../../nemesis/test-limits.ts';
 import { keepWithinFaultModel } from '../../nemesis/within-fault-model.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { Random } from '../../workloads/random.ts';
 import { dropEachFault, withoutEachFault } from './faults.ts';
 import { guessCause } from './guesses.ts';

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import type { TestContext } from 'vitest';
-import { loadTests } from '../../../src/definition/tests/load-test.ts';
-import { missingFor } from '../../../src/runners/live/doctor.ts';
+import { loadTests } from '../../../src/services/definition/tests/load-test.ts';
+import { missingFor } from '../../../src/services/live/doctor.ts';
 import { BUILT_MAIN } from '../campaign/built-process.ts';
 import { confined, onPlainMachine } from './plain-machine.ts';
 

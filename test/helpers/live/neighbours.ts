@@ -1,7 +1,7 @@
 import type { TestContext } from 'vitest';
-import { loadTests } from '../../../src/definition/tests/load-test.ts';
-import { missingFor } from '../../../src/runners/live/doctor.ts';
-import { hasProgram } from '../../../src/support/machine.ts';
+import { loadTests } from '../../../src/services/definition/tests/load-test.ts';
+import { missingFor } from '../../../src/services/live/doctor.ts';
+import { hasProgram } from '../../../src/services/support/machine.ts';
 import { BUILT_MAIN } from '../campaign/built-process.ts';
 import { liveFixture, onPlainMachine } from './plain-machine.ts';
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
-import { asNobody, hasProgram } from '../../../src/support/machine.ts';
-import { pathOf } from '../../../src/stores/postgres/programs.ts';
+import { pathOf } from '../../../src/services/stores/postgres/programs.ts';
+import { asNobody, hasProgram } from '../../../src/services/support/machine.ts';
 import { freePort } from '../campaign/redis-server.ts';
 
 export const HAS_POSTGRES: boolean = hasProgram(pathOf('pg_ctl'));

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { createConnection } from 'mysql2/promise';
 import pg from 'pg';
-import { reservePort } from '../../../src/runners/live/proxies/ports.ts';
-import { initdb, pathOf } from '../../../src/stores/postgres/programs.ts';
-import { spawnAsNobody } from '../../../src/support/machine.ts';
+import { reservePort } from '../../../src/services/live/proxies/ports.ts';
+import { initdb, pathOf } from '../../../src/services/stores/postgres/programs.ts';
+import { spawnAsNobody } from '../../../src/services/support/machine.ts';
 
 export interface RunningServer {
   readonly urls: Readonly<Record<'admin' | 'plain', string>>;

@@ -1,4 +1,4 @@
-import type { LiveKind } from '../../../src/runners/live/doctor.ts';
+import type { LiveKind } from '../../../src/services/live/doctor.ts';
 
 /** A fault of the leader, or of the named host, that lasts for some seconds. */
 export type ShortFault = readonly [fault: LiveKind, seconds: number, host?: string];

@@ -1,4 +1,4 @@
-import type { Body } from '../../../src/runners/maelstrom/protocol/envelope.ts';
+import type { Body } from '../../../src/services/maelstrom/protocol/envelope.ts';
 import type { FakeNode } from './run-nodes.ts';
 
 export type Step = readonly [f: string, key: number, value: unknown];

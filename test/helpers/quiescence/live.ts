@@ -1,9 +1,9 @@
 // Like simulated.ts, with real processes.
 import type { Plan } from '../../../src/definition/plan.ts';
-import { loadTest } from '../../../src/definition/tests/load-test.ts';
-import { Cluster } from '../../../src/runners/live/driver/cluster.ts';
-import { Journal } from '../../../src/runners/live/driver/journal.ts';
-import { environmentOf } from '../../../src/runners/live/driver/phases.ts';
+import { loadTest } from '../../../src/services/definition/tests/load-test.ts';
+import { Cluster } from '../../../src/services/live/driver/cluster.ts';
+import { Journal } from '../../../src/services/live/driver/journal.ts';
+import { environmentOf } from '../../../src/services/live/driver/phases.ts';
 import { probe } from './probe.ts';
 
 const [file = '', exportName = '', ...routes] = process.argv.slice(2);

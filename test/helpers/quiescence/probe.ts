@@ -1,5 +1,5 @@
-import type { HeldCall } from '../../../src/definition/calls/interceptor.ts';
-import type { Environment } from '../../../src/runners/experiments/environment.ts';
+import type { Environment } from '../../../src/services/atomicity/experiments/environment.ts';
+import type { HeldCall } from '../../../src/services/definition/calls/interceptor.ts';
 
 /** What had arrived when `settle` last returned with no call to release. */
 export interface Observation {

@@ -1,7 +1,7 @@
 // Usage: simulated.ts FILE EXPORT ROUTE... Prints the observations of `probe`, and the exits in the history.
-import { CallLayer } from '../../../src/definition/calls/call-layer.ts';
-import { deploy, EMPTY_STATE } from '../../../src/runners/service/deployment.ts';
-import { withEnvironment } from '../../../src/runners/service/simulated-experiments.ts';
+import { CallLayer } from '../../../src/services/definition/calls/call-layer.ts';
+import { deploy, EMPTY_STATE } from '../../../src/services/simulated/deployment.ts';
+import { withEnvironment } from '../../../src/services/simulated/simulated-experiments.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import { type Observation, probe } from './probe.ts';
 

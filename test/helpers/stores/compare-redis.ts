@@ -1,5 +1,5 @@
 // Compares two engines of `redis()` on a sequence of commands. What it tolerates is in docs/reference/service-stores.md.
-import type { RedisEngine } from '../../../src/stores/redis/engine.ts';
+import type { RedisEngine } from '../../../src/services/stores/redis/engine.ts';
 import { type RedisConnection, type Reply, withRedis } from './redis-connection.ts';
 import { SCANS, type Sequence, type Step, WAIT_MILLIS } from './redis-sequences.ts';
 

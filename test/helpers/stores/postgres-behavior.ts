@@ -1,9 +1,9 @@
 import type * as Net from 'node:net';
 import type * as Pg from 'pg';
 import { expect, it } from 'vitest';
-import type { PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
-import { queryPostgres } from '../../../src/stores/postgres/final-query.ts';
-import { postgres } from '../../../src/stores/postgres/postgres.ts';
+import type { PreparedNode } from '../../../src/services/definition/nodes/node-implementation.ts';
+import { queryPostgres } from '../../../src/services/stores/postgres/final-query.ts';
+import { postgres } from '../../../src/services/stores/postgres/postgres.ts';
 import { during, on } from '../service-run.ts';
 import { testPostgresCalls } from './postgres-calls.ts';
 import { type Load, prepare, runClient, START_MILLIS, until } from './run-client.ts';

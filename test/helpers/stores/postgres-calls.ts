@@ -2,8 +2,8 @@ import type * as Net from 'node:net';
 import type * as Pg from 'pg';
 import { serialize } from 'pg-protocol';
 import { expect, it } from 'vitest';
-import type { PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
-import { postgresProtocol } from '../../../src/stores/postgres/protocol.ts';
+import type { PreparedNode } from '../../../src/services/definition/nodes/node-implementation.ts';
+import { postgresProtocol } from '../../../src/services/stores/postgres/protocol.ts';
 import { type Decision, RecordedCalls } from '../recorded-calls.ts';
 import { runClient, until } from './run-client.ts';
 

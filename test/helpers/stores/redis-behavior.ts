@@ -1,9 +1,9 @@
 import type * as NodeRedis from '@redis/client';
 import type * as Ioredis from 'ioredis';
 import { afterAll, expect, it } from 'vitest';
-import type { PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
+import type { PreparedNode } from '../../../src/services/definition/nodes/node-implementation.ts';
+import { redis, type RedisOptions, redisReplica } from '../../../src/services/stores/redis/redis.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
-import { redis, type RedisOptions, redisReplica } from '../../../src/stores/redis/redis.ts';
 import { during, on } from '../service-run.ts';
 import { type Load, prepare, runClient, START_MILLIS, timed, until } from './run-client.ts';
 

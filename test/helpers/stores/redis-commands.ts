@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RedisEngine } from '../../../src/stores/redis/engine.ts';
+import type { RedisEngine } from '../../../src/services/stores/redis/engine.ts';
 import { type RedisConnection, type Reply, withRedis } from './redis-connection.ts';
 
 const ERROR: unknown = expect.stringMatching(/^-ERR /);

@@ -1,7 +1,7 @@
 // Talks to an engine of `redis()` without a client library or a network, so that both engines see the same times.
-import type { Machine } from '../../../src/definition/nodes/node-implementation.ts';
-import { parseValue, type Value } from '../../../src/stores/redis/resp.ts';
-import type { RedisEngine } from '../../../src/stores/redis/engine.ts';
+import type { Machine } from '../../../src/services/definition/nodes/node-implementation.ts';
+import type { RedisEngine } from '../../../src/services/stores/redis/engine.ts';
+import { parseValue, type Value } from '../../../src/services/stores/redis/resp.ts';
 import { MICROS_PER_MILLI } from '../../../src/support/units.ts';
 import { runHosts } from '../service-run.ts';
 

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import { implementationOf, type NodeDefinition } from '../../../src/definition/nodes/node-definition.ts';
-import type { Machine, PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
+import { implementationOf, type NodeDefinition } from '../../../src/services/definition/nodes/node-definition.ts';
+import type { Machine, PreparedNode } from '../../../src/services/definition/nodes/node-implementation.ts';
 import { packageFile } from '../../../src/support/package-files.ts';
 import { runHosts, type RunOptions, type ServiceRun } from '../service-run.ts';
 

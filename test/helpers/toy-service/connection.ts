@@ -1,10 +1,10 @@
 // The connections of a toy service. They pass through the real call layer, which holds, stalls and loses their calls.
 import { crc32 } from 'node:zlib';
-import type { Row } from '../../../src/checkers/atomicity/trial.ts';
-import type { CallConnection } from '../../../src/definition/calls/call-connection.ts';
-import type { CallLayer } from '../../../src/definition/calls/call-layer.ts';
-import type { Protocol, Request } from '../../../src/definition/calls/protocol.ts';
-import type { CallReply } from '../../../src/history/call.ts';
+import type { Row } from '../../../src/services/atomicity/checker/trial.ts';
+import type { CallReply } from '../../../src/services/definition/calls/call.ts';
+import type { CallConnection } from '../../../src/services/definition/calls/call-connection.ts';
+import type { CallLayer } from '../../../src/services/definition/calls/call-layer.ts';
+import type { Protocol, Request } from '../../../src/services/definition/calls/protocol.ts';
 import { Session, type ToyStore } from './store.ts';
 
 /** A request, with what its server does. */

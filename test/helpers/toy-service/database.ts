@@ -1,5 +1,5 @@
 // The database client of a toy service. Its calls are named like the SQL statements that they stand for.
-import type { Row } from '../../../src/checkers/atomicity/trial.ts';
+import type { Row } from '../../../src/services/atomicity/checker/trial.ts';
 import type { Untyped } from '../../../src/support/json-data.ts';
 import type { Statement } from './connection.ts';
 import type { Where } from './store.ts';

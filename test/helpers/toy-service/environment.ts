@@ -1,16 +1,16 @@
 // Runs experiments on a toy service, without processes or sockets, and in virtual time.
 import { setImmediate } from 'node:timers/promises';
 import { vi } from 'vitest';
-import { CallLayer } from '../../../src/definition/calls/call-layer.ts';
 import type { Plan } from '../../../src/definition/plan.ts';
-import type { ServiceTest } from '../../../src/definition/tests/test.ts';
 import { effectF, isEffect } from '../../../src/history/effects.ts';
 import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
-import type { Environment } from '../../../src/runners/experiments/environment.ts';
-import { runExperiments } from '../../../src/runners/experiments/run-experiments.ts';
-import { ServiceUnderTest } from '../../../src/runners/experiments/service-under-test.ts';
-import { atomic } from '../../../src/workloads/catalogue/atomic.ts';
+import type { Environment } from '../../../src/services/atomicity/experiments/environment.ts';
+import { runExperiments } from '../../../src/services/atomicity/experiments/run-experiments.ts';
+import { ServiceUnderTest } from '../../../src/services/atomicity/experiments/service-under-test.ts';
+import { atomic } from '../../../src/services/atomicity/workload.ts';
+import { CallLayer } from '../../../src/services/definition/calls/call-layer.ts';
+import type { ServiceTest } from '../../../src/services/definition/tests/test.ts';
 import type { AtomicOperation } from '../../../src/workloads/workload.ts';
 import { checkAtomicity } from '../check-atomicity.ts';
 import { toyProtocol } from './connection.ts';

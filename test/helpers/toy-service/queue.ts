@@ -1,6 +1,6 @@
 // The job queue of a toy service. Workers block until a job arrives, and delete it when they are done.
-import type { Row } from '../../../src/checkers/atomicity/trial.ts';
-import type { JobQueue } from '../../../src/workloads/job-queues/job-queue.ts';
+import type { Row } from '../../../src/services/atomicity/checker/trial.ts';
+import type { JobQueue } from '../../../src/services/atomicity/queues/job-queue.ts';
 import type { Statement, ToyConnection } from './connection.ts';
 import { JOB_TABLE } from './database.ts';
 

@@ -1,6 +1,6 @@
 // An in-memory store that behaves like PostgreSQL at READ COMMITTED. The key of every table is `id`.
-import type { Row } from '../../../src/checkers/atomicity/trial.ts';
-import { compareRows, type Snapshot } from '../../../src/definition/nodes/snapshot.ts';
+import type { Row } from '../../../src/services/atomicity/checker/trial.ts';
+import { compareRows, type Snapshot } from '../../../src/services/definition/nodes/snapshot.ts';
 
 export type Tables = Readonly<Record<string, readonly Row[]>>;
 

@@ -1,9 +1,9 @@
 // A toy service is a few async functions. It runs on the hosts `api` and `worker`, and calls `db` and `provider`.
-import type { Row } from '../../../src/checkers/atomicity/trial.ts';
 import type { Guarantee } from '../../../src/checkers/core/guarantee.ts';
-import type { CallLayer } from '../../../src/definition/calls/call-layer.ts';
+import type { Row } from '../../../src/services/atomicity/checker/trial.ts';
+import type { AtomicOptions } from '../../../src/services/atomicity/workload.ts';
+import type { CallLayer } from '../../../src/services/definition/calls/call-layer.ts';
 import type { Untyped } from '../../../src/support/json-data.ts';
-import type { AtomicOptions } from '../../../src/workloads/catalogue/atomic.ts';
 import { type Statement, ToyConnection } from './connection.ts';
 import { boundary, Database } from './database.ts';
 import { work } from './queue.ts';

@@ -1,9 +1,9 @@
 // Runs hand-written schedules on a toy service.
-import type { Actor, Experiment, Request, Step } from '../../../src/checkers/atomicity/experiment.ts';
-import { repliesOf } from '../../../src/checkers/atomicity/trial.ts';
-import { findPollers } from '../../../src/runners/experiments/scheduler/background.ts';
-import { Scheduler } from '../../../src/runners/experiments/scheduler/scheduler.ts';
-import { runTrial } from '../../../src/runners/experiments/scheduler/trial-run.ts';
+import type { Actor, Experiment, Request, Step } from '../../../src/services/atomicity/checker/experiment.ts';
+import { repliesOf } from '../../../src/services/atomicity/checker/trial.ts';
+import { findPollers } from '../../../src/services/atomicity/scheduler/background.ts';
+import { Scheduler } from '../../../src/services/atomicity/scheduler/scheduler.ts';
+import { runTrial } from '../../../src/services/atomicity/scheduler/trial-run.ts';
 import type { Database } from './database.ts';
 import { withToy } from './environment.ts';
 import type { Toy } from './toy.ts';

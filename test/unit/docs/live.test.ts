@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { DEFINITE_FAILURES } from '../../../src/definition/clients/client-errors.ts';
-import { LIVE_KINDS } from '../../../src/runners/live/doctor.ts';
+import { DEFINITE_FAILURES } from '../../../src/services/definition/clients/client-errors.ts';
+import { LIVE_KINDS } from '../../../src/services/live/doctor.ts';
 
 /** A page's tables, one row per line, without column padding. */
 function rowsOf(page: string): string {

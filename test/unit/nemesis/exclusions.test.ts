@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { node } from '../../../src/definition/nodes/node.ts';
 import { presetNamed } from '../../../src/definition/systems/look-up.ts';
-import type { TestDefinition } from '../../../src/definition/tests/test-definition.ts';
 import { resolveFaults } from '../../../src/nemesis/fault-names.ts';
-import { liveSystem } from '../../../src/runners/live/live-system.ts';
-import { serviceSystem } from '../../../src/runners/service/service-system.ts';
 import { chooseSettings } from '../../../src/search/campaign/choose-settings.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
+import { node } from '../../../src/services/definition/nodes/node.ts';
+import type { TestDefinition } from '../../../src/services/definition/tests/test-definition.ts';
+import { liveSystem } from '../../../src/services/live/live-system.ts';
+import { serviceSystem } from '../../../src/services/simulated/service-system.ts';
 import { counter } from '../../../src/workloads/catalogue/objects.ts';
 import { CATALOG, systemNamed } from '../../helpers/bundled.ts';
 import { serviceTest } from '../../helpers/service-test.ts';

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { command } from '../../../src/definition/nodes/command.ts';
-import { node } from '../../../src/definition/nodes/node.ts';
 import type { Plan } from '../../../src/definition/plan.ts';
-import type { TestDefinition } from '../../../src/definition/tests/test-definition.ts';
 import type { Fault, FaultOf } from '../../../src/nemesis/faults/catalogue.ts';
 import { areApart } from '../../../src/nemesis/test-limits.ts';
-import { supportsFault } from '../../../src/runners/service/service-faults.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
-import { etcd } from '../../../src/stores/etcd/etcd.ts';
+import { command } from '../../../src/services/definition/nodes/command.ts';
+import { node } from '../../../src/services/definition/nodes/node.ts';
+import type { TestDefinition } from '../../../src/services/definition/tests/test-definition.ts';
+import { supportsFault } from '../../../src/services/simulated/service-faults.ts';
+import { etcd } from '../../../src/services/stores/etcd/etcd.ts';
 import { set } from '../../../src/workloads/catalogue/objects.ts';
 import { during } from '../../helpers/service-run.ts';
 import { serviceTest, unstartedSystem } from '../../helpers/service-test.ts';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
+import { loadCatalog } from '../../../src/definition/catalog.ts';
 import { caseCommand } from '../../../src/report/command-line.ts';
-import { loadCatalog } from '../../../src/runners/catalog.ts';
 import { codeVersion } from '../../../src/search/cases/code-version.ts';
 
 test('a plain path is not quoted', () => {

@@ -1,9 +1,9 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import { verdictOf } from '../../../src/checkers/core/verdict.ts';
 import { RECOVERY } from '../../../src/checkers/recovery/recovery.ts';
-import { invariant } from '../../../src/definition/invariants/invariant.ts';
-import { node } from '../../../src/definition/nodes/node.ts';
-import { defineTest } from '../../../src/definition/tests/define-test.ts';
+import { invariant } from '../../../src/services/definition/invariants/invariant.ts';
+import { node } from '../../../src/services/definition/nodes/node.ts';
+import { defineTest } from '../../../src/services/definition/tests/define-test.ts';
 import { Attempts } from '../../../src/workloads/attempts.ts';
 import type { InputContext } from '../../../src/workloads/computed-inputs.ts';
 import { defineWorkload } from '../../../src/workloads/define-workload.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { drawPlan, simulatePlan } from '../../../src/api/unstable/search.ts';
-import { invariant } from '../../../src/definition/invariants/invariant.ts';
 import { defineSystem } from '../../../src/definition/systems/define-system.ts';
+import { invariant } from '../../../src/services/definition/invariants/invariant.ts';
 import type { OperationDefinition } from '../../../src/workloads/computed-inputs.ts';
 import { defineWorkload } from '../../../src/workloads/define-workload.ts';
 import type { PlannedOperation } from '../../../src/workloads/planned-operation.ts';

@@ -1,11 +1,11 @@
 import { Fragment, type VNode } from 'preact';
 import { REPLICA } from '../../../checkers/convergence/replicas-agree.ts';
-import { analysisOf } from '../../../checkers/atomicity/atomicity.ts';
 import { measureProgress, type Progress } from '../../../checkers/progress/measure-progress.ts';
 import { words } from '../../../history/text/plain-text.ts';
+import { analysisOf } from '../../../services/atomicity/checker/atomicity.ts';
+import { ExperimentsPage } from '../../../services/atomicity/page/experiments-page.tsx';
 import { Folded } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
-import { ExperimentsPage } from '../experiments/experiments-page.tsx';
 import { linearizationOf } from '../linearization/linearization.ts';
 import { LinearizationSection } from '../linearization/linearization-section.tsx';
 import { packSubject, type PageData } from '../page-data.ts';

@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
 import { clipped, countOf, instantText, millisText, printable, words } from '../../../history/text/plain-text.ts';
 import { plainValue, valueText } from '../../../history/text/values.ts';
+import { shortText } from '../../../services/atomicity/page/steps.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { ScrollTable } from '../document.tsx';
-import { shortText } from '../experiments/steps.ts';
 import { faultText } from '../faults.ts';
 import type { CallColumn, SentCall } from './call-columns.ts';
 import { type CaseView, causesOf, isNeeded } from './case-view.ts';

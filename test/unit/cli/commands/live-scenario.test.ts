@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { command } from '../../../../src/definition/nodes/command.ts';
 import { readCaseFile } from '../../../../src/search/cases/case-file.ts';
+import { command } from '../../../../src/services/definition/nodes/command.ts';
 import { exportSystem, fakeLiveSystem } from '../../../helpers/live/fake-runner.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';

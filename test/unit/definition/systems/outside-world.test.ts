@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { invariant } from '../../../../src/definition/invariants/invariant.ts';
-import { library } from '../../../../src/definition/nodes/library.ts';
-import { node } from '../../../../src/definition/nodes/node.ts';
-import { paymentProvider } from '../../../../src/definition/nodes/payment-provider.ts';
-import { defineTest } from '../../../../src/definition/tests/define-test.ts';
-import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
-import { postgres } from '../../../../src/stores/postgres/postgres.ts';
+import { invariant } from '../../../../src/services/definition/invariants/invariant.ts';
+import { library } from '../../../../src/services/definition/nodes/library.ts';
+import { node } from '../../../../src/services/definition/nodes/node.ts';
+import { paymentProvider } from '../../../../src/services/definition/nodes/payment-provider.ts';
+import { defineTest } from '../../../../src/services/definition/tests/define-test.ts';
+import type { TestDefinition } from '../../../../src/services/definition/tests/test-definition.ts';
+import { postgres } from '../../../../src/services/stores/postgres/postgres.ts';
 import { counter } from '../../../../src/workloads/catalogue/objects.ts';
 import { serviceTest } from '../../../helpers/service-test.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { scoreRuns } from '../../../../src/checkers/core/claims/scorecard.ts';
+import { MODEL_RUNNER } from '../../../../src/definition/runners/model-runner.ts';
 import { defineSystem } from '../../../../src/definition/systems/define-system.ts';
 import { type Override, withOverrides } from '../../../../src/definition/systems/overrides.ts';
-import { MODEL_RUNNER } from '../../../../src/runners/model/model-runner.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { simulatePlan } from '../../../../src/search/plans/run-plan.ts';
 import { COUNTER } from '../../../helpers/counter-system.ts';

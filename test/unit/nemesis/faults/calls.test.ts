@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { CallLayer } from '../../../../src/definition/calls/call-layer.ts';
 import { describeNeverFailed, mergeCalls } from '../../../../src/checkers/core/claims/call-counts.ts';
 import { pairFaults } from '../../../../src/history/fault-intervals.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../../../src/nemesis/nemesis.ts';
 import { faultText } from '../../../../src/report/html/faults.ts';
-import { CallWatch } from '../../../../src/runners/service/call-watch.ts';
+import { CallLayer } from '../../../../src/services/definition/calls/call-layer.ts';
+import { CallWatch } from '../../../../src/services/simulated/call-watch.ts';
+import { redisProtocol } from '../../../../src/services/stores/redis/protocol.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
-import { redisProtocol } from '../../../../src/stores/redis/protocol.ts';
 import { replay } from '../../../helpers/recorded-calls.ts';
 import { during } from '../../../helpers/service-run.ts';
 

@@ -1,8 +1,8 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { SimulationError } from '../../../../src/definition/runners/run-phases.ts';
 import type { System } from '../../../../src/definition/systems/system.ts';
-import { SimulationError } from '../../../../src/runners/run-phases.ts';
 import { type CaseFile, caseOf, validateCase, writeCase } from '../../../../src/search/cases/case-file.ts';
 import { codeVersion } from '../../../../src/search/cases/code-version.ts';
 import { runCase } from '../../../../src/search/cases/recorded-case.ts';

@@ -1,25 +1,25 @@
 import { describe, expect, test } from 'vitest';
 import { scoreRuns } from '../../../../src/checkers/core/claims/scorecard.ts';
-import { node } from '../../../../src/definition/nodes/node.ts';
+import { MODEL_RUNNER } from '../../../../src/definition/runners/model-runner.ts';
+import { runnerOf } from '../../../../src/definition/runners/runner-of.ts';
 import { defineSystem } from '../../../../src/definition/systems/define-system.ts';
 import type { System } from '../../../../src/definition/systems/system.ts';
-import { contentOf } from '../../../../src/definition/tests/define-test.ts';
-import { asServiceTest, completeTest } from '../../../../src/definition/tests/load-test.ts';
-import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
 import { faultIntervals } from '../../../../src/history/fault-intervals.ts';
 import { History } from '../../../../src/history/history.ts';
-import type { Engine } from '../../../../src/hosts/engine.ts';
 import { type FaultKind, FAULTS } from '../../../../src/nemesis/faults/catalogue.ts';
 import type { Scenario, Step } from '../../../../src/nemesis/scenario.generated.ts';
-import { MODEL_RUNNER } from '../../../../src/runners/model/model-runner.ts';
-import { runnerOf } from '../../../../src/runners/runner-of.ts';
 import { type DrawOptions, drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { simulatePlan } from '../../../../src/search/plans/run-plan.ts';
 import { accountForFaults, NO_FAULT, withSkippedFaults } from '../../../../src/search/plans/skipped-faults.ts';
+import { node } from '../../../../src/services/definition/nodes/node.ts';
+import { contentOf } from '../../../../src/services/definition/tests/define-test.ts';
+import { asServiceTest, completeTest } from '../../../../src/services/definition/tests/load-test.ts';
+import type { TestDefinition } from '../../../../src/services/definition/tests/test-definition.ts';
+import type { Engine } from '../../../../src/services/hosts/engine.ts';
 import { counter } from '../../../../src/workloads/catalogue/objects.ts';
 import { REGISTER } from '../../../helpers/register-system.ts';
 import { unstartedSystem } from '../../../helpers/service-test.ts';
-import { fakeProgram } from '../../runners/maelstrom/fake-program.ts';
+import { fakeProgram } from '../../services/maelstrom/fake-program.ts';
 
 const KINDS = FAULTS.map(({ kind }) => kind);
 

@@ -1,0 +1,48 @@
+import type { Module, TestModule } from '../../definition/catalog.ts';
+import { SIMULATED_STORES, STORE_NAMES, storeFile } from '../../services/stores/catalogue.ts';
+import { parseName } from '../../support/unknown-name-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
+
+/** Whether an argument is the path of a JavaScript or TypeScript file. Names of systems contain no dots. */
+export function isSourceFile(argument: string): boolean {
+  return /\.[cm]?[jt]s$/.test(argument);
+}
+
+/** The code that a user asks for. */
+export interface WantedCode {
+  /** The module that exports the reference systems. */
+  readonly bundled: URL;
+  /** The path of the user's module. */
+  readonly file: string | undefined;
+  /** Names of systems and stores, or the path again. */
+  readonly names: readonly string[];
+}
+
+/**
+ * The modules that have the wanted systems.
+ *
+ * @param changes applies to their tests
+ * @throws UsageError or UnknownNameError for a live run of anything but one file or store
+ */
+export function findModules(
+  { bundled, file, names: given }: WantedCode,
+  changes: Pick<TestModule, 'isLive' | 'overrides' | 'options'>,
+): readonly Module[] {
+  // The catalog would treat a URL as bundled code.
+  if (file?.startsWith('file:')) throw new UsageError(`expected a file path, not the URL ${file}.`);
+  // Loading the bundled systems takes longer than a run, and a command that names only a file cannot mean them.
+  if (file && given.length > 0 && given.every(isSourceFile)) return [{ ...changes, file }];
+  if (file) return [bundled.href, { ...changes, file }];
+  const own = { ...changes, isBundled: true };
+  const names = [...new Set(given.map((name) => name.split('/')[0]!))];
+  const stores = names.flatMap((name) => {
+    const store = SIMULATED_STORES.get(name);
+    return store === undefined ? [] : [{ ...own, file: storeFile(store), name }];
+  });
+  if (names.length === 1 && stores.length === 1) return stores;
+  if (changes.isLive !== true) return [{ ...own, file: bundled.href }, ...stores];
+  const [name, another] = names;
+  if (name === undefined || another !== undefined)
+    throw new UsageError(`a live run needs one test: a file, or one of ${STORE_NAMES.join(', ')}.`);
+  return [{ ...own, file: storeFile(parseName('store', name, STORE_NAMES)) }];
+}

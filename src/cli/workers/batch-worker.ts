@@ -1,0 +1,23 @@
+import { setImmediate } from 'node:timers/promises';
+import { workerData } from 'node:worker_threads';
+import { loadCatalog } from '../../definition/catalog.ts';
+import type { PlanRequest } from '../../definition/plan.ts';
+import type { BatchWorkerData } from '../../search/engine/engine.ts';
+import { runBatch, type RunOutcome } from '../../search/engine/run-batch.ts';
+import { performRecallTask, type RecallOutcome, type RecallTask } from '../../search/recall/recall-task.ts';
+import { hasPassed } from '../../support/deadline.ts';
+
+const { modules, deadline } = workerData as BatchWorkerData;
+const { systems } = await loadCatalog(modules);
+
+/** Entry point of a worker thread. */
+export default async function work(requests: readonly PlanRequest[]): Promise<readonly RunOutcome[]> {
+  // Yield so that the previous batch's result is sent first, in case this batch gets stuck.
+  await setImmediate();
+  return runBatch(systems, hasPassed(deadline) ? [] : requests);
+}
+
+/** The entry point for a task of `recall`. */
+export function recall(task: RecallTask): Promise<RecallOutcome> {
+  return performRecallTask(systems, task);
+}

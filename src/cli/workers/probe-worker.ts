@@ -1,0 +1,11 @@
+import { workerData } from 'node:worker_threads';
+import { loadCatalog, type Module } from '../../definition/catalog.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import { type Probe, probe, type ProbeTask } from '../../search/shrink/probe.ts';
+
+const { systems } = await loadCatalog(workerData as readonly Module[]);
+
+/** Entry point of a worker thread. */
+export default function work(task: ProbeTask): Promise<Probe> {
+  return probe(systemNamed(systems, task.plan.system), task);
+}

@@ -1,0 +1,59 @@
+// The process in which `runTest` runs a test. It reads a `TestJob` from standard input.
+import { json } from 'node:stream/consumers';
+import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
+import { guardExitCode } from '../../actions/guard-exit-code.ts';
+import { finish } from '../../actions/run/finish.ts';
+import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from '../../actions/run/perform-runs.ts';
+import type { TestJob } from '../../actions/run/run-test.ts';
+import { loadCatalog } from '../../definition/catalog.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
+import { faultListName } from '../../nemesis/fault-separator.ts';
+import type { ChosenReporter } from '../../report/reporters/run-reporters.ts';
+import { EXIT_USAGE, processTerminal, type Terminal } from '../../report/terminal.ts';
+import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
+import { composeHead } from '../../search/campaign/compose-head.ts';
+import { MemoryResults } from '../../search/campaign/memory-results.ts';
+import { sufficientSeeds } from '../../search/campaign/sufficient-seeds.ts';
+import { savingLogs } from '../../search/cases/logs.ts';
+import { entryFile } from '../../support/package-files.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { placeInUserCode } from '../../support/stack-frames.ts';
+import { findModules, isSourceFile } from '../options/find-modules.ts';
+
+async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
+  const { name, resultFile, live = false, seeds, faults, timeLimitMillis, ...options } = job;
+  const code = { bundled: entryFile('models/index'), file: isSourceFile(name) ? name : undefined, names: [name] };
+  const modules = findModules(code, {
+    isLive: live,
+    overrides: timeLimitMillis === undefined ? {} : { timeLimitMillis },
+    options: { ...(live && { live }), ...(timeLimitMillis !== undefined && { timeLimit: `${timeLimitMillis}ms` }) },
+  });
+  const catalog = await loadCatalog(modules);
+  if (options.out !== undefined) prepareDirectory(options.out);
+  const first = seeds?.[0] ?? 1;
+  const preset = faults && { faults: faultListName(faults.join() || 'none') };
+  const settings = chooseSettings(catalog, [name], { ...options, ...preset }, first);
+  const systems = systemsOf(catalog, settings);
+  const usual = systems.some((system) => capabilitiesOf(system).isSlow) ? DEFAULT_SLOW_SEEDS : DEFAULT_SEEDS;
+  const last = seeds?.[1] ?? (live ? first : (sufficientSeeds(systems, settings) ?? usual));
+  const results = new MemoryResults(composeHead(catalog, settings, { first, last }));
+  const { shrink = systems.some(({ expectedVerdict }) => expectedVerdict !== 'violated') } = options;
+  const finished = await performRuns(catalog, results, { ...options, shrink, bail: 1 }, terminal);
+  const reporters: readonly ChosenReporter[] = [
+    { name: 'console', file: undefined, isVerbose: false },
+    { name: 'json', file: resultFile, isVerbose: false },
+  ];
+  return (await finish(finished, reporters, terminal)).code;
+}
+
+process.setSourceMapsEnabled(true);
+const terminal = processTerminal();
+await guardExitCode(terminal, [], async () => {
+  try {
+    const job = (await json(process.stdin)) as TestJob;
+    return await savingLogs(job.out ?? DEFAULT_DIRECTORY, () => runJob(job, terminal));
+  } catch (error) {
+    terminal.err(`capcheck: ${error instanceof Error ? error.message : String(error)}${placeInUserCode(error)}\n`);
+    return EXIT_USAGE;
+  }
+});

@@ -1,0 +1,217 @@
+import { declareOperations } from '../../checkers/core/claims/declare.ts';
+import { isEffect } from '../../history/effects.ts';
+import { History } from '../../history/history.ts';
+import { type Miss, Nemesis } from '../../nemesis/nemesis.ts';
+import { Deviations } from '../../simulation/deviations.ts';
+import type { Kernel } from '../../simulation/kernel.ts';
+import { LinkPriorities } from '../../simulation/link-priorities.ts';
+import { LivelockFound } from '../../simulation/livelock-watch.ts';
+import { withHealAt } from '../../simulation/phases.ts';
+import { Simulation } from '../../simulation/simulation.ts';
+import { waitGraph } from '../../simulation/wait-graph.ts';
+import { StuckError } from '../../support/endless-loops/stuck-error.ts';
+import { placeInModel } from '../../support/stack-frames.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { setBreakpoint } from '../breakpoint.ts';
+import type { Plan } from '../plan.ts';
+import type { Ending, RunOutput } from '../run.ts';
+import type { RunContext } from '../systems/system.ts';
+
+/** Thrown when a model or the kernel failed. The message has the position in the run and the last events. */
+export class SimulationError extends Error {
+  constructor(plan: Plan, simulation: Simulation, cause: unknown) {
+    const { kernel, nodes } = simulation;
+    const names = nodes.map((node) => node.name);
+    const place = cause instanceof StuckError ? '' : placeInModel(cause);
+    const what = cause instanceof Error ? cause.message + place : String(cause);
+    const where = `${plan.system} seed ${plan.seed}, event ${kernel.digest.events}, ${kernel.nowMicros} µs`;
+    super(`${what}\n  in ${where}; last events:\n    ${kernel.describeRecentEvents(names, 8).join('\n    ')}`, {
+      cause,
+    });
+    this.name = 'SimulationError';
+  }
+}
+
+/** Time that a run continues after its last operation, so that messages in flight arrive. */
+const SETTLE_MICROS = 1_000_000;
+/** The settle time for real servers, which is shorter because their idle time is expensive. */
+const REAL_SETTLE_MICROS = 250_000;
+/** Services count as finished once they have had no effects for this long. */
+const IDLE_MICROS = 5_000_000;
+
+const EVENTS_PER_BATCH = 32;
+
+/** A generator that runs part of a simulation, yielding every few events so that the runner can check for progress. */
+export type Batches = Generator<void, void, void>;
+
+/** How a runner's quiet and final phases end. By default, they end as planned, or after the final operations. */
+interface PhaseOptions {
+  /**
+   * Runs the quiet phase for servers whose recovery time isn't known in advance. It must run at least until the planned
+   * start of the final phase. Returns an `Ending` if the servers don't recover.
+   */
+  readonly recover?: (() => Ending | undefined) | undefined;
+  /** Whether a run without final operations ends once the servers have no more effects. */
+  readonly endsWhenIdle?: boolean;
+  /** Whether each successful final operation restarts the time limit. */
+  readonly renewsTimeLimit?: boolean;
+  /** Runs the phases to their end. */
+  readonly drive?: (batches: Batches) => void;
+}
+
+/**
+ * Simulates a plan: faults, heal, quiet phase, reports of all servers, final operations.
+ *
+ * @param enclose adds the nodes to the simulation, runs a setup phase if there is one, and calls `phases` once
+ * @throws SimulationError when the code under test failed. A NondeterminismError is its cause.
+ */
+export function runPhases(
+  plan: Plan,
+  { system, ...options }: RunContext,
+  enclose: (simulation: Simulation, phases: (options?: PhaseOptions) => void) => void,
+): RunOutput {
+  const phases = withHealAt(system.phases, plan.durationMicros);
+  const simulation = new Simulation(plan.seed, {
+    ...options,
+    phases: { ...phases, failoverMicros: system.claim.failoverMicros },
+  });
+  const { kernel, recorder } = simulation;
+  // The run must not modify its plan, or replaying the plan would produce a different run.
+  kernel.share(plan);
+  kernel.network.hasSteadyLatency = plan.steadyLatency === true;
+  let { reseed } = plan;
+  const applyReseed = (): void => {
+    kernel.random.reseed(reseed!.salt);
+    kernel.network.hasSteadyLatency = false;
+    reseed = undefined;
+  };
+  function* runUntil(micros: number): Batches {
+    if (reseed !== undefined && reseed.atMicros < micros) {
+      yield* advance(kernel, reseed.atMicros);
+      applyReseed();
+    }
+    yield* advance(kernel, micros);
+  }
+  const deviations = plan.deviations && new Deviations(simulation, plan.deviations, options.deviable);
+  kernel.hooks = deviations;
+  kernel.observer = options.observer;
+  let closeInspector: (() => void) | undefined;
+  let misses: readonly Miss[] = [];
+  let ending: Ending | undefined;
+  function* simulatePhases({ recover, endsWhenIdle = false, renewsTimeLimit = false }: PhaseOptions): Batches {
+    const { topology, settings, priorities } = plan;
+    kernel.network.isOrdered = plan.links === 'ordered';
+    kernel.network.priorities = priorities && new LinkPriorities(kernel.random, priorities);
+    closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
+    const hasSettings = Object.keys(settings).length > 0;
+    recorder.record('nemesis', 'info', 'topology', topology, hasSettings ? { settings } : undefined);
+    const nemesis = new Nemesis(simulation, plan.faults, system.faults);
+    simulation.start();
+    yield* runUntil(phases.healMicros);
+    nemesis.heal(plan.core);
+    deviations?.end();
+    yield* runUntil(recover === undefined ? phases.finalMicros : phases.quietMicros);
+    if (recover && reseed) kernel.scheduleAction(reseed.atMicros - kernel.nowMicros, 0, applyReseed);
+    ending = recover?.();
+    if (ending !== undefined) return void (misses = nemesis.misses());
+    const endMicros = phases.endMicros + kernel.nowMicros - phases.finalMicros;
+    if (plan.core !== undefined) {
+      recordLastCopies(simulation, plan.core);
+      recordWaits(simulation);
+    }
+    recorder.observe('nemesis', 'final', null);
+    simulation.report(plan.core);
+    const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
+    if (endsWhenIdle && !hasFinalOperations) yield* runWhileEffectsOccur(simulation, endMicros);
+    if (recover !== undefined) yield* runUntilDone(simulation, endMicros, REAL_SETTLE_MICROS);
+    else if ((hasFinalOperations || endsWhenIdle) && phases.isEndFixed !== true)
+      yield* runUntilDone(simulation, endMicros, SETTLE_MICROS, renewsTimeLimit);
+    else yield* runUntil(endMicros);
+    recordWaits(simulation);
+    misses = nemesis.misses();
+  }
+  try {
+    enclose(simulation, ({ drive = runAll, ...phaseOptions } = {}) => drive(simulatePhases(phaseOptions)));
+  } catch (cause) {
+    if (!(cause instanceof LivelockFound)) throw new SimulationError(plan, simulation, cause);
+  } finally {
+    closeInspector?.();
+  }
+  return {
+    isSimulated: true,
+    history: new History(declareOperations(recorder.operations, system.claim)),
+    digest: kernel.digest.text(),
+    checkpoints: kernel.digest.checkpoints,
+    events: kernel.digest.events,
+    coverage: kernel.coverage.counts(),
+    maxima: kernel.coverage.maxima(),
+    ...(misses.length > 0 && { misses }),
+    ...(ending && { ending }),
+    trace: kernel.trace && { messages: kernel.trace.messages, annotations: kernel.trace.annotations },
+    invokedAt: recorder.invokedAt,
+    ...(recorder.stacks.size > 0 && { stacks: recorder.stacks }),
+    choices: deviations?.choices ?? [],
+  };
+}
+
+function runAll(batches: Batches): void {
+  while (batches.next().done !== true);
+}
+
+function* advance(kernel: Kernel, untilMicros: number): Batches {
+  while (!kernel.runUntil(untilMicros, EVENTS_PER_BATCH)) yield;
+  yield;
+}
+
+/**
+ * Runs until the clients are done and their effects have settled, or until `plannedEndMicros`. For a model, use this
+ * only if the plan has final operations. If shrinking has removed them, stopping early could miss a violation caused by
+ * the servers' background work.
+ *
+ * @param isRenewed whether each successful operation restarts the time limit, so that a long series of operations isn't
+ *   mistaken for a stuck request
+ */
+function* runUntilDone(
+  { kernel, nodes, recorder }: Simulation,
+  plannedEndMicros: number,
+  settleMicros: number,
+  isRenewed = false,
+): Batches {
+  const limitMicros = plannedEndMicros - kernel.nowMicros;
+  let endMicros = plannedEndMicros;
+  const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
+  while (kernel.nowMicros < endMicros && isBusy()) {
+    // Skip ahead to the next event, since clients may sleep for days of virtual time.
+    const periods = Math.max(1, Math.ceil((kernel.nextEventMicros - kernel.nowMicros) / settleMicros));
+    yield* advance(kernel, Math.min(kernel.nowMicros + periods * settleMicros, endMicros));
+    if (!isRenewed || kernel.nowMicros < endMicros) continue;
+    const success = recorder.operations.findLast(({ type, process }) => type === 'ok' && typeof process === 'number');
+    endMicros = Math.max(endMicros, Math.ceil((success?.time ?? 0) / NANOS_PER_MICRO) + limitMicros);
+  }
+  yield* advance(kernel, Math.min(kernel.nowMicros + settleMicros, endMicros));
+}
+
+/** Lets services work off a backlog, at most until the given time. */
+function* runWhileEffectsOccur({ kernel, recorder }: Simulation, endMicros: number): Batches {
+  for (;;) {
+    const lastNanos = recorder.operations.findLast(({ f }) => isEffect(f))?.time ?? -Infinity;
+    const idleMicros = Math.min(endMicros, Math.ceil(lastNanos / NANOS_PER_MICRO) + IDLE_MICROS);
+    if (idleMicros <= kernel.nowMicros) return;
+    yield* advance(kernel, idleMicros);
+  }
+}
+
+/**
+ * Records which tasks are still blocked, and on whom, so that the liveness checker can decide whether each wait is
+ * justified.
+ */
+function recordWaits(simulation: Simulation): void {
+  const tasks = waitGraph(simulation);
+  if (tasks.length > 0) simulation.recorder.observe('nemesis', 'wait-for', { tasks });
+}
+
+/** Records the servers that, according to the servers in `core`, may hold the last copy of some data. */
+function recordLastCopies({ nodes, recorder }: Simulation, core: readonly string[]): void {
+  const copies = nodes.flatMap(({ name, program }) => (core.includes(name) ? (program?.lastCopies?.() ?? []) : []));
+  if (copies.length > 0) recorder.observe('nemesis', 'last-copies', { servers: [...new Set(copies)].sort() });
+}

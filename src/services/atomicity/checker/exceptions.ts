@@ -1,0 +1,201 @@
+// Deviations from a serial order that are acceptable in any service. See docs/reference/atomicity.md.
+import { isEffect } from '../../../history/effects.ts';
+import { includes, isDenied } from './call-log.ts';
+import { claimEndOf, itemEndsOf, skippedLockOf } from './claims.ts';
+import { type Difference, rowOf } from './differences.ts';
+import { faultOf, isJob, isPoll } from './experiment.ts';
+import { isQueueRecord, isUncertainEffect, isUndoneWork } from './interrupted-jobs.ts';
+import { cellAfter, type Outcome } from './outcome.ts';
+import { FINISHED_JOBS, isGet, JOBS, repliesOf, type Reply, type Trial, type TrialCall } from './trial.ts';
+
+const CONFLICTS: ReadonlySet<number | undefined> = new Set([409, 412, 423, 429]);
+
+/** What the serial runs revealed about a service's tables. */
+export interface ServiceFacts {
+  readonly changedTables: ReadonlySet<string>;
+  /** See `cachesIn`. */
+  readonly caches: ReadonlySet<string>;
+  /** See `Scope.tablesChangedWhileIdle`. */
+  readonly tablesChangedWhileIdle: readonly string[];
+}
+
+interface Context {
+  readonly trial: Trial;
+  readonly outcome: Outcome;
+  /** The run with which the trial is being compared. */
+  readonly serial: Trial;
+  readonly service: ServiceFacts;
+}
+
+/** An exception allows extra serial orders or specific differences. The rest of the trial is compared as usual. */
+interface Exception {
+  /** The name under which results count this exception's uses. */
+  readonly name: string;
+  /** Whether the actor at a position may be missing from the order. */
+  readonly allowsAbsence?: (trial: Trial, position: number) => boolean;
+  /** Returns the calls after any one of which the actor may wait while others run. */
+  readonly allowsWaitAfter?: (trial: Trial, position: number) => readonly TrialCall[];
+  readonly allowsDifference?: (difference: Difference, context: Context) => boolean;
+}
+
+export const EXCEPTIONS: readonly Exception[] = [
+  {
+    name: 'a request was refused as a conflict',
+    allowsDifference: (difference, context) =>
+      difference.damage === 'refusal' && isConflict(replyOf(difference, context)!),
+  },
+  {
+    name: 'a request lost a race and said so',
+    allowsDifference: (difference, context) =>
+      difference.damage === 'refusal' && hasLostRace(replyOf(difference, context)!, context.trial),
+  },
+  {
+    name: 'a poll did nothing',
+    allowsAbsence({ actors }, position) {
+      const actor = actors[position]!;
+      return isPoll(actor) && (!actor.hasWritten || actor.isAborted === true);
+    },
+  },
+  { name: 'a job waited after claiming its work', allowsWaitAfter: claimEndOf },
+  { name: 'SKIP LOCKED passed over a row', allowsWaitAfter: skippedLockOf },
+  { name: 'a timer waited between two items', allowsWaitAfter: itemEndsOf },
+  {
+    name: 'both deletions succeeded',
+    allowsDifference: (difference, context) =>
+      difference.damage === 'success' && isSecondDeletion(replyOf(difference, context)!, context.trial),
+  },
+  {
+    name: 'a cache entry was missing',
+    allowsDifference: ({ damage, table }, { service }) => damage === 'missing-row' && service.caches.has(table),
+  },
+  {
+    name: 'an interrupted request failed',
+    allowsDifference(difference, context) {
+      const { experiment } = context.trial;
+      const reply = replyOf(difference, context);
+      const interrupted = experiment.actors[faultOf(experiment)?.actor ?? -1];
+      return reply !== undefined && reply.outcome !== 'ok' && reply.caller === interrupted?.caller;
+    },
+  },
+  {
+    name: 'an interrupted actor left a key that expires',
+    allowsDifference(difference, { trial, service }) {
+      const { before, expires = false, table } = rowOf(difference).change;
+      const isLeftover = difference.damage === 'extra-row' && before === null && !service.changedTables.has(table);
+      return expires && isLeftover && faultOf(trial.experiment) !== undefined;
+    },
+  },
+  {
+    name: 'a key expired during a slow call',
+    allowsDifference({ damage, expected }, { trial: { experiment } }) {
+      const delayMillis = faultOf(experiment)?.delayMillis;
+      if (damage !== 'missing-row' || !expected!.change.expires || delayMillis === undefined) return false;
+      // A key counts as gone shortly before it expires.
+      return cellAfter(expected!, '(expires)').measures.every(({ low }) => low <= 2 * delayMillis);
+    },
+  },
+  {
+    name: 'an interrupted job failed',
+    allowsDifference: (difference, { trial, serial }) => isUndoneWork(difference, trial, serial),
+  },
+  {
+    name: 'a queue recorded an interrupted job',
+    allowsDifference: (difference, { trial, serial }) => isQueueRecord(difference, trial, serial),
+  },
+  {
+    name: 'an interrupted job repeated or skipped an effect',
+    allowsDifference: (difference, { trial, serial }) => isUncertainEffect(difference, trial, serial),
+  },
+  {
+    name: 'finished jobs were judged by their work',
+    allowsDifference: ({ table }, { trial, serial, service }) =>
+      table.startsWith(FINISHED_JOBS) &&
+      (service.tablesChangedWhileIdle.includes(table) || [trial, serial].some(showsWorkOfJobs)),
+  },
+  {
+    name: 'a poller changed its own table while time passed',
+    allowsDifference: ({ table }, { trial: { actors }, service }) =>
+      service.tablesChangedWhileIdle.includes(table) &&
+      actors.some(({ ranOnTimer }) => ranOnTimer) &&
+      actors.every(({ ranOnTimer, accesses }) => ranOnTimer ?? !accesses.some(({ writes }) => includes(writes, table))),
+  },
+];
+
+/** The exception that allows a difference, if any. */
+export function exceptionFor(difference: Difference, context: Context): Exception | undefined {
+  return EXCEPTIONS.find(({ allowsDifference }) => allowsDifference?.(difference, context));
+}
+
+/** Conflicts may be left out of the order, like aborted transactions. A thrown `Refused` (no status) counts too. */
+export function isConflict({ outcome, status }: Reply): boolean {
+  return outcome === 'refused' && (status === undefined || CONFLICTS.has(status));
+}
+
+/** Services use 400 and 422 for any refusal. Other statuses make a claim, such as that a row does not exist. */
+export function isVagueRefusal(reply: Reply): boolean {
+  return (reply.status === 400 || reply.status === 422) && !isGet(reply);
+}
+
+/** Whether a request gave up after it was denied a lock or a conditional write, on data that another actor had taken. */
+function hasLostRace(reply: Reply, { experiment, actors, calls = [] }: Trial): boolean {
+  const own = calls.filter(({ actor }) => actors[actor] === reply);
+  const granted = calls.filter(
+    (call) => !own.includes(call) && (call.locks ?? call.kind === 'write') && !isDenied(call),
+  );
+  const isTaken = ({ name, reads, writes }: TrialCall): boolean =>
+    granted.some((one) => one.name === name || [...reads, ...writes].some((table) => includes(one.writes, table)));
+  return experiment.kind === 'race' && isVagueRefusal(reply) && own.filter(isDenied).some(isTaken);
+}
+
+/** The tables in which a GET request created expiring keys. GET should not change data, so these are caches. */
+export function cachesIn(run: Trial): readonly string[] {
+  if (!repliesOf(run).every(isGet)) return [];
+  return run.changes.flatMap(({ table, before, expires }) => (expires && before === null ? [table] : []));
+}
+
+/** Whether jobs left a trace outside their queue. If not (say, they only send mail), we can only count them. */
+function showsWorkOfJobs({ actors, changes }: Trial): boolean {
+  const writes = actors.flatMap((actor) => (isJob(actor) ? actor.accesses.map((access) => access.writes) : []));
+  return (
+    changes.some(({ table }) => isEffect(table)) ||
+    writes.some((tables) => tables.length > 0 && !tables.some((table) => table.startsWith(JOBS)))
+  );
+}
+
+function replyOf({ actual }: Difference, { outcome }: Context): Reply | undefined {
+  return [...outcome.replies].find(([, { change }]) => change === actual?.change)?.[0];
+}
+
+/**
+ * Whether a reply is a harmless duplicate deletion. Only DELETE counts, since a POST that deletes a row may be
+ * redeeming a one-time code. The reply must not hand out a value from the row, unless both requests sent that value.
+ */
+function isSecondDeletion(reply: Reply, { experiment, actors, changes, exchanges }: Trial): boolean {
+  const deletions = repliesOf({ actors }).filter(({ methods }) => methods.includes('DELETE'));
+  if (experiment.kind !== 'race' || deletions.length < 2 || !deletions.includes(reply)) return false;
+  const sent = deletions.map((one) =>
+    wordsIn(exchanges?.[actors.findIndex((actor) => actor === one)]?.map(({ url, body }) => [url, body])),
+  );
+  const stored = wordsIn(changes.map(({ before }) => before));
+  return wordsIn(
+    withoutCounts(
+      reply.body,
+      changes.flatMap(({ before }) => Object.keys(before ?? {})),
+    ),
+  ).every((word) => !stored.includes(word) || sent.every((own) => own.includes(word)));
+}
+
+/** Removes counts such as `deleted: 1`, which match a value in the row only by coincidence. */
+function withoutCounts(body: unknown, columns: readonly string[]): unknown {
+  if (typeof body !== 'object' || body === null) return body;
+  return Object.entries(body).map(([name, value]) =>
+    (value === 0 || value === 1) && !columns.includes(name) && !/id$/i.test(name)
+      ? null
+      : withoutCounts(value, columns),
+  );
+}
+
+function wordsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string' || typeof value === 'number') return String(value).match(/[\p{L}\d]+/gu) ?? [];
+  return Object.values(value ?? {}).flatMap(wordsIn);
+}

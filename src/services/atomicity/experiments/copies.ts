@@ -1,0 +1,60 @@
+// Runs the experiments on several copies of a service, and joins their records into one run.
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Plan } from '../../../definition/plan.ts';
+import type { RunOutput } from '../../../definition/run.ts';
+import type { RunContext } from '../../../definition/systems/system.ts';
+import { InvalidTestError } from '../../../support/module-error.ts';
+import { subdivide, WHOLE } from '../../../support/shard.ts';
+import type { ServiceTest } from '../../definition/tests/test.ts';
+import { combinationsOf } from '../checker/combinations.ts';
+import { joinRuns } from './join-runs.ts';
+
+/** Runs a plan on one copy of the service. Calls with different `copy` numbers, counted from 0, may overlap. */
+export type RunCopy = (plan: Plan, context: RunContext, copy: number) => RunOutput | Promise<RunOutput>;
+
+/**
+ * Divides a plan among its copies, and runs them side by side. If one fails, the others are stopped.
+ *
+ * @throws InvalidTestError if the copies would share something; and whatever `run` throws
+ */
+export function runCopies(test: ServiceTest, plan: Plan, context: RunContext, run: RunCopy): ReturnType<RunCopy> {
+  const { shard = WHOLE, copies = 1 } = plan;
+  const selection = { operations: Object.keys(test.workload.operations), ...test.overrides, shard };
+  const count = Math.min(copies, combinationsOf(selection).length);
+  if (count <= 1) return run(plan, context, 0);
+  if (context.system.runner?.capabilities?.isLive) refuseSharedResources(test);
+  const failure = new AbortController();
+  const signal = AbortSignal.any([failure.signal, ...(context.signal ? [context.signal] : [])]);
+  const runs = subdivide(shard, count).map(async (own, i) => {
+    const directory = context.directory && join(context.directory, `copy-${i + 1}`);
+    const onProgress = (message: string): void => context.onProgress?.(`copy ${i + 1}: ${message}`);
+    try {
+      const output = await run(
+        { ...plan, shard: own },
+        { ...context, signal, onProgress, ...(directory && { directory }) },
+        i,
+      );
+      if (output.ending?.type === 'failed') failure.abort();
+      // The joined run has the same history and logs.
+      if (directory && !test.overrides.archivesData) rmSync(directory, { recursive: true, force: true });
+      return output;
+    } catch (error) {
+      failure.abort();
+      throw error;
+    }
+  });
+  return Promise.allSettled(runs).then(async () => joinRuns(await Promise.all(runs), 'copy'));
+}
+
+function refuseSharedResources({ nodes }: ServiceTest): void {
+  for (const [role, { live }] of Object.entries(nodes)) {
+    // Only PostgreSQL isolates locks and channels per database.
+    const server = live?.server && live.server.store !== 'postgres' ? 'the existing server' : undefined;
+    const shared = live?.fixedPorts?.length ? `the fixed port ${live.fixedPorts[0]}` : server;
+    if (shared !== undefined)
+      throw new InvalidTestError(
+        `--workers cannot run several copies of "${role}", since they would share ${shared}. Use --shard on separate machines instead.`,
+      );
+  }
+}

@@ -1,0 +1,139 @@
+import type { VNode } from 'preact';
+import { asSentence, countOf, words } from '../../../history/text/plain-text.ts';
+import { caseCommand } from '../../../report/command-line.ts';
+import { CaseFacts, Verdicts } from '../../../report/html/case/case-facts.tsx';
+import { Breadcrumb, headlineOf, Notes } from '../../../report/html/case/case-header.tsx';
+import type { CaseView } from '../../../report/html/case/case-view.ts';
+import type { FailureCase } from '../../../report/html/report-view.ts';
+import { causeFile } from '../../../search/cases/cause-file.ts';
+import type { TestAnalysis } from '../checker/analysis.ts';
+import { ANOMALIES, FIXES } from '../checker/anomalies.ts';
+import { entriesToAccept } from '../checker/baseline.ts';
+import {
+  adviceOn,
+  anomaliesOf,
+  headlineOf as headlineOfFinding,
+  keyFactsOf,
+  otherExperiments,
+} from '../checker/describe.ts';
+import { CallsTable } from './calls-table.tsx';
+import { ExperimentMatrix } from './experiment-matrix.tsx';
+import { findingAsMarkdown } from './markdown.ts';
+import { RowsTable } from './rows-table.tsx';
+
+interface Props {
+  readonly view: CaseView;
+  readonly failure: FailureCase;
+  readonly analysis: TestAnalysis;
+}
+
+/** The run report for an atomicity test: each cause with its outcome and calls, then everything that was tested. */
+export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlone: boolean }): VNode {
+  const { view, failure, analysis } = props;
+  const { result } = failure;
+  const anomalies = anomaliesOf(analysis);
+  return (
+    <main id="content">
+      <header>
+        {!isAlone && <Breadcrumb result={result} />}
+        <p class="overline">
+          {result.system} · atomicity {result.claimResult.verdict}
+        </p>
+        <h1 class="sentence">
+          {anomalies.length > 1 ? `Requests are not atomic in ${anomalies.length} places.` : headlineOf(view)}
+        </h1>
+        {anomalies.length > 1 && (
+          <ol>
+            {analysis.causes.map(([finding], i) => (
+              <li key={i}>
+                <b>{finding!.severity}</b> <a href={`#cause-${i + 1}`}>{headlineOfFinding(finding!)}</a>
+              </li>
+            ))}
+          </ol>
+        )}
+      </header>
+      {anomalies.map(({ cause }, position) => (
+        <Cause key={cause} {...props} title={cause!} position={position} />
+      ))}
+      <section aria-labelledby="experiments">
+        <h2 id="experiments">All experiments</h2>
+        <ExperimentMatrix analysis={analysis} />
+        <Notes view={view} claimResult={result.claimResult} />
+      </section>
+      {view.guarantees.length > 1 && <Verdicts view={view} />}
+      <CaseFacts view={view} />
+    </main>
+  );
+}
+
+function Cause({
+  view,
+  failure,
+  analysis,
+  title,
+  position,
+}: Props & { readonly title: string; readonly position: number }): VNode {
+  const findings = analysis.causes[position]!;
+  const finding = findings[0]!;
+  const { diagnosis, repeats, attempts } = finding;
+  const { kind } = diagnosis;
+  const others = otherExperiments(findings);
+  // Don't import `node:util` statically. The playground bundles this file for the browser, though it never calls this
+  // function.
+  const { inspect } = process.getBuiltinModule('node:util');
+  const entries = entriesToAccept(findings).map(
+    (entry) => `${inspect(entry, { breakLength: Infinity, compact: true })},`,
+  );
+  const id = `cause-${position + 1}`;
+  return (
+    <section aria-labelledby={id}>
+      <h2 id={id}>
+        {position + 1}. {title}
+      </h2>
+      {keyFactsOf(finding).map((fact) => (
+        <p key={fact} class="key-fact">
+          {fact}
+        </p>
+      ))}
+      <p class="standing bug">
+        {kind !== 'not-atomic' && <strong>{asSentence(words(kind))} </strong>}
+        {ANOMALIES[kind]}
+        {kind in FIXES && (
+          <>
+            <br />
+            <strong>Usual fix.</strong> {FIXES[kind]}
+          </>
+        )}
+      </p>
+      <RowsTable finding={finding} />
+      <CallsTable finding={finding} />
+      <p class="quiet">
+        It happened in {repeats} of {countOf(attempts, 'trial')} of this experiment
+        {others.length > 0 && `, and also in ${others.join(', ')}`}. {adviceOn(finding).join(' ')}
+      </p>
+      <Snippet title="As Markdown, for a bug report" text={findingAsMarkdown(finding)} />
+      <Snippet
+        title='If this is harmless, add these entries to "accept" (or run with --update-baseline)'
+        text={entries.join('\n')}
+      />
+      <p class="reproduce">
+        <span>Reproduce:</span>{' '}
+        <code>
+          {failure.command ??
+            caseCommand(view.system ?? {}, 'replay', causeFile(failure.caseFile, failure.run.plan, position))}
+        </code>
+      </p>
+    </section>
+  );
+}
+
+function Snippet({ title, text }: { readonly title: string; readonly text: string }): VNode {
+  return (
+    <details class="snippet">
+      <summary>{title}</summary>
+      <p class="reproduce">
+        <code>{text}</code>
+      </p>
+    </details>
+  );
+}

@@ -1,0 +1,126 @@
+import type { Untyped } from '../../support/json-data.ts';
+import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
+import type { AtomicContext, AtomicOperation, Workload } from '../../workloads/workload.ts';
+import { type AcceptedDifference, checkEntry } from './checker/accept.ts';
+import { atomicity } from './checker/atomicity.ts';
+import { completeQueue } from './queues/declared-queues.ts';
+import type { JobQueue } from './queues/job-queue.ts';
+
+/**
+ * Options of `workloads.atomic`.
+ *
+ * @experimental
+ */
+export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
+  /** Differences that should not fail the test, in addition to the baseline. Unused entries are reported. */
+  readonly accept?: readonly AcceptedDifference<Name>[];
+  /** Makes the test fail on differences that are otherwise only warnings, such as a lost message. Default: false. */
+  readonly failOnWarnings?: boolean;
+  /** The operations to send at the end of each trial, so that invariants can read their replies with `final()`. */
+  readonly final?: readonly Name[];
+  /** Job queues that capcheck does not detect automatically. If an entry matches nothing, the verdict is `unknown`. */
+  readonly queues?: readonly JobQueue[];
+  /** Read-only operations that don't use `http.get`. Other operations that never change data count as untested. */
+  readonly readers?: readonly Name[];
+  /**
+   * Tables that timers may write too rarely for a race to be tested. Those timers are then listed as untested, instead
+   * of making the verdict `unknown`.
+   */
+  readonly untestedTimers?: readonly string[];
+  /** How long background work may take to finish or undo an interrupted request, or retry a job. Default: 10,000. */
+  readonly repairMillis?: number;
+  /** Called after each data restore. Use it to clear caches or other state that the service keeps in memory. */
+  readonly reset?: (context: AtomicContext<Setup>) => unknown;
+}
+
+/**
+ * Finds races and partial writes without needing an invariant: the service is its own specification. Each pair of
+ * operations runs in both orders and then interleaved, and each operation is interrupted and retried. The replies, rows
+ * and effects must match some serial order. The test needs no `client`. See docs/reference/atomicity.md.
+ *
+ * @param operations functions that each send one request (the same every time), and return its reply or throw
+ * @throws UnknownNameError for an unknown option or operation, or TypeError for an invalid value
+ * @experimental
+ * @example
+ * ```ts
+ * import { defineTest, http, node, postgres, workloads } from 'capcheck';
+ *
+ * const api = http.client({ baseUrl: 'http://api:3000' });
+ *
+ * export default defineTest({
+ *   nodes: { db: postgres({ schema: './schema.sql' }), api: node('./server.js', { env: { PGHOST: 'db' } }) },
+ *   setup: () => api.post('/orders', { item: 'lamp' }),
+ *   workload: workloads.atomic({
+ *     pay: ({ setup }) => api.post(`/orders/${setup.id}/payment`),
+ *     rename: ({ setup, caller }) => api.patch(`/orders/${setup.id}`, { label: `by ${caller}` }),
+ *   }),
+ * });
+ * ```
+ */
+export function atomic<Name extends string, Setup = Untyped>(
+  operations: Readonly<Record<Name, AtomicOperation<Setup>>>,
+  options: AtomicOptions<NoInfer<Name>, NoInfer<Setup>> = {},
+): Workload {
+  const names = Object.keys(Object(operations)) as Name[];
+  if (names.length === 0 || Array.isArray(operations))
+    throw invalid(`expected an object of named operations, such as { pay: () => api.post('/pay') }`);
+  for (const name of names) if (typeof operations[name] !== 'function') throw invalid(`"${name}" must be a function`);
+  checkOptionNames('atomic()', options, [
+    'accept',
+    'failOnWarnings',
+    'final',
+    'queues',
+    'readers',
+    'reset',
+    'repairMillis',
+    'untestedTimers',
+  ]);
+  const {
+    accept = [],
+    failOnWarnings = false,
+    final = [],
+    queues = [],
+    readers = [],
+    untestedTimers = [],
+    reset,
+    repairMillis,
+  } = options;
+  if (!Array.isArray(options.untestedTimers ?? []) || !untestedTimers.every((table) => typeof table === 'string'))
+    throw invalid('"untestedTimers" must be a list of tables');
+  if (!Array.isArray(options.accept ?? [])) throw invalid('"accept" must be a list');
+  if (!Array.isArray(options.queues ?? [])) throw invalid('"queues" must be a list');
+  if (!Array.isArray(options.readers ?? [])) throw invalid('"readers" must be a list of operations');
+  if (!Array.isArray(options.final ?? [])) throw invalid('"final" must be a list of operations');
+  if (typeof failOnWarnings !== 'boolean') throw invalid('"failOnWarnings" must be true or false');
+  for (const name of [...readers, ...final]) parseName('operation', name, names);
+  if (reset !== undefined && typeof reset !== 'function') throw invalid('"reset" must be a function');
+  if (repairMillis !== undefined && !(Number.isInteger(repairMillis) && repairMillis > 0))
+    throw invalid('"repairMillis" must be a positive integer');
+  for (const [i, entry] of accept.entries()) {
+    checkEntry(`accept[${i}] of workloads.atomic()`, entry);
+    for (const name of entry.operations ?? []) parseName('operation', name, names);
+  }
+  return {
+    name: 'atomic',
+    operations: Object.fromEntries(names.map((name) => [name, { access: 'write' }])),
+    guarantees: [atomicity({ accept })],
+    atomic: {
+      operations,
+      accept,
+      failOnWarnings,
+      final,
+      readers,
+      untestedTimers,
+      queues: queues.map((queue, i) => completeQueue(`queues[${i}] of workloads.atomic()`, queue)),
+      ...(reset && { reset }),
+      ...(repairMillis && { repairMillis }),
+    },
+    generator() {
+      throw invalid('it can only be used as the workload of a defineTest() that has a node() or command()');
+    },
+  };
+}
+
+function invalid(problem: string): TypeError {
+  return new TypeError(`workloads.atomic(): ${problem}.`);
+}

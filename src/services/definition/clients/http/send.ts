@@ -1,0 +1,101 @@
+import type { Exchange } from '../../calls/exchange.ts';
+import { Refused } from '../client-errors.ts';
+import { CookieJar } from './cookie-jar.ts';
+import { EXCHANGES } from './exchanges.ts';
+import { HttpError } from './http-error.ts';
+import { encodeBody, headerOf, type HttpHeaders, mergeHeaders, withoutHeaders } from './request-body.ts';
+
+/** Options for a single request. */
+export interface RequestOptions {
+  readonly headers?: HttpHeaders;
+  /**
+   * Status codes that prove the request had no effect, mapped to the reason to record: `{ 402: 'card declined' }`. A
+   * path matches redirects to that path: `{ '/login': 'not logged in' }`. After any other error status, or if a write
+   * redirects to a page that fails, the outcome is unknown.
+   */
+  readonly refusals?: Readonly<Record<number | `/${string}`, string>>;
+}
+
+export const REQUEST_OPTIONS: readonly (keyof RequestOptions)[] = ['headers', 'refusals'];
+
+export interface HttpRequest extends RequestOptions {
+  readonly method: string;
+  readonly url: string;
+  readonly body: unknown;
+}
+
+const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
+/** The limit of the Fetch standard. */
+const MAX_REDIRECTS = 20;
+
+/**
+ * Sends a request and returns the response body. Redirects are followed manually, as the Fetch standard specifies,
+ * because `fetch` would hide a cookie that a login sets while redirecting.
+ */
+export async function send(request: HttpRequest, jar: CookieJar): Promise<unknown> {
+  let { method, refusals } = request;
+  const invalid = Object.keys(refusals ?? {}).find((key) => !/^(\d{3}|\/[^?#]*)$/.test(key));
+  if (invalid !== undefined) throw new TypeError(`invalid key "${invalid}" in refusals: expected a status or a path`);
+  let { body, headers } = encodeBody(request.body, mergeHeaders(request.headers));
+  let url = parseUrl(request.url);
+  const { hostname } = url;
+  for (let redirects = 0; ; redirects++) {
+    // The test's own hosts have no dot in their names. A redirect to any other host leads to an external service, which
+    // must not receive the cookies.
+    const cookies = url.hostname === hostname || !url.hostname.includes('.') ? jar : new CookieJar();
+    const sent = typeof body === 'string' || body instanceof URLSearchParams ? String(body) : '(binary)';
+    const exchange: Exchange = {
+      method,
+      url: url.href,
+      ...(body !== null && { body: sent }),
+    };
+    EXCHANGES.publish(exchange);
+    const response = await fetch(url, {
+      method,
+      headers: withCookies(headers, cookies.pairsFor(url)),
+      body,
+      redirect: 'manual',
+    });
+    cookies.store(url, response);
+    const { status } = response;
+    const text = await response.text();
+    exchange.response = { status, body: text };
+    const reason = refusals?.[status];
+    if (reason !== undefined) throw new Refused(reason);
+    if (response.ok) return parseBody(text, response);
+    const location = response.headers.get('location');
+    if (!REDIRECTS.includes(status) || location === null || redirects === MAX_REDIRECTS)
+      throw new HttpError(method, url.href, status, text);
+    const next = new URL(location, url);
+    const refusal = refusals?.[next.pathname as `/${string}`];
+    if (refusal !== undefined) throw new Refused(refusal);
+    // Only 307 and 308 mean that the write was not performed. After other redirects, it may have taken effect.
+    if (method !== 'GET' && status < 307) refusals = undefined;
+    if (status === 303 || (method === 'POST' && status < 303))
+      [method, body, headers] = [
+        'GET',
+        null,
+        withoutHeaders(headers, 'content-type', 'content-length', 'content-encoding'),
+      ];
+    if (next.origin !== url.origin) headers = withoutHeaders(headers, 'authorization', 'proxy-authorization', 'cookie');
+    url = next;
+  }
+}
+
+function parseUrl(url: string): URL {
+  if (/^https?:/i.test(url) && URL.canParse(url)) return new URL(url);
+  throw new TypeError(`invalid URL "${url}": expected a URL such as http://api:3000/orders`);
+}
+
+/** A cookie in the headers overrides a stored cookie with the same name. */
+function withCookies(headers: HttpHeaders, stored: readonly string[]): HttpHeaders {
+  if (stored.length === 0) return headers;
+  const given = headerOf(headers, 'cookie')?.split(/;\s*/) ?? [];
+  const others = stored.filter((pair) => !given.some((one) => one.split('=')[0] === pair.split('=')[0]));
+  return mergeHeaders(headers, { cookie: [...given, ...others].join('; ') });
+}
+
+function parseBody(text: string, { headers }: Response): unknown {
+  if (text === '') return undefined;
+  return /\bjson\b/i.test(headers.get('content-type') ?? '') ? JSON.parse(text) : text;
+}

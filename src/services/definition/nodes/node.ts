@@ -1,0 +1,180 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
+import { MICROS_PER_MILLI } from '../../../support/units.ts';
+import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { isTypeScript } from '../../support/modules/project.ts';
+import { usesProjectCompiler } from '../../support/modules/project-compiler.ts';
+import { nodeArgv } from '../../support/processes.ts';
+import { SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
+import { ServiceError } from '../tests/service-error.ts';
+import { graceOf } from './grace.ts';
+import type { StartContext } from './live-role.ts';
+import { checkMigrations, type MigrationOptions } from './migrations.ts';
+import { defineNode, type NodeDefinition } from './node-definition.ts';
+import { HOME, type NodeImplementation } from './node-implementation.ts';
+import { Replacements } from './replacements.ts';
+import { checkWorkingFolder, workingFolder } from './working-folder.ts';
+
+/** Makes jiti follow the `paths` of tsconfig.json. */
+const JITI_PATHS = { JITI_TSCONFIG_PATHS: 'true' };
+
+export interface NodeOptions extends MigrationOptions, ServerOptions {
+  /** Number of hosts that run the program. Default: 1. */
+  readonly count?: number;
+  /** Environment variables, added to `HOME`, `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** The working directory, relative to the test file, such as `./backend`. Default: the test file's folder. */
+  readonly cwd?: string;
+  /** Command-line arguments after the entry file. */
+  readonly args?: readonly string[];
+  /** How long `shutdown` and `rolling-upgrade` faults wait after SIGTERM before killing. Default: 5,000. */
+  readonly graceMillis?: number;
+  /** The next version's main module, which the `rolling-upgrade` fault deploys one host at a time. */
+  readonly upgrade?: string;
+  /**
+   * Makes the node a fake for the external service with these host names, such as `api.stripe.com`. It must serve plain
+   * HTTP on port 80, which also receives `https` requests. By default, only network faults affect it.
+   */
+  readonly aliases?: readonly string[];
+  /**
+   * Module substitutions for the simulation, such as `{ bcrypt: 'bcryptjs' }` to avoid a native add-on. Keys and values
+   * are package names, or paths relative to the test file. Unused entries are reported. `capcheck live` loads the
+   * original modules, as in production, and prints a note about it.
+   */
+  readonly replace?: Readonly<Record<string, string>>;
+  /**
+   * How many steps (loop iterations) one simulated event may take before it is reported as an infinite loop. Default:
+   * 1,000,000,000.
+   */
+  readonly maxSteps?: number;
+}
+
+/**
+ * Defines a node that runs an unmodified Node program. If the program exits, it restarts half a second later, and the
+ * run fails unless the exit was expected.
+ *
+ * @param entry the main module (CommonJS, ESM or TypeScript), relative to the test file
+ * @throws RangeError if `count`, `graceMillis` or `maxSteps` is not a positive integer; TypeError if `upgrade` is not a
+ *   path or `replace` is not a map of strings; UnknownNameError for an unknown option
+ *
+ * @example
+ * ```ts
+ * import { node, redis } from 'capcheck';
+ *
+ * const nodes = { cache: redis(), api: node('./server.js', { count: 2, env: { REDIS_URL: 'redis://cache' } }) };
+ * ```
+ */
+export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
+  checkOptions('node', options, {
+    ...SERVER_OPTIONS,
+    count: undefined,
+    env: undefined,
+    cwd: undefined,
+    args: undefined,
+    graceMillis: undefined,
+    upgrade: undefined,
+    aliases: undefined,
+    replace: undefined,
+    maxSteps: undefined,
+    migrate: undefined,
+  });
+  const { args = [] } = options;
+  return defineNode(nodeProcess('node', entry, options, (file) => ({ entry: file, args })));
+}
+
+/** @param launch returns the main module and its arguments, given the absolute path of `entry` or `upgrade` */
+export function nodeProcess(
+  callee: 'node' | 'library',
+  entry: string,
+  options: NodeOptions,
+  launch: (file: string) => { readonly entry: string; readonly args: readonly string[] },
+): NodeImplementation {
+  const { count = 1, env = {}, cwd = 'test', upgrade, aliases, replace = {}, maxSteps, migrate = [] } = options;
+  checkMigrations(`${callee}("${entry}")`, migrate);
+  checkWorkingFolder(`${callee}("${entry}")`, cwd, ['test']);
+  const graceMillis = graceOf(`${callee}("${entry}")`, options.graceMillis);
+  if (upgrade !== undefined && typeof upgrade !== 'string')
+    throw new TypeError(`${callee}("${entry}"): upgrade must be the path of a main module, such as './v2/server.js'`);
+  for (const [name, value = 1] of Object.entries({ count, maxSteps }))
+    if (!Number.isInteger(value) || value < 1)
+      throw new RangeError(`${callee}("${entry}"): ${name} must be a positive integer, not ${value}`);
+  if (
+    typeof replace !== 'object' ||
+    Array.isArray(replace) ||
+    Object.values(replace).some((to) => typeof to !== 'string')
+  )
+    throw new TypeError(`${callee}("${entry}"): replace must map modules to modules, as in { bcrypt: 'bcryptjs' }`);
+  const replaced = Object.keys(replace);
+  /** Finds the main modules of versions 1 and 2. Both are checked up front, since a run may never upgrade. */
+  const find = (directory: string, who: string): readonly string[] =>
+    [entry, upgrade ?? entry].map((path) => {
+      const file = resolve(directory, path);
+      if (existsSync(file)) return realpathSync(file);
+      throw new ServiceError(
+        `${who}: file not found: ${file}. The path passed to ${callee}() is relative to the test file.`,
+      );
+    });
+  const server = serverOptionsOf(`${callee}("${entry}")`, options);
+  const envWith = (data: string): typeof env => ({ HOME: data, CAPCHECK_DATA: data, ...env });
+  return {
+    ...server,
+    count,
+    configuration: [env, options.args?.join(' '), migrate],
+    graceMillis,
+    ...(upgrade !== undefined && { upgrade }),
+    ...(aliases && { aliases }),
+    async prepare({ role, directory }) {
+      const files = find(directory, role);
+      const folder = workingFolder(cwd, directory);
+      const replacements = new Replacements(role, directory, replace);
+      const hook = replaced.length > 0 && { replace: replacements.find.bind(replacements) };
+      return {
+        reset: () => replacements.reset(),
+        caveatsOfRun: () => replacements.describeUnused(),
+        graceMicros: graceMillis * MICROS_PER_MILLI,
+        boot(machine) {
+          const { version } = machine.host;
+          if (upgrade !== undefined && version > 1) machine.host.observe('upgrade', { to: upgrade });
+          machine.spawn({ ...launch(files[version - 1]!), env: envWith(HOME), maxSteps, cwd: folder, ...hook });
+        },
+      };
+    },
+    live: {
+      // A library or fake is ready only once it listens. Being idle is not enough.
+      ...(callee === 'node' && aliases === undefined && { mayNotListen: true }),
+      caveats: replaced.map((name) => `${entry} loads the real "${name}": replace applies only to the simulation.`),
+      ...(migrate.length > 0 && {
+        migrations: ({ host }: StartContext) =>
+          migrate.map((argv) => ({
+            argv,
+            env: { HOSTNAME: host.name, NODE_ENV: 'production', ...env },
+            inheritsEnv: true,
+            cwd,
+          })),
+      }),
+      processes({ host, directory, version }) {
+        const file = find(directory, host.name)[version - 1]!;
+        const { entry: main, args } = launch(file);
+        return [
+          {
+            argv: [...argvOf(main, file), ...args],
+            env: {
+              HOSTNAME: host.name,
+              NODE_ENV: 'production',
+              ...(isTypeScript(entry) && JITI_PATHS),
+              ...envWith(host.data),
+            },
+            cwd,
+          },
+        ];
+      },
+    },
+  };
+}
+
+/** The command line that runs `main`, and transpiles the user's `file` as the simulation does. */
+function argvOf(main: string, file: string): readonly string[] {
+  if (!usesProjectCompiler(file)) return nodeArgv(main, file);
+  return [process.execPath, '--import', entryFile(PROGRAMS.typescriptRegister).href, main];
+}

@@ -1,0 +1,104 @@
+// The guarantees that a test's `cap` implies. They are those of a model, adapted to clients that never retry.
+import { isAnswered } from '../../../checkers/availability/answers.ts';
+import { majorityServes } from '../../../checkers/availability/majority-serves.ts';
+import { DISQUALIFYING_KINDS } from '../../../checkers/availability/stable-periods.ts';
+import { totalAvailabilityWhere } from '../../../checkers/availability/total-availability.ts';
+import { type CapClaim, hasFailover, withCapGuarantees } from '../../../checkers/core/claims/cap-guarantees.ts';
+import { Cluster } from '../../../checkers/core/cluster/cluster.ts';
+import { disruptionsBetween, disruptionsDuring, readFaultSpans } from '../../../checkers/core/cluster/fault-spans.ts';
+import { isStopping } from '../../../checkers/core/cluster/fault-states.ts';
+import type { Guarantee } from '../../../checkers/core/guarantee.ts';
+import { isMarkedFinal } from '../../../checkers/core/operations/final-reads.ts';
+import { required, vacuousIf } from '../../../checkers/core/untested.ts';
+import { withHints } from '../../../checkers/core/verdict.ts';
+import type { History, Invocation } from '../../../history/history.ts';
+import { ModuleError } from '../../../support/module-error.ts';
+import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../../support/units.ts';
+import { failoverMillisOf } from './cap-options.ts';
+import type { ServiceTest } from './test.ts';
+
+const REJECTIONS_ADVICE =
+  'if an error is a regular answer, such as a conflict, add it to the "rejections" of its operation';
+
+/** The fields of a system's claim that follow from the test's `cap`. */
+export function capClaimOf(test: ServiceTest): Pick<CapClaim, 'cap' | 'failoverMicros'> {
+  const { cap, workload } = test;
+  if (cap === undefined) return {};
+  const failoverMicros = failoverMillisOf(test) * MICROS_PER_MILLI;
+  return hasFailover({ cap, operations: workload.operations }) ? { cap, failoverMicros } : { cap };
+}
+
+/**
+ * The guarantees to add to those that a test lists. A test can't pass unless it has exercised each of them.
+ *
+ * @throws ModuleError if a part of the choice would go unchecked
+ */
+export function capGuaranteesOf(test: ServiceTest, listed: readonly Guarantee[]): readonly Guarantee[] {
+  let all: readonly Guarantee[];
+  try {
+    all = withCapGuarantees(test.name, { ...test.workload, ...capClaimOf(test), guarantees: listed });
+  } catch (error) {
+    throw new ModuleError((error as Error).message);
+  }
+  const failoverMillis = failoverMillisOf(test);
+  const timeoutMicros = test.timeoutMillis * MICROS_PER_MILLI;
+  const adapted = [
+    majorityServes({ failoverMicros: failoverMillis * MICROS_PER_MILLI, timeoutMicros }),
+    availableAtHome(failoverMillis),
+  ].map(doubtingRefusals);
+  return all.slice(listed.length).map(({ isDerived: _, ...derived }) => {
+    const { check, notes, promise } = adapted.find(({ name }) => name === derived.name) ?? derived;
+    return required({ ...derived, check, promise, ...(notes && { notes }) });
+  });
+}
+
+/**
+ * `total-availability` for a client that has only its home, and sends each request once. The home owes an answer unless
+ * it is still restarting, or some fault could have broken the request itself.
+ */
+function availableAtHome(restartMillis: number): Guarantee {
+  const mustAnswer = (history: History, request: Invocation, server: number): boolean => {
+    const cluster = Cluster.of(history)!;
+    const home = cluster.topology.homes[cluster.clientOf(request)]!;
+    if (cluster.topology.servers[server]!.name !== home || isMarkedFinal(request)) return false;
+    const earlier = disruptionsBetween(history, -Infinity, request.completion?.time ?? Infinity);
+    return (
+      earlier.length > 0 &&
+      !earlier.some(({ kind, targets }) => DISQUALIFYING_KINDS.includes(kind) && targets?.includes(home)) &&
+      disruptionsDuring(history, request, restartMillis * NANOS_PER_MILLI).every(
+        (fault) =>
+          fault.kind === 'partition' ||
+          ((isStopping(fault) || fault.kind === 'stalled-thread') && fault.targets?.includes(home) === false),
+      )
+    );
+  };
+  const promise = 'Every running server answers its clients, even while other servers are down or unreachable.';
+  return vacuousIf(totalAvailabilityWhere(promise, mustAnswer), (history) => {
+    const cluster = Cluster.of(history);
+    const isTelling = (request: Invocation): boolean =>
+      cluster!.isCutOff(cluster!.clientOf(request), cluster!.statesDuring(request)) &&
+      cluster!.topology.servers.some((_, server) => mustAnswer(history, request, server));
+    return cluster && history.invocations.some(isTelling) ? undefined : 'no request was sent on a minority side';
+  });
+}
+
+/** A client may throw `Refused` for an answer that the workload doesn't declare. That must not pass for an outage. */
+function doubtingRefusals(guarantee: Guarantee): Guarantee {
+  const check: Guarantee['check'] = (history) => {
+    const verdict = guarantee.check(history);
+    if (verdict.verdict !== 'violated') return verdict;
+    const refused = history.invocations.filter((one) => one.outcome === 'fail' && !isAnswered(history, one));
+    const firstFault = history.view(readFaultSpans)[0]?.start.index ?? Infinity;
+    const usual = new Set(
+      refused.flatMap(({ completion }) => (completion!.index < firstFault ? [completion!.error] : [])),
+    );
+    const cited = verdict.anomalies.map(({ operations }) =>
+      refused.filter(({ invoke }) => operations.includes(invoke.index)),
+    );
+    const doubts = cited.map((requests) => requests.find(({ completion }) => usual.has(completion!.error)));
+    if (doubts.includes(undefined)) return withHints(verdict, cited.flat().length > 0 ? [REJECTIONS_ADVICE] : []);
+    const reason = `requests failed with ${JSON.stringify(doubts[0]!.completion!.error)}, but some did so before the first fault too; ${REJECTIONS_ADVICE}`;
+    return { verdict: 'unknown', exercised: verdict.exercised, reason };
+  };
+  return { ...guarantee, check };
+}

@@ -1,0 +1,81 @@
+import type { SyncScope } from '../../simulation/disk.ts';
+
+/** A program that speaks Maelstrom's protocol, as the user named it. */
+export interface ProgramSpec {
+  /** Absolute path of an executable, a script, a `.wasm` file or the folder of a Go package. */
+  readonly path: string;
+  readonly args: readonly string[];
+}
+
+export type EngineName = 'wasi' | 'supervisor' | 'real-time';
+
+/** Runs processes of one program under the caller's clock. All calls are synchronous. */
+export interface Engine {
+  readonly name: EngineName;
+  /** Whether the engine is deterministic: the same options and steps always produce the same output. */
+  readonly isExact: boolean;
+  /** The process runs no code before its first step. */
+  start(options: StartOptions): ProgramProcess;
+}
+
+export interface StartOptions {
+  /** Seeds all randomness of the process, and the order of its threads. An unsigned 32-bit integer. */
+  readonly seed: number;
+  /** The node's files, which outlast its processes. Only the WASI engine simulates a disk. */
+  readonly disk: ProgramDisk;
+  /** The working directory for native programs: a real folder that starts each run empty and survives restarts. */
+  readonly folder: () => string;
+}
+
+/** The part of a simulated node that stores files; see `Host`. */
+export interface ProgramDisk {
+  append(log: string, record: unknown): void;
+  read<T>(log: string): readonly T[];
+  /** Starts to make the named logs durable. The caller steps the process again once `isDone` returns true. */
+  sync(...logs: readonly SyncScope[]): { isDone(): boolean };
+}
+
+/** The readings of a node's clocks, in microseconds. */
+export interface ClockReadings {
+  /** Never decreases. Timers use this clock. */
+  readonly monotonicMicros: number;
+  /** Since 1970. */
+  readonly wallMicros: number;
+}
+
+export interface ProgramProcess {
+  /**
+   * Appends `input` to the standard input, and runs the process until all of its threads wait.
+   *
+   * @throws ProgramFailure if the process does something that the engine cannot run, such as a fork or an endless loop
+   */
+  step(clocks: ClockReadings, input: string): Step;
+  /** Stops the process until its next step. Only an engine whose processes run between steps needs this. */
+  pause?(): void;
+  /** Ends the process and its children, and releases their resources. May be called more than once. */
+  kill(): void;
+}
+
+/** The result of a step. Outputs may end inside a line, but not inside a character. */
+export interface Step {
+  readonly stdout: string;
+  readonly stderr: string;
+  /** The monotonic time of the next step if no input arrives; `Infinity` if the process waits only for input or the disk. */
+  readonly wakeMicros: number;
+  /** Set if the process has ended: its exit code, or the name of the signal. */
+  readonly exit?: number | string;
+  /** The names of the simulation limits that the process has hit. */
+  readonly limits?: readonly string[];
+}
+
+/** An engine cannot run a program, or cannot continue. The message says what to do; the caller adds the node. */
+export class ProgramFailure extends Error {
+  override readonly name = 'ProgramFailure';
+  /** The standard error of the failed step. */
+  readonly stderr: string;
+
+  constructor(message: string, stderr = '') {
+    super(message);
+    this.stderr = stderr;
+  }
+}

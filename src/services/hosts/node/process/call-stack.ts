@@ -1,0 +1,35 @@
+import { fileURLToPath } from 'node:url';
+import { inspect, stripVTControlCharacters } from 'node:util';
+import { CODE_ROOT } from '../../../../support/package-files.ts';
+import { callSites, positionOf, SourceTracker } from '../../../support/source-tracker.ts';
+import { isUserFile } from './compile.ts';
+
+const SHOWN_FRAMES = 8;
+
+/** The current stack as lines for a message, from the first frame in a package or in the user's code. */
+export function applicationFrames(): string {
+  const sites = callSites().slice(1);
+  const platformFile = sites[0]?.getFileName();
+  const isApplication = (site: NodeJS.CallSite): boolean => {
+    const file = site.getFileName() ?? '';
+    return isUserFile(file) || (file !== platformFile && /[\\/]node_modules[\\/](?!capcheck[\\/])/.test(file));
+  };
+  const frames = sites.filter(isApplication);
+  // Keep the user's frames even when they are buried under many package frames.
+  const shown = frames.filter((site, index) => index < SHOWN_FRAMES || isUserFile(site.getFileName() ?? ''));
+  return (shown.length > 0 ? shown : sites)
+    .slice(0, 2 * SHOWN_FRAMES)
+    .map((site) => `\n    at ${site.getFunctionName() ?? '<anonymous>'} (${positionOf(site)})`)
+    .join('');
+}
+
+/** An error as Node prints it, without the frames of the platform and of Node's internals. */
+export function describeError(error: unknown): string {
+  const places = [CODE_ROOT.href, fileURLToPath(CODE_ROOT), 'node:internal/', 'node:async_hooks'];
+  // If the error has extra fields, `inspect` puts their opening brace at the end of the last frame. Keep that brace.
+  return stripVTControlCharacters(inspect(error)).replaceAll(/\n +at (.*?)(?= \{$|$)/gm, (frame, place: string) =>
+    places.some((each) => place.includes(each)) ? '' : frame,
+  );
+}
+
+export const sources: SourceTracker = new SourceTracker(isUserFile);

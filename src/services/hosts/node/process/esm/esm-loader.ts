@@ -1,0 +1,196 @@
+import { createRequire, isBuiltin } from 'node:module';
+import { dirname } from 'node:path';
+import { memoized } from '../../../../../support/memoized.ts';
+import { isTypeScript } from '../../../../support/modules/project.ts';
+import { usesProjectCompiler } from '../../../../support/modules/project-compiler.ts';
+import { TYPESCRIPT_HOOK } from '../../../../support/modules/resolve.ts';
+import { File } from '../../../files/inode.ts';
+import { mountOf } from '../../platform/fs/mount.ts';
+import { sourceOf } from '../commonjs.ts';
+import { BOUND_GLOBALS, type CompiledModule, compileModule, MODULE_WORK_MICROS } from '../compile.ts';
+import { outside, type ProcessContext } from '../context.ts';
+import { commonJsNames } from './commonjs-names.ts';
+import { CommonJsModule, UncheckedModule, ValueModule } from './foreign-modules.ts';
+import type { ModuleRecord } from './module-record.ts';
+import {
+  checkImport,
+  fileTarget,
+  isJson,
+  resolveImport,
+  type Target,
+  targetOf,
+  unknownExtension,
+} from './resolve-import.ts';
+import { SourceModule } from './source-module.ts';
+import type { ModuleRequest } from './translate.ts';
+
+type Exports = Record<string, unknown>;
+
+/** The process's other modules. */
+interface Registry {
+  require(file: string): unknown;
+  importUnchecked(file: string): Exports | Promise<Exports>;
+  /** The `import()` of a file. */
+  importerOf(file: string): unknown;
+  /** Runs the code of a file. */
+  whileLoading<T>(file: string, run: () => T): T;
+}
+
+const NODE_LOADS_TYPESCRIPT = Boolean(Reflect.get(process.features, 'typescript'));
+
+/**
+ * Returns a built-in module's export names. The names for `domain` are hard-coded, because loading it would alter every
+ * event emitter in the thread.
+ */
+const builtinNames = memoized((url: string) =>
+  url === 'node:domain'
+    ? ['Domain', 'active', 'create', 'createDomain']
+    : Object.keys(createRequire(import.meta.url)(url) as object),
+);
+
+/** Whether a file is TypeScript that `capcheck live` would load with jiti, not with the project's compiler. */
+export const needsJiti: (file: string) => boolean = memoized(
+  (file: string) => isTypeScript(file) && !outside(() => usesProjectCompiler(file)),
+);
+
+/** The ES modules of one process, loaded by Node's rules. */
+export class EsmLoader {
+  readonly #process: ProcessContext;
+  readonly #registry: Registry;
+  /** By URL. */
+  readonly #records = new Map<string, ModuleRecord>();
+  readonly #substitutes = new Set<string>();
+
+  constructor(process: ProcessContext, registry: Registry) {
+    this.#process = process;
+    this.#registry = registry;
+  }
+
+  async import(request: ModuleRequest, from: string): Promise<Exports> {
+    return this.#run(this.#load(this.#resolve(request, from)));
+  }
+
+  /** Runs the main module, whose extension doesn't matter. */
+  async importMain(file: string): Promise<unknown> {
+    const record = this.#load(fileTarget(file));
+    return record instanceof SourceModule ? this.#run(record) : record.evaluate();
+  }
+
+  require(file: string, compiled: CompiledModule): unknown {
+    return (this.find(file) ?? this.#instantiate(fileTarget(file), compiled)).require();
+  }
+
+  /** The instance of an ES module, if it has been loaded. */
+  find(file: string): SourceModule | undefined {
+    const record = this.#records.size === 0 ? undefined : this.#records.get(fileTarget(file).url);
+    return record instanceof SourceModule ? record : undefined;
+  }
+
+  syncBuiltins(): void {
+    for (const record of this.#records.values()) if (record instanceof ValueModule) record.sync();
+  }
+
+  async #run(record: ModuleRecord): Promise<Exports> {
+    if (record instanceof SourceModule) record.link();
+    // As in Node, modules run in a promise job. By then, asynchronous generators have stopped at their first `yield`.
+    await Promise.resolve();
+    await record.evaluate();
+    return record.namespace();
+  }
+
+  #resolve({ specifier, attributes }: ModuleRequest, from: string): Target {
+    if (TYPESCRIPT_HOOK.test(specifier)) return this.#substitute(specifier);
+    const { replace } = this.#process.options;
+    const named = outside(() => replace?.(specifier, from, 'import'));
+    if (named !== undefined) return this.#substitute(named);
+    const target = this.#locate(specifier, from);
+    const file = outside(() => replace?.(target.file, from, 'import'));
+    if (file !== undefined) return this.#substitute(file);
+    checkImport(target, attributes);
+    return target;
+  }
+
+  #substitute(file: string): Target {
+    this.#substitutes.add(file);
+    return fileTarget(file);
+  }
+
+  /** @param mayBeMissing whether the URL of a file is wanted even if it doesn't exist */
+  #locate(specifier: string, from: string, mayBeMissing = false): Target {
+    try {
+      return outside(() => resolveImport(specifier, from));
+    } catch (error) {
+      const { url } = error as { url?: string };
+      const target = url === undefined ? undefined : targetOf(new URL(url));
+      // The file may exist only on the host's simulated disk.
+      if (target && (mayBeMissing || mountOf(this.#process).find(target.file) instanceof File)) return target;
+      throw error;
+    }
+  }
+
+  #load(target: Target): ModuleRecord {
+    if (!this.#records.has(target.url)) this.#records.set(target.url, this.#create(target));
+    return this.#records.get(target.url)!;
+  }
+
+  #create(target: Target): ModuleRecord {
+    const { file } = target;
+    const registry = this.#registry;
+    const unchecked = (): ModuleRecord => new UncheckedModule(() => registry.importUnchecked(file));
+    if (isBuiltin(file))
+      return new ValueModule(
+        this.#process.builtin(file.slice('node:'.length)),
+        outside(() => builtinNames(file)),
+      );
+    if (needsJiti(file) || TYPESCRIPT_HOOK.test(file)) return unchecked();
+    const isData = file.startsWith('data:');
+    const source = isData ? textOfDataUrl(file) : sourceOf(this.#process, file);
+    if (isJson(target)) return new ValueModule(isData ? JSON.parse(source) : registry.require(file));
+    const compiled = outside(() =>
+      compileModule(isData ? '/[data].mjs' : file, source, { rules: 'node', isProgram: true }),
+    );
+    if (compiled.linking !== undefined) return this.#instantiate(target, compiled);
+    if (this.#substitutes.has(file) || isTypeScript(file)) return unchecked();
+    return new CommonJsModule(
+      () => outside(() => commonJsNames(file, source)),
+      () => registry.require(file),
+    );
+  }
+
+  #instantiate({ url, file }: Target, { linking, isAsync, bind }: CompiledModule): SourceModule {
+    this.#process.machine.addWork(MODULE_WORK_MICROS);
+    const { globals, options } = this.#process;
+    const meta = {
+      __proto__: null,
+      dirname: dirname(file),
+      filename: file,
+      ...('main' in import.meta && { main: file === options.entry }),
+      resolve: (specifier: string) => this.#locate(specifier, file, true).url,
+      url,
+    };
+    const record = new SourceModule({
+      file,
+      isAsync,
+      linking: linking!,
+      instantiate: (declare) => {
+        const body = bind(...BOUND_GLOBALS.map((name) => globals[name]));
+        const statements = body({ declare, meta }, this.#registry.importerOf(file)) as Iterator<unknown>;
+        statements.next();
+        return () => this.#registry.whileLoading(file, () => statements.next());
+      },
+      load: (request) => {
+        const target = this.#resolve(request, file);
+        if (!NODE_LOADS_TYPESCRIPT && needsJiti(target.file) && !this.#substitutes.has(target.file))
+          throw unknownExtension(target.file);
+        return this.#load(target);
+      },
+    });
+    this.#records.set(url, record);
+    return record;
+  }
+}
+
+function textOfDataUrl(url: string): string {
+  const [, type = '', data = ''] = /^([^,]*),(.*)/s.exec(url) ?? [];
+  return Buffer.from(decodeURIComponent(data), type.endsWith(';base64') ? 'base64' : 'utf8').toString();
+}

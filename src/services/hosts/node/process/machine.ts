@@ -1,0 +1,204 @@
+import { stripVTControlCharacters } from 'node:util';
+import { effectReader } from '../../../../history/effects.ts';
+import { CLOCK_START_MICROS, EPOCH_MICROS } from '../../../../simulation/clock.ts';
+import type { Disk } from '../../../../simulation/disk.ts';
+import { mix } from '../../../../simulation/hash.ts';
+import type { Host } from '../../../../simulation/host.ts';
+import type { Kernel } from '../../../../simulation/kernel.ts';
+import type { Node } from '../../../../simulation/node.ts';
+import type { Threads } from '../../../../simulation/threads.ts';
+import { describeLimit, limitNamed } from '../../../definition/limits/limits.ts';
+import type {
+  Connection,
+  ConnectionHandler,
+  OutputStream,
+  ProcessExit,
+  ProcessOptions,
+  SimulatedProcess,
+  StopReason,
+} from '../../../definition/nodes/node-implementation.ts';
+import type { LogWatcher } from '../../../definition/servers/log-watcher.ts';
+import { ANY_IPV6 } from '../../tcp/addresses.ts';
+import type { TcpStack } from '../../tcp/stack.ts';
+import type { Cancellable, Hardware } from './context.ts';
+import { drain } from './drain.ts';
+import { NodeProcess } from './node-process.ts';
+import type { ProcessManager } from './process-manager.ts';
+
+/** The parts of a host that survive a reboot. */
+export interface Chassis {
+  readonly kernel: Kernel;
+  readonly node: Node;
+  readonly tcp: TcpStack;
+  readonly processes: ProcessManager;
+  readonly logs: LogWatcher | undefined;
+  /** See `SimulateOptions.interrupt`. */
+  readonly isInterrupted: boolean;
+  readonly findsSources: Hardware['findsSources'];
+  /** The keys of this run's events that have generated random numbers. Shared by all hosts. */
+  readonly usedKeys: Set<number>;
+  /** The names of the limits that the host has reached. */
+  readonly limits: Set<string>;
+  recordsEffects: boolean;
+  /** The sum of `addWork`. */
+  workMicros: number;
+  readonly onOutput: ((host: string, stream: OutputStream, text: string) => void) | undefined;
+}
+
+/** One boot of a host. It runs each callback as an event: the callback, its ticks and promise jobs, then its writes. */
+export class BootedMachine implements Hardware {
+  readonly host: Host;
+  readonly peers: ReadonlySet<string>;
+  readonly tcp: TcpStack;
+  readonly disk: Disk;
+  readonly processes: ProcessManager;
+  readonly logs: LogWatcher | undefined;
+  readonly findsSources: () => boolean;
+  /** Whether `logEvent` has an effect. */
+  readonly isLogged: boolean;
+  readonly isInterrupted: boolean;
+  readonly #chassis: Chassis;
+  /** Notifications of the TCP stack that wait for a paused or busy program. */
+  readonly #inbox: (() => void)[] = [];
+  readonly #stopListeners: ((reason: StopReason) => void)[] = [];
+  readonly #readEffects = effectReader((f, value) => this.host.observe(f, value));
+  #failure: Error | undefined = undefined;
+  #isInEvent = false;
+  // The current event's label. Timers and random numbers derive from it with separate counters, so that an extra timer
+  // in a library doesn't change any other random choice.
+  #eventLabel = 0;
+  readonly #timersByDelay = new Map<number, number>();
+  #randomKey = 0;
+  #draws = 0;
+
+  constructor(host: Host, chassis: Chassis) {
+    this.host = host;
+    this.tcp = chassis.tcp;
+    this.peers = chassis.tcp.peers;
+    this.disk = chassis.node.disk;
+    this.findsSources = chassis.findsSources;
+    this.isLogged = chassis.kernel.log !== undefined;
+    this.isInterrupted = chassis.isInterrupted;
+    this.processes = chassis.processes;
+    this.logs = chassis.logs;
+    this.#chassis = chassis;
+    this.tcp.boot({ schedule: (action) => this.#notify(action), noteLimit: (name) => this.noteLimit(name) });
+  }
+
+  /** Runs an action as the rest of the kernel's current event. */
+  runEvent(action: () => void): void {
+    this.#eventLabel = this.#chassis.kernel.nextLabel();
+    this.#timersByDelay.clear();
+    this.#draws = 0;
+    this.#isInEvent = true;
+    this.tcp.batch(() => {
+      action();
+      drain();
+    });
+    this.#isInEvent = false;
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  wallClockMicros(): number {
+    return EPOCH_MICROS + this.host.now() - CLOCK_START_MICROS;
+  }
+
+  monotonicMicros(): number {
+    return this.#chassis.node.clock.readMonotonic(this.#chassis.kernel.nowMicros);
+  }
+
+  after(micros: number, action: () => void, leadMicros = 0): Cancellable {
+    const { kernel, node } = this.#chassis;
+    const earlier = this.#timersByDelay.get(micros) ?? 0;
+    this.#timersByDelay.set(micros, earlier + 1);
+    const label = this.#isInEvent ? mix(mix(this.#eventLabel, micros), earlier) : kernel.nextLabel();
+    return kernel.scheduleTimer(node, Math.max(0, Math.ceil(micros)) + leadMicros, label, () => this.runEvent(action));
+  }
+
+  expectWork(micros: number): void {
+    const { kernel, node } = this.#chassis;
+    kernel.expectWork(node.clock.trueDuration(Math.max(0, Math.ceil(micros))));
+  }
+
+  randomBits(): number {
+    const { kernel, usedKeys } = this.#chassis;
+    if (this.#draws === 0) {
+      // Labels have only 32 bits, so they can collide. Make the key unique, or two events would generate the same UUID.
+      this.#randomKey = this.#eventLabel;
+      while (usedKeys.has(this.#randomKey)) this.#randomKey = (this.#randomKey + 1) | 0;
+      usedKeys.add(this.#randomKey);
+    }
+    return kernel.random.bits(this.#randomKey, ++this.#draws);
+  }
+
+  listen(port: number, accept: (connection: Connection) => ConnectionHandler): () => void {
+    return this.tcp.listen({ address: ANY_IPV6, port }, (endpoint) => (endpoint.handler = accept(endpoint)));
+  }
+
+  connect(host: string, port: number, handler: ConnectionHandler): Connection {
+    return this.tcp.connect(host, port, handler);
+  }
+
+  log(stream: OutputStream, written: string): void {
+    const text = stripVTControlCharacters(written);
+    this.host.annotate('log', () => ({ stream, text }));
+    if (stream === 'stdout' && this.#chassis.recordsEffects) this.#readEffects(text);
+    this.logs?.write(stream, text);
+    this.processes.recordOutput(stream, text);
+    this.#chassis.onOutput?.(this.host.name, stream, text);
+  }
+
+  recordShutdown(exit: ProcessExit, cwd: string): void {
+    this.host.observe('shutdown', { code: exit.code });
+    this.processes.recordShutdown(exit, cwd);
+  }
+
+  noteLimit(name: string): void {
+    const { limits } = this.#chassis;
+    if (limits.has(name)) return;
+    limits.add(name);
+    if (limitNamed(name).fails) this.log('stderr', `capcheck: ${describeLimit(name, [this.host.name])}\n`);
+  }
+
+  /** Adds a line to the log by which two runs are compared. */
+  logEvent(describe: () => string): void {
+    const { log, digest } = this.#chassis.kernel;
+    log?.add(digest, `${this.host.name}: ${describe()}`);
+  }
+
+  spawn(options: ProcessOptions): SimulatedProcess {
+    return this.processes.keepRunning(this, options, (pid, onExit) => new NodeProcess(this, options, pid, onExit));
+  }
+
+  /** Lets faults stall threads until this boot ends. */
+  exposeThreads(threads: Threads): void {
+    const { node } = this.#chassis;
+    node.threads = threads;
+    this.onStop(() => (node.threads = undefined));
+  }
+
+  addWork(micros: number): void {
+    this.#chassis.workMicros += micros;
+  }
+
+  fail(error: Error): void {
+    this.#failure ??= error;
+  }
+
+  onStop(listener: (reason: StopReason) => void): void {
+    this.#stopListeners.push(listener);
+  }
+
+  /** Ends this boot. Further calls have no effect. */
+  stop(reason: StopReason): void {
+    // Drain the list, since a listener may register more listeners.
+    for (let listener; (listener = this.#stopListeners.shift()) !== undefined;) listener(reason);
+  }
+
+  #notify(action: () => void): void {
+    const { kernel, node } = this.#chassis;
+    if (node.delayingFaults === 0 && this.#inbox.length === 0 && !this.#isInEvent) return this.runEvent(action);
+    this.#inbox.push(action);
+    kernel.scheduleTimer(node, 0, kernel.nextLabel(), () => this.runEvent(this.#inbox.shift()!));
+  }
+}

@@ -1,0 +1,269 @@
+import { AsyncResource } from 'node:async_hooks';
+import type { EventEmitter } from 'node:events';
+import { join } from 'node:path';
+import type { Future } from '../../../../simulation/future.ts';
+import type {
+  OutputStream,
+  ProcessExit,
+  ProcessOptions,
+  SimulatedProcess,
+} from '../../../definition/nodes/node-implementation.ts';
+import { NotSimulatedError, ServiceError } from '../../../definition/tests/service-error.ts';
+import { createBuiltin } from '../platform/builtins.ts';
+import { claimNewGlobals, createGlobals } from '../platform/globals.ts';
+import { rejectionError } from '../platform/node-errors.ts';
+import { watchSharedObjects } from '../platform/shared-objects.ts';
+import { applicationFrames, describeError } from './call-stack.ts';
+import { type Cancellable, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
+import { drain } from './drain.ts';
+import { ModuleRegistry } from './module-registry.ts';
+import { exhaustSteps, resetSteps, stepForWrite } from './steps.ts';
+
+/**
+ * Thrown to unwind the stack of a process that has ended. The process's `catch` and `finally` blocks still run, but
+ * can't affect anything outside it.
+ */
+const ENDED = new Error('the simulated process has ended');
+
+/** The exit code of a process that SIGTERM kills. */
+const TERMINATED = 143;
+/** Node's exit code when the event loop empties while a top-level `await` is still pending. */
+const UNSETTLED_AWAIT = 13;
+
+const exitCodeOf = ({ exitCode }: NodeJS.Process, fallback = 0): number => Number(exitCode ?? fallback);
+
+/** One start of a Node program on a machine. */
+export class NodeProcess implements ProcessContext, SimulatedProcess {
+  readonly machine: Hardware;
+  readonly options: ProcessOptions;
+  readonly pid: number;
+  readonly globals: Record<PropertyKey, unknown>;
+  readonly sockets = { connects: 0, writes: 0 };
+  readonly handles: Set<object> = new Set();
+  cwd: string;
+  umask = 0o022;
+  isAlive = true;
+  readonly #startMicros: number;
+  readonly #modules: ModuleRegistry;
+  readonly #builtins = new Map<string, unknown>();
+  readonly #releases = new Set<(hasExited: boolean) => void>();
+  /** Events run in this scope, so that the values of an `AsyncLocalStorage` do not leak into another process. */
+  readonly #scope = new AsyncResource('SimulatedProcess');
+  readonly #onExit: (exit: ProcessExit) => void;
+  #isLoaded = false;
+  #isExiting = false;
+  #hasGotSignal = false;
+  /**
+   * The process's uptime at its latest event. It advances by at least a microsecond per event, even for simultaneous
+   * events.
+   */
+  #eventMicros = -1;
+
+  /** @param onExit called in an event of its own, outside the process */
+  constructor(machine: Hardware, options: ProcessOptions, pid: number, onExit: (exit: ProcessExit) => void) {
+    this.machine = machine;
+    this.options = options;
+    this.pid = pid;
+    this.cwd = options.cwd;
+    this.#onExit = onExit;
+    this.#startMicros = machine.monotonicMicros();
+    this.globals = createGlobals(this);
+    this.#modules = new ModuleRegistry(this);
+    this.#builtins.set('module', this.#modules.Module);
+    machine.onStop(() => this.#end(false));
+    this.after(0, () => void this.#main().catch((error: unknown) => this.uncaught(error)));
+  }
+
+  async #main(): Promise<void> {
+    const { entry, env } = this.options;
+    if (env?.['NODE_OPTIONS']) this.machine.noteLimit('node-options');
+    if (entry !== undefined) {
+      const haveChanged = watchSharedObjects();
+      await this.#modules.importMain(entry);
+      if (haveChanged()) this.machine.noteLimit('node-shared-objects');
+    }
+    this.#isLoaded = true;
+    await this.options.main?.(this);
+  }
+
+  import(specifier: string): Promise<Record<string, unknown>> {
+    return this.#modules.importFrom(join(this.options.cwd, '[main]'), specifier);
+  }
+
+  call<T>(action: () => T | PromiseLike<T>): Future<PromiseSettledResult<T>> {
+    const future = this.machine.host.future<PromiseSettledResult<T>>();
+    const settle = (result: PromiseSettledResult<T>): void =>
+      outside(() => void (this.isAlive && future.resolve(result)));
+    this.after(0, () => {
+      new Promise<T>((resolve) => resolve(action())).then(
+        (value) => settle({ status: 'fulfilled', value }),
+        (reason: unknown) => settle({ status: 'rejected', reason }),
+      );
+    });
+    return future;
+  }
+
+  uptimeMicros(): number {
+    return Math.max(this.#eventMicros, this.machine.monotonicMicros() - this.#startMicros);
+  }
+
+  wallClockMicros(): number {
+    return this.machine.wallClockMicros() + this.#leadMicros();
+  }
+
+  /** How far simultaneous events have pushed the process's clocks ahead of its machine's. */
+  #leadMicros(): number {
+    return this.#startMicros + this.uptimeMicros() - this.machine.monotonicMicros();
+  }
+
+  /** Delivers SIGTERM, in an event of its own. From then on, the process exits when it has nothing left to do. */
+  terminate(): void {
+    this.after(0, () => {
+      this.#hasGotSignal = true;
+      if (this.builtin<EventEmitter>('process').emit('SIGTERM', 'SIGTERM', 15)) return;
+      // The default action does not run `exit` listeners.
+      this.#isExiting = true;
+      this.#exit({ code: TERMINATED });
+    });
+  }
+
+  builtin<T>(name: string): T {
+    if (!this.#builtins.has(name)) this.#builtins.set(name, createBuiltin(this, name));
+    return this.#builtins.get(name) as T;
+  }
+
+  requireFrom(file: string): (specifier: string) => unknown {
+    return this.#modules.Module.createRequire(file);
+  }
+
+  enter(action: () => void): void {
+    if (!this.isAlive) return;
+    resetSteps(this.options.maxSteps);
+    this.#eventMicros = Math.max(this.#eventMicros + 1, this.uptimeMicros());
+    runAs(this, () => {
+      claimNewGlobals(this, () => this.#run(action));
+      if (this.handles.size > 0 || !this.isAlive) return;
+      if (this.#hasGotSignal || !this.#isLoaded) this.#leaveEventLoop();
+      else if (this.options.entry !== undefined) this.machine.noteLimit('node-idle');
+    });
+  }
+
+  #run(action: () => void): void {
+    this.#scope.runInAsyncScope(this.invoke, this, action);
+    drain();
+  }
+
+  #leaveEventLoop(): void {
+    const own = this.builtin<NodeJS.Process>('process');
+    this.#run(() => own.emit('beforeExit', exitCodeOf(own)));
+    if (this.handles.size > 0) return;
+    if (!this.#isLoaded) this.log('stderr', 'Error: a top-level await can never end\n');
+    this.#run(() => this.#exit({ code: exitCodeOf(own, this.#isLoaded ? 0 : UNSETTLED_AWAIT) }));
+  }
+
+  after(micros: number, action: () => void): Cancellable {
+    const context = new AsyncResource('SimulatedTimer');
+    const fire = (): void => {
+      this.handles.delete(handle);
+      this.enter(() => context.runInAsyncScope(action));
+    };
+    const timer = this.machine.after(micros, fire, this.#leadMicros());
+    const handle = { cancel: (): void => (this.handles.delete(handle), timer.cancel()) };
+    this.handles.add(handle);
+    return handle;
+  }
+
+  afterWork(micros: number, action: () => void): void {
+    this.after(micros, action);
+    this.machine.expectWork(micros + this.#leadMicros());
+  }
+
+  invoke(callback: (...args: unknown[]) => void, args: readonly unknown[] = []): void {
+    try {
+      if (this.isAlive) callback(...args);
+    } catch (error) {
+      this.uncaught(error);
+    }
+  }
+
+  onEnd(release: (hasExited: boolean) => void): () => void {
+    this.#releases.add(release);
+    return () => void this.#releases.delete(release);
+  }
+
+  log(stream: OutputStream, text: string): void {
+    if (!this.isAlive) return;
+    stepForWrite(text.length);
+    outside(() => this.machine.log(stream, text));
+  }
+
+  uncaught(error: unknown, promise?: Promise<unknown>): void {
+    if (!this.isAlive) return;
+    const advice = this.#modules.adviceOnAddOn(error);
+    if (error instanceof ServiceError) return this.#fail(advice ?? error.message, error);
+    if (advice !== undefined) return this.#fail(`${advice}\n${describeError(error)}`);
+    const events = this.builtin<EventEmitter>('process');
+    try {
+      if (promise !== undefined && events.emit('unhandledRejection', error, promise)) return;
+    } catch (errorOfHandler) {
+      return this.uncaught(errorOfHandler);
+    }
+    try {
+      const args = promise === undefined ? [error, 'uncaughtException'] : [rejectionError(error), 'unhandledRejection'];
+      events.emit('uncaughtExceptionMonitor', ...args);
+      if (!events.emit('uncaughtException', ...args)) this.#exit({ code: 1, error });
+    } catch (errorOfHandler) {
+      this.#exit({ code: 7, error: errorOfHandler });
+    }
+  }
+
+  exit(code: number): never {
+    this.#exit({ code });
+    throw ENDED;
+  }
+
+  halt(): never {
+    if (this.isAlive) this.#end(false);
+    exhaustSteps();
+    throw ENDED;
+  }
+
+  abort(problem: string): never {
+    const advice = this.#modules.adviceOnAddOn();
+    const cause = advice === undefined ? problem : `${advice} Its loader failed: ${problem.split('. ')[0]}`;
+    if (this.isAlive) this.#fail(`${cause}.${applicationFrames()}`);
+    throw ENDED;
+  }
+
+  #fail(message: string, cause?: Error): void {
+    const Failure = cause === undefined || cause instanceof NotSimulatedError ? NotSimulatedError : ServiceError;
+    this.machine.fail(new Failure(`${this.machine.host.name}: ${message}`, { cause }));
+    this.#end(false);
+    exhaustSteps();
+  }
+
+  #exit(exit: ProcessExit): void {
+    if (!this.isAlive) return;
+    if ('error' in exit) outside(() => this.machine.log('stderr', `${describeError(exit.error)}\n`));
+    let { code } = exit;
+    if (!this.#isExiting) {
+      this.#isExiting = true;
+      const own = this.builtin<NodeJS.Process>('process');
+      own.exitCode = code;
+      this.invoke(() => own.emit('exit', exit.code));
+      // A listener has thrown or called `exit` again, which has completed the exit.
+      if (!this.isAlive) return;
+      code = exitCodeOf(own);
+    }
+    if (this.#hasGotSignal) outside(() => this.machine.recordShutdown({ ...exit, code }, this.options.cwd));
+    this.#end(true);
+    exhaustSteps();
+    this.machine.after(0, () => this.#onExit({ ...exit, code }));
+  }
+
+  #end(hasExited: boolean): void {
+    this.isAlive = false;
+    for (const release of this.#releases) release(hasExited);
+    this.#releases.clear();
+  }
+}

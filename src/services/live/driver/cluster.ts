@@ -1,0 +1,384 @@
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Plan } from '../../../definition/plan.ts';
+import { describeExit } from '../../../history/text/exit.ts';
+import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
+import { isCustomKind } from '../../../nemesis/faults/custom.ts';
+import { UnknownNameError } from '../../../support/unknown-name-error.ts';
+import { CallLayer } from '../../definition/calls/call-layer.ts';
+import {
+  type Argv,
+  DISK_MEBIBYTES,
+  type HostContext,
+  type LiveHost,
+  type LiveRole,
+  type ProcessCommand,
+  type RoleContext,
+  type StartContext,
+} from '../../definition/nodes/live-role.ts';
+import {
+  describeExits,
+  describeReadyError,
+  describeSlowStart,
+  hookFailure,
+  leaderFrom,
+  leadingRoleOf,
+  MAX_EXITS,
+  POLL_MILLIS,
+  PROBE_MILLIS,
+  startOrderOf,
+  startTimeoutOf,
+} from '../../definition/nodes/role-life.ts';
+import { workingFolder } from '../../definition/nodes/working-folder.ts';
+import { allHosts, hostsOf, isAtomic, isDependency, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
+import { describeUnresolved } from '../../definition/tests/unresolved-names.ts';
+import { AS_NOBODY, asNobody, spawnAsNobody } from '../../support/machine.ts';
+import { execute, processesWith, unlessExited } from '../../support/processes.ts';
+import { within } from '../../support/within.ts';
+import { trustFor } from '../aliases.ts';
+import { Clocks } from '../clocks.ts';
+import { Migrations } from '../migrations/migrations.ts';
+import { adviceFor, describeForeign } from '../proxies/advice.ts';
+import { HOST_FILES } from '../proxies/host-files.ts';
+import { ProxyNetwork } from '../proxies/proxy-network.ts';
+import { quote } from '../remote/connection.ts';
+import { RemoteDisks } from '../remote/remote-disks.ts';
+import { RemoteMachine } from '../remote/remote-machine.ts';
+import { RemoteNetwork } from '../remote/remote-network.ts';
+import { DefaultReadiness } from './default-readiness.ts';
+import { Disks } from './disks.ts';
+import { Host } from './host.ts';
+import type { Journal } from './journal.ts';
+import { type Launch, THIS_MACHINE } from './machine.ts';
+import { NamespaceNetwork } from './namespace-network.ts';
+import type { Disturbance, Network } from './network.ts';
+
+/**
+ * Commands start through a shell, which reports a missing program clearly and looks the program up only after the
+ * command prefixes have changed the working directory.
+ */
+const EXEC = ['/bin/sh', '-c', 'exec "$@"', 'sh'];
+/** Kept short, because experiments have to wait for every restart. */
+const QUICK_RESTART_MILLIS = 10;
+
+interface ClusterOptions {
+  readonly proxies: boolean;
+  /** See `Gateways.ports`. */
+  readonly gatewayPorts: Readonly<Record<string, number>>;
+  readonly journal: Journal;
+  /** Called with an error that must end the run. */
+  readonly onFailure: (error: unknown) => void;
+}
+
+/** A host did not become ready. The message ends with its last output. */
+export class NotReadyError extends Error {
+  override readonly name = 'NotReadyError';
+  readonly host: string;
+
+  constructor(host: string, problem: string) {
+    super(`${host} ${problem}`);
+    this.host = host;
+  }
+}
+
+/** The hosts of a run, with their network, disks and clocks. */
+export class Cluster {
+  readonly test: ServiceTest;
+  readonly proxies: boolean;
+  /** The layer that intercepts calls between servers. Used only in atomicity tests. */
+  readonly calls: CallLayer;
+  readonly hosts: readonly Host[];
+  readonly network: Network;
+  readonly disks: Disks;
+  /** Defined only if the plan shifts clocks. */
+  readonly clocks: Clocks | undefined;
+  readonly #journal: Journal;
+  /** Remote machines by host name. Empty if the servers run locally. */
+  readonly #machines = new Map<string, RemoteMachine>();
+  /** Roles in start order: stores and fakes first, and otherwise as listed in the test. */
+  readonly #roles: readonly string[];
+  readonly #mayWipe: boolean;
+  readonly #lost = new Set<string>();
+  readonly #readiness: DefaultReadiness;
+  /** The processes that each store had when it was last ready. */
+  readonly #readyStores = new Map<string, string>();
+  readonly #disturbances = new Set<Disturbance>();
+  #disturbing: Promise<void> = Promise.resolve();
+
+  constructor(test: ServiceTest, plan: Plan, { proxies, gatewayPorts, journal, onFailure }: ClusterOptions) {
+    this.test = test;
+    this.proxies = proxies;
+    this.#journal = journal;
+    this.#roles = startOrderOf(test);
+    const has = (kind: FaultKind): boolean => plan.faults.some((fault) => fault.kind === kind);
+    this.#mayWipe = plan.faults.some(({ kind }) => isCustomKind(kind));
+    const { machines } = test.live;
+    this.disks = machines
+      ? new RemoteDisks(dirname(test.file), this.#machines, (name) => this.#commandsOf(name, true))
+      : new Disks(proxies ? 'folder' : has('power-loss') ? 'ext4' : 'tmpfs', dirname(test.file));
+    for (const [name, settings] of Object.entries(machines ?? {}))
+      this.#machines.set(name, new RemoteMachine(name, settings, join(this.disks.root, name), onFailure));
+    const names = allHosts(test);
+    this.hosts = names.map((name) => {
+      const machine = this.#machines.get(name) ?? THIS_MACHINE;
+      return new Host(name, roleOf(test, name), machine, (isFirst) => this.launchesOf(name, isFirst), journal);
+    });
+    this.clocks = has('clock-offset') ? new Clocks(this.disks.root, names) : undefined;
+    this.calls = new CallLayer(test);
+    const calls = isAtomic(this.test) ? this.calls : undefined;
+    const onUnknown = (name: string): void => journal.caveat(describeUnresolved(name));
+    const onForeign = (host: string, address: string): void => journal.addAdvice(host, describeForeign(host, address));
+    const { hosts, disks } = this;
+    if (machines) this.network = new RemoteNetwork(test, this.#machines);
+    else if (proxies)
+      this.network = new ProxyNetwork({ test, hosts, disks, calls, gatewayPorts, onUnknown, onForeign, onFailure });
+    else this.network = new NamespaceNetwork(test, disks.root, onUnknown);
+    this.#readiness = new DefaultReadiness(test, this.network, proxies);
+    if (proxies) journal.advise = adviceFor;
+  }
+
+  /**
+   * Starts the roles one at a time.
+   *
+   * @throws NotReadyError if a host does not become ready, or Error if a hook fails
+   */
+  async start(): Promise<void> {
+    this.#journal.progress(`preparing ${this.hosts.map(({ name }) => name).join(', ')}`);
+    await Promise.all([
+      this.network.open(),
+      ...this.hosts.map(({ name, role }) => this.disks.add(name, this.#liveOf(role).diskMebibytes ?? DISK_MEBIBYTES)),
+    ]);
+    // `prepare` may run programs as `nobody`.
+    await this.disks.handOver();
+    for (const role of this.#roles) await this.#call(role, 'prepare');
+    await this.disks.endPreparation(this.#mayWipe);
+    await this.#journal.watchLogs(this.test, (name) => ({
+      data: this.disks.dataOf(name),
+      machine: this.#machines.get(name) ?? THIS_MACHINE,
+    }));
+    const migrating = this.#roles.find((role) => this.#liveOf(role).migrations !== undefined);
+    for (const role of this.#roles) {
+      if (role === migrating) await new Migrations(this, this.#journal).apply();
+      this.#journal.progress(`starting ${role}`);
+      const hosts = this.hosts.filter((host) => host.role === role);
+      await this.#startHosts(hosts);
+      await this.#call(role, 'afterReady');
+      if (isAtomic(this.test)) for (const host of hosts) host.restartMillis = QUICK_RESTART_MILLIS;
+    }
+    await this.disks.sync();
+  }
+
+  /** @throws NotReadyError */
+  async awaitReady(): Promise<void> {
+    // Wait for one role at a time, since an application may keep exiting until its database is back.
+    for (const role of this.#roles)
+      await Promise.all(this.#contextOf(role).hosts.map(({ name }) => this.awaitHost(this.host(name))));
+  }
+
+  /** @throws UnknownNameError for an unknown host */
+  host(name: string): Host {
+    const host = this.hosts.find((known) => known.name === name);
+    if (host !== undefined) return host;
+    throw new UnknownNameError(
+      'host',
+      name,
+      this.hosts.map((known) => known.name),
+    );
+  }
+
+  /** Returns the leader of the first role that can have one. Falls back to the first host that faults may hit. */
+  async leader(): Promise<string> {
+    const role = leadingRoleOf(this.test);
+    const context = this.#contextOf(role);
+    const probe = (async () => this.#liveOf(role).leader?.(context))();
+    const name = await within(PROBE_MILLIS, probe).catch(() => undefined);
+    return this.host(leaderFrom(name) ?? context.hosts[0]!.name).name;
+  }
+
+  /** Removes a host from its role for the rest of the run. */
+  retire({ name }: Host): void {
+    this.#lost.add(name);
+  }
+
+  /** Retires a host, and promotes another host in the same role. */
+  async replace(host: Host): Promise<void> {
+    this.retire(host);
+    await this.#call(host.role, 'promote');
+  }
+
+  /** Adds a network disturbance, and returns a function that removes it. */
+  async disturb(disturbance: Disturbance): Promise<() => Promise<void>> {
+    const apply = (): Promise<void> =>
+      (this.#disturbing = this.#disturbing.then(() => this.network.disturb([...this.#disturbances])));
+    this.#disturbances.add(disturbance);
+    await apply();
+    return () => {
+      this.#disturbances.delete(disturbance);
+      return apply();
+    };
+  }
+
+  /** Finds all service processes behind proxies, including daemons that have left their host's process tree. */
+  daemons(host?: string): readonly number[] {
+    const name = host === undefined ? '' : `${host}\0`;
+    return this.proxies ? processesWith(`${HOST_FILES}=${this.disks.root}/${name}`) : [];
+  }
+
+  /** See `Environment.restart`. @throws NotReadyError */
+  async restartServices(): Promise<void> {
+    const services = this.hosts.filter(({ role }) => !isDependency(this.test.nodes[role]!));
+    await Promise.all(services.map((host) => host.kill()));
+    for (const pid of services.flatMap(({ name }) => this.daemons(name)))
+      unlessExited(() => process.kill(pid, 'SIGKILL'));
+    for (const role of this.#roles) await this.#startHosts(services.filter((host) => host.role === role));
+  }
+
+  /** Stops all processes. Signals are sent synchronously, so this also works while the driver is exiting. */
+  async stop(): Promise<void> {
+    const stopped = this.hosts.map((host) => host.stop());
+    for (const pid of this.daemons()) unlessExited(() => process.kill(pid, 'SIGKILL'));
+    await Promise.all(stopped);
+  }
+
+  /** Waits until the remote machines have removed all traces of the run. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#machines.values()].map((machine) => machine.close()));
+  }
+
+  /** See `FaultContext.exec`. */
+  async exec(name: string, argv: Argv): Promise<string> {
+    const script = `export CAPCHECK_DATA=${quote(this.disks.dataOf(name))}; cd "$CAPCHECK_DATA" && exec ${quote(...argv)}`;
+    const machine = this.#machines.get(name);
+    return machine
+      ? String(await machine.run(script))
+      : execute([...this.network.prefixOf(name), '/bin/sh', '-c', script]);
+  }
+
+  /** @throws NotReadyError */
+  async awaitHost(host: Host): Promise<void> {
+    const { name, role } = host;
+    const live = this.#liveOf(role);
+    const deadline = performance.now() + startTimeoutOf(this.test);
+    const exitsBefore = host.exits.length;
+    const failure = (problem: string): Error =>
+      new NotReadyError(name, `${problem}.${this.#journal.lastOutputOf(name)}`);
+    const whyNotReady = async (): Promise<string | undefined> => {
+      if (!host.isRunning) return 'it is not running';
+      // Skip the probe: experiments never harm a store, and each probe would open a session.
+      if (isAtomic(this.test) && this.#readyStores.get(name) === host.groups.join()) return undefined;
+      // Wait for our own process to listen. If the machine already runs another instance of this store, the `ready`
+      // hook would succeed against that instance, and clients would write to it.
+      if (this.#machines.has(name) && this.test.nodes[role]!.isStore && !(await this.network.isListening(name)))
+        return 'it is not listening';
+      if (live.ready !== undefined) {
+        const context = this.hostContextOf(name);
+        const isReady = await within(PROBE_MILLIS, Promise.resolve(live.ready(context)));
+        return isReady === false ? '"ready" returns false' : undefined;
+      }
+      return this.#readiness.whyNotReady(host);
+    };
+    const report = this.#journal.waitingFor(name);
+    for (;;) {
+      const reason = await whyNotReady().catch((error: unknown) => describeReadyError(role, error));
+      if (reason === undefined) break;
+      report(`waiting for ${name}: ${reason}`);
+      const exits = host.exits.slice(exitsBefore);
+      await sleep(POLL_MILLIS);
+      // Report the first exit too: after a half-finished migration, later starts fail with a different error.
+      const first = exits[0]?.stderr === undefined ? '' : `. It first exited${describeExit(exits[0])}`;
+      if (exits.length >= MAX_EXITS) throw failure(describeExits(MAX_EXITS, exits.at(-1)!.code) + first);
+      if (performance.now() >= deadline) throw failure(describeSlowStart(this.test, reason) + first);
+    }
+    host.wasReady = true;
+    if (this.test.nodes[role]!.isStore === true) this.#readyStores.set(name, host.groups.join());
+  }
+
+  async #startHosts(hosts: readonly Host[]): Promise<void> {
+    await Promise.all(hosts.map((host) => host.start()));
+    await Promise.all(hosts.map((host) => this.awaitHost(host)));
+    await this.network.refresh?.();
+  }
+
+  async #call(role: string, hook: 'prepare' | 'afterReady' | 'promote'): Promise<void> {
+    try {
+      const result = within(
+        startTimeoutOf(this.test),
+        Promise.resolve(this.#liveOf(role)[hook]?.(this.#contextOf(role))),
+      );
+      await this.#journal.during(`waiting for "${hook}" of ${role}`, hostsOf(this.test, role)[0]!, result);
+    } catch (error) {
+      throw hookFailure(role, hook, error, this.#journal.lastOutputOf(...hostsOf(this.test, role)));
+    }
+  }
+
+  startOf(name: string, isFirstStart: boolean): StartContext {
+    const { version, mode } = this.host(name);
+    return { ...this.hostContextOf(name), isFirstStart, version, mode };
+  }
+
+  /** @param commands by default, the host's own processes */
+  launchesOf(name: string, isFirstStart: boolean, commands?: readonly ProcessCommand[]): readonly Launch[] {
+    const context = this.startOf(name, isFirstStart);
+    const live = this.#liveOf(this.host(name).role);
+    const flags = isAtomic(this.test) ? (live.noSyncFlags ?? []) : [];
+    return this.#commandsOf(name, isFirstStart, commands).map((command, i) => {
+      const { env, inheritsEnv, cwd, refusesRoot = false, quitSignal } = command;
+      const argv = [...EXEC, ...command.argv, ...(i === 0 ? flags : [])].map(String);
+      const folder = cwd === 'data' ? context.host.data : workingFolder(cwd, context.directory);
+      // A remote machine has its own environment.
+      if (this.#machines.has(name))
+        return {
+          argv: [...(refusesRoot ? AS_NOBODY : []), ...argv],
+          env: { ...env, CAPCHECK_BIND: context.host.bind },
+          cwd: folder,
+          quitSignal,
+        };
+      const prefix = [...this.network.prefixOf(name), ...(cwd === 'data' ? [] : this.disks.enterView(name, folder))];
+      return {
+        // The prefix commands need root, so if there are any, switch to `nobody` only after them.
+        ...(refusesRoot && prefix.length === 0
+          ? spawnAsNobody(argv)
+          : { argv: [...prefix, ...(refusesRoot ? asNobody() : []), ...argv] }),
+        env: {
+          ...(inheritsEnv && process.env),
+          ...env,
+          ...trustFor(this.test),
+          ...this.clocks?.environmentOf(name),
+          CAPCHECK_BIND: context.host.bind,
+          // Keep our PATH, so that the prefix commands can be found.
+          PATH: [...new Set([env['PATH'] ?? [], process.env['PATH']].flat())].join(':'),
+        },
+        cwd: folder,
+        quitSignal,
+      };
+    });
+  }
+
+  #commandsOf(name: string, isFirstStart: boolean, commands?: readonly ProcessCommand[]): readonly ProcessCommand[] {
+    const live = this.#liveOf(this.host(name).role);
+    return this.network.adapt(name, commands ?? live.processes(this.startOf(name, isFirstStart)));
+  }
+
+  #contextOf(role: string): RoleContext {
+    const remaining = (name: string): readonly LiveHost[] => {
+      if (!Object.hasOwn(this.test.nodes, name)) throw new UnknownNameError('role', name, Object.keys(this.test.nodes));
+      return hostsOf(this.test, name).flatMap((host) => (this.#lost.has(host) ? [] : [this.describe(host)]));
+    };
+    return { hosts: remaining(role), hostsOf: remaining, directory: dirname(this.test.file) };
+  }
+
+  hostContextOf(name: string): HostContext {
+    return { ...this.#contextOf(this.host(name).role), host: this.describe(name) };
+  }
+
+  describe(name: string): LiveHost {
+    return { name, ...this.network.addressesOf(name), data: this.disks.dataOf(name) };
+  }
+
+  #liveOf(role: string): LiveRole {
+    const { live } = this.test.nodes[role]!;
+    if (live === undefined)
+      throw new Error(`"nodes.${role}" can only be simulated. Run this test with "capcheck run".`);
+    return live;
+  }
+}

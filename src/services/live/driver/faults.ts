@@ -1,0 +1,160 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Fault } from '../../../nemesis/faults/catalogue.ts';
+import { describeDamage, NO_FILE_DAMAGED } from '../../../nemesis/faults/disk-damage.ts';
+import { CUT_OFF_MICROS } from '../../../nemesis/faults/fail-over.ts';
+import { separate } from '../../../nemesis/faults/partition.ts';
+import type { Grudge, PartitionShape } from '../../../nemesis/partition-shapes.ts';
+import type { DamageKind } from '../../hosts/files/disk-files.ts';
+import { endWithThisProcess } from '../../support/processes.ts';
+import type { LiveKind } from '../doctor.ts';
+import type { Cluster } from './cluster.ts';
+import type { Host } from './host.ts';
+import type { Link } from './network.ts';
+import { demote, deploy, type Injection, shutDown, terminateSessions } from './service-faults.ts';
+
+/** The actual targets and amounts of a fault, as the history records them. */
+interface Resolved {
+  readonly targets?: readonly string[];
+  readonly shape?: PartitionShape;
+  readonly grudge?: Grudge;
+  readonly amount?: number;
+  readonly micros?: number;
+  readonly perMillion?: number;
+}
+
+type Heal = () => unknown;
+
+/** Resolves a planned fault's targets at the moment it starts. */
+export async function resolveFault(cluster: Cluster, fault: Fault): Promise<Resolved> {
+  if (fault.kind === 'partition') {
+    const { shape, grudge } = fault;
+    return { shape, grudge: shape === 'primaries' ? isolate(cluster, [await cluster.leader()]) : grudge };
+  }
+  const { id: _, kind: __, atMicros: ___, durationMicros: ____, targets: planned, ...amounts } = fault;
+  const targets = planned === 'primaries' ? [await cluster.leader()] : planned;
+  return { targets, ...amounts };
+}
+
+/** Begins a fault. Returns a function that ends it. */
+export async function beginFault(injection: Injection, kind: LiveKind, resolved: Resolved): Promise<Heal> {
+  const { cluster } = injection;
+  const { targets = [], grudge = {}, amount = 0, micros = 0, perMillion = 0 } = resolved;
+  const { network, disks, clocks } = cluster;
+  const onEach = async (begin: (host: Host) => Promise<Heal> | Heal): Promise<Heal> => {
+    const heals = await Promise.all(targets.map(async (name) => begin(cluster.host(name))));
+    return () => Promise.all(heals.map(async (heal) => heal()));
+  };
+  switch (kind) {
+    case 'partition':
+      return cluster.disturb({ cuts: linksOf(grudge) });
+    case 'lost-reply':
+      return cluster.disturb({ targets, lostRepliesPerMillion: perMillion });
+    case 'broken-reply':
+      return cluster.disturb({ targets, brokenRepliesPerMillion: perMillion });
+    case 'shutdown':
+      return onEach((host) => shutDown(injection, host));
+    case 'rolling-upgrade':
+      await deploy(
+        injection,
+        targets.map((name) => cluster.host(name)),
+        micros / 1000,
+      );
+      return () => undefined;
+    case 'terminated-session':
+      return onEach((host) => terminateSessions(cluster, host, perMillion));
+    case 'read-only':
+      return onEach((host) => demote(cluster, host));
+    case 'delay':
+      return cluster.disturb({ targets, delayMicros: micros });
+    case 'loss':
+    case 'corruption':
+      return cluster.disturb({ targets, lossPerMillion: perMillion });
+    case 'reset':
+      await Promise.all(targets.map((name) => network.reset!(name)));
+      return () => undefined;
+    case 'pause':
+      return onEach(async (host) => {
+        await host.pause();
+        return () => host.resume();
+      });
+    case 'crash':
+    case 'power-loss':
+      return onEach(async (host) => {
+        await host.kill();
+        if (kind === 'power-loss') await disks.loseUnsynced(host.name);
+        return () => host.start();
+      });
+    case 'bit-rot':
+    case 'truncated-file':
+    case 'misdirected-write':
+      return damageFiles(
+        injection,
+        kind,
+        targets.map((name) => cluster.host(name)),
+      );
+    case 'full-disk':
+      return onEach(({ name }) => disks.fill(name));
+    case 'slow-disk':
+      return onEach((host) => interceptSyncs(host, `delay_enter=${micros}us`));
+    case 'sync-error':
+      return onEach((host) => interceptSyncs(host, 'error=EIO'));
+    case 'clock-offset':
+      return onEach(({ name }) => {
+        clocks!.set(name, amount);
+        return () => clocks!.set(name, 0);
+      });
+    case 'fail-over':
+      return onEach(async (host) => {
+        const reconnect = await cluster.disturb({ cuts: linksOf(isolate(cluster, [host.name])) });
+        await sleep(CUT_OFF_MICROS / 1000);
+        await host.kill();
+        await reconnect();
+        await cluster.replace(host);
+        return () => undefined;
+      });
+  }
+}
+
+/** Crashes hosts, and damages one file on each of them while they are down. */
+async function damageFiles(
+  { cluster, journal, random, outcome }: Injection,
+  kind: DamageKind,
+  hosts: readonly Host[],
+): Promise<Heal> {
+  await Promise.all(hosts.map((host) => host.kill()));
+  const files: string[] = [];
+  for (const host of hosts) {
+    const { logFiles = [] } = cluster.test.nodes[host.role]!;
+    const damage = await cluster.disks.damage(host.name, { kind, logFiles, randomInt: (bound) => random.below(bound) });
+    if (damage === undefined) continue;
+    host.isDamaged = true;
+    // Strip our `data/` or `changes/` prefix, to match the path that the server uses.
+    files.push(describeDamage(host.name, `${damage.path.replace(/^\w+\//, '')} ${damage.text}`));
+  }
+  for (const text of files) journal.progress(text);
+  Object.assign(outcome, files.length > 0 ? { files } : { whyMissed: NO_FILE_DAMAGED });
+  return () => Promise.all(hosts.map((host) => host.start()));
+}
+
+function isolate({ hosts }: Cluster, targets: readonly string[]): Grudge {
+  return separate([targets, hosts.map(({ name }) => name).filter((name) => !targets.includes(name))]);
+}
+
+function linksOf(grudge: Grudge): readonly Link[] {
+  return Object.entries(grudge).flatMap(([to, unheard]) => unheard.map((from): Link => [from, to]));
+}
+
+/** Intercepts each sync on a host, using the syntax of `strace --inject`. */
+function interceptSyncs({ pids }: Host, how: string): Heal {
+  const calls = 'fsync,fdatasync';
+  const flags = ['-e', `trace=${calls}`, '-e', `inject=${calls}:${how}`, ...pids.map((pid) => `--attach=${pid}`)];
+  const [program = '', ...args] = [...endWithThisProcess(), 'strace', '--follow-forks', ...flags];
+  const tracer = spawn(program, args, { stdio: 'ignore' });
+  const exited = once(tracer, 'exit');
+  return () => {
+    tracer.kill();
+    return exited;
+  };
+}

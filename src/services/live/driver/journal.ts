@@ -1,0 +1,193 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stripVTControlCharacters } from 'node:util';
+import type { Declarations } from '../../../history/declarations.ts';
+import { effectReader } from '../../../history/effects.ts';
+import type { Operation, Process } from '../../../history/operation.generated.ts';
+import { type Exit, OutputTail } from '../../../history/text/exit.ts';
+import { LastOutput } from '../../../history/text/last-output.ts';
+import type { OutputLine } from '../../../history/text/output-lines.ts';
+import { slowStepReporter } from '../../../support/slow-steps.ts';
+import { logPatternsOf, LogWatcher } from '../../definition/servers/log-watcher.ts';
+import { allHosts, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
+import { forEachLine } from '../../support/processes.ts';
+import { LogFile, type LogPlace } from './log-file.ts';
+import type { ServerProcess } from './machine.ts';
+import { monotonicNanos, type Report } from './messages.ts';
+
+/** How long to wait for trailing output. A daemon may hold the pipes open, so we can't rely on them closing. */
+const OUTPUT_MILLIS = 250;
+const MAX_QUOTE = 160;
+const REPORT_POLL_MILLIS = 1_000;
+
+/** Timestamps history entries and host output, and sends them from the driver to its parent process. */
+export class Journal {
+  /** The entries since the final operations began. */
+  readonly finalPhase: Operation[] = [];
+  /** An extra listener for effects. */
+  onEffect: ((host: string, f: string, value: unknown) => void) | undefined = undefined;
+  /** Returns advice for a line of output that shows a known problem. */
+  advise: ((line: string) => string | undefined) | undefined;
+  readonly #advice = new Map<string, string>();
+  readonly #caveats = new Set<string>();
+  readonly #send: (report: Report) => void;
+  readonly #lastOutput = new LastOutput();
+  /** Set while the history is open. */
+  #originNanos: number | undefined;
+  #index = 0;
+  #recordsEffects = true;
+  readonly #early: (() => void)[] = [];
+  readonly #logs = new Map<string, { readonly watcher: LogWatcher; readonly files: readonly LogFile[] }>();
+  readonly #exits: Promise<Exit>[] = [];
+  #hasPatterns = false;
+  #isClosing = false;
+
+  constructor(send: (report: Report) => void) {
+    this.#send = send;
+  }
+
+  /** Starts the history and its clock. */
+  open(topology: unknown, declarations: Declarations): void {
+    this.#originNanos = monotonicNanos();
+    this.#lastOutput.endStartUp();
+    this.#send({ type: 'origin', nanos: this.#originNanos });
+    this.record('nemesis', 'info', 'topology', topology, { declarations });
+    for (const record of this.#early.splice(0)) record();
+  }
+
+  /**
+   * Ends the history. Pending operations are left open, so that our own shutdown doesn't show up as unexplained
+   * failures.
+   */
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    const logs = [...this.#logs.values()];
+    if (this.#hasPatterns) await sleep(OUTPUT_MILLIS);
+    await Promise.all(logs.flatMap(({ files }) => files.map((file) => file.close())));
+    await Promise.all(this.#exits);
+    for (const { watcher } of logs) watcher.end();
+    this.#logs.clear();
+    this.#originNanos = undefined;
+  }
+
+  /** Follows the test's `logFiles`, and searches all logs for its patterns. Call it before the first process starts. */
+  async watchLogs(test: ServiceTest, placeOf: (host: string) => LogPlace): Promise<void> {
+    this.#hasPatterns = logPatternsOf(test).length > 0;
+    for (const host of allHosts(test)) {
+      const watcher = new LogWatcher(test, host, test.nodes[roleOf(test, host)]!.live?.server === undefined, {
+        record: (f, value) => this.keep(host, f, value),
+        caveat: (text) => this.caveat(text),
+        show: (line) => this.output(host, 'stdout', line),
+      });
+      const onTruncated = (): void =>
+        this.caveat(`${host} truncated a log file; lines written just before that may be missing.`);
+      const files = watcher.files.map((name) => new LogFile(name, placeOf(host), watcher, onTruncated));
+      this.#logs.set(host, { watcher, files });
+      await Promise.all(files.map((file) => file.start()));
+    }
+  }
+
+  /** Reads a process's output. Returns a function that records its exit once the remaining output has arrived. */
+  follow(host: string, child: ServerProcess): (exit: Exit) => Promise<Exit> {
+    const tail = new OutputTail();
+    const closed = new Promise((resolve) => child.once('close', resolve));
+    child.once('exit', () => this.#logs.get(host)?.files.forEach((file) => file.reread()));
+    child.stdout.setEncoding('utf8').on('data', this.effectsOf(host));
+    for (const stream of ['stdout', 'stderr'] as const) {
+      child[stream].on('data', (data: Buffer | string) =>
+        this.#logs.get(host)?.watcher.write(stream, data, ` ${child.pid}`),
+      );
+      forEachLine(child[stream], (line) => {
+        const text = stripVTControlCharacters(line);
+        tail.add(stream, `${text}\n`);
+        this.output(host, stream, text);
+      });
+    }
+    return async (exit) => {
+      // Don't record this exit. Whatever ended the run, such as a lost machine, may have caused it.
+      if (this.#isClosing) return exit;
+      const recorded = Promise.race([closed, sleep(OUTPUT_MILLIS)]).then(() => {
+        const complete = { ...exit, ...tail.exitWith(exit.code) };
+        this.keep(host, 'exit', complete);
+        return complete;
+      });
+      this.#exits.push(recorded);
+      return recorded;
+    };
+  }
+
+  record(process: Process, type: Operation['type'], f: string, value: unknown, fields?: object): void {
+    if (this.#originNanos === undefined || (this.#isClosing && typeof process === 'number')) return;
+    const time = monotonicNanos() - this.#originNanos;
+    const operation = { index: this.#index++, time, process, type, f, value: value ?? null, ...fields };
+    if (this.finalPhase.length > 0 || (process === 'nemesis' && f === 'final')) this.finalPhase.push(operation);
+    this.#send({ type: 'operation', operation });
+  }
+
+  observe(who: string, f: string, value: unknown): void {
+    this.record(who, 'info', f, value);
+  }
+
+  /** Like `observe`, but if the history has not started yet, records the observation when it does. */
+  keep(who: string, f: string, value: unknown): void {
+    if (this.#index === 0) this.#early.push(() => this.observe(who, f, value));
+    else this.observe(who, f, value);
+  }
+
+  /** Adds a note to the result, once. */
+  caveat(text: string): void {
+    if (!this.#caveats.has(text)) this.keep('nemesis', 'caveats', [text]);
+    this.#caveats.add(text);
+  }
+
+  /** Returns a function that takes the standard output of one process, and records its effects. */
+  effectsOf(host: string): (text: string) => void {
+    return effectReader((f, value) => {
+      this.onEffect?.(host, f, value);
+      if (this.#recordsEffects) this.keep(host, f, value);
+    });
+  }
+
+  /** Stops recording effects, since effects caused by recovery probes have no operation to explain them. */
+  ignoreEffects(): void {
+    this.#recordsEffects = false;
+  }
+
+  progress(message: string): void {
+    this.#send({ type: 'progress', message });
+  }
+
+  /** Returns a function to call repeatedly while waiting for a host. It reports the step if the wait is long. */
+  waitingFor(host: string): (step: string) => void {
+    const report = slowStepReporter((line) => this.progress(line));
+    return (step) => report(step + this.#lastOutput.latestOf(host));
+  }
+
+  /** Reports progress on a host's step until `result` settles. */
+  during<T>(step: string, host: string, result: Promise<T>): Promise<T> {
+    const timer = setInterval(this.waitingFor(host), REPORT_POLL_MILLIS, step);
+    return result.finally(() => clearInterval(timer));
+  }
+
+  output(node: string, stream: OutputLine['stream'], text: string): void {
+    this.#lastOutput.add(node, text);
+    const advice = this.#advice.has(node) ? undefined : this.advise?.(text);
+    if (advice !== undefined) this.addAdvice(node, `${node} printed "${text.trim().slice(0, MAX_QUOTE)}". ${advice}`);
+    this.#send({ type: 'output', line: { nanos: monotonicNanos(), node, stream, text } });
+  }
+
+  /** Adds a note to the result, and to errors that quote the output of the node. */
+  addAdvice(node: string, text: string): void {
+    this.#advice.set(node, text);
+    this.caveat(text);
+  }
+
+  lastOutputOf(...nodes: readonly string[]): string {
+    return this.#lastOutput.of(...nodes) + this.adviceOn(...nodes);
+  }
+
+  /** The first advice on these nodes, as a line to append to an error message. Empty if there is none. */
+  adviceOn(...nodes: readonly string[]): string {
+    const [advice] = nodes.flatMap((node) => this.#advice.get(node) ?? []);
+    return advice === undefined ? '' : `\n${advice}`;
+  }
+}

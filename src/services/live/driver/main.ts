@@ -1,0 +1,76 @@
+// Entry point of the process that runs the hosts, the clients and the faults of one live run. See `runLive`.
+import { inspect } from 'node:util';
+import type { Ending } from '../../../definition/run.ts';
+import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
+import { loadTest } from '../../definition/tests/load-test.ts';
+import { forgetForeignStores } from '../foreign-stores.ts';
+import { Cluster } from './cluster.ts';
+import { Journal } from './journal.ts';
+import type { Report, Request } from './messages.ts';
+import { runPhases } from './phases.ts';
+
+const send = (report: Report): void => void process.send!(report, () => undefined);
+const journal = new Journal(send);
+let cluster: Cluster | undefined;
+let hasEnded = false;
+
+async function run({
+  origin,
+  plan,
+  proxies,
+  gatewayPorts,
+  caveats,
+}: Extract<Request, { type: 'run' }>): Promise<Ending | undefined> {
+  try {
+    for (const text of caveats) journal.caveat(text);
+    const test = await loadTest(origin);
+    forgetForeignStores(process.env);
+    const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });
+    cluster = new Cluster(test, plan, { proxies, gatewayPorts, journal, onFailure });
+    await cluster.start();
+    return await runPhases(test, plan, cluster, journal);
+  } catch (error) {
+    return { type: 'failed', message: messageOf(error) };
+  }
+}
+
+async function end(ending: Ending | undefined): Promise<void> {
+  if (hasEnded) return;
+  hasEnded = true;
+  await journal.close();
+  await cluster?.stop();
+  send({ type: 'ended', ending });
+}
+
+async function handle(request: Request): Promise<void> {
+  if (request.type === 'run') return end(await run(request));
+  if (request.type === 'stop') return end({ type: 'stopped' });
+  if (request.type === 'exit') {
+    await cluster?.close();
+    process.exit();
+  }
+  await cluster?.disks.archive(request.path).catch((error) => console.error(messageOf(error)));
+  send({ type: 'archived' });
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+// Client functions run in this process.
+const readEffects = journal.effectsOf(CLIENTS);
+process.stdout.write = new Proxy(process.stdout.write, {
+  apply(write, stream, args: readonly unknown[]) {
+    readEffects(Buffer.from(args[0] as Uint8Array).toString());
+    return Reflect.apply(write, stream, args) as boolean;
+  },
+});
+
+process.on('message', (request: Request) => void handle(request));
+for (const event of ['disconnect', 'SIGTERM']) process.on(event, () => process.exit());
+process.on('exit', () => void cluster?.stop());
+// Log uncaught errors and carry on. Many client libraries emit an `error` event when a connection is lost, and the
+// affected operations fail or time out anyway.
+process.on('uncaughtException', (error) => {
+  if (!hasEnded) console.error(`uncaught ${error instanceof Error ? error.stack : inspect(error)}`);
+});

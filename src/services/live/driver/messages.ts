@@ -1,0 +1,37 @@
+import type { Plan } from '../../../definition/plan.ts';
+import type { Ending } from '../../../definition/run.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
+import type { OutputLine } from '../../../history/text/output-lines.ts';
+import type { TestOrigin } from '../../definition/tests/test.ts';
+
+/** A message to the driver. */
+export type Request =
+  | {
+      readonly type: 'run';
+      readonly origin: TestOrigin;
+      readonly plan: Plan;
+      readonly proxies: boolean;
+      readonly gatewayPorts: Readonly<Record<string, number>>;
+      readonly caveats: readonly string[];
+    }
+  | { readonly type: 'archive'; readonly path: string }
+  | { readonly type: 'stop' }
+  | { readonly type: 'exit' };
+
+/** A message from the driver. `origin` is time 0 of the history. */
+export type Report =
+  | { readonly type: 'progress'; readonly message: string }
+  | { readonly type: 'origin'; readonly nanos: number }
+  | { readonly type: 'output'; readonly line: StampedLine }
+  | { readonly type: 'operation'; readonly operation: Operation }
+  | { readonly type: 'ended'; readonly ending: Ending | undefined }
+  | { readonly type: 'archived' };
+
+export interface StampedLine extends Pick<OutputLine, 'node' | 'stream' | 'text'> {
+  readonly nanos: number;
+}
+
+/** The machine's monotonic clock, which is the same in all processes. */
+export function monotonicNanos(): number {
+  return Number(process.hrtime.bigint());
+}

@@ -1,0 +1,131 @@
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { declarationsFor } from '../../../checkers/core/claims/declare.ts';
+import type { Plan } from '../../../definition/plan.ts';
+import type { Ending } from '../../../definition/run.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
+import { MICROS_PER_SECOND } from '../../../support/units.ts';
+import type { Environment } from '../../atomicity/experiments/environment.ts';
+import { runExperiments } from '../../atomicity/experiments/run-experiments.ts';
+import { ServiceUnderTest } from '../../atomicity/experiments/service-under-test.ts';
+import { hostAskedIn } from '../../definition/clients/http/failed-request.ts';
+import { capClaimOf } from '../../definition/tests/cap-claim.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+import { isDependency, type ServiceTest } from '../../definition/tests/test.ts';
+import { runSetup } from '../../runs/run-setup.ts';
+import { hasSqliteFile } from '../../support/sqlite-files.ts';
+import { Clients } from './clients.ts';
+import type { Cluster } from './cluster.ts';
+import { performQueries, recordReplicas } from './final-checks.ts';
+import type { Journal } from './journal.ts';
+import { injectFaults, withoutFixedClocks } from './nemesis.ts';
+import { Quiescence } from './quiescence.ts';
+import { awaitRecovery } from './recovery.ts';
+
+/** Clients continue for this long after the heal, as in the simulation. */
+const LOAD_AFTER_HEAL_MILLIS = 500;
+/** Effects are recorded for this long after the final operations, as in the simulation. */
+const SETTLE_MILLIS = 250;
+
+/**
+ * Runs a plan on a started cluster: setup, warm-up, faults, heal, recovery, final operations, probes.
+ *
+ * @returns undefined if the run reached its end
+ * @throws ServiceError for an invalid client; Error if a fault cannot be injected
+ */
+export async function runPhases(
+  test: ServiceTest,
+  planned: Plan,
+  cluster: Cluster,
+  journal: Journal,
+): Promise<Ending | undefined> {
+  const caveats = Object.values(test.nodes).flatMap(({ live }) => live?.caveats ?? []);
+  if (test.fileSystem !== undefined)
+    caveats.push('This run uses a real disk: fileSystem applies only to the simulation.');
+  const lastOutput = (): string => journal.lastOutputOf(...cluster.hosts.map(({ name }) => name));
+  journal.open(planned.topology, declarationsFor({ ...test.workload, ...capClaimOf(test) }));
+  const plan = withoutFixedClocks(planned, cluster, journal);
+  let setup: unknown;
+  if (test.setup !== undefined) {
+    journal.progress('setup');
+    setup = await runSetup(test, plan).catch((error: Error) => {
+      // `withOutput` adds the last lines of a host that was asked, once they have all arrived.
+      const asked = hostAskedIn(error.message);
+      throw new ServiceError(error.message + (asked === undefined ? lastOutput() : journal.adviceOn(asked)));
+    });
+    journal.observe('nemesis', 'setup', setup);
+  }
+  if (caveats.length > 0) journal.observe('nemesis', 'caveats', caveats);
+  if (test.workload.atomic !== undefined) {
+    await runExperiments(
+      new ServiceUnderTest(test, test.workload.atomic, setup, environmentOf(cluster, journal)),
+      plan,
+    );
+    return undefined;
+  }
+  const clients = new Clients(test, plan, journal, setup, cluster.network);
+  const load = clients.start();
+  // Waits for a phase, but fails immediately if the clients throw in the meantime.
+  const underLoad = <T>(phase: Promise<T>): Promise<T> => Promise.race([phase, load.then(() => phase)]);
+
+  const problems = await underLoad(clients.warmUp.problems());
+  if (problems.length > 0) {
+    const message = `test ${test.name} does not work even without faults: ${problems.join('; ')}.${lastOutput()}`;
+    return { type: 'failed', message };
+  }
+  clients.requireVisibleTraffic();
+  const seconds = plan.durationMicros! / MICROS_PER_SECOND;
+  journal.progress(`${plan.topology.clients.length} clients run ${test.workload.name} for ${seconds} s`);
+  await underLoad(injectFaults(plan, cluster, clients, journal));
+  journal.observe('nemesis', 'heal', null);
+  await underLoad(sleep(LOAD_AFTER_HEAL_MILLIS));
+  clients.stop();
+  await load;
+
+  journal.progress(`waiting until all hosts are ready, and then ${test.recoveryMillis / 1000} s for recovery`);
+  const ending = await awaitRecovery(cluster, journal);
+  if (ending !== undefined) return ending;
+  journal.progress('final operations');
+  journal.observe('nemesis', 'final', null);
+  await clients.finish();
+  await performQueries(test, journal);
+  await recordReplicas(cluster, plan, clients, journal, setup);
+  await sleep(SETTLE_MILLIS);
+  journal.ignoreEffects();
+  await clients.probe();
+  return undefined;
+}
+
+export function environmentOf(cluster: Cluster, journal: Journal): Environment {
+  const effects: Pick<Operation, 'process' | 'f' | 'value'>[] = [];
+  journal.onEffect = (process, f, value) => effects.push({ process, f, value });
+  const quiescence = new Quiescence(cluster);
+  return {
+    calls: cluster.calls,
+    isSimulated: false,
+    nowMillis: () => performance.now(),
+    realMillis: () => performance.now(),
+    enter: (action) => action(),
+    record: (...entry) => journal.record(...entry),
+    takeEffects: () => effects.splice(0),
+    awaitReady: () => cluster.awaitReady(),
+    settle: () => quiescence.settle(),
+    restart: () =>
+      cluster.restartServices().catch((error: Error) => {
+        throw new ServiceError(`after a restart, ${error.message}`);
+      }),
+    sqliteHosts: () => sqliteHostsOf(cluster),
+    progress: (message) => journal.progress(message),
+  };
+}
+
+function sqliteHostsOf({ test, hosts, disks }: Cluster): readonly string[] {
+  const services = hosts.filter(({ role }) => !isDependency(test.nodes[role]!));
+  const owners = services.filter(({ name, pids }) =>
+    [disks.dataOf(name), ...pids.map((pid) => `/proc/${pid}/fd`)].some((folder) => hasSqliteFile(folder)),
+  );
+  // A service that opens its database for each request has no file open right now, so also look in the shared test
+  // folder.
+  const isShared = owners.length === 0 && hasSqliteFile(dirname(test.file), performance.timeOrigin);
+  return (isShared ? services : owners).map(({ name }) => name);
+}

@@ -1,0 +1,58 @@
+// Finds which host owns each TCP socket. Needed only for programs whose addresses cannot be translated.
+import { execFile } from 'node:child_process';
+import { existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { findProgram } from '../../support/machine.ts';
+import { unlessExited } from '../../support/processes.ts';
+import type { Host } from '../driver/host.ts';
+import { type Endpoint, socketsOf, type TcpSocket } from '../driver/sockets.ts';
+import { canListen, WILDCARD } from './ports.ts';
+
+type Owner = Pick<Host, 'name' | 'pids' | 'groups'>;
+
+export interface OwnedSocket extends Omit<TcpSocket, 'inode'> {
+  /** Undefined if no host owns the socket. */
+  readonly host: string | undefined;
+}
+
+const hasProc = (): boolean => existsSync('/proc/self/net/tcp');
+
+/** Whether this machine can give each host its own loopback address, and can tell which host opened a connection. */
+export function hasLoopbackAddresses(): boolean {
+  return hasProc() && canListen('127.64.0.1', 0);
+}
+
+/** Lists the machine's TCP sockets. Returns nothing if neither /proc nor `lsof` is available. */
+export async function listSockets(hosts: readonly Owner[]): Promise<readonly OwnedSocket[]> {
+  return hasProc() ? socketsFromProc(hosts) : socketsFromLsof(hosts);
+}
+
+export function socketsFromProc(hosts: readonly Owner[]): readonly OwnedSocket[] {
+  const sockets = socketsOf('self', true);
+  const linksOf = (pid: number): readonly (string | undefined)[] =>
+    (unlessExited(() => readdirSync(`/proc/${pid}/fd`)) ?? []).map((fd) =>
+      unlessExited(() => readlinkSync(`/proc/${pid}/fd/${fd}`)),
+    );
+  const owners = new Map(hosts.flatMap(({ name, pids }) => pids.flatMap(linksOf).map((link) => [link, name])));
+  return sockets.map(({ inode, ...socket }) => ({ ...socket, host: owners.get(`socket:[${inode}]`) }));
+}
+
+export async function socketsFromLsof(hosts: readonly Owner[]): Promise<readonly OwnedSocket[]> {
+  const lsof = findProgram('lsof');
+  if (lsof === undefined) return [];
+  const flags = ['-nP', '-w', '-iTCP', '-sTCP:LISTEN,ESTABLISHED', '-Fgn'];
+  // The exit code is ignored, since lsof also fails if one of the states has no socket.
+  const output = await new Promise<string>((resolve) => void execFile(lsof, flags, (_, stdout) => resolve(stdout)));
+  let host: string | undefined;
+  return output.split('\n').flatMap((line): OwnedSocket[] => {
+    if (line.startsWith('g')) host = hosts.find(({ groups }) => groups.includes(Number(line.slice(1))))?.name;
+    if (!line.startsWith('n')) return [];
+    const [local = '', peer] = line.slice(1).split('->');
+    const state = peer === undefined ? 'listening' : 'established';
+    return [{ ...parseEndpoint(local), peer: parseEndpoint(peer ?? '*:0'), state, host }];
+  });
+}
+
+function parseEndpoint(text: string): Endpoint {
+  const [, address = '', port] = /^\[?(.*?)\]?:([^:]*)$/.exec(text) ?? [];
+  return { address: address === '*' ? WILDCARD : address.replace(/^::(ffff:)?(?=\d+\.)/, ''), port: Number(port) };
+}

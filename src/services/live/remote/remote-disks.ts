@@ -1,0 +1,129 @@
+import { execFile } from 'node:child_process';
+import { mkdir, readFile, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import type { ProcessCommand } from '../../definition/nodes/live-role.ts';
+import { NOBODY } from '../../support/machine.ts';
+import { execute } from '../../support/processes.ts';
+import { Disks } from '../driver/disks.ts';
+import { damageFolder, type DamageRequest, type FileDamage } from '../driver/file-damage.ts';
+import { quote } from './connection.ts';
+import type { RemoteMachine } from './remote-machine.ts';
+
+/** This folder exists on Linux and macOS and, unlike /tmp, is on a real disk. */
+const PARENT = '/var/tmp';
+const MAX_COPY_MEBIBYTES = 1_024;
+
+/**
+ * A folder on each host's machine. `prepare` fills a local folder with the same path, so the paths that it writes into
+ * configuration files stay valid when the folder moves to the machine.
+ */
+export class RemoteDisks extends Disks {
+  readonly #directory: string;
+  readonly #machines: ReadonlyMap<string, RemoteMachine>;
+  readonly #commandsOf: (host: string) => readonly ProcessCommand[];
+  /** The archives of the prepared data folders, by host. */
+  readonly #prepared = new Map<string, Buffer>();
+  #testFolder: Promise<Buffer> | undefined;
+
+  constructor(
+    testDirectory: string,
+    machines: ReadonlyMap<string, RemoteMachine>,
+    commandsOf: (host: string) => readonly ProcessCommand[],
+  ) {
+    super('folder', testDirectory, PARENT);
+    this.#directory = testDirectory;
+    this.#machines = machines;
+    this.#commandsOf = commandsOf;
+  }
+
+  override async endPreparation(): Promise<void> {
+    const moves = [...this.#machines].map(async ([host, machine]) => {
+      this.#prepared.set(host, await pack(this.dataOf(host)));
+      // Remove the local copy, so that a hook that opens these files fails instead of using data that no server sees.
+      await rm(this.dataOf(host), { recursive: true });
+      await this.wipe(host);
+      if (this.#needsTestFolder(host)) await machine.control(mountScript('changes', this.#directory));
+    });
+    await Promise.all(moves);
+  }
+
+  override wipe(host: string): Promise<void> {
+    const fill = (folder: string, archive: Buffer): Promise<Buffer> =>
+      this.#machines.get(host)!.run(
+        `mkdir -p data changes
+        find ${folder} -mindepth 1 -delete
+        tar -xpmf - -C ${folder}
+        chown -Rh ${NOBODY}:${NOBODY} ${folder}
+        touch prepared`,
+        archive,
+      );
+    return this.change(host, async () => {
+      await fill('data', this.#prepared.get(host)!);
+      if (!this.#needsTestFolder(host)) return;
+      this.#testFolder ??= pack(this.#directory, '--exclude=.git', '--exclude=./reports');
+      await fill('changes', await this.#testFolder);
+    });
+  }
+
+  override damage(host: string, request: DamageRequest): Promise<FileDamage> {
+    return this.change(host, async () => {
+      const copy = await this.#download(host, 'find data changes -type f -newer prepared');
+      const damage = await damageFolder(copy, 0, request);
+      if (damage === undefined) return undefined;
+      await this.#machines.get(host)!.run(`cat > ${quote(damage.path)}`, await readFile(join(copy, damage.path)));
+      return damage;
+    });
+  }
+
+  override async archive(path: string): Promise<void> {
+    const list = 'echo data; find changes -type f -newer prepared';
+    const copies = await Promise.all([...this.#machines.keys()].map((host) => this.#download(host, list)));
+    await super.archive(path, dirname(copies[0]!));
+  }
+
+  /**
+   * Downloads files from a host's disk and returns the local folder that holds them. `list` is a shell command that
+   * prints the files' paths.
+   */
+  async #download(host: string, list: string): Promise<string> {
+    const copy = join(this.root, '.copies', host);
+    await rm(copy, { recursive: true, force: true });
+    for (const folder of ['data', 'changes']) await mkdir(join(copy, folder), { recursive: true });
+    // Always include the `prepared` marker file, because some versions of tar refuse to create an empty archive.
+    const archive = await this.#machines.get(host)!.run(`{ echo prepared; ${list}; } | tar -cf - -T -`);
+    await execute(['tar', '-xmf', '-', '-C', copy], archive);
+    return copy;
+  }
+
+  #needsTestFolder(host: string): boolean {
+    return this.#commandsOf(host).some(
+      ({ cwd, argv, env }) => cwd !== 'data' || [...argv, ...Object.values(env)].join().includes(this.#directory),
+    );
+  }
+}
+
+async function pack(folder: string, ...flags: readonly string[]): Promise<Buffer> {
+  const options = { encoding: 'buffer', maxBuffer: MAX_COPY_MEBIBYTES * 2 ** 20 } as const;
+  try {
+    return (await promisify(execFile)('tar', ['-cf', '-', ...flags, '-C', folder, '.'], options)).stdout;
+  } catch (cause) {
+    // GNU tar exits with 1 if a file, such as a log of this run, has grown meanwhile. The archive is complete.
+    const { code, stdout } = cause as { code: unknown; stdout: Buffer };
+    if (code === 1 && process.platform === 'linux') return stdout;
+    const reason =
+      cause instanceof RangeError ? `it exceeds ${MAX_COPY_MEBIBYTES} MiB` : (cause as Error).message.trim();
+    const advice = `Keep the test in a folder of its own, or set cwd: 'data' for servers that need none of its files.`;
+    throw new Error(`cannot copy ${folder} to the machines: ${reason}. ${advice}`, { cause });
+  }
+}
+
+/** Bind-mounts a folder within the session only. Any folders created for the mount point are removed at the end. */
+function mountScript(source: string, target: string): string {
+  const steps = [`mount --bind ${quote(source, target)}`];
+  for (let path = target; path !== '/'; path = dirname(path))
+    steps.unshift(
+      `[ -d ${quote(path)} ] || { mkdir -m 755 ${quote(path)}; on_cleanup ${quote(`rmdir ${quote(path)}`)}; }`,
+    );
+  return steps.join('\n');
+}

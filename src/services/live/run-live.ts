@@ -1,0 +1,131 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Plan } from '../../definition/plan.ts';
+import type { Ending, RunOutput } from '../../definition/run.ts';
+import type { RunContext } from '../../definition/systems/system.ts';
+import { CLIENTS } from '../../nemesis/partition-shapes.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { type ServiceTest, supervisedRolesOf } from '../definition/tests/test.ts';
+import { inNamespaces, SEARCH_PATH } from '../support/machine.ts';
+import { endWithThisProcess, forEachLine, killAfterThisProcess, unlessExited } from '../support/processes.ts';
+import { makeTemporaryFolder } from '../support/temporary-folder.ts';
+import { certifyAliases } from './aliases.ts';
+import { usesProxies } from './doctor.ts';
+import { monotonicNanos, type Report, type Request } from './driver/messages.ts';
+import { Evidence } from './evidence.ts';
+import { withClientView } from './fault-effects.ts';
+import { Gateways } from './gateways.ts';
+
+/** How long the driver gets to stop or exit on request. A client may be blocking it. */
+const GRACE_MILLIS = 5_000;
+
+/**
+ * Runs a plan against real processes, and cleans them all up even if this process is killed.
+ *
+ * Hosts and clients run under a separate driver process, which reloads the test file, so the evidence survives whatever
+ * they do. Every failure is reported in `ending`. `history.jsonl` and `logs/HOST.log` are streamed to the run's folder.
+ * With `--archive-data`, a violation also saves the disks as `data.tar.gz`.
+ */
+export async function runLive(test: ServiceTest, plan: Plan, options: RunContext): Promise<RunOutput> {
+  const { signal, onOperation, onProgress, isViolated } = options;
+  const { file, exportName, overrides } = test;
+  const directory = resolve(options.directory ?? makeTemporaryFolder('capcheck-run-'));
+  const evidence = new Evidence(directory, options.system.secrets);
+  const proxies = usesProxies(test);
+  // Clients of an AP system should notice no partition. But a command could bypass the proxies, and so the fault.
+  const mustBeNoticed = test.cap !== 'AP' || (proxies && supervisedRolesOf(test).length > 0);
+  const finish = (ending: Ending | undefined): RunOutput => withClientView(evidence.run(ending), mustBeNoticed);
+  const trust = await certifyAliases(test);
+  if (signal?.aborted === true) return finish({ type: 'stopped' });
+
+  const driver = startDriver(!proxies && test.live.machines === undefined, trust);
+  const closed = new Promise<string>((done) => {
+    driver.on('error', ({ message }) => done(message));
+    driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
+  });
+  const send = (request: Request): void => void driver.send(request, () => undefined);
+  let killer: NodeJS.Timeout | undefined;
+  const demand = (request: Request): void => {
+    send(request);
+    killer ??= setTimeout(() => driver.kill('SIGKILL'), GRACE_MILLIS);
+  };
+  let interruption: Ending | undefined;
+  const interrupt = (ending: Ending): void => {
+    interruption ??= ending;
+    demand({ type: 'stop' });
+  };
+  const stop = (): void => interrupt({ type: 'stopped' });
+  const receive = (report: Report): void => {
+    try {
+      if (report.type === 'progress') onProgress?.(report.message);
+      else if (report.type === 'origin') evidence.setOrigin(report.nanos);
+      else if (report.type === 'output') evidence.addLine(report.line);
+      else if (report.type === 'operation') {
+        evidence.addOperation(report.operation);
+        onOperation?.(report.operation);
+      } else driver.emit(report.type, report);
+    } catch (error) {
+      interrupt({ type: 'failed', message: (error as Error).message });
+    }
+  };
+  driver.on('message', receive);
+  for (const stream of ['stdout', 'stderr'] as const)
+    forEachLine(driver[stream]!, (text) =>
+      receive({ type: 'output', line: { nanos: monotonicNanos(), node: CLIENTS, stream, text } }),
+    );
+  signal?.addEventListener('abort', stop);
+  const gateways = new Gateways(test, (message) => interrupt({ type: 'failed', message }));
+  try {
+    const origin = { file, exportName, overrides };
+    void gateways.ports.then(
+      (gatewayPorts) =>
+        interruption ?? send({ type: 'run', origin, plan, proxies, gatewayPorts, caveats: gateways.caveats }),
+    );
+    const reported = await Promise.race([
+      new Promise<Ending | undefined>((done) =>
+        driver.once('ended', ({ ending }: { ending?: Ending }) => done(ending)),
+      ),
+      closed.then((how): Ending => {
+        const message = `the client process ended unexpectedly (${how}).${evidence.lastOutputOf(CLIENTS)}`;
+        return { type: 'failed', message };
+      }),
+    ]);
+    signal?.removeEventListener('abort', stop);
+    clearTimeout(killer);
+    killer = undefined;
+    const run = finish(interruption ?? reported);
+    if (overrides.archivesData === true && driver.connected && isViolated?.(run) === true) {
+      send({ type: 'archive', path: join(directory, 'data.tar.gz') });
+      await Promise.race([once(driver, 'archived'), closed]);
+    }
+    return run;
+  } finally {
+    demand({ type: 'exit' });
+    await closed;
+    await gateways.close();
+    clearTimeout(killer);
+  }
+}
+
+function startDriver(isIsolated: boolean, env: NodeJS.ProcessEnv): ChildProcess {
+  const node = [process.execPath, fileURLToPath(entryFile(PROGRAMS.liveDriver))];
+  const prefix = isIsolated ? [...endWithThisProcess(), ...inNamespaces()] : [];
+  const [program = '', ...args] = [...prefix, ...node];
+  const driver = spawn(program, args, {
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+    env: { ...process.env, ...env, PATH: SEARCH_PATH },
+    // Ctrl-C must reach only this process.
+    detached: true,
+  });
+  const { pid } = driver;
+  if (isIsolated || pid === undefined) return driver;
+  // Without a PID namespace, the driver has to kill its hosts' processes itself, so send it SIGTERM before killing it.
+  const cancel = killAfterThisProcess([-pid], 'SIGTERM');
+  return driver.on('exit', () => {
+    // The test's hooks may have started processes of their own.
+    unlessExited(() => process.kill(-pid, 'SIGKILL'));
+    cancel();
+  });
+}

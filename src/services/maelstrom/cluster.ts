@@ -1,0 +1,219 @@
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Plan } from '../../definition/plan.ts';
+import { EPOCH_MICROS } from '../../simulation/clock.ts';
+import { Future } from '../../simulation/future.ts';
+import type { Host } from '../../simulation/host.ts';
+import { purposeOf } from '../../simulation/keyed-random.ts';
+import type { Phases } from '../../simulation/phases.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { PlannedServer } from '../../simulation/topology.ts';
+import { ModuleError } from '../../support/module-error.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
+import { addClients, type Client } from '../../workloads/client-program.ts';
+import { describeLimit } from '../definition/limits/limits.ts';
+import type { Engine } from '../hosts/engine.ts';
+import { SimulatedProbes } from '../runs/simulated-probes.ts';
+import { makeTemporaryFolder } from '../support/temporary-folder.ts';
+import { MISBEHAVIOR } from './misbehavior.ts';
+import { maelstromNetwork } from './network-model.ts';
+import type { ProgramOptions } from './options.ts';
+import { INIT_CLIENT, type NodeEnvironment, ProgramNode } from './program-node.ts';
+import { isClientId, Wire } from './protocol/wire.ts';
+import { addServices } from './services/services.ts';
+import { stderrText } from './stderr-log.ts';
+import type { ProgramWorkload } from './workloads/program-workload.ts';
+
+const SECONDS_PER_DAY = 86_400;
+/**
+ * Clock offsets stay below the minimum latency. Without clock faults, a message then never appears to arrive before it
+ * was sent.
+ */
+const MAX_CLOCK_OFFSET_MICROS = 200;
+const IDLE_CHECK_MICROS = MICROS_PER_SECOND;
+const START_TIME = purposeOf('start time');
+const IDLE_CHECK = purposeOf('idle check');
+
+/** The parent of this thread's run folders. Needed because Ctrl-C exits before a run can remove its own folder. */
+let rootFolder: string | undefined;
+let runFolders = 0;
+
+/** The parts of a program's test that are the same in every run. */
+export interface ClusterDefinition {
+  readonly options: ProgramOptions;
+  readonly workload: ProgramWorkload;
+  readonly phases: Phases;
+  engineOf(node: string): Engine;
+}
+
+/** The nodes, services and clients of one run. `close` must be called, however the run ends. */
+export class Cluster {
+  readonly #simulation: Simulation;
+  readonly #plan: Plan;
+  readonly #definition: ClusterDefinition;
+  /** A preflight ends as soon as all nodes are ready and a client has an answer. */
+  readonly #isPreflight: boolean;
+  readonly #wire: Wire;
+  readonly #ids: Set<string>;
+  /** The latest process of each node. */
+  readonly #programs = new Map<string, ProgramNode>();
+  readonly #ready = new Map<string, Future<true>>();
+  readonly #limits = new Set<string>();
+  readonly #probes: SimulatedProbes;
+  #hasAnswered = false;
+  #isLoadOver = false;
+  #folder: string | undefined;
+
+  constructor(simulation: Simulation, plan: Plan, definition: ClusterDefinition, isPreflight: boolean) {
+    this.#simulation = simulation;
+    this.#plan = plan;
+    this.#definition = definition;
+    this.#isPreflight = isPreflight;
+    this.#wire = new Wire(simulation);
+    simulation.kernel.network.model = maelstromNetwork(simulation.kernel, definition.options);
+    for (const server of plan.topology.servers) this.#addNode(server);
+    addServices(simulation, this.#wire);
+    const clientOf = definition.workload.clients(this.#wire);
+    const { workload } = definition.workload;
+    const inputs = workload.inputs?.();
+    const homes = plan.topology.servers.length;
+    this.#probes = new SimulatedProbes(simulation, { workload, plan, inputs, homes, hasExactRejections: true });
+    addClients(
+      simulation,
+      plan,
+      (host, client) => afterSetup(host, clientOf(host, client), this.#ready.get(client.home)!, this.#probes),
+      inputs,
+    );
+    this.#ids = new Set([INIT_CLIENT, ...simulation.nodes.map(({ name }) => name)]);
+  }
+
+  /** @throws ModuleError if an engine cannot continue, or if a preflight shows that the program does not work */
+  run(phases: () => void): void {
+    const { faults } = this.#plan;
+    const { options, phases: times } = this.#definition;
+    const lastFaultMicros = Math.max(0, ...faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
+    this.#endWhenIdle(options.rate === 0 ? times.healMicros : Math.min(lastFaultMicros, times.healMicros));
+    phases();
+    this.#endLoad();
+    this.#probes.finish();
+    const notes = [...this.#limits].sort().map((limit) => describeLimit(limit, ['The program']));
+    if (notes.length > 0) this.#simulation.recorder.observe('nemesis', 'caveats', notes);
+    if (this.#isPreflight && !this.#hasAnswered) this.#refuseSilence();
+  }
+
+  close(): void {
+    for (const program of this.#programs.values()) program.stop();
+    if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+
+  #addNode(server: PlannedServer): void {
+    const { name } = server;
+    const { kernel, recorder } = this.#simulation;
+    const { options, workload, phases } = this.#definition;
+    const nodeIds = this.#plan.topology.servers.map((planned) => planned.name);
+    const ready = new Future<true>(kernel);
+    this.#ready.set(name, ready);
+    const node = this.#simulation.addNode(name, server, 'server', (host) => {
+      const program = new ProgramNode(host, environment);
+      this.#programs.set(name, program);
+      return program;
+    });
+    const startMicros = EPOCH_MICROS + kernel.random.below(SECONDS_PER_DAY, 0, START_TIME) * MICROS_PER_SECOND;
+    const environment: NodeEnvironment = {
+      kernel,
+      node,
+      engine: this.#definition.engineOf(name),
+      epochMicros: startMicros + kernel.random.below(MAX_CLOCK_OFFSET_MICROS, node.label, START_TIME),
+      setup: [{ type: 'init', node_id: name, node_ids: nodeIds }, ...workload.setup(nodeIds)],
+      healMicros: this.#plan.faults.length === 0 ? 0 : phases.healMicros,
+      burstMicros: Math.round(options.burst * MICROS_PER_MILLI),
+      folder: () => this.#folderOf(name),
+      isKnownId: (id) => this.#ids.has(id),
+      send: (host, envelope) => {
+        this.#wire.send(host, envelope);
+        this.#hasAnswered ||= isClientId(envelope.dest);
+        if (this.#isPreflight) this.#endPreflightIfPassed();
+      },
+      onReady: () => ready.resolve(true),
+      onLimit: (limit) => this.#limits.add(limit),
+      onMisbehavior: (misbehavior) => {
+        if (this.#isPreflight)
+          throw new ModuleError(`${name} ${misbehavior.problem}${stderrText(name, misbehavior.stderr)}`);
+        recorder.observe(name, MISBEHAVIOR, misbehavior);
+        this.#end();
+      },
+    };
+  }
+
+  #folderOf(node: string): string {
+    rootFolder ??= makeTemporaryFolder('capcheck-program-');
+    this.#folder ??= join(rootFolder, String(++runFolders).padStart(9, '0'));
+    const folder = join(this.#folder, node);
+    mkdirSync(folder, { recursive: true });
+    return folder;
+  }
+
+  /**
+   * Ends the load phase and starts the recovery probes. Message counts are reported first, so that they exclude the
+   * probes. Only the first call has an effect.
+   */
+  #endLoad(): void {
+    if (this.#isLoadOver) return;
+    this.#isLoadOver = true;
+    this.#wire.report();
+    if (this.#plan.core === undefined) this.#probes.start(() => this.#end());
+    else this.#end();
+  }
+
+  /** Drops all further events. */
+  #end(): void {
+    this.#simulation.kernel.hooks = { before: () => false, after: () => undefined };
+  }
+
+  /**
+   * Ends the load phase once all clients are idle. A program's timers never stop, so without this check a shrunk plan
+   * with no final operations would take as long as a full run.
+   */
+  #endWhenIdle(afterMicros: number): void {
+    const { kernel, nodes } = this.#simulation;
+    kernel.scheduleAction(afterMicros + IDLE_CHECK_MICROS, IDLE_CHECK, () => {
+      if (!this.#areAllReady || nodes.some(({ program }) => program?.isBusy?.() === true)) this.#endWhenIdle(0);
+      else this.#endLoad();
+    });
+  }
+
+  get #areAllReady(): boolean {
+    return [...this.#ready.values()].every(({ isDone }) => isDone);
+  }
+
+  #endPreflightIfPassed(): void {
+    if (this.#hasAnswered && this.#areAllReady) this.#end();
+  }
+
+  #refuseSilence(): void {
+    const requests = this.#simulation.recorder.operations.filter(({ type }) => type === 'invoke');
+    const [first] = requests;
+    if (first === undefined) return;
+    const { clients } = this.#plan.topology;
+    const { home } = clients[Number(first.process) % clients.length]!;
+    const problem =
+      `did not answer ${first.f}, and no node answered any of the ${requests.length} requests.\n` +
+      `Check that the program implements the workload ${this.#definition.options.workload}.`;
+    throw new ModuleError(this.#programs.get(home)!.describe(problem));
+  }
+}
+
+/** Makes a client wait for the first setup of its node, so that a slow start does not count as a timeout. */
+function afterSetup(host: Host, client: Client, ready: Future<true>, probes: SimulatedProbes): Client {
+  const onCompletion = probes.addClient(host, (operation) => client.perform(operation));
+  return {
+    *perform(operation) {
+      if (!ready.isDone) yield* host.wait(ready, Infinity, 'its node to start');
+      const completion = yield* client.perform(operation);
+      onCompletion(operation, completion);
+      return completion;
+    },
+    receive: (request) => client.receive?.(request),
+    retryAfter: (operation, completion, attempt) => client.retryAfter?.(operation, completion, attempt),
+  };
+}

@@ -1,0 +1,82 @@
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { extname, isAbsolute } from 'node:path';
+import { type Engine, type EngineName, ProgramFailure, type ProgramSpec } from '../../hosts/engine.ts';
+import { whyNoSupervisor } from '../../hosts/linux/availability.ts';
+import { buildGoPackage } from '../../hosts/wasi/build-go-package.ts';
+import { openWasiEngine } from '../../hosts/wasi/wasi-engine.ts';
+import { openRealTimeEngine } from './real-time/real-time-engine.ts';
+import { resolveCommand } from './resolve-command.ts';
+import { openSupervisorEngine } from './supervisor-engine.ts';
+
+export interface EngineChoice {
+  readonly engine: Engine;
+  /**
+   * SHA-256, in hex, of the named or built file and of the files among its arguments. It does not cover the modules
+   * that a script imports, its interpreter, or the programs that a wrapper starts.
+   */
+  readonly hash: string;
+  /** Why runs cannot be replayed exactly; undefined if they can. */
+  readonly reason: string | undefined;
+}
+
+function read(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new ProgramFailure(code === 'ENOENT' ? `${path} does not exist.` : `cannot read ${path}: ${message}.`);
+  }
+}
+
+function statOf(path: string): ReturnType<typeof statSync> {
+  try {
+    return statSync(path);
+  } catch {
+    // A program argument may not be a valid path at all.
+    return undefined;
+  }
+}
+
+function hashOf(content: Buffer, args: readonly string[]): string {
+  const hash = createHash('sha256').update(content);
+  for (const arg of args) if (isAbsolute(arg) && statOf(arg)?.isFile()) hash.update(read(arg));
+  return hash.digest('hex');
+}
+
+/** Prefers WebAssembly, but some packages need system calls that only a native build has. */
+function buildGo(source: string, forced: EngineName | undefined): string {
+  if (forced !== undefined) return buildGoPackage(source, forced === 'wasi' ? 'wasip1' : 'native');
+  try {
+    return buildGoPackage(source);
+  } catch (error) {
+    if (!(error instanceof ProgramFailure)) throw error;
+    return buildGoPackage(source, 'native');
+  }
+}
+
+/**
+ * Chooses the engine that runs a program. Go packages and `.wasm` files use WASI. Other programs use the supervisor if
+ * it is available, and run in real time otherwise. Builds the package or the supervisor if necessary.
+ * @throws ProgramFailure if the program is missing or cannot be run, or if the forced engine cannot run it
+ */
+export function chooseEngine({ path: named, args }: ProgramSpec, forced?: EngineName): EngineChoice {
+  const stats = statOf(named);
+  const isGo = stats !== undefined && (stats.isDirectory() || extname(named) === '.go');
+  const path = isGo ? buildGo(named, forced) : named;
+  const content = read(path);
+  const hash = hashOf(content, args);
+  if (extname(path) === '.wasm') {
+    if ((forced ?? 'wasi') !== 'wasi')
+      throw new ProgramFailure(`only the wasi engine runs a .wasm file such as ${path}.`);
+    return { engine: openWasiEngine({ path, args }), hash, reason: undefined };
+  }
+  if (forced === 'wasi')
+    throw new ProgramFailure(`the wasi engine runs only Go packages and .wasm files, and ${path} is neither.`);
+
+  const command = resolveCommand({ path, args }, content);
+  const reason = forced === 'real-time' ? 'the real-time engine was requested' : whyNoSupervisor();
+  if (reason === undefined) return { engine: openSupervisorEngine(command), hash, reason };
+  if (forced === 'supervisor') throw new ProgramFailure(`${reason}.`);
+  return { engine: openRealTimeEngine(command), hash, reason };
+}

@@ -1,0 +1,177 @@
+import { dirname } from 'node:path';
+import { required } from '../../checkers/core/untested.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { RunOutput } from '../../definition/run.ts';
+import { runPhases, SimulationError } from '../../definition/runners/run-phases.ts';
+import { defineSystem } from '../../definition/systems/define-system.ts';
+import type { RunContext, Runner, System } from '../../definition/systems/system.ts';
+import { definitionOf, type FaultKind, supportsForRealCode } from '../../nemesis/faults/catalogue.ts';
+import { phasesOf } from '../../simulation/phases.ts';
+import { ModuleError } from '../../support/module-error.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { describeTest } from '../definition/tests/describe-test.ts';
+import { hostsOf, type Test } from '../definition/tests/test.ts';
+import { Cluster, type ClusterDefinition } from './cluster.ts';
+import type { EngineChoice } from './engines/choose-engine.ts';
+import { DISK_KINDS, LINK_KINDS, maelstromStyle, NEMESIS_KINDS } from './faults.ts';
+import { MISBEHAVIOR, MISBEHAVIOR_DECLARATION, withProtocol } from './misbehavior.ts';
+import { openProgram } from './open-program.ts';
+import { type ProgramOptions, readOptions } from './options.ts';
+import { refuseUnreadOptions, workloadOf } from './workload-of.ts';
+import {
+  FINAL_OPERATIONS_MICROS,
+  type ProgramWorkload,
+  programWorkload,
+  singleRequests,
+} from './workloads/program-workload.ts';
+import { scheduleOperations } from './workloads/schedule.ts';
+
+/** The program of one role, with its engine. */
+interface OpenedProgram extends EngineChoice {
+  readonly role: string;
+}
+
+/**
+ * The system whose servers are processes of a test's programs. Finds the programs, and builds them if necessary.
+ *
+ * @param label the name of a setting of `maelstrom` in error messages
+ * @param open finds a program and chooses its engine
+ * @throws ModuleError or UnknownNameError for an invalid test, or a program that cannot run
+ */
+export function maelstromSystem(
+  test: Test,
+  label: (option: string) => string,
+  open: typeof openProgram = openProgram,
+): System {
+  const options = readOptions(test, label);
+  const chosen = chooseWorkload(test, options, label);
+  const { workload, tradeoffs } = chosen;
+  const programs = Object.entries(test.nodes).map(([role, { program }]): OpenedProgram => {
+    return { role, ...open(program!, dirname(test.file), options.engine) };
+  });
+  const durationMicros = microsOf(options.timeLimit);
+  const recoveryMicros = test.recoveryMillis * MICROS_PER_MILLI;
+  const basics = describeTest(test);
+  const { operations = Math.max(1, Math.round(options.rate * options.timeLimit)) } = test;
+  const system = defineSystem({
+    ...basics,
+    workload: { ...workload, guarantees: withProtocol(workload.guarantees, test.guarantees.map(required)) },
+    claim: {
+      statement: workload.guarantees.map(({ promise }) => promise).join(' '),
+      tradeoffs,
+      observations: { [MISBEHAVIOR]: MISBEHAVIOR_DECLARATION },
+      faultModel: { faults: NEMESIS_KINDS, disksLost: 0 },
+      recoveryMicros,
+    },
+    phases: phasesOf({
+      faultsMicros: durationMicros,
+      loadAfterHealMicros: 0,
+      recoveryMicros,
+      finalOperationsMicros: FINAL_OPERATIONS_MICROS,
+    }),
+    defaults: { ...basics.defaults, operations },
+    faultStyle: maelstromStyle(microsOf(options.nemesisInterval)),
+    codeHash: programs.map(({ hash }) => hash).join(),
+    runner: maelstromRunner(test, programs, { options, workload: chosen }),
+  });
+  return {
+    ...system,
+    drawOperations: (random, { clients }, _settings, count) =>
+      scheduleOperations(workload.generator(random), random, clients, {
+        count: options.rate === 0 ? 0 : count,
+        durationMicros,
+        concurrency: test.clients,
+      }),
+  };
+}
+
+function chooseWorkload(
+  { workload, messages }: Test,
+  options: ProgramOptions,
+  label: (option: string) => string,
+): ProgramWorkload {
+  if (typeof workload === 'string') {
+    if (messages === undefined) return workloadOf(options, label);
+    throw new ModuleError(`the workload ${workload} uses Maelstrom's standard messages; remove "messages".`);
+  }
+  const operations = Object.keys(workload.operations);
+  const unknown = Object.keys(messages ?? {}).find((f) => !operations.includes(f));
+  if (unknown !== undefined) throw new UnknownNameError(`${workload.name} operation`, unknown, operations);
+  const missing = operations.find((f) => typeof messages?.[f]?.request !== 'function');
+  if (missing !== undefined)
+    throw new ModuleError(
+      `"messages" needs an entry for each operation, as in '${missing}': { request: (value) => ({ type: '${missing}', value }) }.`,
+    );
+  refuseUnreadOptions(options, ['availability'], label);
+  return programWorkload({ workload, sessions: singleRequests(messages!), availability: options.availability });
+}
+
+function maelstromRunner(
+  test: Test,
+  programs: readonly OpenedProgram[],
+  definition: Pick<ClusterDefinition, 'options' | 'workload'>,
+): Runner {
+  const engineOf = (node: string) => programs.find(({ role }) => hostsOf(test, role).includes(node))!.engine;
+  const engines = Object.fromEntries(programs.map(({ role, engine, hash }) => [role, `${engine.name} ${hash}`]));
+  const caveats = [...new Set(programs.map(describeEngine))];
+  const run = (plan: Plan, context: RunContext, isPreflight: boolean): RunOutput => {
+    const { system } = context;
+    try {
+      const finished = runPhases(plan, context, (simulation, phases) => {
+        system.build(simulation, plan);
+        simulation.recorder.observe('nemesis', 'caveats', caveats);
+        const cluster = new Cluster(simulation, plan, { ...definition, phases: system.phases, engineOf }, isPreflight);
+        try {
+          cluster.run(phases);
+        } finally {
+          cluster.close();
+        }
+      });
+      return { ...finished, engines };
+    } catch (error) {
+      // Unwrap errors caused by the program, since the list of recent kernel events would not help the user.
+      throw error instanceof SimulationError && error.cause instanceof ModuleError ? error.cause : error;
+    }
+  };
+  return {
+    name: 'maelstrom',
+    capabilities: {
+      usesKernelNetwork: true,
+      mayBlock: true,
+      hasReliableClientLinks: true,
+      // Programs often derive node ids from the node count, or treat the first node specially.
+      needsConsecutiveServers: true,
+    },
+    advice: {
+      divergence:
+        'The program depends on something outside the simulation, such as a library or a file that has changed.',
+    },
+    replay: programs.every(({ engine }) => engine.isExact) ? 'exact' : 'repeat',
+    supports: (kind) =>
+      definition.options.nodes.length === 1 && LINK_KINDS.includes(kind)
+        ? 'a single node has no links'
+        : (whyEngineIgnores(programs, kind) ?? supportsForRealCode(kind)),
+    run: (plan, context) => run(plan, context, false),
+    tryOut: (plan, context) => void run(plan, context, true),
+  };
+}
+
+function describeEngine({ engine, reason }: EngineChoice): string {
+  const replay = engine.isExact ? 'Runs are in virtual time, and replay exactly.' : 'Runs cannot be replayed exactly.';
+  return [`Engine: ${engine.name}.`, replay, ...(reason === undefined ? [] : [`Reason: ${reason}.`])].join(' ');
+}
+
+function whyEngineIgnores(programs: readonly OpenedProgram[], kind: FaultKind): string | undefined {
+  const { group, family = '' } = definitionOf(kind);
+  const needsDisk = DISK_KINDS.includes(kind) || kind.includes('disk') || family.startsWith('disk');
+  for (const { engine } of programs) {
+    if (group === 'clock' && engine.name === 'real-time') return `the ${engine.name} engine uses the machine's clock`;
+    if (needsDisk && engine.name !== 'wasi') return `the ${engine.name} engine does not simulate a disk`;
+  }
+  return undefined;
+}
+
+function microsOf(seconds: number): number {
+  return Math.round(seconds * MICROS_PER_SECOND);
+}

@@ -1,0 +1,313 @@
+import { stripVTControlCharacters } from 'node:util';
+import { countOf } from '../../history/text/plain-text.ts';
+import { CLOCK_START_MICROS } from '../../simulation/clock.ts';
+import type { Host } from '../../simulation/host.ts';
+import type { Kernel } from '../../simulation/kernel.ts';
+import type { Node, Program } from '../../simulation/node.ts';
+import type { Message, Request } from '../../simulation/request.ts';
+import type { Timer } from '../../simulation/timer.ts';
+import { ModuleError } from '../../support/module-error.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
+import { type Engine, type ProgramDisk, ProgramFailure, type ProgramProcess, type Step } from '../hosts/engine.ts';
+import type { Misbehavior } from './misbehavior.ts';
+import type { RequestBody } from './protocol/connection.ts';
+import { abbreviate, bodyOf, type Envelope, envelopeOf, parseLine, ProtocolError } from './protocol/envelope.ts';
+import { isClientId } from './protocol/wire.ts';
+import { SERVICE_IDS } from './services/services.ts';
+import { StderrLog, stderrText } from './stderr-log.ts';
+
+/** The sender of `init`. It is not a node of the simulation. */
+export const INIT_CLIENT = 'c0';
+
+/** Nodes start at different times, so that clock-seeded random generators differ between them. */
+const MAX_BOOT_DELAY_MICROS = 20_000;
+const INIT_TIMEOUT_SECONDS = 10;
+const UNFINISHED_LINE_SECONDS = 5;
+const MAX_LINE_LENGTH = 2 ** 24;
+/** A time later than the end of any run. Runtimes express "wait forever" as a huge timeout. */
+const NEVER_MICROS = 1e12;
+/** Limits one node's messages and wake-ups. Maelstrom couldn't route this many either. */
+const MAX_EVENTS_PER_SECOND = 100_000;
+
+/** Everything that one node needs from its run. The same environment is reused when the node's process restarts. */
+export interface NodeEnvironment {
+  readonly kernel: Kernel;
+  readonly node: Node;
+  readonly engine: Engine;
+  /** The node's wall clock at the start of the run, in microseconds since 1970. */
+  readonly epochMicros: number;
+  /** The requests that each process must answer first: `init`, then the workload's setup requests. */
+  readonly setup: readonly RequestBody[];
+  /**
+   * The time at which all faults end. Deadlines only start counting then, because faults may delay a node's answers.
+   */
+  readonly healMicros: number;
+  /** The longest that a client's request is held back, so that it can be delivered together with other input. */
+  readonly burstMicros: number;
+  folder(this: void): string;
+  isKnownId(this: void, id: string): boolean;
+  send(host: Host<Message>, envelope: Envelope): void;
+  /** Called when a process has answered all of `setup`. */
+  onReady(): void;
+  onLimit(name: string): void;
+  onMisbehavior(misbehavior: Misbehavior): void;
+}
+
+/** Runs one process of a program as a node: messages go to its standard input, and its lines of output are sent. */
+export class ProgramNode implements Program {
+  readonly #host: Host<Message>;
+  readonly #environment: NodeEnvironment;
+  readonly #stderr: StderrLog;
+  #process: ProgramProcess | undefined;
+  #isStopped = false;
+  /** The number of answered setup requests. */
+  #setupDone = 0;
+  #setupTimer: Timer | undefined;
+  /** Input that waits for the end of the setup. */
+  #held: { readonly from: string; readonly line: string }[] = [];
+  /**
+   * The senders whose messages are delivered even during setup: the services, and any node that this node has
+   * contacted. The setup may depend on their replies.
+   */
+  readonly #contacted = new Set<string>(SERVICE_IDS);
+  #input = '';
+  #inputTimer: { readonly timer: Timer; readonly atMicros: number } | undefined;
+  #wakeTimer: { readonly timer: Timer; readonly monotonicMicros: number } | undefined;
+  #unfinishedLine = '';
+  #unfinishedTimer: Timer | undefined;
+  #activity = { second: 0, events: 0 };
+
+  constructor(host: Host<Message>, environment: NodeEnvironment) {
+    this.#host = host;
+    this.#environment = environment;
+    this.#stderr = new StderrLog((lines) =>
+      host.annotate('log', () => ({ stream: 'stderr', text: stripVTControlCharacters(lines.join('\n')) })),
+    );
+  }
+
+  start(): void {
+    const { engine, folder } = this.#environment;
+    const seed = this.#host.randomBelow(2 ** 32);
+    this.#after(this.#host.randomBelow(MAX_BOOT_DELAY_MICROS), () => {
+      this.#process = this.#callEngine(() => engine.start({ seed, disk: this.#disk(), folder }));
+      this.#continueSetup();
+    });
+  }
+
+  receive({ from, message }: Request): void {
+    const line = `${(message as Envelope).line}\n`;
+    if (this.#accepts(from)) this.#write(line, isClientId(from) ? this.#drawBurstDelay() : 0);
+    else this.#held.push({ from, line });
+  }
+
+  pause(): void {
+    this.#process?.pause?.();
+  }
+
+  stop(): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#process?.kill();
+    this.#stderr.flush();
+  }
+
+  /** A problem of this node as an error message, with its last lines of standard error. */
+  describe(problem: string): string {
+    return `${this.#host.name} ${problem}${stderrText(this.#host.name, this.#stderr.excerpt())}`;
+  }
+
+  get #isReady(): boolean {
+    return this.#setupDone === this.#environment.setup.length;
+  }
+
+  #accepts(from: string): boolean {
+    return this.#isReady || (this.#process !== undefined && this.#contacted.has(from));
+  }
+
+  #releaseHeld(): void {
+    for (const { from, line } of this.#held) if (this.#accepts(from)) this.#write(line, 0);
+    this.#held = this.#held.filter(({ from }) => !this.#accepts(from));
+  }
+
+  #after(micros: number, action: () => void): Timer {
+    const { kernel, node } = this.#environment;
+    return kernel.scheduleTimer(node, micros, kernel.nextLabel(), action);
+  }
+
+  #disk(): ProgramDisk {
+    const { disk } = this.#environment.node;
+    return {
+      append: (log, record) => disk.append(log, record),
+      read: (log) => disk.read(log),
+      sync: (...logs) => {
+        const synced = disk.sync(...logs);
+        synced.onResolved(() => this.#write('', 0));
+        return { isDone: () => synced.isDone };
+      },
+    };
+  }
+
+  /**
+   * Picks a random delay that lets several messages arrive together. A process that gets one message at a time never
+   * runs two handlers at once, which would hide its races.
+   */
+  #drawBurstDelay(): number {
+    const { burstMicros, kernel } = this.#environment;
+    if (burstMicros === 0 || kernel.network.hasSteadyLatency || this.#host.randomBelow(2) === 0) return 0;
+    return this.#host.randomBelow(burstMicros);
+  }
+
+  /** Adds input, and schedules a step within the delay. Each step gets all input so far. */
+  #write(input: string, delayMicros: number): void {
+    if (this.#isStopped) return;
+    this.#input += input;
+    const atMicros = this.#environment.kernel.nowMicros + delayMicros;
+    if (this.#inputTimer !== undefined && this.#inputTimer.atMicros <= atMicros) return;
+    this.#inputTimer?.timer.cancel();
+    this.#inputTimer = { timer: this.#after(delayMicros, () => this.#step()), atMicros };
+  }
+
+  #step(): void {
+    const { kernel, node, epochMicros } = this.#environment;
+    const monotonicMicros = node.clock.readMonotonic(kernel.nowMicros);
+    const wallMicros = epochMicros + this.#host.now() - CLOCK_START_MICROS;
+    const input = this.#input;
+    this.#input = '';
+    this.#inputTimer?.timer.cancel();
+    this.#inputTimer = undefined;
+    this.#countEvent();
+    const step = this.#callEngine(() => this.#process!.step({ monotonicMicros, wallMicros }, input));
+    this.#stderr.write(step.stderr);
+    for (const name of step.limits ?? []) this.#environment.onLimit(name);
+    if (step.stdout !== '') this.#read(step.stdout);
+    if (this.#isStopped) return;
+    if (step.exit === undefined) this.#scheduleWake(step, monotonicMicros);
+    else
+      this.#misbehave(
+        'node-exited',
+        typeof step.exit === 'number' ? `exited with code ${step.exit}.` : `was ended by the signal ${step.exit}.`,
+      );
+  }
+
+  #scheduleWake({ wakeMicros }: Step, monotonicMicros: number): void {
+    if (this.#wakeTimer?.monotonicMicros === wakeMicros) return;
+    this.#wakeTimer?.timer.cancel();
+    this.#wakeTimer = undefined;
+    if (wakeMicros - monotonicMicros > NEVER_MICROS) return;
+    const timer = this.#after(Math.max(1, Math.ceil(wakeMicros - monotonicMicros)), () => {
+      this.#wakeTimer = undefined;
+      this.#step();
+    });
+    this.#wakeTimer = { timer, monotonicMicros: wakeMicros };
+  }
+
+  #callEngine<T>(call: () => T): T {
+    try {
+      return call();
+    } catch (error) {
+      if (!(error instanceof ProgramFailure)) throw error;
+      this.#stderr.write(error.stderr);
+      throw new ModuleError(this.describe(`was stopped: ${error.message}`));
+    }
+  }
+
+  #countEvent(): void {
+    const second = Math.floor(this.#environment.kernel.nowMicros / MICROS_PER_SECOND);
+    if (second !== this.#activity.second) this.#activity = { second, events: 0 };
+    if (++this.#activity.events <= MAX_EVENTS_PER_SECOND) return;
+    throw new ModuleError(
+      this.describe(
+        `sent messages or woke up more than ${countOf(MAX_EVENTS_PER_SECOND, 'time')} in one second.\n` +
+          'Look for messages that are forwarded in a cycle, and for loops that hardly sleep.',
+      ),
+    );
+  }
+
+  #read(output: string): void {
+    this.#environment.kernel.digest.addData(output);
+    const lines = output.split('\n');
+    lines[0] = this.#unfinishedLine + lines[0]!;
+    const tooLong = lines.find(({ length }) => length > MAX_LINE_LENGTH);
+    if (tooLong !== undefined)
+      return this.#misbehave('line-too-long', `printed a line of more than 16 MiB: ${abbreviate(tooLong)}`);
+    this.#unfinishedLine = lines.pop()!;
+    if (lines.length > 0) {
+      this.#unfinishedTimer?.cancel();
+      this.#unfinishedTimer = undefined;
+    }
+    if (this.#unfinishedLine.trim() !== '') this.#unfinishedTimer ??= this.#awaitNewline();
+    for (const line of lines) if (!this.#isStopped && line.trim() !== '') this.#send(line);
+  }
+
+  #awaitNewline(): Timer {
+    return this.#deadline(UNFINISHED_LINE_SECONDS, () =>
+      this.#misbehave(
+        'unfinished-line',
+        `printed no newline for ${UNFINISHED_LINE_SECONDS} seconds after: ${abbreviate(this.#unfinishedLine)}\n` +
+          'End each message with a newline, and flush the standard output.',
+      ),
+    );
+  }
+
+  /**
+   * Schedules `action` after `seconds`, not counting any time before the faults end, since a pause or partition can
+   * delay even a correct program.
+   */
+  #deadline(seconds: number, action: () => void): Timer {
+    const { kernel, healMicros } = this.#environment;
+    return this.#after(Math.max(0, healMicros - kernel.nowMicros) + seconds * MICROS_PER_SECOND, action);
+  }
+
+  #send(line: string): void {
+    this.#countEvent();
+    let envelope: Envelope;
+    try {
+      envelope = parseLine(line, this.#environment.isKnownId);
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      return this.#misbehave('invalid-output', error.message);
+    }
+    if (envelope.dest === INIT_CLIENT) return this.#receiveSetupReply(envelope);
+    if (!this.#isReady) {
+      this.#contacted.add(envelope.dest);
+      this.#releaseHeld();
+    }
+    this.#environment.send(this.#host, envelope);
+  }
+
+  #continueSetup(): void {
+    const request = this.#environment.setup[this.#setupDone];
+    if (request === undefined) {
+      this.#releaseHeld();
+      return this.#environment.onReady();
+    }
+    this.#write(`${envelopeOf(INIT_CLIENT, this.#host.name, { ...request, msg_id: this.#setupDone + 1 }).line}\n`, 0);
+    this.#setupTimer = this.#deadline(INIT_TIMEOUT_SECONDS, () =>
+      this.#misbehave(
+        'failed-init',
+        `did not answer ${request.type} within ${INIT_TIMEOUT_SECONDS} seconds.\n` +
+          `Reply with ${request.type}_ok, and flush the standard output after each message.`,
+      ),
+    );
+  }
+
+  #receiveSetupReply(envelope: Envelope): void {
+    const request = this.#environment.setup[this.#setupDone];
+    const { type, in_reply_to: answered } = bodyOf(envelope);
+    if (request === undefined || (typeof answered === 'number' && answered >= 1 && answered <= this.#setupDone)) return;
+    const expected = { type: `${request.type}_ok`, in_reply_to: this.#setupDone + 1 };
+    if (type !== expected.type || answered !== expected.in_reply_to)
+      return this.#misbehave(
+        'failed-init',
+        `answered ${request.type} with: ${abbreviate(envelope.line)}\nExpected the body ${JSON.stringify(expected)}.`,
+      );
+    this.#setupTimer?.cancel();
+    this.#setupDone++;
+    this.#continueSetup();
+  }
+
+  #misbehave(kind: Misbehavior['kind'], problem: string): void {
+    this.stop();
+    this.#environment.onMisbehavior({ kind, problem, stderr: this.#stderr.excerpt() });
+  }
+}

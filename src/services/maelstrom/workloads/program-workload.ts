@@ -1,0 +1,81 @@
+import { availabilityTarget } from '../../../checkers/availability/availability-target.ts';
+import type { Tradeoff } from '../../../checkers/core/guarantee.ts';
+import { unlessUntested } from '../../../checkers/core/untested.ts';
+import { PROBE, PROBE_OBSERVATION } from '../../../checkers/recovery/probes.ts';
+import { RECOVERY } from '../../../checkers/recovery/recovery.ts';
+import type { Host } from '../../../simulation/host.ts';
+import type { Message } from '../../../simulation/request.ts';
+import type { PlannedClient } from '../../../simulation/topology.ts';
+import { UnknownNameError } from '../../../support/unknown-name-error.ts';
+import type { Client } from '../../../workloads/client-program.ts';
+import type { Workload } from '../../../workloads/workload.ts';
+import type { OperationMessages } from '../../definition/tests/test-definition.ts';
+import { MaelstromClient, type Perform } from '../protocol/client.ts';
+import { Connection, type RequestBody } from '../protocol/connection.ts';
+import { VALID_REPLIES } from '../protocol/valid-replies.ts';
+import { MESSAGE_COUNTS, type Wire } from '../protocol/wire.ts';
+import { MESSAGE_STATISTICS } from './statistics.ts';
+
+/** Maelstrom's timeout of a client request. */
+const TIMEOUT_MICROS = 5_000_000;
+
+/** The time limit for final operations. It lets each client use all its attempts on two operations. */
+export const FINAL_OPERATIONS_MICROS = 150_000_000;
+
+/** A workload for programs that speak Maelstrom's protocol. */
+export interface ProgramWorkload {
+  /** The workload, including the guarantees that apply to every program. */
+  readonly workload: Workload;
+  readonly tradeoffs: readonly Tradeoff[];
+  /** The requests that each node receives after `init`. They are sent again after every restart. */
+  readonly setup: (nodeIds: readonly string[]) => readonly RequestBody[];
+  /** Creates the clients of one run, for `addClients`. Each sends its requests to its `home`. */
+  readonly clients: (wire: Wire) => (host: Host<Message>, client: PlannedClient) => Client;
+}
+
+/** A workload of the catalogue, and how its operations become messages. */
+export interface ProgramWorkloadDefinition extends Partial<Pick<ProgramWorkload, 'tradeoffs' | 'setup'>> {
+  readonly workload: Workload;
+  /** Called once per run. The returned function is called once per client. */
+  readonly sessions: () => (connection: Connection) => Perform;
+  readonly timeoutMicros?: number;
+  /** The fraction of requests that must be answered. By default, none is required until the faults end. */
+  readonly availability?: number | undefined;
+}
+
+/**
+ * Builds `sessions` for a workload in which every operation is a single request. `messages` is keyed by operation name.
+ */
+export function singleRequests(
+  messages: Readonly<Record<string, OperationMessages>>,
+): ProgramWorkloadDefinition['sessions'] {
+  return () => (connection) =>
+    function* ({ f, value }) {
+      if (!Object.hasOwn(messages, f)) throw new UnknownNameError('operation', f, Object.keys(messages));
+      const operation = messages[f]!;
+      const reply = yield* connection.call(operation.request(value));
+      return { type: 'ok', value: operation.result === undefined ? value : operation.result(reply, value) };
+    };
+}
+
+/** Adds the client, the guarantees and the statistics that all workloads for programs share. */
+export function programWorkload(definition: ProgramWorkloadDefinition): ProgramWorkload {
+  const { workload, availability, timeoutMicros = TIMEOUT_MICROS, tradeoffs = [], setup = () => [] } = definition;
+  const general = [VALID_REPLIES, RECOVERY, ...(availability === undefined ? [] : [availabilityTarget(availability)])];
+  return {
+    workload: {
+      ...workload,
+      guarantees: unlessUntested(workload.guarantees, general),
+      observations: { ...workload.observations, [MESSAGE_COUNTS]: {}, [PROBE]: PROBE_OBSERVATION },
+    },
+    tradeoffs: [...MESSAGE_STATISTICS, ...tradeoffs],
+    setup,
+    clients(wire) {
+      const sessionOf = definition.sessions();
+      return (host, { home }) => {
+        const connection = new Connection(host, wire, home, timeoutMicros);
+        return new MaelstromClient(connection, workload.operations, sessionOf(connection));
+      };
+    },
+  };
+}

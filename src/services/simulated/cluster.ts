@@ -1,0 +1,289 @@
+import { faultEventOf } from '../../history/fault-event.ts';
+import type { Host } from '../../simulation/host.ts';
+import type { Node, Place } from '../../simulation/node.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { CallLayer } from '../definition/calls/call-layer.ts';
+import type { Protocol } from '../definition/calls/protocol.ts';
+import { describeLimit } from '../definition/limits/limits.ts';
+import type { BootedStore, Machine, PreparedNode } from '../definition/nodes/node-implementation.ts';
+import type { LogWatcher } from '../definition/servers/log-watcher.ts';
+import { installPlatform } from '../hosts/node/platform/install.ts';
+import { runsUserCode, saveCompiledModules } from '../hosts/node/process/compile.ts';
+import { assertCanDrain } from '../hosts/node/process/drain.ts';
+import { BootedMachine, type Chassis } from '../hosts/node/process/machine.ts';
+import { ProcessManager } from '../hosts/node/process/process-manager.ts';
+import { TcpStack } from '../hosts/tcp/stack.ts';
+import { describeWaits } from './describe-waits.ts';
+
+export interface ClusterOptions {
+  /**
+   * Set if faults may prevent a program from ever starting. A failure to start is then not treated as an error in the
+   * test.
+   */
+  readonly mayNeverStart?: boolean;
+  /** See `SimulateOptions.interrupt`. */
+  readonly isInterrupted?: boolean;
+  /** Receives the output of all hosts as it is written. */
+  readonly onOutput?: Chassis['onOutput'];
+  /** By server. */
+  readonly logs?: ReadonlyMap<string, LogWatcher>;
+  /** Maps lower-case aliases to the hosts that fake those external services. */
+  readonly aliases?: ReadonlyMap<string, string>;
+  /** Receives server-to-server traffic. It runs in kernel events that belong to no host and drain no promise jobs. */
+  readonly calls?: CallLayer | undefined;
+  /**
+   * Whether calls and their source lines are recorded in the history. If so, tracing must not affect which sources we
+   * look up.
+   */
+  readonly recordsCalls?: boolean;
+}
+
+/** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
+export class Cluster {
+  /** The server that the `leader` hook last returned. */
+  leader: string | undefined = undefined;
+  readonly #simulation: Simulation;
+  readonly #options: ClusterOptions;
+  readonly #stacks = new Map<string, TcpStack>();
+  readonly #chassis = new Map<Node, Chassis>();
+  /** The latest boot of each host. */
+  readonly #machines = new Map<Node, BootedMachine>();
+  /** The latest boot of each store. */
+  readonly #stores = new Map<Node, BootedStore>();
+  readonly #protocols = new Map<string, Protocol | undefined>();
+  readonly #nextBoots = new Map<string, Pick<PreparedNode, 'boot'>>();
+  readonly #usedKeys = new Set<number>();
+
+  constructor(simulation: Simulation, options: ClusterOptions = {}) {
+    this.#simulation = simulation;
+    this.#options = options;
+    simulation.kernel.network.onReset = (isOnLink) =>
+      [...this.#stacks]
+        .map(([name, stack]) => stack.reset((peer) => isOnLink(name, peer) || isOnLink(peer, name)))
+        .includes(true);
+  }
+
+  /** Adds a server, which boots the prepared node at the start of the run and after each crash. */
+  addServer(
+    name: string,
+    place: Place,
+    prepared: Pick<PreparedNode, 'boot' | 'graceMicros'>,
+    protocol?: Protocol,
+  ): Node {
+    this.#protocols.set(name, protocol);
+    const node = this.#simulation.addNode(name, place, 'server', (host) => {
+      const machine = this.#boot(host);
+      const program = this.#nextBoots.get(name) ?? prepared;
+      this.#nextBoots.delete(name);
+      const boot = (): void => {
+        const store = program.boot(machine);
+        if (store !== undefined) this.#stores.set(node, store);
+      };
+      return { start: () => machine.runEvent(boot), receive: () => undefined, isPrimary: () => this.leader === name };
+    });
+    // Create the TCP stack now, so that the host refuses connections even if a fault prevents it from booting.
+    this.#chassisOf(node, prepared.graceMicros);
+    return node;
+  }
+
+  /** Boots a stopped server with a custom function instead of its usual node. */
+  bootWith(name: string, boot: (machine: BootedMachine) => void): void {
+    this.#nextBoots.set(name, { boot });
+    this.#simulation.restart(this.#simulation.nodeNamed(name));
+  }
+
+  /** The estimated CPU time of each server so far, in microseconds. */
+  work(): Readonly<Record<string, number>> {
+    const servers = [...this.#chassis.values()].filter(({ node }) => node.role === 'server');
+    return Object.fromEntries(servers.map(({ node, workMicros }) => [node.name, workMicros]));
+  }
+
+  /**
+   * Boots a machine for a node that runs its own program, such as a client. Call this once, from the program's factory.
+   */
+  machineOf(host: Host): Machine {
+    return this.#boot(host);
+  }
+
+  /** Stops recording effects, since effects caused by recovery probes have no operation to explain them. */
+  ignoreEffects(): void {
+    for (const chassis of this.#chassis.values()) chassis.recordsEffects = false;
+  }
+
+  /** Ends the servers' first startup, during which exits are tolerated. */
+  markReady(servers: readonly string[]): void {
+    for (const { node, processes, tcp } of this.#chassis.values())
+      if (servers.includes(node.name)) processes.markReady(tcp.isListening);
+  }
+
+  /** Adds a line of a log file to the output of a server. */
+  show(server: string, text: string): void {
+    this.#machines.get(this.#simulation.nodeNamed(server))!.host.annotate('log', () => ({ stream: 'stdout', text }));
+    this.#options.onOutput?.(server, 'stdout', text);
+  }
+
+  /** Whether the server has accepted a connection so far. */
+  hasAccepted(server: string): boolean {
+    return this.#stacks.get(server)!.hasAccepted;
+  }
+
+  tcpOf(name: string): Pick<TcpStack, 'hasConnected' | 'holdConnections' | 'listensOn'> {
+    return this.#stacks.get(name)!;
+  }
+
+  /** Captures the bytes that these hosts send from now on, keyed by receiver. */
+  capture(hosts: readonly string[]): ReadonlyMap<string, string> {
+    const received = new Map<string, string>();
+    for (const name of hosts)
+      this.#stacks.get(name)!.onSend = (to, { data }) => void received.set(to, (received.get(to) ?? '') + data);
+    return received;
+  }
+
+  /** The hosts that listen on some port now. */
+  listeners(): readonly string[] {
+    return [...this.#stacks].flatMap(([name, { isListening }]) => (isListening ? [name] : []));
+  }
+
+  /** The addresses and ports that a host listened on but that other hosts could not reach. */
+  hiddenListenersOf(name: string): readonly string[] {
+    const { history, address } = this.#stacks.get(name)!;
+    return history.hiddenFrom(address);
+  }
+
+  /** The number of packets sent by the given hosts (default: all hosts). */
+  traffic(hosts: readonly string[] = [...this.#stacks.keys()]): number {
+    return hosts.reduce((sum, name) => sum + this.#stacks.get(name)!.sent, 0);
+  }
+
+  /** Sentences about connections to ports on which nothing has listened so far. */
+  describeWrongPorts(): readonly string[] {
+    return [...this.#stacks.values()].flatMap((stack) => stack.history.describeRefusals());
+  }
+
+  /** A sentence for each limit of the simulation that some host has reached so far. */
+  describeLimits(): readonly string[] {
+    const hosts = [...this.#chassis.values()];
+    const names = new Set(hosts.flatMap(({ limits }) => [...limits]));
+    const notes = [...names].sort().map((name) => {
+      const users = hosts.filter(({ limits }) => limits.has(name));
+      return describeLimit(name, [
+        ...new Set(users.map(({ node }) => (node.role === 'server' ? node.name : 'the client'))),
+      ]);
+    });
+    const { node } = hosts.find((host) => host.node.disk.files?.sparedName !== undefined) ?? {};
+    if (node === undefined) return notes;
+    return [
+      ...notes,
+      `${node.name} created ${node.disk.files!.sparedName} before the first operation, and did not sync its folder. The simulation keeps this directory entry, but a real power loss soon after the first start could lose it.`,
+    ];
+  }
+
+  /** The names that some host has failed to resolve so far. */
+  unresolvedNames(): readonly string[] {
+    return [...new Set([...this.#stacks.values()].flatMap(({ unresolved }) => [...unresolved]))];
+  }
+
+  /**
+   * Describes what each process is waiting for: its unanswered requests and the locks that block them. Call this inside
+   * `run`, but only after the last event, because querying a real server would affect later events.
+   */
+  describeWaits(): readonly string[] {
+    const hosts = [...this.#chassis].map(([node, { tcp }]) => ({
+      name: node.name,
+      isClient: node.role === 'client',
+      tcp,
+      protocol: this.#protocols.get(node.name),
+      store: node.isRunning ? this.#stores.get(node) : undefined,
+    }));
+    return describeWaits(hosts);
+  }
+
+  /**
+   * Calls `simulate` with the platform installed. Afterwards it stops all machines and restores the real globals.
+   *
+   * @throws ServiceError if a program cannot start, never ends an event, or uses something that is not simulated
+   * @throws Error inside a promise job, such as directly after an `await`
+   */
+  run<T>(simulate: () => T): T {
+    assertCanDrain();
+    const uninstall = installPlatform();
+    try {
+      const result = simulate();
+      if (this.#options.mayNeverStart !== true)
+        for (const { node, processes } of this.#chassis.values())
+          if (!this.#ranUntilFault(node)) processes.assertStarted();
+      return result;
+    } finally {
+      try {
+        for (const machine of this.#machines.values()) machine.stop('end-of-run');
+        for (const logs of this.#options.logs?.values() ?? []) logs.end();
+      } finally {
+        uninstall();
+        saveCompiledModules();
+      }
+    }
+  }
+
+  /**
+   * Whether a host ran without exiting until the first fault. If so, later exits are a recovery failure rather than a
+   * startup failure.
+   */
+  #ranUntilFault({ name }: Node): boolean {
+    // Ignore exits during setup (recorded at time 0), since a service may keep exiting until its database is ready.
+    const first = this.#simulation.recorder.operations.find((entry) =>
+      entry.process === name ? entry.f === 'exit' && entry.time > 0 : faultEventOf(entry) !== undefined,
+    );
+    return first !== undefined && first.process !== name;
+  }
+
+  #boot(host: Host): BootedMachine {
+    const node = this.#simulation.nodeNamed(host.name);
+    const machine = new BootedMachine(host, this.#chassisOf(node));
+    this.#machines.set(node, machine);
+    return machine;
+  }
+
+  #chassisOf(node: Node, graceMicros?: number): Chassis {
+    const known = this.#chassis.get(node);
+    if (known !== undefined) return known;
+    const tcp = new TcpStack(this.#simulation, node, this.#stacks, this.#options.aliases ?? new Map());
+    const { kernel, recorder } = this.#simulation;
+    const { onOutput, isInterrupted = false, calls, recordsCalls } = this.#options;
+    const to = node.name;
+    tcp.tapFor = (from) => (calls?.covers(from, to) ? (transport) => calls.open({ from, to }, transport) : undefined);
+    const chassis = {
+      kernel,
+      node,
+      tcp,
+      processes: new ProcessManager((exit) => node.isFailing || recorder.observeOutput(node.name, 'exit', exit)),
+      logs: this.#options.logs?.get(node.name),
+      isInterrupted,
+      findsSources: () =>
+        calls && recordsCalls
+          ? calls.findsSources && node.role === 'server' && runsUserCode()
+          : kernel.trace !== undefined,
+      usedKeys: this.#usedKeys,
+      limits: new Set<string>(),
+      recordsEffects: true,
+      workMicros: 0,
+      onOutput,
+    };
+    this.#stacks.set(node.name, tcp);
+    this.#chassis.set(node, chassis);
+    node.os = {
+      graceMicros,
+      terminate: (onEnded) => chassis.processes.terminate(onEnded),
+      sessions: () => (node.isRunning ? this.#stores.get(node)?.sessions : undefined),
+      receive: (from, packet) => tcp.receive(from, packet),
+      kill: () => {
+        tcp.kill();
+        this.#machines.get(node)?.stop('crash');
+      },
+      losePower: () => {
+        tcp.losePower();
+        this.#machines.get(node)?.stop('power-loss');
+      },
+    };
+    return chassis;
+  }
+}

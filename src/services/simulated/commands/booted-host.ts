@@ -1,0 +1,165 @@
+import CRC32 from 'crc-32';
+import type { OutputStream, ProcessExit, StopReason } from '../../definition/nodes/node-implementation.ts';
+import type { Message, Report } from '../../hosts/linux/messages.ts';
+import type { Launch, Session, StepListener } from '../../hosts/linux/session.ts';
+import type { Cancellable } from '../../hosts/node/process/context.ts';
+import type { BootedMachine } from '../../hosts/node/process/machine.ts';
+import type { ManagedProcess } from '../../hosts/node/process/process-manager.ts';
+import type { HostDisk } from './host-disk.ts';
+import { HostStalls } from './host-stalls.ts';
+import { withAdvice } from './open-host.ts';
+import { SocketBridge } from './socket-bridge.ts';
+
+/**
+ * Timers are rounded up to the next tick, as on older kernels, because some runtimes poll with sleeps of a few
+ * microseconds.
+ */
+const TICK_MICROS = 1_000;
+/** Shells report death by signal as this value plus the signal number. */
+const SIGNALED = 128;
+/**
+ * The estimated CPU time that a booting program uses between two supervisor stops. Rails uses half this, and Spring
+ * four times as much.
+ */
+const STOP_WORK_MICROS = 200;
+
+interface Command extends ManagedProcess {
+  end(code?: number): void;
+}
+
+/** One boot of a supervised host. It steps the session whenever something arrives or a thread wakes. */
+export class BootedHost implements StepListener {
+  readonly #machine: BootedMachine;
+  readonly #session: Session;
+  readonly #disk: HostDisk;
+  readonly #sockets: SocketBridge;
+  readonly #stalls: HostStalls;
+  readonly #commands = new Map<number, Command>();
+  readonly #output = { stdout: '', stderr: '' };
+  /** Hosts that start together must read different times, because programs derive ids and seeds from the clock. */
+  readonly #tickOffsetMicros: number;
+  readonly #maxPauseMicros: number;
+  #nextStep: { readonly micros: number; readonly timer: Cancellable } | undefined = undefined;
+  #isStopped = false;
+
+  /** @param maxPauseMicros the longest sleep that still counts as work */
+  constructor(machine: BootedMachine, session: Session, disk: HostDisk, maxPauseMicros: number) {
+    this.#maxPauseMicros = maxPauseMicros;
+    this.#machine = machine;
+    this.#session = session;
+    this.#disk = disk;
+    disk.beginBoot();
+    this.#sockets = new SocketBridge(machine, {
+      deliver: (message) => this.#deliver(message),
+      leave: (message) => session.send(message),
+    });
+    this.#stalls = new HostStalls(machine, session, (message) => this.#deliver(message));
+    this.#tickOffsetMicros = (machine.randomBits() >>> 0) % TICK_MICROS;
+    session.send({ type: 'seed', values: [machine.randomBits()] });
+    machine.onStop((reason) => this.#stop(reason));
+  }
+
+  /** @param onExit called if the process exits without being terminated or killed */
+  start(id: number, launch: Launch, onExit: (exit: ProcessExit) => void): ManagedProcess {
+    const machine = this.#machine;
+    const startMicros = machine.monotonicMicros();
+    const listeners: (() => void)[] = [];
+    let isTerminated = false;
+    const command = {
+      isAlive: true,
+      uptimeMicros: () => machine.monotonicMicros() - startMicros,
+      onEnd: (listener: () => void) => listeners.push(listener),
+      terminate: () => {
+        isTerminated = true;
+        this.#deliver({ type: 'terminate', id });
+      },
+      end: (code?: number) => {
+        command.isAlive = false;
+        this.#commands.delete(id);
+        if (code !== undefined && isTerminated) machine.recordShutdown({ code }, launch.cwd);
+        else if (code !== undefined) onExit({ code });
+        for (const listener of listeners) listener();
+      },
+    };
+    this.#commands.set(id, command);
+    this.#session.spawn(id, launch);
+    this.#stepAt(this.#nextTick(startMicros));
+    return command;
+  }
+
+  /** Buffers output until a line is complete, since programs may write a line in several pieces. */
+  onOutput(stream: OutputStream, text: string): void {
+    this.#machine.logEvent(() => `${stream} ${JSON.stringify(text)}`);
+    const end = text.lastIndexOf('\n') + 1;
+    if (end > 0) this.#machine.log(stream, this.#output[stream] + text.slice(0, end));
+    this.#output[stream] = end > 0 ? text.slice(end) : this.#output[stream] + text;
+  }
+
+  onReport(report: Report): void {
+    const { type, id, values, bytes } = report;
+    if (type === 'stop') return this.#machine.logEvent(() => bytes.toString());
+    this.#machine.logEvent(
+      () => `${type} ${id} (${values.join(' ')}), ${bytes.length} bytes with CRC ${CRC32.buf(bytes) >>> 0}`,
+    );
+    if (type === 'stall' || type === 'stall-ended') return this.#stalls.handle(report);
+    if (type === 'log') return this.#machine.logs!.write(this.#machine.logs!.files[id]!, bytes);
+    if (type === 'limit') return this.#machine.noteLimit(bytes.toString());
+    if (this.#disk.handle(report, (message) => this.#completeSync(message))) return;
+    if (type !== 'exit') return this.#sockets.handle(report);
+    for (const stream of ['stdout', 'stderr'] as const) if (this.#output[stream] !== '') this.onOutput(stream, '\n');
+    const [code, signal] = values;
+    this.#commands.get(id)!.end(signal === 0 ? code : SIGNALED + signal);
+  }
+
+  #deliver(message: Message): void {
+    this.#session.send(message);
+    this.#stepAt(this.#machine.monotonicMicros());
+  }
+
+  /** Delivers a sync's completion at the next tick, so that one step can handle several syncs and timers. */
+  #completeSync(message: Message): void {
+    if (this.#isStopped) return;
+    this.#session.send(message);
+    this.#stepAt(this.#nextTick(this.#machine.monotonicMicros()));
+  }
+
+  #nextTick(micros: number): number {
+    return Math.ceil((micros - this.#tickOffsetMicros) / TICK_MICROS) * TICK_MICROS + this.#tickOffsetMicros;
+  }
+
+  #stepAt(micros: number, isWork = true): void {
+    if (isWork) this.#machine.expectWork(micros - this.#machine.monotonicMicros());
+    if (micros >= (this.#nextStep?.micros ?? Infinity)) return;
+    this.#nextStep?.timer.cancel();
+    this.#nextStep = {
+      micros,
+      timer: this.#machine.after(micros - this.#machine.monotonicMicros(), () => this.#step()),
+    };
+  }
+
+  #step(): void {
+    const machine = this.#machine;
+    this.#nextStep = undefined;
+    this.#disk.beforeStep();
+    const { stops } = this.#session;
+    const wakeMicros = withAdvice(machine.host.name, () =>
+      this.#session.step(machine.monotonicMicros(), machine.wallClockMicros(), this),
+    );
+    machine.addWork((this.#session.stops - stops) * STOP_WORK_MICROS);
+    const isPause = wakeMicros - machine.monotonicMicros() < TICK_MICROS + this.#maxPauseMicros;
+    this.#stepAt(this.#nextTick(wakeMicros), this.#session.isBusy || isPause);
+  }
+
+  #stop(reason: StopReason): void {
+    this.#isStopped = true;
+    for (const stream of ['stdout', 'stderr'] as const)
+      if (this.#output[stream] !== '') this.#machine.log(stream, this.#output[stream]);
+    for (const command of this.#commands.values()) command.end();
+    if (reason === 'end-of-run') return this.#session.close();
+    this.#session.send({ type: 'kill' });
+    // Ignore socket reports, since the TCP stack closes the connections itself.
+    withAdvice(this.#machine.host.name, () =>
+      this.#session.flush((report) => ['limit', 'hold', 'write'].includes(report.type) && this.onReport(report)),
+    );
+  }
+}

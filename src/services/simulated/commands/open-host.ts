@@ -1,0 +1,59 @@
+import { mkdirSync, realpathSync, symlinkSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { NotSimulatedError, ServiceError } from '../../definition/tests/service-error.ts';
+import { aliasesOf, allHosts, type Test } from '../../definition/tests/test.ts';
+import { stateFolders, temporaryEntries } from '../../hosts/linux/real-paths.ts';
+import { HOST_FOLDER, type Launch, Session, type SessionOptions } from '../../hosts/linux/session.ts';
+import { SupervisorError } from '../../hosts/linux/supervisor-error.ts';
+import { parseAddress } from '../../hosts/tcp/addresses.ts';
+import { writeFiles } from '../../support/write-files.ts';
+import { machineFiles } from './machine-files.ts';
+import { describeHost } from './role-context.ts';
+
+interface HostOptions extends SessionOptions {
+  readonly diskMebibytes: number;
+  /** Whether the home folder and the /var folders are writable. */
+  readonly hasStateFolders: boolean;
+  /** Every command that the host may run. */
+  readonly launches: readonly Launch[];
+}
+
+/** Starts the session of a host. `root` is the path at which this process finds the host's files. */
+export function openHost(test: Test, name: string, options: HostOptions): { session: Session; root: string } {
+  const addressOf = (host: string): string => describeHost(test, host).address;
+  const mentioned = options.launches.flatMap(({ argv, env, cwd }) => [cwd, ...argv, ...Object.values(env).map(String)]);
+  const links = new Map(options.launches.flatMap((launch) => Object.entries(launch.links ?? {})));
+  const session = new Session(options);
+  const root = session.isolate({
+    name,
+    address: parseAddress(addressOf(name)),
+    diskMebibytes: options.diskMebibytes,
+    folder: realpathSync(dirname(test.file)),
+    visible: temporaryEntries([dirname(test.file), ...mentioned, ...links.values()]),
+    stateFolders: options.hasStateFolders ? stateFolders(options.launches.map(({ env }) => env)) : [],
+  });
+  const names = [...allHosts(test).map((host) => [host, host] as const), ...aliasesOf(test)];
+  const files = machineFiles(
+    name,
+    new Map(names.map(([alias, host]) => [alias, addressOf(host)])),
+    options.launches[0]?.env['HOME'],
+  );
+  writeFiles(join(root, HOST_FOLDER), files);
+  for (const [path, target] of links) {
+    mkdirSync(join(root, dirname(path)), { recursive: true });
+    symlinkSync(target, join(root, path));
+  }
+  return { session, root };
+}
+
+/** Turns a failure of the supervisor into an error of the test. `who` names the host. */
+export function withAdvice<T>(who: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    if (!(error instanceof SupervisorError)) throw error;
+    // Don't suggest a live run if the program is missing, since that would fail too.
+    const Failure = error.message.startsWith('cannot start') ? ServiceError : NotSimulatedError;
+    throw new Failure(`${who}: ${error.message}.`);
+  }
+}

@@ -1,0 +1,199 @@
+import { dirname } from 'node:path';
+import type { Plan } from '../../definition/plan.ts';
+import type { SimulateOptions } from '../../definition/run.ts';
+import { Redactor } from '../../definition/secrets/redactor.ts';
+import { LastOutput } from '../../history/text/last-output.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import { migratingRolesOf } from '../definition/nodes/migrations.ts';
+import { type NamedPorts, namedPortsOf } from '../definition/nodes/named-ports.ts';
+import type { PreparedNode } from '../definition/nodes/node-implementation.ts';
+import { possibleWorkersOf } from '../definition/nodes/workers.ts';
+import { LogWatcher } from '../definition/servers/log-watcher.ts';
+import { ownFaultsOf } from '../definition/tests/defined-faults.ts';
+import { buildTestTopology } from '../definition/tests/describe-test.ts';
+import { loadTest } from '../definition/tests/load-test.ts';
+import {
+  aliasesOf,
+  allHosts,
+  hostsOf,
+  isAtomic,
+  isSupervised,
+  roleOf,
+  type ServiceTest,
+  type TestOrigin,
+} from '../definition/tests/test.ts';
+import { limitsOf } from '../definition/tests/test-faults.ts';
+import { secretsOf } from '../runs/with-secrets.ts';
+import { Cluster, type ClusterOptions } from './cluster.ts';
+import type { SupervisedHosts } from './commands/supervised-role.ts';
+import { prepareSupervised } from './commands/supervised-role.ts';
+import { RoleOperator } from './role-operator.ts';
+import { loadSharedModules } from './test-process.ts';
+
+/** Runs begin this long after the migrations, so that migration timestamps are in the past and leases have expired. */
+const MIGRATED_AGE_MICROS = 3_600_000_000;
+
+/** The data with which a simulation begins. */
+export interface InitialState {
+  /** Results of `PreparedNode.keep`, by role. */
+  readonly kept: ReadonlyMap<string, unknown>;
+  readonly isMigrated: boolean;
+}
+
+export const EMPTY_STATE: InitialState = { kept: new Map(), isMigrated: false };
+
+/** Callbacks that let the parent thread see that a simulation is making progress. */
+export interface Watcher {
+  readonly onEvent: () => void;
+  /** Called with a phrase such as `starting db` when a potentially slow step begins. */
+  readonly onStep: (step: string) => void;
+}
+
+interface AssemblyOptions extends Pick<ClusterOptions, 'calls'>, Pick<SimulateOptions, 'interrupt'> {
+  /** Undefined while the test is being prepared. */
+  readonly plan?: Plan;
+}
+
+/** Loads a test file, and prepares its nodes for simulations in this thread. */
+export async function deploy(origin: TestOrigin, { onEvent, onStep }: Watcher): Promise<Deployment> {
+  const test = withSupervisedProcesses(await loadTest(origin));
+  const secrets = secretsOf(test);
+  const redactor = secrets && new Redactor(secrets);
+  const watcher: Watcher = { onEvent, onStep: (step) => onStep(redactor?.redact(step) ?? step) };
+  const nodes = new Map<string, PreparedNode>();
+  const close = (): void => {
+    process.off('exit', close);
+    for (const node of nodes.values()) node.close?.();
+  };
+  process.on('exit', close);
+  const supervised = prepareSupervised(test);
+  for (const [role, definition] of Object.entries(test.nodes))
+    nodes.set(role, (await definition.prepare?.({ role, directory: dirname(test.file) })) ?? supervised.get(role)!);
+  return new Deployment({ test, nodes, supervised, watcher, close, sharedModules: await loadSharedModules(test) });
+}
+
+function withSupervisedProcesses(test: ServiceTest): ServiceTest {
+  const nodes = Object.entries(test.nodes).map(([role, node]) => {
+    const processes = node.supervised?.processes;
+    return [role, processes === undefined ? node : { ...node, live: { ...node.live, processes } }] as const;
+  });
+  return { ...test, nodes: Object.fromEntries(nodes) };
+}
+
+/** The prepared nodes of a test, which serve one simulation at a time. */
+export class Deployment {
+  readonly test: ServiceTest;
+  /** By role. */
+  readonly nodes: ReadonlyMap<string, PreparedNode>;
+  /** The command nodes, plus the hosts that run other nodes' migrations. */
+  readonly supervised: ReadonlyMap<string, SupervisedHosts>;
+  readonly sharedModules: Readonly<Record<string, unknown>>;
+  readonly watcher: Watcher;
+  /** Removes the nodes' temporary files. This also happens when the thread exits. */
+  readonly close: () => void;
+  readonly #possibleWorkers: readonly string[];
+  readonly #namedPorts: NamedPorts;
+  /** The output of the latest simulation. */
+  output: LastOutput = new LastOutput();
+
+  constructor(parts: Pick<Deployment, 'test' | 'nodes' | 'supervised' | 'sharedModules' | 'watcher' | 'close'>) {
+    this.test = parts.test;
+    this.nodes = parts.nodes;
+    this.supervised = parts.supervised;
+    this.sharedModules = parts.sharedModules;
+    this.watcher = parts.watcher;
+    this.close = parts.close;
+    this.#possibleWorkers = possibleWorkersOf(parts.test);
+    this.#namedPorts = namedPortsOf(parts.test);
+  }
+
+  /**
+   * Adds the servers to a simulation. If the test has supervised nodes, migrations or custom faults, the servers stay
+   * down until the returned operator starts them.
+   */
+  assemble(
+    simulation: Simulation,
+    state: InitialState,
+    { plan, calls, interrupt = false }: AssemblyOptions = {},
+  ): { cluster: Cluster; operator?: RoleOperator } {
+    const { test, sharedModules, watcher, supervised } = this;
+    const seed = plan?.seed ?? 0;
+    const output = (this.output = new LastOutput());
+    const hasOperator = this.supervised.size > 0 || ownFaultsOf(test).length > 0;
+    const watchLogs = (host: string): LogWatcher => {
+      const node = test.nodes[roleOf(test, host)]!;
+      return new LogWatcher(test, host, node.isStore !== true || isSupervised(node), {
+        record: (f, value) => simulation.recorder.observeOutput(host, f, value),
+        caveat: (text) => simulation.recorder.observe('nemesis', 'caveats', [text]),
+        show: (line) => cluster.show(host, line),
+      });
+    };
+    const cluster = new Cluster(simulation, {
+      logs: new Map(allHosts(test).map((host) => [host, watchLogs(host)])),
+      // An operator has already checked that the hosts start, so a later failure to start is the result of a fault.
+      mayNeverStart: plan !== undefined && (plan.isColdStart === true || hasOperator),
+      isInterrupted: interrupt,
+      aliases: aliasesOf(test),
+      ...(calls && { calls, recordsCalls: isAtomic(test) }),
+      onOutput(node, stream, lines) {
+        for (const text of lines.match(/.+/g) ?? []) output.add(node, text, stream, simulation.kernel.nowMicros);
+      },
+    });
+    simulation.kernel.watch(watcher.onEvent);
+    if (state.isMigrated) simulation.kernel.runUntil(MIGRATED_AGE_MICROS);
+    watcher.onStep(`starting ${[...this.nodes.keys()].join(', ')}`);
+    this.#addServers(simulation, cluster, seed, state);
+    for (const { disk } of simulation.nodes) {
+      disk.savedChanges = plan?.savedChanges ?? {};
+      if (disk.fileSystem === 'posix') disk.fileSystem = plan?.fileSystem ?? 'posix';
+    }
+    if (!hasOperator) return { cluster };
+    const migrators = new Map(
+      (state.isMigrated ? [] : migratingRolesOf(test)).map((role) => [role, this.supervised.get(role)!]),
+    );
+    const restored = [...state.kept.keys()].filter((role) => test.nodes[role]!.isStore === true);
+    const mayOverlap = plan?.scenario !== undefined || limitsOf(test).overlap !== false;
+    const options = {
+      test,
+      sharedModules,
+      output,
+      seed,
+      mayOverlap,
+      supervised,
+      migrators,
+      restored,
+      possibleWorkers: this.#possibleWorkers,
+      namedPorts: this.#namedPorts,
+      onStep: watcher.onStep,
+    };
+    return { cluster, operator: new RoleOperator(simulation, cluster, options) };
+  }
+
+  /** A fingerprint of everything that affects the roles' startup, except the files that they read. */
+  fingerprint(roles: readonly string[]): readonly string[] {
+    const parts = roles.flatMap((role) => {
+      const node = this.supervised.get(role) ?? this.nodes.get(role)!;
+      return [role, node.engine ?? '', node.fingerprint?.() ?? ''];
+    });
+    return [JSON.stringify([allHosts(this.test), ...aliasesOf(this.test)]), ...parts];
+  }
+
+  #addServers(simulation: Simulation, cluster: Cluster, seed: number, { kept }: InitialState): void {
+    const { servers } = buildTestTopology(this.test);
+    for (const hosts of this.supervised.values()) hosts.reset(seed);
+    for (const [role, node] of this.nodes) {
+      node.reset?.(seed, kept.get(role));
+      const hosts = hostsOf(this.test, role);
+      const { protocol, supervised, fileSystem = 'posix' } = this.test.nodes[role]!;
+      const boot: PreparedNode['boot'] = (machine) => {
+        const store = supervised?.front?.(machine);
+        return node.boot(machine) ?? store;
+      };
+      const prepared = { ...node, boot };
+      for (const server of servers.filter(({ name }) => hosts.includes(name)))
+        cluster.addServer(server.name, server, prepared, protocol).disk.fileSystem = this.test.fileSystem ?? fileSystem;
+    }
+    const caveats = [...new Set([...this.nodes.values()].flatMap((node) => node.caveats ?? []))];
+    if (caveats.length > 0) simulation.recorder.observe('nemesis', 'caveats', caveats);
+  }
+}

@@ -1,0 +1,165 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { ErrorWithLogs } from '../../definition/error-with-logs.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { RunOptions, RunOutput } from '../../definition/run.ts';
+import { History } from '../../history/history.ts';
+import type { EventLog } from '../../simulation/digest.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { slowStepReporter } from '../../support/slow-steps.ts';
+import type { TestOrigin } from '../definition/tests/test.ts';
+import {
+  type PlainRun,
+  PROGRESS,
+  REPLIES,
+  type RunReply,
+  type RunRequest,
+  STOP,
+  SUPERVISED,
+  type ThreadData,
+  type ThreadMessage,
+} from './thread-protocol.ts';
+import type { Survey } from './timing.ts';
+import { waitForReply } from './watchdog.ts';
+
+/** Large enough that most objects of a run die young. */
+const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
+const NO_PROGRESS =
+  'the run is making no progress: it is in an endless loop, is blocked, or has run out of memory. ' +
+  'If it only needs more time, raise CAPCHECK_MAX_STEP_SECONDS.';
+const POLL_MILLIS = 50;
+/** The time that an interrupted thread has to finish its trial. */
+const GRACE_MILLIS = 10_000;
+
+/** A generator that yields before each blocking wait. The yielded value is the number of messages received so far. */
+type Waits<Result> = Generator<number, Result, void>;
+
+/**
+ * A worker thread that runs one test file's plans while the caller blocks. Simulated services need their own thread,
+ * because the simulation replaces globals, and can't drain their promise jobs from inside one of the caller's jobs. The
+ * thread doesn't keep the process alive.
+ */
+export class RunThread {
+  readonly #worker: Worker;
+  readonly #port: MessagePort;
+  readonly #counters = new Int32Array(new SharedArrayBuffer((STOP + 1) * Int32Array.BYTES_PER_ELEMENT));
+  readonly #report = slowStepReporter();
+  #step: string | undefined;
+  #isAlive = true;
+  #hasRun = false;
+
+  constructor(origin: TestOrigin) {
+    const { port1, port2 } = new MessageChannel();
+    const workerData: ThreadData = { origin, port: port2, counters: this.#counters };
+    this.#port = port1;
+    const options = { workerData, transferList: [port2], execArgv: [], resourceLimits: RESOURCE_LIMITS };
+    this.#worker = new Worker(entryFile(PROGRAMS.serviceWorker), options);
+    // Don't report the error here. This event can't fire while `simulate` is blocking, so `simulate` detects a dead
+    // thread itself.
+    this.#worker.on('error', () => (this.#isAlive = false));
+    this.#worker.unref();
+  }
+
+  get isAlive(): boolean {
+    return this.#isAlive;
+  }
+
+  /** @throws InvalidTestError for an invalid test; Error if the run failed or made no progress */
+  simulate(plan: Plan, options: RunOptions): RunOutput {
+    return complete(this.#simulate(plan, options));
+  }
+
+  /** Like `simulate`, but lets the event loop run, so that a signal can end the experiments and keep their results. */
+  async simulateUntil(signal: AbortSignal, plan: Plan, options: RunOptions): Promise<RunOutput> {
+    const waits = this.#simulate(plan, options);
+    const read = (index: number): number => Atomics.load(this.#counters, index);
+    let abortedMillis = 0;
+    for (let wait = waits.next(); ; wait = waits.next()) {
+      if (wait.done) return wait.value;
+      // Poll while the thread makes progress. If it stalls, fall through to the blocking wait, which has a watchdog.
+      for (let idleMillis = 0; read(REPLIES) === wait.value && idleMillis < GRACE_MILLIS;) {
+        const progress = read(PROGRESS);
+        await sleep(POLL_MILLIS);
+        this.#reportStep();
+        idleMillis = read(PROGRESS) === progress && read(SUPERVISED) === 0 ? idleMillis + POLL_MILLIS : 0;
+        if (!signal.aborted) continue;
+        Atomics.store(this.#counters, STOP, 1);
+        if ((abortedMillis += POLL_MILLIS) < GRACE_MILLIS) continue;
+        this.#terminate();
+        return { history: new History([]), ending: { type: 'stopped' } };
+      }
+    }
+  }
+
+  *#simulate(
+    plan: Plan,
+    { log, trace, keepsOutput, deviable, breakpoint, interrupt, onProgress }: RunOptions,
+  ): Waits<RunOutput> {
+    const options = {
+      ...(trace && { trace }),
+      ...(keepsOutput && { keepsOutput }),
+      ...(deviable && { deviable }),
+      ...(breakpoint && { breakpoint }),
+      ...(interrupt && { interrupt }),
+    };
+    const { operations, ...run } = (yield* this.#ask(
+      { plan, options, isLogged: log !== undefined },
+      log,
+      onProgress,
+    )) as PlainRun;
+    this.#hasRun = true;
+    return { ...run, history: new History(operations) };
+  }
+
+  /** Measures how the services start. @throws as `simulate` */
+  survey(): Survey {
+    return complete(this.#ask({ options: {}, isLogged: false })) as Survey;
+  }
+
+  *#ask(request: RunRequest, log?: EventLog, onProgress?: RunOptions['onProgress']): Waits<PlainRun | Survey> {
+    const reply = yield* this.#exchange(request, onProgress);
+    for (const entry of reply.log) log?.entries.push(entry);
+    if ('error' in reply)
+      throw reply.isInvalidTest ? new ErrorWithLogs(reply.error, reply.output) : new Error(reply.error);
+    return reply.result;
+  }
+
+  *#exchange(request: RunRequest, onProgress: RunOptions['onProgress']): Waits<RunReply> {
+    const before = Atomics.load(this.#counters, REPLIES);
+    this.#port.postMessage(request, []);
+    this.#step = 'preparing the nodes';
+    for (let received = before; ; received++) {
+      yield received;
+      // With a breakpoint, wait without a timeout, since the debugger may pause the thread indefinitely.
+      if (request.options.breakpoint !== undefined) while (Atomics.wait(this.#counters, REPLIES, received) === 'ok');
+      else if (!waitForReply(this.#counters, received, () => this.#reportStep())) this.#abandon(NO_PROGRESS);
+      const message = receiveMessageOnPort(this.#port)!.message as ThreadMessage;
+      if ('log' in message) return message;
+      if ('exit' in message) this.#abandon(`the thread that runs the test ${message.exit}`);
+      this.#step = 'step' in message ? message.step : undefined;
+      // "Waiting for" steps arrive so often that `waitForReply` never gets to call its progress callback, so report
+      // them here.
+      if (this.#step?.startsWith('waiting for') === true) this.#reportStep();
+      if ('progress' in message) onProgress?.(message.progress);
+    }
+  }
+
+  /** Report steps only during the first run. After that, the command's run counter shows progress. */
+  #reportStep(): void {
+    if (this.#step !== undefined && !this.#hasRun) this.#report(this.#step);
+  }
+
+  #abandon(reason: string): never {
+    this.#terminate();
+    throw new Error(reason);
+  }
+
+  #terminate(): void {
+    this.#isAlive = false;
+    void this.#worker.terminate();
+  }
+}
+
+function complete<Result>(waits: Waits<Result>): Result {
+  for (let wait = waits.next(); ; wait = waits.next()) if (wait.done) return wait.value;
+}

@@ -1,0 +1,97 @@
+import { defineSystem } from '../../definition/systems/define-system.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { STARTUP } from '../../nemesis/preset.ts';
+import { memoized } from '../../support/memoized.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
+import type { Random } from '../../workloads/random.ts';
+import { atomicSystem } from '../atomicity/atomic-system.ts';
+import { capClaimOf } from '../definition/tests/cap-claim.ts';
+import { longFaultMillisOf, requireTestable } from '../definition/tests/cap-options.ts';
+import { buildTestTopology, describeTest, withAllGuarantees } from '../definition/tests/describe-test.ts';
+import { isAtomic, isSupervised, type ServiceTest } from '../definition/tests/test.ts';
+import { finalShareOf } from '../runs/final-share.ts';
+import { Preflight } from './preflight.ts';
+import { RunThread } from './run-thread.ts';
+import { describeFaults, maxDamagedDisks, supportsFault } from './service-faults.ts';
+import { FIRST_TURN_MICROS, fitOperations, fitTiming, servicePhases } from './timing.ts';
+
+/** The largest count is enough to fill a typical ten-connection pool on two hosts. */
+const CLIENT_COUNTS: readonly number[] = [2, 4, 4, 4, 8, 30];
+const MIN_OPERATIONS_PER_CLIENT = 4;
+
+/** The system that simulates a test of services. Its runs happen in a thread that starts with the first plan. */
+export function serviceSystem(test: ServiceTest): System {
+  const { file, exportName, overrides } = test;
+  const basics = describeTest(test);
+  const threads: RunThread[] = [];
+  const thread = (copy = 0): RunThread =>
+    threads[copy]?.isAlive === true ? threads[copy] : (threads[copy] = new RunThread({ file, exportName, overrides }));
+  const survey = memoized(() => thread().survey());
+  const preflight = new Preflight(test, (plan, options) => thread().simulate(plan, options));
+  const drawClients = (random: Random): number => {
+    const max = Math.max(test.clients, Math.floor(basics.defaults.operations / MIN_OPERATIONS_PER_CLIENT));
+    return test.hasFixedClients ? test.clients : Math.min(max, random.pick(CLIENT_COUNTS));
+  };
+  const hasCommands = Object.values(test.nodes).some(isSupervised);
+  const runner = {
+    name: 'service',
+    replay: 'exact',
+    capabilities: {
+      usesKernelNetwork: true,
+      simulatesFiles: true,
+      keepsStartTimes: true,
+      reloadsCode: true,
+      canInspect:
+        !hasCommands || Object.values(test.nodes).some((node) => !isSupervised(node) && node.isStore !== true),
+      isSlow: hasCommands,
+      mayDiverge: hasCommands,
+    },
+    advice: {
+      divergence: 'It does not record shared libraries, indirect packages, or the other files that a program reads.',
+      engine: "set the store's option `engine`, or CAPCHECK_REDIS or CAPCHECK_POSTGRES, to `server` or `embedded`",
+    },
+  } as const;
+  if (isAtomic(test))
+    return atomicSystem(test, {
+      ...runner,
+      run: (plan, options, copy) =>
+        options.signal
+          ? thread(copy).simulateUntil(options.signal, plan, options)
+          : thread(copy).simulate(plan, options),
+    });
+  return defineSystem({
+    ...basics,
+    workload: {
+      ...withAllGuarantees(test),
+      generator(random, { topology }) {
+        const generator = test.workload.generator(random);
+        return {
+          next: (id, client) => generator.next(id, client),
+          final: (client) => generator.final(client, finalShareOf(test, client, topology.clients.length)),
+        };
+      },
+    },
+    claim: {
+      ...capClaimOf(test),
+      recoveryMicros: test.recoveryMillis * MICROS_PER_MILLI,
+      faultModel: { disksLost: maxDamagedDisks(test) },
+    },
+    phases: servicePhases(test),
+    presets: [STARTUP],
+    ...describeFaults(test),
+    drawTopology: (random) => buildTestTopology({ ...test, clients: drawClients(random) }),
+    measure: (isColdStart, operations) => fitTiming(test, survey, isColdStart, operations),
+    fitOperations: () => fitOperations(test, survey),
+    runner: {
+      ...runner,
+      capabilities: { ...runner.capabilities, triesFirstPlan: true },
+      supports: (kind) => supportsFault(test, kind),
+      run: (plan, options) => preflight.run(plan, options),
+      tryOut(plan, { deadline, trace }, drawFirst) {
+        const faultMillis = test.faultMillis ?? longFaultMillisOf(test);
+        requireTestable(test, faultMillis, FIRST_TURN_MICROS / MICROS_PER_MILLI, test.timeLimitMillis);
+        preflight.check(plan, drawFirst?.(), deadline, trace);
+      },
+    },
+  });
+}

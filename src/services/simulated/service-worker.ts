@@ -1,0 +1,78 @@
+// Entry point of the thread that runs a test. See `RunThread`.
+import { workerData } from 'node:worker_threads';
+import { EventLog } from '../../simulation/digest.ts';
+import { InternalError } from '../../support/internal-error.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
+import { NotSimulatedError, ServiceError } from '../definition/tests/service-error.ts';
+import { showWaitsIn } from '../hosts/linux/channel.ts';
+import { installPlatform } from '../hosts/node/platform/install.ts';
+import { onLongComputation } from '../hosts/node/process/steps.ts';
+import type { Deployment } from './deployment.ts';
+import { deploy } from './deployment.ts';
+import { liveCommandOf } from './live-command.ts';
+import { PreparedTest } from './prepared-test.ts';
+import {
+  PROGRESS,
+  REPLIES,
+  type RunReply,
+  type RunRequest,
+  STOP,
+  SUPERVISED,
+  type ThreadData,
+  type ThreadMessage,
+} from './thread-protocol.ts';
+
+const { origin, port, counters } = workerData as ThreadData;
+showWaitsIn(counters.subarray(SUPERVISED));
+const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
+onLongComputation(onEvent);
+// The parent thread is blocked and can't receive our `error` or `exit` events, so report them as messages.
+let uncaught = '';
+process.on('uncaughtExceptionMonitor', (error) => (uncaught = `: ${String(error)}`));
+process.on('exit', (code) => post({ exit: `exited with code ${code}${uncaught}` }));
+// Keep the event loop alive while stores load. Otherwise Node may start shutting the thread down, which can deadlock.
+port.ref();
+const [prepared] = await Promise.allSettled([prepare()]);
+// Patch the globals once for the whole thread. Doing so for each run would make V8 discard its optimised code.
+installPlatform();
+
+const isOfTest = (error: unknown): boolean => error instanceof ServiceError || error instanceof InvalidTestError;
+
+async function prepare(): Promise<{ deployment: Deployment; test: PreparedTest }> {
+  const deployment = await deploy(origin, { onEvent, onStep: (step) => post({ step }) });
+  return { deployment, test: new PreparedTest(deployment, () => Atomics.load(counters, STOP) === 1) };
+}
+
+function post(message: ThreadMessage): void {
+  port.postMessage(message, []);
+  Atomics.add(counters, REPLIES, 1);
+  Atomics.notify(counters, REPLIES);
+}
+
+const onProgress = (progress: string): void => post({ progress });
+
+function run({ plan, options, isLogged }: RunRequest): RunReply {
+  const log = new EventLog();
+  try {
+    if (prepared.status === 'rejected') throw prepared.reason;
+    const { test } = prepared.value;
+    const result = plan ? test.run(plan, { ...options, ...(isLogged && { log }), onProgress }) : test.survey();
+    return { result, log: log.entries };
+  } catch (thrown) {
+    const cause = thrown instanceof Error ? thrown.cause : undefined;
+    const error = isOfTest(cause) ? cause : thrown;
+    const isInvalidTest = isOfTest(error) || (prepared.status === 'rejected' && !(error instanceof InternalError));
+    const output = prepared.status === 'fulfilled' ? prepared.value.deployment.output.lines : [];
+    const message = error instanceof Error ? error.message : String(error);
+    const advice =
+      error instanceof NotSimulatedError
+        ? `\nTo run the test with real processes instead: ${liveCommandOf(origin)}`
+        : '';
+    return { error: message + advice, isInvalidTest, output, log: log.entries };
+  }
+}
+
+port.on('message', (request: RunRequest) => {
+  // Run from `setImmediate`, because promise jobs can only be drained from a top-level event loop callback.
+  setImmediate(() => post(run(request)));
+});

@@ -1,0 +1,161 @@
+// Saves and restores the documents of a running server. The server's hashes show which collections have changed.
+import type * as Mongo from 'mongodb';
+import type { Row, RowChange } from '../../atomicity/checker/trial.ts';
+import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
+import { footprintOf, listCollections, type Listing } from './catalogue.ts';
+import { connect } from './connection.ts';
+import { decode } from './documents.ts';
+import { changedIds, type Documents, readDocuments, undoChanges } from './saved-collection.ts';
+import { stallCommand } from './stall.ts';
+
+/**
+ * A new document that expires within this time is treated like an expiring key, such as a lease. Longer TTLs are
+ * assumed to be retention periods.
+ */
+const MAX_LEASE_MILLIS = 3_600_000;
+
+type Indexes = Mongo.IndexDescriptionInfo[];
+
+interface Saved extends Listing {
+  readonly documents: Documents;
+  readonly indexes: Indexes;
+}
+
+export async function saveCollections(host: string): Promise<Snapshot> {
+  const client = await connect(host, 1);
+  const admin = client.db('admin');
+  // Disable the TTL monitor, which could delete saved documents in the middle of a trial.
+  await admin.command({ setParameter: 1, ttlMonitorEnabled: false });
+  await endTransactions(admin);
+  const saved = new Map<string, Saved>();
+  let listings = await listCollections(client);
+  for (const [namespace, listing] of listings) {
+    const { collection, isView } = listing;
+    if (!isView)
+      saved.set(namespace, {
+        ...listing,
+        documents: await readDocuments(collection),
+        indexes: await collection.indexes(),
+      });
+  }
+  return {
+    async restore() {
+      await endTransactions(admin);
+      listings = await listCollections(client);
+      // MongoDB creates a collection on the first write. Empty new collections rather than dropping them, because the
+      // service may assume that the indexes it created still exist.
+      for (const [namespace, listing] of listings)
+        if (!listing.isView && !saved.has(namespace))
+          saved.set(namespace, { ...listing, hash: undefined, documents: new Map(), indexes: [] });
+      const changes: (readonly RowChange[])[] = [];
+      for (const [namespace, old] of saved) {
+        const listing = listings.get(namespace);
+        const wasDropped = listing === undefined || listing.uuid !== old.uuid;
+        if (!wasDropped && old.hash !== undefined && listing.hash === old.hash) continue;
+        const now = await readDocuments(old.collection);
+        if (!wasDropped && changedIds(old.documents, now).length === 0) continue;
+        changes.push(compare(old, now, [...saved.values()]));
+        // Time series documents can't be updated individually, so recreate the whole collection.
+        const startsEmpty = wasDropped || 'timeseries' in old.options;
+        if (startsEmpty) saved.set(namespace, await recreate(client, old));
+        await undoChanges(old.collection, old.documents, startsEmpty ? new Map() : now);
+      }
+      return changes.flat();
+    },
+    capabilities: {
+      catalogue: {
+        footprintOf: (call) => footprintOf(call, listings.values()),
+        uniqueKeysOf: (table) =>
+          [...saved.values()]
+            .filter(({ collection }) => collection.collectionName.toLowerCase() === table)
+            .flatMap(({ indexes }) => indexes.filter(({ unique, name }) => unique ?? name === '_id_'))
+            .map(({ key }) => Object.keys(key)),
+      },
+      locks: {
+        // A write that conflicts with an open transaction takes no lock, but retries until the transaction ends.
+        hasWaiter: async () =>
+          (await findOperations(admin, [{ waitingForLock: true }, { active: true, writeConflicts: { $gt: 0 } }]))
+            .length > 0,
+      },
+      preemption: { stall: (call, stallPoint) => stallCommand(admin, call, stallPoint) },
+      limits: { gapsIn: () => describeChangedIndexes(saved) },
+    },
+  };
+}
+
+function findOperations(admin: Mongo.Db, filters: readonly Mongo.Document[]): Promise<Mongo.Document[]> {
+  return admin
+    .aggregate([{ $currentOp: { allUsers: true, idleCursors: true } }, { $match: { $or: filters } }])
+    .toArray();
+}
+
+/**
+ * Ends open transactions, which outlive their connection by a minute and would block the restore.
+ *
+ * @throws Error if a service watches for changes, since it would mistake each restore for new work
+ */
+async function endTransactions(admin: Mongo.Db): Promise<void> {
+  const open = await findOperations(admin, [
+    { 'cursor.tailable': true },
+    { 'transaction.parameters.autocommit': false },
+  ]);
+  const stream = open.find(({ transaction }) => transaction === undefined);
+  if (stream !== undefined)
+    throw new Error(
+      `a change stream or a tailable cursor is open on ${String(stream['ns'])}, and would see the data being restored after each trial. Turn it off for this test.`,
+    );
+  if (open.length > 0) await admin.command({ killSessions: open.map(({ lsid }) => lsid as unknown) });
+}
+
+async function recreate(client: Mongo.MongoClient, old: Saved): Promise<Saved> {
+  const { collection, options, indexes } = old;
+  const { dbName, collectionName, namespace } = collection;
+  // Ignore errors, because dropping a missing collection fails before MongoDB 7. A real problem will surface in
+  // `create` or the inserts.
+  await collection.drop().catch(() => undefined);
+  await client.db(dbName).command({ create: collectionName, ...options });
+  if (indexes.length > 0) await client.db(dbName).command({ createIndexes: collectionName, indexes });
+  return { ...old, uuid: (await listCollections(client)).get(namespace)!.uuid };
+}
+
+/**
+ * Diffs a collection against its saved documents. Calls identify collections without the database name, so if several
+ * collections share a name, all but the first get an extra `(database)` column.
+ */
+function compare(old: Saved, now: Documents, all: readonly Saved[]): readonly RowChange[] {
+  const { collectionName, dbName } = old.collection;
+  const isFirst = all.find(({ collection }) => collection.collectionName === collectionName) === old;
+  const place = isFirst ? {} : { '(database)': dbName };
+  const rowsOf = (bytes: Buffer | undefined): readonly Row[] => (bytes ? [{ ...place, ...decode(bytes) }] : []);
+  const key = [...Object.keys(place), '_id'];
+  return changedIds(old.documents, now)
+    .flatMap((id) => compareRows(collectionName, key, rowsOf(old.documents.get(id)), rowsOf(now.get(id))))
+    .map((change) => (change.before === null ? withExpiry(change, old.indexes) : change));
+}
+
+function withExpiry(change: RowChange, indexes: Indexes): RowChange {
+  for (const { key, expireAfterSeconds, partialFilterExpression } of indexes) {
+    const date = change.after![Object.keys(key)[0]!];
+    if (expireAfterSeconds === undefined || partialFilterExpression !== undefined || typeof date !== 'string') continue;
+    const end = Date.parse(date) + expireAfterSeconds * 1_000;
+    if (end <= Date.now() + MAX_LEASE_MILLIS)
+      return { ...change, after: { ...change.after, '(expires)': new Date(end).toISOString() }, expires: true };
+  }
+  return change;
+}
+
+/** Reports unique indexes created mid-test. The first requests ran without them, so those races went untested. */
+async function describeChangedIndexes(saved: ReadonlyMap<string, Saved>): Promise<readonly string[]> {
+  const uniqueIn = (indexes: Indexes): string =>
+    indexes
+      .flatMap(({ unique, name }) => (unique ? [name!] : []))
+      .sort()
+      .join();
+  const gaps: string[] = [];
+  for (const [namespace, { collection, indexes }] of saved)
+    if (uniqueIn(await collection.indexes()) !== uniqueIn(indexes))
+      gaps.push(
+        `the unique indexes of ${namespace} changed during the experiments; make sure that they are created during "setup"`,
+      );
+  return gaps;
+}

@@ -1,0 +1,202 @@
+// Saves and restores the keys of a running server, and presents them as rows.
+import { isUtf8 } from 'node:buffer';
+import { sameValue } from '../../../history/canonical.ts';
+import type { Row, RowChange } from '../../atomicity/checker/trial.ts';
+import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
+import { patternOf } from './key-pattern.ts';
+import { openSession, type Send } from './session.ts';
+import { streamCommands, type StreamEntry } from './stream-commands.ts';
+
+/**
+ * Keys that expire within this time are treated as already gone. Otherwise an experiment's result would depend on how
+ * long it took.
+ */
+const SHORT_TTL_MILLIS = 5_000;
+/** Restored keys get at least this TTL, so that they don't expire during the next experiment. */
+const MIN_RESTORED_TTL_MILLIS = 30_000;
+/** TTL changes smaller than this are ignored, since they could just be elapsed time. */
+const TTL_TOLERANCE_MILLIS = 45_000;
+
+type Words = readonly string[];
+
+interface Entry {
+  readonly type: string;
+  readonly content: Words;
+  /** Negative if it does not expire. */
+  readonly ttlMillis: number;
+  /** The commands that create the key with this content. */
+  readonly commands: readonly Words[];
+}
+
+interface DataType {
+  /** A command without its key. */
+  readonly read: Words;
+  /** Only the real server has DUMP and RESTORE, so the common types are written with their own commands. */
+  write(key: string, content: Words, send: Send): readonly Words[] | Promise<readonly Words[]>;
+  rows(content: Words): readonly Row[];
+  /** The column that identifies a row within its key, if there are several. */
+  readonly column?: string;
+}
+
+const pairsOf = (words: Words): (readonly [string, string])[] =>
+  words.flatMap((word, i) => (i % 2 === 0 ? [[decode(word), decode(words[i + 1]!)] as const] : []));
+
+const OTHER_TYPE: DataType = {
+  read: ['DUMP'],
+  write: (key, content) => [['RESTORE', key, '0', ...content]],
+  rows: ([value]) => [{ value: decode(value!) }],
+};
+
+const TYPES: Readonly<Record<string, DataType>> = {
+  string: { ...OTHER_TYPE, read: ['GET'], write: (key, content) => [['SET', key, ...content]] },
+  hash: {
+    read: ['HGETALL'],
+    write: (key, content) => [['HSET', key, ...content]],
+    rows: rowsOfHash,
+    column: '(field)',
+  },
+  list: {
+    read: ['LRANGE', '0', '-1'],
+    write: (key, content) => [['RPUSH', key, ...content]],
+    rows: (content) => content.map((item) => ({ item: decode(item) })),
+    column: 'item',
+  },
+  set: {
+    read: ['SMEMBERS'],
+    write: (key, content) => [['SADD', key, ...content]],
+    rows: (content) => content.map((member) => ({ member: decode(member) })),
+    column: 'member',
+  },
+  zset: {
+    read: ['ZRANGE', '0', '-1', 'WITHSCORES'],
+    write: (key, content) => [['ZADD', key, ...content.toReversed()]],
+    rows: (content) => pairsOf(content).map(([member, score]) => ({ member, score })),
+    column: 'member',
+  },
+  stream: {
+    read: ['XRANGE', '-', '+'],
+    write: (key, content, send) => streamCommands(send, key, content as unknown as StreamEntry[]),
+    rows: (content) =>
+      (content as unknown as StreamEntry[]).map(([id, fields]) => ({
+        '(id)': id,
+        ...Object.fromEntries(pairsOf(fields)),
+      })),
+    column: '(id)',
+  },
+};
+
+/**
+ * Converts a hash to rows. Fields with fixed names become the columns of a single row. Fields whose names contain an id
+ * each become a separate row.
+ */
+function rowsOfHash(content: Words): readonly Row[] {
+  const pairs = pairsOf(content);
+  const columns = pairs.filter(([field]) => patternOf(field) === field);
+  const others = pairs.flatMap(([field, value]) => (patternOf(field) === field ? [] : [{ '(field)': field, value }]));
+  return columns.length === 0 ? others : [Object.fromEntries(columns), ...others];
+}
+
+function decode(word: string): string {
+  const bytes = Buffer.from(word, 'latin1');
+  return isUtf8(bytes) ? bytes.toString() : word;
+}
+
+export async function saveKeys(host: string, password: string | undefined): Promise<Snapshot> {
+  const send = await openSession(host);
+  if (password) await send('AUTH', Buffer.from(password).toString('latin1'));
+  const saved = new Map<number, ReadonlyMap<string, Entry>>();
+  const databases = async (): Promise<ReadonlySet<number>> => {
+    const used = [...(await send('INFO', 'keyspace')).matchAll(/^db(\d+):/gm)].map(([, number]) => Number(number));
+    return new Set([0, ...saved.keys(), ...used]);
+  };
+  for (const database of await databases()) saved.set(database, lasting(await readAll(send, database)));
+  const expiring = [...saved.values()]
+    .flatMap((entries) => [...entries])
+    .filter(([, { ttlMillis }]) => ttlMillis >= 0)
+    .sort(([, a], [, b]) => a.ttlMillis - b.ttlMillis);
+  const lifetimes = new Map(expiring.map(([key, entry]) => [patternOf(decode(key)), restoredTtlOf(entry)]));
+  return {
+    capabilities: { expiry: { lifetimes } },
+    async restore(isKept) {
+      const changes: RowChange[] = [];
+      for (const database of await databases()) {
+        const old = saved.get(database) ?? new Map<string, Entry>();
+        const now = await readAll(send, database);
+        const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => !isKept?.(decode(key))).sort();
+        const kept = lasting(now);
+        for (const key of keys) changes.push(...compareEntries(database, key, old.get(key), kept.get(key)));
+        const commands = keys.flatMap((key) => undo(key, old.get(key), now.get(key)));
+        // Restore in a transaction, so that a client blocked on a stream never sees the stream deleted.
+        if (commands.length > 0) await Promise.all([['MULTI'], ...commands, ['EXEC']].map((words) => send(...words)));
+      }
+      return changes;
+    },
+  };
+}
+
+function lasting(entries: ReadonlyMap<string, Entry>): ReadonlyMap<string, Entry> {
+  return new Map([...entries].filter(([, { ttlMillis }]) => ttlMillis < 0 || ttlMillis > SHORT_TTL_MILLIS));
+}
+
+/** Reads all keys in a database. The database stays selected afterwards. */
+async function readAll(send: Send, database: number): Promise<ReadonlyMap<string, Entry>> {
+  const [, keys] = await Promise.all([send('SELECT', database), send<Words>('KEYS', '*')]);
+  const entries = keys.toSorted().map(async (key): Promise<(readonly [string, Entry])[]> => {
+    const type = await send('TYPE', key);
+    if (type === 'none') return [];
+    const { read, write } = TYPES[type] ?? OTHER_TYPE;
+    const [value, ttl] = await Promise.all([
+      send<Words | string | null>(read[0]!, key, ...read.slice(1)),
+      send('PTTL', key),
+    ]);
+    if (value === null || ttl === '-2') return [];
+    const content = [value].flat();
+    return [[key, { type, content, ttlMillis: Number(ttl), commands: await write(key, content, send) }]];
+  });
+  return new Map((await Promise.all(entries)).flat());
+}
+
+function compareEntries(
+  database: number,
+  name: string,
+  old: Entry | undefined,
+  now: Entry | undefined,
+): readonly RowChange[] {
+  if ((old ?? now) === undefined) return [];
+  const place = { ...(database > 0 && { '(database)': database }), '(key)': decode(name) };
+  const expiryOf = ({ ttlMillis }: Entry): string | null => {
+    if (ttlMillis < 0) return null;
+    const isAsSaved =
+      old !== undefined && old.ttlMillis >= 0 && Math.abs(ttlMillis - old.ttlMillis) < TTL_TOLERANCE_MILLIS;
+    return isAsSaved ? 'as saved' : new Date(Date.now() + ttlMillis).toISOString();
+  };
+  const rowsOf = (entry: Entry | undefined): readonly Row[] =>
+    entry === undefined
+      ? []
+      : (TYPES[entry.type] ?? OTHER_TYPE).rows(entry.content).map((row) => ({
+          ...place,
+          ...row,
+          '(expires)': expiryOf(entry),
+        }));
+  const { column } = TYPES[(now ?? old)!.type] ?? OTHER_TYPE;
+  const changes = compareRows(
+    patternOf(decode(name)),
+    [...Object.keys(place), ...(column ? [column] : [])],
+    rowsOf(old),
+    rowsOf(now),
+  );
+  const expires = now !== undefined && now.ttlMillis >= 0;
+  return changes.map((change) => ({ ...change, fullName: decode(name), ...(expires && { expires }) }));
+}
+
+/** The commands that restore a key. Its TTL is reset, so that it doesn't expire before a later experiment. */
+function undo(key: string, old: Entry | undefined, now: Entry | undefined): readonly Words[] {
+  if (old === undefined) return [['DEL', key]];
+  const expiry = old.ttlMillis < 0 ? ['PERSIST', key] : ['PEXPIRE', key, String(restoredTtlOf(old))];
+  if (!sameValue(old.commands, now?.commands)) return [['DEL', key], ...old.commands, expiry];
+  return old.ttlMillis < 0 && now!.ttlMillis < 0 ? [] : [expiry];
+}
+
+function restoredTtlOf({ ttlMillis }: Entry): number {
+  return Math.max(ttlMillis, MIN_RESTORED_TTL_MILLIS);
+}

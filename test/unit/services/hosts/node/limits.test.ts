@@ -1,0 +1,55 @@
+import { generateKeyPairSync } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { describeLimit } from '../../../../../src/services/definition/limits/limits.ts';
+import { NODE_LIMITS } from '../../../../../src/services/definition/limits/node.ts';
+import { on, type RunOptions, runPrograms } from '../../../../helpers/service-run.ts';
+
+const KEY = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ format: 'jwk' });
+
+const TRIGGERS: Readonly<Record<string, readonly [program: string, options?: RunOptions]>> = {
+  // This is also a slow program that must not count as an endless loop.
+  'node-computation': [`for (let i = 0; i < 110e6; i++);`],
+  'node-idle': [`alive.unref()`],
+  'node-options': [``, { process: { env: { NODE_OPTIONS: '--require ./tracing.js' } } }],
+  'node-measurements': [`process.memoryUsage()`],
+  'node-shared-objects': [`BigInt.prototype.toJSON = String`],
+  'node-vm-context': [`require('vm').runInNewContext('1')`],
+  'node-openssl-random': [
+    `require('crypto').createSign('sha256').sign({ format: 'jwk', key: ${JSON.stringify(KEY)} })`,
+  ],
+  'node-time-zone': [`process.env.TZ = 'XYZ-3'; new Date().getHours()`],
+  'node-permissions': [`fs.mkdirSync('d', 0o500); fs.mkdirSync('d/e')`],
+  'node-system-files': [`fs.existsSync('/proc/self/stat')`],
+  'node-disk-space': [`fs.statfsSync('.')`],
+  'node-direct-io': [`fs.openSync(__filename, fs.constants.O_DIRECT)`],
+  'node-blocking-sync': [
+    `setTimeout(fs.fsyncSync, 10, fs.openSync('.'))`,
+    { at: { 5: (all) => all.nodeNamed('app').disk.beginStall() } },
+  ],
+};
+
+async function limitsOf(program: string, options?: RunOptions): Promise<readonly string[]> {
+  const app = `const fs = require('fs'), alive = setTimeout(() => {}, 1e6); (async () => { ${program} })()`;
+  return (await runPrograms({ 'app.cjs': app }, options)).limits;
+}
+
+test.for(Object.keys(NODE_LIMITS))('a run notes the limit %s', async (name, { skip }) => {
+  skip(name === 'node-direct-io' && process.platform !== 'linux', 'only Linux has O_DIRECT');
+  expect(await limitsOf(...TRIGGERS[name]!)).toEqual([describeLimit(name, ['app'])]);
+});
+
+test.for([
+  `require('util').added = 1`,
+  `require('querystring').escape = String`,
+  `Buffer.prototype.toJSON = String`,
+  `require('stream').setDefaultHighWaterMark(true, 1)`,
+])('each run notes the change %s', async (program) => {
+  const notes = [describeLimit('node-shared-objects', ['app'])];
+  expect([await limitsOf(program), await limitsOf(program)]).toEqual([notes, notes]);
+});
+
+test('a server that syncs its files gets no note', async () => {
+  const program = `require('http').createServer((_, response) => response.end()).listen(80); await fetch('http://app');
+    await fs.promises.writeFile('a', String(new Date()), { flush: true }); await (await fs.promises.open('.')).sync()`;
+  expect(await limitsOf(program, { at: { 500: on('app', 'losePower') } })).toEqual([]);
+});

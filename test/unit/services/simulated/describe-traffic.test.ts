@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import type { Part } from '../../../../src/services/definition/calls/protocol.ts';
+import { describeTraffic } from '../../../../src/services/simulated/describe-traffic.ts';
+import type { TracedMessage } from '../../../../src/simulation/trace.ts';
+
+function segment(fields: Partial<NonNullable<TracedMessage['segment']>>): TracedMessage {
+  const [from, to] = fields.isFromServer === true ? ['db', 'api'] : ['api', 'db'];
+  const defaults = {
+    kind: 'data',
+    connection: 'api:1',
+    route: { from: { address: '10.0.0.2', port: 32768 }, to: { address: '10.0.0.1', port: 80 } },
+    isFromServer: false,
+    sequence: 1,
+    data: '',
+  } as const;
+  const message = { sentMicros: 0, from, to, kind: 'tcp', operation: -1, copies: 1, arrivals: [] };
+  return { ...message, segment: { ...defaults, ...fields } };
+}
+
+test("the server's protocol reads each segment once", () => {
+  const messages = [
+    segment({ kind: 'syn' }),
+    segment({ data: 'a', source: '/shop/src/db.ts:3:1' }),
+    segment({ data: 'a' }),
+    segment({ data: 'b', sequence: 2 }),
+    segment({ data: 'c', isFromServer: true }),
+  ];
+  const numbering = (server: string) => () => {
+    let count = 0;
+    const read = (bytes: Buffer): Part => ({ length: bytes.length, text: `${server} ${++count} ${bytes.toString()}` });
+    return { readClient: read, readServer: read };
+  };
+  expect(describeTraffic(messages, numbering, '/shop').map(({ kind, text, source }) => [kind, text, source])).toEqual([
+    ['connect', undefined, undefined],
+    ['request', 'db 1 a', 'src/db.ts:3'],
+    ['retransmission', 'db 1 a', undefined],
+    ['request', 'db 2 b', undefined],
+    ['response', 'db 3 c', undefined],
+  ]);
+});

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import type {
+  Connection,
+  ConnectionHandler,
+  QueryResult,
+} from '../../../../src/services/definition/nodes/node-implementation.ts';
+import { type Queries, runQueries } from '../../../../src/services/stores/postgres/query.ts';
+import { encode } from '../../../../src/services/stores/postgres/wire.ts';
+
+const READY = { type: 'Z', body: Buffer.from('I') };
+/** A RowDescription with the text column `x`: the count, the name, and 18 bytes of attributes. */
+const COLUMNS = { type: 'T', body: Buffer.concat([Buffer.from([0, 1]), Buffer.from('x\0'), Buffer.alloc(18)]) };
+const ROW = { type: 'D', body: Buffer.from([0, 1, 0, 0, 0, 1, ...Buffer.from('a')]) };
+
+function* select(): Queries {
+  return { rows: yield 'select' };
+}
+
+test.each([
+  ['one statement', [COLUMNS, ROW], { rows: [{ x: 'a' }] }],
+  ['two statements', [COLUMNS, ROW, COLUMNS], { invalid: expect.stringContaining('several of its statements') }],
+])('no row of %s is dropped silently', (_, reply, expected) => {
+  const handlers: ConnectionHandler[] = [];
+  const results: QueryResult[] = [];
+  const connect = (_port: number, handler: ConnectionHandler): Connection => {
+    handlers.push(handler);
+    return { write: () => undefined, close: () => undefined } as unknown as Connection;
+  };
+  runQueries(connect, select(), (result) => results.push(result));
+  handlers[0]!.onData(encode(READY, ...reply, READY));
+  expect(results).toEqual([expected]);
+});
