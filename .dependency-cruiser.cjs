@@ -10,15 +10,30 @@ layer('simulation', 'history');
 layer('workloads', 'checkers', 'simulation');
 layer('nemesis', 'workloads');
 layer('definition', 'nemesis');
-layer('hosts', 'definition');
-layer('stores', 'hosts');
-layer('runners', 'hosts');
-layer('search', 'runners');
-layer('report', 'search', 'stores');
+layer('search', 'definition');
+layer('report', 'search');
 layer('actions', 'report');
-layer('cli', 'actions');
-layer('api', 'actions');
+// Everything above is the harness, which works without src/services.
+layer('services', 'actions');
+layer('cli', 'services');
+layer('api', 'services');
 LAYERS.models = ['api'];
+
+/** The same for the folders of src/services, which its README describes. */
+const SERVICE_LAYERS = {
+  support: [],
+  // A test's workload can be an atomicity test, whose experiments in turn need the test.
+  definition: ['support', 'atomicity'],
+  atomicity: ['support', 'definition', 'hosts', 'runs'],
+  hosts: ['support', 'definition'],
+  // A store's snapshot reports changed rows in the format of a trial.
+  stores: ['support', 'definition', 'hosts', 'atomicity'],
+  runs: ['support', 'definition', 'hosts'],
+  simulated: ['support', 'definition', 'hosts', 'runs', 'atomicity'],
+  live: ['support', 'definition', 'hosts', 'runs', 'atomicity'],
+  maelstrom: ['support', 'definition', 'hosts', 'runs'],
+  init: ['support', 'definition', 'hosts', 'stores'],
+};
 
 const folders = (names) => `^src/(${names.join('|')})/`;
 /** The public entries that systems use. */
@@ -39,19 +54,29 @@ module.exports = {
       from: { path: '^src/', pathNot: folders(Object.keys(LAYERS)) },
       to: {},
     },
-    {
-      name: 'runners-are-independent',
-      comment: 'Code that runners share is directly in src/runners, in src/runners/experiments, or in a lower layer.',
+    ...Object.entries(SERVICE_LAYERS).map(([folder, allowed]) => ({
+      name: `services-${folder}-imports-one-way`,
+      comment: `Within src/services, ${folder} may import ${allowed.join(', ') || 'no other folder'}.`,
       severity: 'error',
-      from: { path: '^src/runners/([^/]+)/' },
-      to: { path: '^src/runners/[^/]+/', pathNot: '^src/runners/($1|experiments)/' },
+      from: { path: `^src/services/${folder}/` },
+      to: { path: '^src/services/[^/]+/', pathNot: `^src/services/(${[folder, ...allowed].join('|')})/` },
+    })),
+    {
+      name: 'runners-know-no-search',
+      comment: 'A runner executes one plan. It does not know who generates plans, or who reports the results.',
+      severity: 'error',
+      from: { path: '^src/services/[^/]+/', pathNot: '^src/services/atomicity/(actions|page)/' },
+      to: { path: folders(['search', 'report', 'actions']) },
     },
     {
-      name: 'search-knows-no-runner',
-      comment: 'The search, the reports and the actions work with any runner, through the interface Runner.',
+      name: 'atomicity-checker-reads-only-records',
+      comment: 'Like every checker, it sees only the history.',
       severity: 'error',
-      from: { path: folders(['search', 'report', 'actions']) },
-      to: { path: ['^src/runners/[^/]+/', '^src/hosts/'] },
+      from: { path: '^src/services/atomicity/checker/' },
+      to: {
+        path: '^src/',
+        pathNot: [folders(['checkers', 'history', 'support', 'services/atomicity/checker']), '/calls/(call|exchange)\.ts$'],
+      },
     },
     {
       name: 'systems-import-only-entries',

@@ -4,7 +4,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { PROGRAMS } from '../../src/support/package-files.ts';
+import { SERVICE_PROGRAMS } from '../../src/services/support/programs.ts';
 import { HERE } from '../support/build-commit.ts';
 import { runCapcheck } from '../support/run-capcheck.ts';
 
@@ -16,7 +16,7 @@ const TESTS = [
 const SHOP = { WITHOUT: 'wallet-lock', OPERATIONS: 'withdraw,transfer,book,order,pay,cancel' };
 /** Preloaded into every Node process, since perf cannot tell the driver from the servers that it starts. */
 const REPORT_USAGE = `
-  if (process.argv[1]?.includes('${PROGRAMS.liveDriver}')) process.on('exit', () => {
+  if (process.argv[1]?.includes('${SERVICE_PROGRAMS.liveDriver}')) process.on('exit', () => {
     const { user, system } = process.cpuUsage();
     require('node:fs').writeFileSync(__dirname + '/seconds', String((user + system) / 1e6));
   });`;

@@ -8,9 +8,9 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build, type OutputFile } from 'esbuild';
 import manifest from '../../package.json' with { type: 'json' };
-import { STORE_NAMES, storeEntry } from '../../src/services/stores/catalogue.ts';
+import { SERVICE_ENTRIES } from '../../src/services/entries.ts';
 import { STAMP_FILE, stampSources } from '../../src/support/fresh-build.ts';
-import { entryFile, packageFile, PRELOAD, PROGRAMS, publicEntries } from '../../src/support/package-files.ts';
+import { entryFile, packageFile, PROGRAMS, publicEntries } from '../../src/support/package-files.ts';
 import { makeFolderFor, writeAtomically } from '../../src/support/write-atomically.ts';
 import { TSC } from './compilers.ts';
 
@@ -38,14 +38,12 @@ async function bundle(): Promise<readonly OutputFile[]> {
     platform: 'node',
     write: false,
   } as const;
-  const entries = [...Object.values(publicEntries()), ...Object.values(PROGRAMS), ...STORE_NAMES.map(storeEntry)];
   // These must not import the shared chunk: they have to start quickly, or run before a checkout is rebuilt.
-  const standalone: readonly string[] = ['api/runtime', PROGRAMS.tlsFront, PROGRAMS.samplerWorker, PROGRAMS.command];
-  const isStandalone = (entry: string): boolean =>
-    standalone.includes(entry) || entry.startsWith('services/hosts/guest/');
+  const standalone = ['api/runtime', PROGRAMS.samplerWorker, PROGRAMS.command, ...SERVICE_ENTRIES.standalone];
+  const entries = [...Object.values(publicEntries()), ...Object.values(PROGRAMS), ...SERVICE_ENTRIES.shared];
   const separate = await build({
     ...common,
-    entryPoints: entries.filter(isStandalone).map(sourceOf),
+    entryPoints: standalone.map(sourceOf),
     bundle: true,
     target: 'node20',
   });
@@ -53,13 +51,13 @@ async function bundle(): Promise<readonly OutputFile[]> {
   const preload = await build({
     ...common,
     ...commonJs,
-    entryPoints: [sourceOf(PRELOAD)],
+    entryPoints: SERVICE_ENTRIES.commonJs.map(sourceOf),
     bundle: true,
     target: 'node16',
   });
   const shared = await build({
     ...common,
-    entryPoints: entries.filter((entry) => !isStandalone(entry)).map(sourceOf),
+    entryPoints: entries.filter((entry) => !standalone.includes(entry)).map(sourceOf),
     inject: ['scripts/build/shared-chunk.ts'],
     bundle: true,
     // The command and the library share their modules, since a system of `--module` uses both.

@@ -1,25 +1,12 @@
 // Removes all bundled systems from a copy of the sources, then compiles, builds and uses what remains. Needs redis-server.
 // Run: npx tsx scripts/package/check-deletion.ts
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { packageFile } from '../../src/support/package-files.ts';
 import { TSC } from '../build/compilers.ts';
-import { Project } from './project.ts';
+import { copyCheckout } from './copy-checkout.ts';
 
-const ROOT = fileURLToPath(packageFile(''));
-const COPIED = [
-  'src',
-  'vendor',
-  'scripts',
-  'examples',
-  'histories/schema',
-  'package.json',
-  'tsconfig.json',
-  'tsconfig.base.json',
-];
 const LIST = 'src/models/index.ts';
 const STALE_READ = [
   { type: 'invoke', f: 'write', value: 1 },
@@ -30,12 +17,12 @@ const STALE_READ = [
 
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-deletion-'));
 try {
-  const copy = new Project(join(folder, 'copy'), {}, []);
-  for (const path of COPIED) cpSync(join(ROOT, path), join(copy.folder, path), { recursive: true });
-  symlinkSync(join(ROOT, 'node_modules'), join(copy.folder, 'node_modules'));
+  const copy = copyCheckout(folder);
 
-  let lines = readFileSync(join(ROOT, LIST), 'utf8').split('\n');
-  const systems = readdirSync(join(ROOT, 'src/models')).filter((name) => name !== 'parts' && name !== 'index.ts');
+  let lines = readFileSync(join(copy.folder, LIST), 'utf8').split('\n');
+  const systems = readdirSync(join(copy.folder, 'src/models')).filter(
+    (name) => name !== 'parts' && name !== 'index.ts',
+  );
   for (const system of systems) {
     rmSync(join(copy.folder, 'src/models', system), { recursive: true });
     const others = lines.filter((line) => !line.includes(`./${system}/`));

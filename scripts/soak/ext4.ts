@@ -3,7 +3,7 @@
 // Needs root, loop devices, mkfs.ext4 and Python.
 // Run: npm run soak -- ext4 [programs] [first seed] [file system]
 import { execFileSync } from 'node:child_process';
-import { FILE_SYSTEMS } from '../../src/services/hosts/files/disk-files.ts';
+import { FILE_SYSTEMS } from '../../src/simulation/disk-files.ts';
 import { parseName } from '../../src/support/unknown-name-error.ts';
 import { canLeave } from './ext4/final-states.ts';
 import { drawProgram, type Observed } from './ext4/programs.ts';

@@ -144,7 +144,8 @@ export type { Attempt } from '../workloads/attempts.ts';
 export type { InputContext, OperationDefinition, UntilContext } from '../workloads/computed-inputs.ts';
 export { defineWorkload } from '../workloads/define-workload.ts';
 export type { Completion, PlannedOperation } from '../workloads/planned-operation.ts';
-export type { AtomicContext, FinalShare, OperationGenerator, Workload } from '../workloads/workload.ts';
+export type { FinalShare, OperationGenerator, Workload } from '../workloads/workload.ts';
+export type { AtomicContext } from '../services/atomicity/workload.ts';
 
 // Guarantees, and what a guarantee of your own needs
 export { entry, ignoringMisses, type KeyOperations } from '../checkers/core/operations/accesses.ts';

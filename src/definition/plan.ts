@@ -1,7 +1,6 @@
 import type { SavedChanges } from '../history/lost-changes.ts';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
-import type { Experiment } from '../services/atomicity/checker/experiment.ts';
 import type { Deviation } from '../simulation/deviations.ts';
 import type { PriorityPlan } from '../simulation/link-priorities.ts';
 import type { Topology } from '../simulation/topology.ts';
@@ -66,7 +65,7 @@ export interface Plan {
   /** The file system to use on all hosts that would otherwise use `posix`. */
   readonly fileSystem?: 'ordered';
   /** The experiments of an atomicity test. By default, a run derives them from the calls that operations make. */
-  readonly experiments?: readonly Experiment[];
+  readonly experiments?: readonly unknown[];
   /** For an atomicity test: the part of the experiments that this run performs. Default: all. */
   readonly shard?: Shard;
   /** For an atomicity test: the number of copies of the service that share the experiments. Default: 1. */

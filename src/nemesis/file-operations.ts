@@ -1,5 +1,5 @@
 // Aims crashes at file operations. The gap between two operations is too short to hit at random.
-import { SYNC } from '../services/hosts/files/disk-files.ts';
+import { SYNC } from '../simulation/disk-files.ts';
 import { mix } from '../simulation/hash.ts';
 import { purposeOf } from '../simulation/keyed-random.ts';
 import type { Node } from '../simulation/node.ts';

@@ -1,5 +1,5 @@
 import type { SavedChanges } from '../history/lost-changes.ts';
-import type { RandomInt, DiskFiles, FileSystemName } from '../services/hosts/files/disk-files.ts';
+import type { RandomInt, DiskFiles, FileSystemName } from './disk-files.ts';
 import { Future } from './future.ts';
 import { mix } from './hash.ts';
 import { type KeyedRandom, purposeOf } from './keyed-random.ts';

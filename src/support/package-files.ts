@@ -10,23 +10,8 @@ export const PROGRAMS = {
   partWorker: 'search/parallel-check/part-worker',
   probeWorker: 'cli/workers/probe-worker',
   samplerWorker: 'support/endless-loops/sampler-worker',
-  serviceWorker: 'services/simulated/service-worker',
-  prepareMain: 'services/simulated/commands/prepare-main',
-  wasiWorker: 'services/hosts/wasi/wasi-worker',
-  processWorker: 'services/maelstrom/engines/real-time/process-worker',
-  liveDriver: 'services/live/driver/main',
-  typescriptRegister: 'services/live/typescript/register',
-  typescriptHooks: 'services/live/typescript/hooks',
-  postgresFront: 'services/stores/postgres/front',
-  storeGateway: 'services/stores/gateway/main',
-  tlsFront: 'services/live/tls-front',
-  libraryServer: 'services/hosts/guest/library-server',
-  paymentProvider: 'services/hosts/guest/payment-provider',
   determinismJob: 'cli/workers/determinism-process',
 } as const;
-
-/** The module that live Node processes load behind proxies. It is built as one CommonJS file, for `--require`. */
-export const PRELOAD = 'services/live/proxies/preload';
 
 /** The folder of the running code: `dist` or `src`. */
 export const CODE_ROOT: URL = new URL('../', import.meta.url);

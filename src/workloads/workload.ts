@@ -1,10 +1,7 @@
 import type { CopyReaders } from '../checkers/convergence/replicas-agree.ts';
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import type { Vocabulary } from '../history/text/vocabulary.ts';
-import type { Accepted } from '../services/atomicity/checker/accept.ts';
-import type { JobQueue } from '../services/atomicity/queues/job-queue.ts';
 import type { Phases } from '../simulation/phases.ts';
-import type { Untyped } from '../support/json-data.ts';
 import { MICROS_PER_MILLI } from '../support/units.ts';
 import type { Padding } from './padding.ts';
 import type { Completion, DrawnOperation, PlannedOperation } from './planned-operation.ts';
@@ -28,42 +25,11 @@ export interface Workload<Calls = UntypedCalls> extends Vocabulary {
   readonly copies?: CopyReaders;
   /** Set by the option `padding`. */
   readonly padding?: Padding;
-  /** Set by `workloads.atomic`. Runners then perform experiments, and use neither the generator nor a client. */
-  readonly atomic?: AtomicOperations;
   /**
    * Type-only, never set. Declares each operation's argument and result under its camel-case name, as in `{ add(amount:
    * number): unknown; read(): number }`. `defineTest` uses it to type the client functions.
    */
   readonly calls?: Calls;
-}
-
-/**
- * The context passed to each `workloads.atomic` operation.
- *
- * @experimental
- */
-export interface AtomicContext<Setup = Untyped> {
-  /** A copy of the result of the test's `setup`. */
-  readonly setup: Setup;
-  /** 0 or 1. Requests race with different callers, so they can send different data, and also with the same one. */
-  readonly caller: number;
-  /** Returns a host name for the role. With several hosts, each race runs both on one host and across hosts. */
-  readonly pick: (role: string) => string;
-  /** The host names of all nodes of a role. */
-  readonly hosts: (role: string) => readonly string[];
-}
-
-/** Sends one request, and resolves with its reply, or with the part of it that must be compared. */
-export type AtomicOperation<Setup = Untyped> = (context: AtomicContext<Setup>) => unknown;
-
-/** The arguments of `workloads.atomic`. */
-export interface AtomicOperations extends Accepted {
-  readonly operations: Readonly<Record<string, AtomicOperation>>;
-  readonly readers: readonly string[];
-  readonly final: readonly string[];
-  readonly queues: readonly JobQueue[];
-  readonly reset?: AtomicOperation;
-  readonly repairMillis?: number;
 }
 
 /** Computes the inputs of one run. All clients share it. */

@@ -6,9 +6,9 @@
 import { cpSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { command } from '../../src/services/definition/nodes/command.ts';
-import type { FileSystemName } from '../../src/services/hosts/files/disk-files.ts';
 import type { BootedMachine } from '../../src/services/hosts/node/process/machine.ts';
 import { prepareSupervised } from '../../src/services/simulated/commands/supervised-role.ts';
+import type { FileSystemName } from '../../src/simulation/disk-files.ts';
 import { on, runHosts, type RunOptions, type ServiceRun } from './service-run.ts';
 import { serviceTest } from './service-test.ts';
 import { temporaryFolder } from './temporary-folder.ts';

@@ -2,7 +2,7 @@
 // must occur, and no other.
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { FileSystemName } from '../../src/services/hosts/files/disk-files.ts';
+import type { FileSystemName } from '../../src/simulation/disk-files.ts';
 import type { Simulation } from '../../src/simulation/simulation.ts';
 import { DISK_HOSTS, type DiskHost, runScripts } from '../helpers/file-scripts.ts';
 import { requireHosts } from '../helpers/programs.ts';

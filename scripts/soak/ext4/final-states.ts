@@ -1,11 +1,11 @@
 // Searches for a seed with which the model leaves the files that ext4 has left. It drives the disk of a Node host without a
 // process, since a rare state takes thousands of attempts.
-import { type FileSystemName, SECTOR_BYTES } from '../../../src/services/hosts/files/disk-files.ts';
 import type { Range } from '../../../src/services/hosts/files/file-changes.ts';
 import { Directory, type File, type Inode } from '../../../src/services/hosts/files/inode.ts';
 import type { Volume, VolumeBase } from '../../../src/services/hosts/files/volume.ts';
 import { locate, type Location } from '../../../src/services/hosts/node/platform/fs/lookup.ts';
 import { NodeDisk } from '../../../src/services/hosts/node/platform/fs/node-disk.ts';
+import { type FileSystemName, SECTOR_BYTES } from '../../../src/simulation/disk-files.ts';
 import { Host } from '../../../src/simulation/host.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import { zonePlace } from '../../../src/simulation/topology.ts';

@@ -1,6 +1,6 @@
 // Repeats a program on the simulated hosts, two steps in each second, with the faults that it has met on ext4.
 import { mkdtempSync } from 'node:fs';
-import { type FileSystemName, PAGE_BYTES } from '../../../src/services/hosts/files/disk-files.ts';
+import { type FileSystemName, PAGE_BYTES } from '../../../src/simulation/disk-files.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
 import { runScripts } from '../../../test/helpers/file-scripts.ts';
 import { temporaryFolder } from '../../../test/helpers/temporary-folder.ts';

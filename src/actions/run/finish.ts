@@ -30,8 +30,6 @@ import type { CheckedRun } from '../../search/plans/check-run.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import type { Setting } from '../../search/plans/setting.ts';
 import { adviseOnFileSystem } from '../../search/shrink/shrunk-from.ts';
-import { analysisOf } from '../../services/atomicity/checker/atomicity.ts';
-import { resultsByCombination } from '../../services/atomicity/checker/combination-results.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
@@ -157,12 +155,10 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
         return writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete);
       })
     : null;
-  const analysis =
-    planned === 1 &&
-    lastRun &&
-    analysisOf(systemNamed(systems, lastRun.result.system).claim.guarantees, lastRun.run.history);
+  const combinations =
+    planned === 1 && lastRun && systemNamed(systems, lastRun.result.system).experiments?.resultsOf(lastRun.run.history);
   return {
-    ...(analysis && { combinations: resultsByCombination(analysis) }),
+    ...(combinations && { combinations }),
     codeVersion: head.codeVersion,
     verdict: isVacuous ? 'vacuous' : overall,
     ended,

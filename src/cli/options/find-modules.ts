@@ -1,4 +1,4 @@
-import type { Module, TestModule } from '../../definition/catalog.ts';
+import type { TestModule } from '../../services/load-catalog.ts';
 import { SIMULATED_STORES, STORE_NAMES, storeFile } from '../../services/stores/catalogue.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
@@ -27,7 +27,7 @@ export interface WantedCode {
 export function findModules(
   { bundled, file, names: given }: WantedCode,
   changes: Pick<TestModule, 'isLive' | 'overrides' | 'options'>,
-): readonly Module[] {
+): readonly (string | TestModule)[] {
   // The catalog would treat a URL as bundled code.
   if (file?.startsWith('file:')) throw new UsageError(`expected a file path, not the URL ${file}.`);
   // Loading the bundled systems takes longer than a run, and a command that names only a file cannot mean them.

@@ -1,12 +1,13 @@
 // Translates the flags that name, change or define a test into the modules of a catalog.
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Catalog, Module } from '../../definition/catalog.ts';
+import type { Catalog } from '../../definition/catalog.ts';
+import { variantName } from '../../definition/export-names.ts';
 import type { Plan, RecordedOptions } from '../../definition/plan.ts';
 import { maelstromNode } from '../../services/definition/nodes/maelstrom-node.ts';
 import type { TestOverrides } from '../../services/definition/tests/test.ts';
 import type { TestDefinition } from '../../services/definition/tests/test-definition.ts';
-import { variantName } from '../../services/definition/tests/test-names.ts';
+import type { TestModule } from '../../services/load-catalog.ts';
 import { SIMULATED_STORES, STORE_NAMES } from '../../services/stores/catalogue.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
@@ -51,7 +52,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
     throw new UsageError(`--bin and ${module} both specify a system; remove one.`);
   const store = module !== undefined && SIMULATED_STORES.has(module) ? [module] : [];
   const file = store.length > 0 ? undefined : (module ?? process.env['CAPCHECK_MODULE']);
-  const modulesOfCase = (path: string, plan: Plan): readonly Module[] => {
+  const modulesOfCase = (path: string, plan: Plan): readonly (string | TestModule)[] => {
     const options = readRecorded(path, plan);
     const [name = ''] = plan.system.split('/');
     const isStore = STORE_NAMES.includes(name) || SIMULATED_STORES.has(name);
@@ -71,7 +72,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
             names: [...code.names, ...store],
           });
     const key = JSON.stringify(modules);
-    const catalog = catalogs.get(key) ?? (await (await import('../../definition/catalog.ts')).loadCatalog(modules));
+    const catalog = catalogs.get(key) ?? (await (await import('../../services/load-catalog.ts')).loadCatalog(modules));
     catalogs.set(key, catalog);
     return catalog;
   };
@@ -112,7 +113,7 @@ function chooseModules(
   options: RecordedOptions,
   bin: string | undefined,
   code: NamedCode & WantedCode,
-): readonly Module[] {
+): readonly (string | TestModule)[] {
   const flags = parseFlags(options);
   const { live: isLive = false, timeLimit, recovery, clients, pace, proxies, archiveData, select, exhaustive } = flags;
   if (!isLive) refuseFlags(options, ['pace', 'proxies', 'archiveData'], 'requires --live');

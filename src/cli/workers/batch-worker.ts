@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
-import { loadCatalog } from '../../definition/catalog.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
 import type { BatchWorkerData } from '../../search/engine/engine.ts';
 import { runBatch, type RunOutcome } from '../../search/engine/run-batch.ts';
 import { performRecallTask, type RecallOutcome, type RecallTask } from '../../search/recall/recall-task.ts';
+import { loadCatalog } from '../../services/load-catalog.ts';
 import { hasPassed } from '../../support/deadline.ts';
 
 const { modules, deadline } = workerData as BatchWorkerData;

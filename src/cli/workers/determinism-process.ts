@@ -1,8 +1,8 @@
 // Entry point for the child processes of the determinism check. Reads a job from standard input, and writes one line of
 // JSON per plan.
 import { readFileSync } from 'node:fs';
-import { loadCatalog } from '../../definition/catalog.ts';
 import { type Job, runJob } from '../../search/determinism/run-job.ts';
+import { loadCatalog } from '../../services/load-catalog.ts';
 
 const job = JSON.parse(readFileSync(0, 'utf8')) as Job;
 const { systems } = await loadCatalog(job.modules);

@@ -1,7 +1,8 @@
 import { workerData } from 'node:worker_threads';
-import { loadCatalog, type Module } from '../../definition/catalog.ts';
+import type { Module } from '../../definition/catalog.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import { type Probe, probe, type ProbeTask } from '../../search/shrink/probe.ts';
+import { loadCatalog } from '../../services/load-catalog.ts';
 
 const { systems } = await loadCatalog(workerData as readonly Module[]);
 

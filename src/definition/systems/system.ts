@@ -19,6 +19,7 @@ import type { Secrets } from '../secrets/secrets.ts';
 import type { Capabilities } from './capabilities.ts';
 import type { Claim } from './claim.ts';
 import type { CodeSource } from './code-source.ts';
+import type { Experiments } from './experiments.ts';
 import type { Original } from './original.ts';
 import type { Override } from './overrides.ts';
 
@@ -133,6 +134,8 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly secrets?: Secrets;
   /** Executes its plans. Default: the simulation, with the nodes of `build`. */
   readonly runner?: Runner;
+  /** Set if its runner has the capability `runsExperiments`. */
+  readonly experiments?: Experiments;
   /** For a test: the flags that changed it. Plans record them. */
   readonly options?: RecordedOptions;
   /** How the user referred to the system's code. Set by `loadCatalog`. */

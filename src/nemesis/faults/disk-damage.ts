@@ -1,4 +1,4 @@
-import type { DamageKind } from '../../services/hosts/files/disk-files.ts';
+import type { DamageKind } from '../../simulation/disk-files.ts';
 import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Simulation } from '../../simulation/simulation.ts';

@@ -1,4 +1,4 @@
-import { EXPERIMENTS } from './case/call-styles.ts';
+import { CALLS } from './case/call-styles.ts';
 import { OVERVIEW } from './overview/styles.ts';
 
 /** Colours by meaning. Text has a contrast of at least 4.5 on the background, signs and bars at least 3. */
@@ -370,4 +370,4 @@ circle.likelihood.jump { fill: var(--bad); }
 `;
 
 /** The stylesheet of all pages. */
-export const STYLESHEET: string = COLOURS + PAGE + TABLES + TIMELINE + PLOTS + OVERVIEW + EXPERIMENTS;
+export const STYLESHEET: string = COLOURS + PAGE + TABLES + TIMELINE + PLOTS + OVERVIEW + CALLS;

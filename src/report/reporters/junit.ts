@@ -1,5 +1,6 @@
 import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
 import { shownKind } from '../../checkers/core/invariants.ts';
+import type { CombinationResult } from '../../definition/systems/experiments.ts';
 import type {
   CampaignSummary,
   CanaryReport,
@@ -9,7 +10,6 @@ import type {
 } from '../../search/campaign/summary.ts';
 import type { BrokenRun } from '../../search/engine/run-batch.ts';
 import { type Setting, settingKey, settingOf } from '../../search/plans/setting.ts';
-import type { CombinationResult } from '../../services/atomicity/checker/combination-results.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { describeGroup, titleOf } from './text/group-text.ts';
 import { nameSetting } from './text/reproduce.ts';

@@ -2,9 +2,9 @@ import type { ExpectedVerdict } from '../../checkers/core/claims/expected-verdic
 import type { Score } from '../../checkers/core/claims/scorecard.ts';
 import type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import type { CombinationResult } from '../../definition/systems/experiments.ts';
 import { partOf } from '../../history/text/plain-text.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
-import type { CombinationResult } from '../../services/atomicity/checker/combination-results.ts';
 import type { BrokenRun } from '../engine/run-batch.ts';
 import type { RunResult } from '../plans/run-result.ts';
 import type { SeedRange, Setting } from '../plans/setting.ts';

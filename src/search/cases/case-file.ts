@@ -12,11 +12,10 @@ import { show } from '../../history/history-error.ts';
 import { behaviorOf, FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { whyInvalid } from '../../nemesis/invalid-faults.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
-import { faultOf, operationsOf } from '../../services/atomicity/checker/experiment.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import { writeOwnFile } from '../../support/own-files.ts';
 import { compileSchema } from '../../support/schemas.ts';
-import { parseName, UnknownNameError } from '../../support/unknown-name-error.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import type { Signature } from '../shrink/signature.ts';
@@ -230,20 +229,8 @@ export function validateCase(systems: readonly System[], path: string, given: un
       throw new CaseError(path, `field "plan.${field}" applies only to atomicity tests.`);
   if (plan.operations.length > 0 && capabilitiesOf(system).runsExperiments)
     throw new CaseError(path, 'field "plan.operations" must be empty in an atomicity test.');
-  for (const experiment of plan.experiments ?? []) {
-    const { kind, actors, subjects, steps } = experiment;
-    if ([...subjects, ...steps.map(({ actor }) => actor)].some((position) => position >= actors.length))
-      throw new CaseError(
-        path,
-        `field "plan.experiments" refers to an actor beyond the ${actors.length} that it lists.`,
-      );
-    if (kind !== 'serial' && subjects.length === 0)
-      throw new CaseError(path, `a ${kind} in "plan.experiments" needs "subjects".`);
-    if (kind === 'interruption' && faultOf(experiment) === undefined)
-      throw new CaseError(path, 'an interruption in "plan.experiments" needs a step with "loses" or "delayMillis".');
-  }
-  for (const name of plan.experiments?.flatMap(operationsOf) ?? [])
-    lookUp(path, 'experiments', () => parseName('operation', name, Object.keys(system.claim.operations)));
+  const flaw = lookUp(path, 'experiments', () => system.experiments?.whyInvalid(plan.experiments ?? []));
+  if (flaw !== undefined) throw new CaseError(path, flaw);
   checkReferences(path, plan, system);
   const problem = whyUnsupportedCluster(system, plan);
   if (problem !== undefined) throw new CaseError(path, problem);

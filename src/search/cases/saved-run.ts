@@ -15,7 +15,6 @@ import { SAVED_RUN_NAME } from '../../history/run-folder.ts';
 import { outputOf } from '../../history/text/output-lines.ts';
 import { countOf, fileNameOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
-import { TRIAL, type Trial } from '../../services/atomicity/checker/trial.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { refuseForeignFile, writeOwnFile } from '../../support/own-files.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
@@ -212,7 +211,7 @@ export async function saveRun(
     ...(isUnreplayable && { isUnreplayable }),
     ...(shrunk && { shrunk }),
   });
-  if (checked.run.plan.experiments === undefined) writeCauses(caseFile, checked);
+  if (checked.run.plan.experiments === undefined) writeCauses(system, caseFile, checked);
 }
 
 /** Writes the case of a run, and also the run itself unless the case is certain to reproduce it. */
@@ -233,16 +232,15 @@ export function removeRun(caseFile: string): void {
 }
 
 /** Writes a separate case for each atomicity finding, containing just the experiment that showed it. */
-function writeCauses(caseFile: string, { run: { plan, history }, result }: CheckedRun): void {
+function writeCauses(system: System, caseFile: string, { run: { plan, history }, result }: CheckedRun): void {
   const { shard: _, copies: __, ...undivided } = plan;
   for (const [i, { guarantee, anomaly }] of violationsOf(result).entries()) {
-    const entry = history.observations(TRIAL).find(({ index }) => index === anomaly.operations[0]);
-    if (anomaly.cause === undefined || entry === undefined) continue;
-    const experiments = [(entry.value as Trial).experiment];
+    const experiment = system.experiments?.behind(anomaly, history);
+    if (experiment === undefined) continue;
     const expected = { guarantee, kind: anomaly.kind };
     writeCase(causeFile(caseFile, plan, i), {
       format: 'capcheck-case/1',
-      plan: { ...undivided, experiments },
+      plan: { ...undivided, experiments: [experiment] },
       expected,
     });
   }

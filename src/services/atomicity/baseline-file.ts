@@ -1,13 +1,13 @@
 // The baseline of an atomicity test: a file beside the test, with one entry for each known finding.
 import { existsSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';
+import { variantName } from '../../definition/export-names.ts';
 import { isPlainObject } from '../../history/canonical.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import type { TestOrigin } from '../definition/tests/test.ts';
-import { variantName } from '../definition/tests/test-names.ts';
 import { type Baseline, checkEntry, type KnownDifference } from './checker/accept.ts';
 import { byFinding } from './checker/baseline.ts';
 

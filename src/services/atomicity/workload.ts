@@ -1,10 +1,44 @@
 import type { Untyped } from '../../support/json-data.ts';
 import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
-import type { AtomicContext, AtomicOperation, Workload } from '../../workloads/workload.ts';
-import { type AcceptedDifference, checkEntry } from './checker/accept.ts';
+import type { Workload } from '../../workloads/workload.ts';
+import { type Accepted, type AcceptedDifference, checkEntry } from './checker/accept.ts';
 import { atomicity } from './checker/atomicity.ts';
 import { completeQueue } from './queues/declared-queues.ts';
 import type { JobQueue } from './queues/job-queue.ts';
+
+/**
+ * The context passed to each `workloads.atomic` operation.
+ *
+ * @experimental
+ */
+export interface AtomicContext<Setup = Untyped> {
+  /** A copy of the result of the test's `setup`. */
+  readonly setup: Setup;
+  /** 0 or 1. Requests race with different callers, so they can send different data, and also with the same one. */
+  readonly caller: number;
+  /** Returns a host name for the role. With several hosts, each race runs both on one host and across hosts. */
+  readonly pick: (role: string) => string;
+  /** The host names of all nodes of a role. */
+  readonly hosts: (role: string) => readonly string[];
+}
+
+/** Sends one request, and resolves with its reply, or with the part of it that must be compared. */
+export type AtomicOperation<Setup = Untyped> = (context: AtomicContext<Setup>) => unknown;
+
+/** The arguments of `workloads.atomic`. */
+export interface AtomicOperations extends Accepted {
+  readonly operations: Readonly<Record<string, AtomicOperation>>;
+  readonly readers: readonly string[];
+  readonly final: readonly string[];
+  readonly queues: readonly JobQueue[];
+  readonly reset?: AtomicOperation;
+  readonly repairMillis?: number;
+}
+
+/** The result of `workloads.atomic`. Runners perform its experiments, and use neither a generator nor a client. */
+export interface AtomicWorkload extends Workload {
+  readonly atomic: AtomicOperations;
+}
 
 /**
  * Options of `workloads.atomic`.
@@ -60,7 +94,7 @@ export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
 export function atomic<Name extends string, Setup = Untyped>(
   operations: Readonly<Record<Name, AtomicOperation<Setup>>>,
   options: AtomicOptions<NoInfer<Name>, NoInfer<Setup>> = {},
-): Workload {
+): AtomicWorkload {
   const names = Object.keys(Object(operations)) as Name[];
   if (names.length === 0 || Array.isArray(operations))
     throw invalid(`expected an object of named operations, such as { pay: () => api.post('/pay') }`);

@@ -2,10 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { entryFile } from '../../support/package-files.ts';
 import type { Argv } from '../definition/nodes/live-role.ts';
 import { aliasesOf, type Test } from '../definition/tests/test.ts';
 import { execute } from '../support/processes.ts';
+import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 
 /** The variables that point to trusted certificates: for Node, OpenSSL and Go, Python's `requests`, and curl. */
@@ -45,5 +46,5 @@ export function secureContextFor(test: Test): SecureContext | undefined {
  * driver process.
  */
 export function tlsFront(): Argv {
-  return [process.execPath, fileURLToPath(entryFile(PROGRAMS.tlsFront)), process.env[TRUST[0]!]!];
+  return [process.execPath, fileURLToPath(entryFile(SERVICE_PROGRAMS.tlsFront)), process.env[TRUST[0]!]!];
 }

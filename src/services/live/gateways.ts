@@ -1,7 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { entryFile } from '../../support/package-files.ts';
 import type { GatewayReport } from '../definition/nodes/live-role.ts';
 import type { Test } from '../definition/tests/test.ts';
+import { SERVICE_PROGRAMS } from '../support/programs.ts';
 
 /**
  * The gateway processes for a test's already running servers. Each gateway drops its database when its channel to this
@@ -20,7 +21,7 @@ export class Gateways {
     const entries = Object.entries(nodes).flatMap(([role, { live }]) => {
       if (live?.server === undefined) return [];
       // Detach the gateway, so that Ctrl-C doesn't kill it before it has dropped its database.
-      const child = fork(entryFile(PROGRAMS.storeGateway), {
+      const child = fork(entryFile(SERVICE_PROGRAMS.storeGateway), {
         detached: true,
         execArgv: [],
         stdio: ['ignore', 'ignore', 'inherit', 'ipc'],

@@ -6,10 +6,11 @@ import type { Plan } from '../../definition/plan.ts';
 import type { Ending, RunOutput } from '../../definition/run.ts';
 import type { RunContext } from '../../definition/systems/system.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
-import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { entryFile } from '../../support/package-files.ts';
 import { type ServiceTest, supervisedRolesOf } from '../definition/tests/test.ts';
 import { inNamespaces, SEARCH_PATH } from '../support/machine.ts';
 import { endWithThisProcess, forEachLine, killAfterThisProcess, unlessExited } from '../support/processes.ts';
+import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
@@ -110,7 +111,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
 }
 
 function startDriver(isIsolated: boolean, env: NodeJS.ProcessEnv): ChildProcess {
-  const node = [process.execPath, fileURLToPath(entryFile(PROGRAMS.liveDriver))];
+  const node = [process.execPath, fileURLToPath(entryFile(SERVICE_PROGRAMS.liveDriver))];
   const prefix = isIsolated ? [...endWithThisProcess(), ...inNamespaces()] : [];
   const [program = '', ...args] = [...prefix, ...node];
   const driver = spawn(program, args, {

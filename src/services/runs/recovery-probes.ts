@@ -2,11 +2,11 @@ import { hasOnlyReads } from '../../checkers/availability/answers.ts';
 import type { ProbeResult } from '../../checkers/recovery/probes.ts';
 import { FINAL_ATTEMPTS, isAnswer } from '../../checkers/recovery/recovery.ts';
 import type { Plan } from '../../definition/plan.ts';
+import { httpStatusIn } from '../../history/text/request-errors.ts';
 import { clientNumber } from '../../simulation/topology.ts';
 import type { Completion } from '../../workloads/planned-operation.ts';
 import { Random } from '../../workloads/random.ts';
 import type { Call, Inputs, OperationGenerator, Workload } from '../../workloads/workload.ts';
-import { statusOf } from '../definition/clients/http/http-error.ts';
 import type { ServiceTest } from '../definition/tests/test.ts';
 
 /**
@@ -142,7 +142,7 @@ export class RecoveryProbes {
         target.successes++;
         continue;
       }
-      const isRefusal = (type === 'fail' && extra?.['sent'] !== false) || (statusOf(error) ?? 500) < 500;
+      const isRefusal = (type === 'fail' && extra?.['sent'] !== false) || (httpStatusIn(error) ?? 500) < 500;
       // Count a refusal as an answer if the operation is known to work. The input was probably unsuitable, or this host
       // is now a standby.
       if (isRefusal && (this.#working.has(kind) || (type === 'fail' && this.#isRejection(f, error)))) continue;

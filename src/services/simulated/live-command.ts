@@ -1,9 +1,9 @@
 import { basename, dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { variantName } from '../../definition/export-names.ts';
 import { CODE_ROOT } from '../../support/package-files.ts';
 import { shellWord } from '../../support/shell-words.ts';
 import type { TestOrigin } from '../definition/tests/test.ts';
-import { variantName } from '../definition/tests/test-names.ts';
 
 /** The command that runs a test live. A bundled store is named by its folder. */
 export function liveCommandOf({ file, exportName }: TestOrigin): string {

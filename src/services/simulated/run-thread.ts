@@ -5,9 +5,10 @@ import type { Plan } from '../../definition/plan.ts';
 import type { RunOptions, RunOutput } from '../../definition/run.ts';
 import { History } from '../../history/history.ts';
 import type { EventLog } from '../../simulation/digest.ts';
-import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { entryFile } from '../../support/package-files.ts';
 import { slowStepReporter } from '../../support/slow-steps.ts';
 import type { TestOrigin } from '../definition/tests/test.ts';
+import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import {
   type PlainRun,
   PROGRESS,
@@ -53,7 +54,7 @@ export class RunThread {
     const workerData: ThreadData = { origin, port: port2, counters: this.#counters };
     this.#port = port1;
     const options = { workerData, transferList: [port2], execArgv: [], resourceLimits: RESOURCE_LIMITS };
-    this.#worker = new Worker(entryFile(PROGRAMS.serviceWorker), options);
+    this.#worker = new Worker(entryFile(SERVICE_PROGRAMS.serviceWorker), options);
     // Don't report the error here. This event can't fire while `simulate` is blocking, so `simulate` detects a dead
     // thread itself.
     this.#worker.on('error', () => (this.#isAlive = false));

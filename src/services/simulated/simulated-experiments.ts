@@ -6,11 +6,11 @@ import type { Kernel } from '../../simulation/kernel.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
-import type { Workload } from '../../workloads/workload.ts';
 import type { Environment } from '../atomicity/experiments/environment.ts';
 import { Stopped } from '../atomicity/experiments/experimenter.ts';
 import { runExperiments } from '../atomicity/experiments/run-experiments.ts';
 import { ServiceUnderTest } from '../atomicity/experiments/service-under-test.ts';
+import type { AtomicWorkload } from '../atomicity/workload.ts';
 import type { CallSource } from '../definition/calls/interceptor.ts';
 import { startOrderOf } from '../definition/nodes/role-life.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
@@ -62,7 +62,7 @@ export function simulateExperiments(simulation: Simulation, cluster: Cluster, op
   simulation.recorder.record('nemesis', 'info', 'topology', plan.topology);
   withEnvironment(simulation, cluster, options, async (environment, { workload, setup }) => {
     const result = await runSetup({ ...test, ...(setup && { setup }) }, plan);
-    await runExperiments(new ServiceUnderTest(test, (workload as Workload).atomic!, result, environment), plan);
+    await runExperiments(new ServiceUnderTest(test, (workload as AtomicWorkload).atomic, result, environment), plan);
   });
 }
 

@@ -8,10 +8,9 @@ import type { Operation } from '../../../src/history/operation.generated.ts';
 import type { Environment } from '../../../src/services/atomicity/experiments/environment.ts';
 import { runExperiments } from '../../../src/services/atomicity/experiments/run-experiments.ts';
 import { ServiceUnderTest } from '../../../src/services/atomicity/experiments/service-under-test.ts';
-import { atomic } from '../../../src/services/atomicity/workload.ts';
+import { atomic, type AtomicOperation } from '../../../src/services/atomicity/workload.ts';
 import { CallLayer } from '../../../src/services/definition/calls/call-layer.ts';
 import type { ServiceTest } from '../../../src/services/definition/tests/test.ts';
-import type { AtomicOperation } from '../../../src/workloads/workload.ts';
 import { checkAtomicity } from '../check-atomicity.ts';
 import { toyProtocol } from './connection.ts';
 import { TOY_QUEUE } from './queue.ts';
@@ -113,5 +112,5 @@ function serviceOf(toy: Toy, history: Operation[], settling: (() => void)[]): Se
     timeoutMillis: TIMEOUT_MILLIS,
     overrides: {},
   };
-  return new ServiceUnderTest(test as unknown as ServiceTest, workload.atomic!, undefined, environment);
+  return new ServiceUnderTest(test as unknown as ServiceTest, workload.atomic, undefined, environment);
 }

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { loadCatalog } from '../../../src/definition/catalog.ts';
 import { caseCommand } from '../../../src/report/command-line.ts';
 import { codeVersion } from '../../../src/search/cases/code-version.ts';
+import { loadCatalog } from '../../../src/services/load-catalog.ts';
 
 test('a plain path is not quoted', () => {
   expect(caseCommand({}, 'replay', 'reports/cases/a-b_1.json')).toBe('npx capcheck replay reports/cases/a-b_1.json');

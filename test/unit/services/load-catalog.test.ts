@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { loadCatalog } from '../../../src/definition/catalog.ts';
+import { loadCatalog } from '../../../src/services/load-catalog.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 test.each(['shop-fixed', 'shop/fixed'])(

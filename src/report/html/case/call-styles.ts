@@ -1,5 +1,5 @@
 /** The part of the stylesheet for the calls and rows of an atomicity test, and the calls of cited operations. */
-export const EXPERIMENTS = `
+export const CALLS = `
 .calls, .states { table-layout: fixed; min-width: 44rem; }
 .calls th, .calls td { border-left: 4px solid transparent; padding: .1rem 1rem .1rem .4rem; }
 .calls thead th { padding-bottom: .4rem; }

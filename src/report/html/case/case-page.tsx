@@ -2,8 +2,6 @@ import { Fragment, type VNode } from 'preact';
 import { REPLICA } from '../../../checkers/convergence/replicas-agree.ts';
 import { measureProgress, type Progress } from '../../../checkers/progress/measure-progress.ts';
 import { words } from '../../../history/text/plain-text.ts';
-import { analysisOf } from '../../../services/atomicity/checker/atomicity.ts';
-import { ExperimentsPage } from '../../../services/atomicity/page/experiments-page.tsx';
 import { Folded } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { linearizationOf } from '../linearization/linearization.ts';
@@ -34,10 +32,16 @@ export interface PageContent {
   readonly data?: PageData;
 }
 
+/** A system whose runs need another report than a timeline of operations. */
+export interface HasOwnPage {
+  /** Returns the body of a run's report, or undefined for the usual one. */
+  pageOf?(view: CaseView, failure: FailureCase, isAlone: boolean): VNode | undefined;
+}
+
 /** The run report. If `isAlone`, it has no links to the campaign's other pages. */
 export function caseContent(
   failure: FailureCase,
-  system: SystemFacts | undefined,
+  system: (SystemFacts & HasOwnPage) | undefined,
   { isAlone = false }: { readonly isAlone?: boolean } = {},
 ): PageContent {
   const view = caseViewOf(failure, system);
@@ -45,10 +49,8 @@ export function caseContent(
   const what = view.witness === undefined ? 'run' : words(view.witness.anomaly.kind);
   const who = [result.system, ...(result.variant === null ? [] : [result.variant])].join(' ');
   const title = `${what} in ${who}, seed ${result.seed} · capcheck`;
-  const analysis = analysisOf(system?.claim.guarantees ?? [], view.history);
-  // If an atomicity run failed without any findings, a server must have died, so use the ordinary failure report.
-  if (analysis !== undefined && (analysis.causes.length > 0 || view.witness === undefined))
-    return { title, body: <ExperimentsPage view={view} failure={failure} analysis={analysis} isAlone={isAlone} /> };
+  const body = system?.pageOf?.(view, failure, isAlone);
+  if (body !== undefined) return { title, body };
   return pageOf(
     title,
     view,

@@ -1,12 +1,12 @@
 import type { VNode } from 'preact';
 import { clipped, countOf, instantText, millisText, printable, words } from '../../../history/text/plain-text.ts';
 import { plainValue, valueText } from '../../../history/text/values.ts';
-import { shortText } from '../../../services/atomicity/page/steps.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { ScrollTable } from '../document.tsx';
 import { faultText } from '../faults.ts';
 import type { CallColumn, SentCall } from './call-columns.ts';
 import { type CaseView, causesOf, isNeeded } from './case-view.ts';
+import { shortText } from './short-sql.ts';
 
 const MAX_TEXT_LENGTH = 180;
 const MAX_RESULT_LENGTH = 50;

@@ -18,6 +18,7 @@ import { TICK_MILLIS } from './timing.ts';
  */
 export async function runExperiments(service: ServiceUnderTest, plan: Plan): Promise<void> {
   const { test, environment } = service;
+  const listed = plan.experiments as readonly Experiment[] | undefined;
   const all = Object.keys(test.workload.operations);
   const { operations: names = all, touching, isExhaustive = false } = test.overrides;
   const scheduler = new Scheduler(service);
@@ -43,14 +44,14 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
     hasInterruptions: plan.preset !== 'none',
     // Slow calls cost real time in a live test.
     hasSlowCalls: plan.preset !== 'none' && (environment.isSimulated || isExhaustive),
-    isCase: plan.experiments !== undefined,
+    isCase: listed !== undefined,
   };
   environment.record(EXPERIMENTER, 'info', FIRST_TRIAL, scope);
 
   const experimenter = new Experimenter(scheduler, scope);
   const operations = await observeOperations(experimenter, names);
   const timestampWrites = isExhaustive ? new Set<string>() : timestampWritesOf(experimenter, operations);
-  const combinations = plan.experiments ? await performCase(experimenter, plan.experiments) : combinationsOf(scope);
+  const combinations = listed ? await performCase(experimenter, listed) : combinationsOf(scope);
   for (const one of operations) await findPrerequisite(experimenter, one, operations);
   const search = new Search(experimenter, combinations, { operations, isExhaustive, timestampWrites });
   await search.race();
@@ -63,9 +64,9 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   for (const order of experimenter.specification.orders)
     if (experimenter.specification.variantsOf(order).length > 1) await experimenter.stabilize(order);
   // Restarts and expiries come last, since they may end the sessions that `setup` created.
-  if (plan.experiments?.some(({ isCold }) => isCold) ?? true)
+  if (listed?.some(({ isCold }) => isCold) ?? true)
     await search.raceColdStarts((race) => combinations.some((own) => own.join() === operationsOf(race).join()));
-  if (plan.experiments?.some(waitMillisOf) ?? true) await search.raceAfterExpiry();
+  if (listed?.some(waitMillisOf) ?? true) await search.raceAfterExpiry();
   environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await limitsOf(experimenter, operations, search.races));
 }
 

@@ -1,6 +1,5 @@
 import { isPlainObject } from '../../../history/canonical.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
-import type { AtomicContext, AtomicOperations } from '../../../workloads/workload.ts';
 import type { Call } from '../../definition/calls/call.ts';
 import type { Exchange } from '../../definition/calls/exchange.ts';
 import { ClientContract, textOf } from '../../definition/clients/client-functions.ts';
@@ -12,6 +11,7 @@ import { within } from '../../support/within.ts';
 import type { Request } from '../checker/experiment.ts';
 import type { Reply, RowChange, Trial } from '../checker/trial.ts';
 import { Queues } from '../queues/queues.ts';
+import type { AtomicContext, AtomicOperations } from '../workload.ts';
 import { type Environment, Waiter } from './environment.ts';
 import { Invariants } from './invariants.ts';
 import { describeFailure, describeResult, type Ending, isClosedConnection } from './reply.ts';

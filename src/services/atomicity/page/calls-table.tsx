@@ -1,9 +1,10 @@
 import type { VNode } from 'preact';
 import { countOf } from '../../../history/text/plain-text.ts';
+import { shortText } from '../../../report/html/case/short-sql.ts';
 import { ScrollTable, ValueCell } from '../../../report/html/document.tsx';
 import type { Finding } from '../checker/findings.ts';
 import type { Trial, TrialCall } from '../checker/trial.ts';
-import { barsOf, describeFate, GUESSED, isEcho, shortText, shownActors, type Step, stepsOf, titleOf } from './steps.ts';
+import { barsOf, describeFate, GUESSED, isEcho, shownActors, type Step, stepsOf, titleOf } from './steps.ts';
 
 /** The calls of a trial in the order of execution, with a column for each request, attempt or job. */
 export function CallsTable({ finding }: { readonly finding: Finding }): VNode {

@@ -3,11 +3,13 @@ import { asSentence, countOf, words } from '../../../history/text/plain-text.ts'
 import { caseCommand } from '../../../report/command-line.ts';
 import { CaseFacts, Verdicts } from '../../../report/html/case/case-facts.tsx';
 import { Breadcrumb, headlineOf, Notes } from '../../../report/html/case/case-header.tsx';
+import type { HasOwnPage } from '../../../report/html/case/case-page.tsx';
 import type { CaseView } from '../../../report/html/case/case-view.ts';
 import type { FailureCase } from '../../../report/html/report-view.ts';
 import { causeFile } from '../../../search/cases/cause-file.ts';
 import type { TestAnalysis } from '../checker/analysis.ts';
 import { ANOMALIES, FIXES } from '../checker/anomalies.ts';
+import { analysisOf } from '../checker/atomicity.ts';
 import { entriesToAccept } from '../checker/baseline.ts';
 import {
   adviceOn,
@@ -27,8 +29,16 @@ interface Props {
   readonly analysis: TestAnalysis;
 }
 
+/** The `pageOf` of an atomicity test. */
+export const experimentsPageOf: HasOwnPage['pageOf'] = (view, failure, isAlone) => {
+  const analysis = analysisOf(view.system?.claim.guarantees ?? [], view.history);
+  // If an atomicity run failed without any findings, a server must have died, so use the ordinary failure report.
+  if (analysis === undefined || (analysis.causes.length === 0 && view.witness !== undefined)) return undefined;
+  return <ExperimentsPage view={view} failure={failure} analysis={analysis} isAlone={isAlone} />;
+};
+
 /** The run report for an atomicity test: each cause with its outcome and calls, then everything that was tested. */
-export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlone: boolean }): VNode {
+function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlone: boolean }): VNode {
   const { view, failure, analysis } = props;
   const { result } = failure;
   const anomalies = anomaliesOf(analysis);

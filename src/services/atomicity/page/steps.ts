@@ -1,4 +1,5 @@
 // Formats a trial's calls for reports and the console.
+import { shortText } from '../../../report/html/case/short-sql.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { mainDifferences } from '../checker/causes.ts';
 import { inData, tablesOf } from '../checker/differences.ts';
@@ -139,13 +140,4 @@ function relevantCalls(finding: Finding): readonly TrialCall[] {
   const isBoundary = ({ kind, transaction }: TrialCall): boolean =>
     ['begin', 'commit', 'rollback'].includes(kind) && main.some((call) => call.transaction === transaction);
   return [...main, ...calls.filter(isBoundary)];
-}
-
-/** Shortens SQL by removing ORM quotes around names, and table prefixes on columns if there is only one table. */
-export function shortText({ text, reads, writes }: Pick<TrialCall, 'text' | 'reads' | 'writes'>): string {
-  if (!/^(select|insert|update|delete|with) /i.test(text)) return text;
-  const hasOneTable = new Set([...reads, ...writes]).size === 1 && !/ join |\(select /i.test(text);
-  return text.replaceAll(/'[^']*'|["`](\w+)["`](\.?)/g, (literal, name?: string, dot?: string) =>
-    name === undefined ? literal : dot && hasOneTable ? '' : name + dot,
-  );
 }

@@ -1,6 +1,7 @@
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
+import { entryFile } from '../../../support/package-files.ts';
 import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { Refused } from '../clients/client-errors.ts';
 import { SERVER_OPTIONS } from '../servers/server-options.ts';
 import { functionNameOf } from '../tests/call-types.ts';
@@ -45,7 +46,7 @@ export function library<Exports extends object = object>(
     maxSteps: undefined,
     migrate: undefined,
   });
-  const server = fileURLToPath(entryFile(PROGRAMS.libraryServer));
+  const server = fileURLToPath(entryFile(SERVICE_PROGRAMS.libraryServer));
   const launch = (file: string) => ({ entry: server, args: [pathToFileURL(file).href, String(PORT)] });
   return defineNode({ ...nodeProcess('library', module, options, launch), isLibrary: true });
 }

@@ -1,7 +1,7 @@
+import type { FileSystemName } from '../../../simulation/disk-files.ts';
 import type { Future } from '../../../simulation/future.ts';
 import type { Host } from '../../../simulation/host.ts';
 import type { StoreSessions } from '../../../simulation/operating-system.ts';
-import type { FileSystemName } from '../../hosts/files/disk-files.ts';
 import type { Protocol } from '../calls/protocol.ts';
 import type { ServerOptions } from '../servers/server-options.ts';
 import type { LiveRole } from './live-role.ts';

@@ -1,11 +1,12 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
+import { entryFile } from '../../../support/package-files.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { checkOptions } from '../../../support/unknown-name-error.ts';
 import { isTypeScript } from '../../support/modules/project.ts';
 import { usesProjectCompiler } from '../../support/modules/project-compiler.ts';
 import { nodeArgv } from '../../support/processes.ts';
+import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import { graceOf } from './grace.ts';
@@ -176,5 +177,5 @@ export function nodeProcess(
 /** The command line that runs `main`, and transpiles the user's `file` as the simulation does. */
 function argvOf(main: string, file: string): readonly string[] {
   if (!usesProjectCompiler(file)) return nodeArgv(main, file);
-  return [process.execPath, '--import', entryFile(PROGRAMS.typescriptRegister).href, main];
+  return [process.execPath, '--import', entryFile(SERVICE_PROGRAMS.typescriptRegister).href, main];
 }

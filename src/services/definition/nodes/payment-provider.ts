@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
-import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
+import { entryFile } from '../../../support/package-files.ts';
 import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { http } from '../clients/http/http.ts';
 import { node } from './node.ts';
 import { defineNode, implementationOf, type NodeDefinition } from './node-definition.ts';
@@ -30,7 +31,7 @@ export interface PaymentProviderOptions {
 export function paymentProvider(options: PaymentProviderOptions = {}): NodeDefinition {
   checkOptions('paymentProvider', options, { aliases: undefined });
   const { aliases = ['api.stripe.com'] } = options;
-  const server = node(fileURLToPath(entryFile(PROGRAMS.paymentProvider)), { aliases });
+  const server = node(fileURLToPath(entryFile(SERVICE_PROGRAMS.paymentProvider)), { aliases });
   return defineNode({ ...implementationOf(server), isVolatile: true, save });
 }
 

@@ -7,9 +7,10 @@ import { resolveFaults } from '../../../nemesis/fault-names.ts';
 import { needsDefinition, NOT_DEFINED } from '../../../nemesis/faults/catalogue.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { PRESETS, STARTUP } from '../../../nemesis/preset.ts';
+import { FILE_SYSTEMS } from '../../../simulation/disk-files.ts';
 import { UnknownNameError } from '../../../support/unknown-name-error.ts';
-import type { UntypedCalls, Workload } from '../../../workloads/workload.ts';
-import { FILE_SYSTEMS } from '../../hosts/files/disk-files.ts';
+import type { UntypedCalls } from '../../../workloads/workload.ts';
+import type { AtomicWorkload } from '../../atomicity/workload.ts';
 import { invariant } from '../invariants/invariant.ts';
 import { linearizableModel } from '../model/linearizable-model.ts';
 import { logPatternsOf } from '../servers/log-watcher.ts';
@@ -292,7 +293,7 @@ function checkAtomicOptions(definition: TestContent): void {
     throw new TypeError(
       `the guarantee ${other.name} does not apply to workloads.atomic(), which checks only invariant(); remove it.`,
     );
-  const { accept, final } = (definition.workload as Workload).atomic!;
+  const { accept, final } = (definition.workload as AtomicWorkload).atomic;
   const invariants = (definition.guarantees ?? []).map(({ name }) => `invariant:${name}`);
   for (const { table } of accept)
     if (table?.startsWith('invariant:')) requireKnown('"accept" table', table, invariants);

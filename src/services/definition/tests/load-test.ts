@@ -1,4 +1,5 @@
 import { basename, extname, resolve } from 'node:path';
+import { toWords, variantName } from '../../../definition/export-names.ts';
 import { ModuleError } from '../../../support/module-error.ts';
 import { importFile } from '../../../support/user-code.ts';
 import { workloadNamed } from '../../../workloads/catalogue/catalogue.ts';
@@ -20,7 +21,6 @@ import {
 } from './test.ts';
 import { withArrayMembers } from './test-arrays.ts';
 import { completeFaults } from './test-faults.ts';
-import { toWords, variantName } from './test-names.ts';
 
 const DEFAULT_CLIENTS = 4;
 const CAP_CLIENTS_PER_HOST = 2;
@@ -77,7 +77,8 @@ function withCapDefaults(test: Test): Test {
  * @throws ModuleError for an invalid baseline
  */
 export function asServiceTest(test: Test): ServiceTest {
-  const workload = typeof test.workload === 'string' ? workloadNamed(test.workload) : test.workload;
+  const workload: ServiceTest['workload'] =
+    typeof test.workload === 'string' ? workloadNamed(test.workload) : test.workload;
   if (workload.atomic !== undefined) {
     const atomic = { ...workload.atomic, baseline: readBaseline(test) };
     return { ...(test as ServiceTest), workload: { ...workload, atomic, guarantees: [atomicity(atomic)] } };

@@ -1,6 +1,6 @@
+import { variantName } from '../../../definition/export-names.ts';
 import { ModuleError } from '../../../support/module-error.ts';
 import { isDefinedTest } from './define-test.ts';
-import { variantName } from './test-names.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,7 @@
 // A test as the runners see it.
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import type { AtomicWorkload } from '../../atomicity/workload.ts';
 import type { DefinedFault } from '../nodes/live-role.ts';
 import type { NodeImplementation } from '../nodes/node-implementation.ts';
 import type { LiveSettings, TestDefinition } from './test-definition.ts';
@@ -48,7 +49,7 @@ export interface Test extends Omit<TestContent, Defaulted>, Required<Pick<TestCo
 
 /** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */
 export interface ServiceTest extends Omit<Test, 'workload' | 'client'>, Required<Pick<Test, 'client'>> {
-  readonly workload: Workload;
+  readonly workload: Workload & Partial<AtomicWorkload>;
 }
 
 /** The host names of a role's nodes. */
@@ -93,7 +94,7 @@ export function librariesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
 
 /** Whether the workload of a test is `workloads.atomic`. */
 export function isAtomic({ workload }: Partial<Pick<Test, 'workload'>>): boolean {
-  return typeof workload === 'object' && workload.atomic !== undefined;
+  return typeof workload === 'object' && 'atomic' in workload;
 }
 
 /** Whether the nodes of a test are programs that speak Maelstrom's protocol. */

@@ -1,5 +1,5 @@
 // Damage to durable data, as in Jepsen's `bitflip` and `truncate-file`, and in TigerBeetle's simulated storage.
-import { type RandomInt, type DamageKind, type DiskFile, SECTOR_BYTES } from './disk-files.ts';
+import { type RandomInt, type DamageKind, type DiskFile, SECTOR_BYTES } from '../../../simulation/disk-files.ts';
 import { withoutOldSnapshots } from './old-snapshots.ts';
 
 export interface DataFile extends Omit<DiskFile, 'isDeleted'> {

@@ -1,6 +1,6 @@
 // Chooses how far the disk had got with a file's unsynced changes when the power failed.
 // A seed must always give the same run, so the order of the calls to `randomInt` matters.
-import { type RandomInt, type FileSystemName, PAGE_BYTES, SECTOR_BYTES } from './disk-files.ts';
+import { type RandomInt, type FileSystemName, PAGE_BYTES, SECTOR_BYTES } from '../../../simulation/disk-files.ts';
 import { floorTo, splitBySector, type UnsyncedWrite } from './file-changes.ts';
 
 type Changes = readonly UnsyncedWrite[];

@@ -1,5 +1,5 @@
 // The record of a change to a file's contents, which holds everything that is needed to undo it.
-import { type DiskFile, SECTOR_BYTES } from './disk-files.ts';
+import { type DiskFile, SECTOR_BYTES } from '../../../simulation/disk-files.ts';
 
 /** Consecutive bytes of a file. */
 export interface Extent {

@@ -1,4 +1,4 @@
-import { PAGE_BYTES, pagesOf } from './disk-files.ts';
+import { PAGE_BYTES, pagesOf } from '../../../simulation/disk-files.ts';
 
 /**
  * A number for an inode that was created during the run, or a path for an inode from the read-only base (see

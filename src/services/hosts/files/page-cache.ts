@@ -1,11 +1,18 @@
 import { LOST_CHANGES, type LostChanges } from '../../../history/lost-changes.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
 import type { Disk } from '../../../simulation/disk.ts';
+import {
+  assertRule,
+  type DamageKind,
+  type DiskFile,
+  type DiskFiles,
+  PAGE_BYTES,
+  SYNC,
+} from '../../../simulation/disk-files.ts';
 import { hashText, mix } from '../../../simulation/hash.ts';
 import type { Host } from '../../../simulation/host.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { damageFile, type DataFile } from './damage.ts';
-import { assertRule, type DamageKind, type DiskFile, type DiskFiles, PAGE_BYTES, SYNC } from './disk-files.ts';
 import type { ContentChange, Range } from './file-changes.ts';
 import type { Fate } from './rollback.ts';
 import { entriesOf, type Entry, type NameChange, type UnsyncedName, UnsyncedNames } from './unsynced-names.ts';

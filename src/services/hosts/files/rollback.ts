@@ -1,4 +1,4 @@
-import { type DiskFile, type FileSystemName, SECTOR_BYTES } from './disk-files.ts';
+import { type DiskFile, type FileSystemName, SECTOR_BYTES } from '../../../simulation/disk-files.ts';
 import type { DiskProgress } from './disk-progress.ts';
 import { floorTo, type Range, restoreContents, splitBySector, type UnsyncedWrite } from './file-changes.ts';
 

@@ -1,4 +1,4 @@
-import { assertRule, type RandomInt, type DiskFile, type FileSystemName } from './disk-files.ts';
+import { assertRule, type RandomInt, type DiskFile, type FileSystemName } from '../../../simulation/disk-files.ts';
 
 export interface Entry {
   readonly folder: DiskFile;

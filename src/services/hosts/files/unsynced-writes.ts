@@ -1,4 +1,11 @@
-import { assertRule, type RandomInt, type DiskFile, type FileSystemName, PAGE_BYTES, pagesOf } from './disk-files.ts';
+import {
+  assertRule,
+  type RandomInt,
+  type DiskFile,
+  type FileSystemName,
+  PAGE_BYTES,
+  pagesOf,
+} from '../../../simulation/disk-files.ts';
 import { atLeast, type DiskProgress, drawProgress, firstChanges } from './disk-progress.ts';
 import type { Range, UnsyncedWrite } from './file-changes.ts';
 import { type Fate, Rollback } from './rollback.ts';

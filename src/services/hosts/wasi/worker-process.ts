@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
-import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
+import { entryFile } from '../../../support/package-files.ts';
+import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { type ClockReadings, type ProgramDisk, ProgramFailure, type ProgramProcess, type Step } from '../engine.ts';
 import { type ChannelEnd, openChannel, receive, send, type WorkerData, type WorkerMessage } from './thread-channel.ts';
 import type { HostOptions } from './wasi-host.ts';
@@ -15,7 +16,7 @@ export class WorkerProcess implements ProgramProcess {
   constructor({ disk, ...options }: HostOptions, timeoutMillis: number) {
     const [own, channel] = openChannel();
     const workerData: WorkerData = { ...options, channel };
-    this.#worker = new Worker(entryFile(PROGRAMS.wasiWorker), {
+    this.#worker = new Worker(entryFile(SERVICE_PROGRAMS.wasiWorker), {
       workerData,
       transferList: [channel.port],
       execArgv: [],

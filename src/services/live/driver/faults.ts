@@ -6,7 +6,7 @@ import { describeDamage, NO_FILE_DAMAGED } from '../../../nemesis/faults/disk-da
 import { CUT_OFF_MICROS } from '../../../nemesis/faults/fail-over.ts';
 import { separate } from '../../../nemesis/faults/partition.ts';
 import type { Grudge, PartitionShape } from '../../../nemesis/partition-shapes.ts';
-import type { DamageKind } from '../../hosts/files/disk-files.ts';
+import type { DamageKind } from '../../../simulation/disk-files.ts';
 import { endWithThisProcess } from '../../support/processes.ts';
 import type { LiveKind } from '../doctor.ts';
 import type { Cluster } from './cluster.ts';

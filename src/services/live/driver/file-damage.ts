@@ -1,8 +1,8 @@
 import { closeSync, fsyncSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import type { RandomInt, DamageKind } from '../../../simulation/disk-files.ts';
 import { damageFile, type DataFile } from '../../hosts/files/damage.ts';
-import type { RandomInt, DamageKind } from '../../hosts/files/disk-files.ts';
 
 /** The damaged file's path within its disk, and what was done to it. Undefined if no file contained data. */
 export type FileDamage = ReturnType<typeof damageFile>;

@@ -4,7 +4,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
-import { packageFile, PRELOAD } from '../../../support/package-files.ts';
+import { packageFile } from '../../../support/package-files.ts';
 import type { CallLayer } from '../../definition/calls/call-layer.ts';
 import type { Front, LiveHost, ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { type NamedPorts, namedPortsOf } from '../../definition/nodes/named-ports.ts';
@@ -12,6 +12,7 @@ import type { NodeImplementation } from '../../definition/nodes/node-implementat
 import { POLL_MILLIS, startTimeoutOf } from '../../definition/nodes/role-life.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { aliasesOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
+import { PRELOAD } from '../../support/programs.ts';
 import { secureContextFor } from '../aliases.ts';
 import type { Disks } from '../driver/disks.ts';
 import type { Host } from '../driver/host.ts';

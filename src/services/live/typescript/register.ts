@@ -2,8 +2,9 @@
 // processes do.
 import { readFileSync } from 'node:fs';
 import Module, { register } from 'node:module';
-import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
+import { entryFile } from '../../../support/package-files.ts';
 import { resolveAsTypeScript, TYPESCRIPT_HOOK } from '../../support/modules/resolve.ts';
+import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { transpile } from './transpile.ts';
 
 interface Loaded {
@@ -27,4 +28,4 @@ for (const extension of ['.ts', '.cts'])
     const { code, format } = transpile(file, readFileSync(file, 'utf8'));
     module._compile(code, file, format);
   };
-register(entryFile(PROGRAMS.typescriptHooks));
+register(entryFile(SERVICE_PROGRAMS.typescriptHooks));

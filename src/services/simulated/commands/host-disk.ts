@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
+import type { DiskFile } from '../../../simulation/disk-files.ts';
 import type { DataFile } from '../../hosts/files/damage.ts';
-import type { DiskFile } from '../../hosts/files/disk-files.ts';
 import { restoreContents } from '../../hosts/files/file-changes.ts';
 import { PageCache } from '../../hosts/files/page-cache.ts';
 import { decodeRange, encodeNumber, type FileRange, type Message, type Report } from '../../hosts/linux/messages.ts';

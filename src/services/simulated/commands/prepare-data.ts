@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { excerptOf } from '../../../history/text/last-output.ts';
 import { EPOCH_MICROS } from '../../../simulation/clock.ts';
-import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
+import { entryFile } from '../../../support/package-files.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../../support/units.ts';
 import { DISK_MEBIBYTES } from '../../definition/nodes/live-role.ts';
 import { startOrderOf, startTimeoutOf } from '../../definition/nodes/role-life.ts';
@@ -11,6 +11,7 @@ import { NotSimulatedError, ServiceError } from '../../definition/tests/service-
 import { hostsOf, type Test } from '../../definition/tests/test.ts';
 import { HOST_FOLDER, type Session, type StepListener } from '../../hosts/linux/session.ts';
 import { type Image, readImage } from '../../support/folder-image.ts';
+import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { inheritedEnvironment } from './launches.ts';
 import { openHost, withAdvice } from './open-host.ts';
 import { describeHost } from './role-context.ts';
@@ -38,7 +39,7 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
   const launch = {
     argv: [
       process.execPath,
-      fileURLToPath(entryFile(PROGRAMS.prepareMain)),
+      fileURLToPath(entryFile(SERVICE_PROGRAMS.prepareMain)),
       ENVIRONMENT_FILE,
       file,
       exportName,

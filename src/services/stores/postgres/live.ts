@@ -1,9 +1,10 @@
 import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
+import { entryFile } from '../../../support/package-files.ts';
 import type { LiveHost, LiveRole, ProcessCommand, RoleContext } from '../../definition/nodes/live-role.ts';
 import type { SupervisedRole } from '../../definition/nodes/node-implementation.ts';
+import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { formatFlags, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
 import { readSqlFiles } from '../sql/files.ts';
@@ -105,7 +106,7 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
     processes: ({ host }) => [{ ...serverOf(host, options), env: { LC_ALL: 'C' }, quitSignal: 'SIGQUIT' }],
     front: {
       port: PORT,
-      argv: [process.execPath, fileURLToPath(entryFile(PROGRAMS.postgresFront))],
+      argv: [process.execPath, fileURLToPath(entryFile(SERVICE_PROGRAMS.postgresFront))],
       open: relayToSocket,
     },
     noSyncFlags: formatFlags({ fsync: 'off', full_page_writes: 'off' }),

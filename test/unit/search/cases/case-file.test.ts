@@ -2,8 +2,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { SimulationError } from '../../../../src/definition/runners/run-phases.ts';
-import type { System } from '../../../../src/definition/systems/system.ts';
-import { type CaseFile, caseOf, validateCase, writeCase } from '../../../../src/search/cases/case-file.ts';
+import { type CaseFile, caseOf, writeCase } from '../../../../src/search/cases/case-file.ts';
 import { codeVersion } from '../../../../src/search/cases/code-version.ts';
 import { runCase } from '../../../../src/search/cases/recorded-case.ts';
 import { drawPlan, readCase, simulatePlan, systemNamed } from '../../../helpers/bundled.ts';
@@ -38,31 +37,6 @@ test('a file that cannot be written leaves nothing behind', () => {
     writeCase(join(folder, 'missing', 'case.json'), original);
   }).toThrow('ENOENT');
   expect(readdirSync(folder)).toEqual([]);
-});
-
-describe('the experiment of a case', () => {
-  const step = { actor: 0, until: { name: 'COMMIT', occurrence: 0 } };
-
-  function problemWith(change: object): string | undefined {
-    const model = systemNamed('dynamo');
-    const system = { ...model, runner: { capabilities: { runsExperiments: true } } } as System;
-    const actors = [0, 1].map((caller) => ({ operation: Object.keys(model.claim.operations)[0], caller, instance: 0 }));
-    const experiments = [{ kind: 'race', actors, subjects: [0, 1], steps: [step, { actor: 1 }], ...change }];
-    const plan = { ...original.plan, durationMicros: undefined, operations: [], faults: [], experiments };
-    return errorOf(() => validateCase([system], 'FILE', { ...original, plan }));
-  }
-
-  test('may refer only to its own actors', () => {
-    expect(problemWith({})).toBeUndefined();
-    expect(problemWith({ subjects: [0, 2] })).toContain('an actor beyond the 2 that it lists');
-    expect(problemWith({ steps: [step, { actor: 2 }] })).toContain('an actor beyond the 2 that it lists');
-  });
-
-  test('needs a fault if it is an interruption', () => {
-    expect(problemWith({ kind: 'interruption' })).toContain('needs a step with "loses" or "delayMillis"');
-    for (const fault of [{ loses: 'call' }, { delayMillis: 1_000 }])
-      expect(problemWith({ kind: 'interruption', steps: [{ ...step, ...fault }] })).toBeUndefined();
-  });
 });
 
 describe('an invalid case', () => {

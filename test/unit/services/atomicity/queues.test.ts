@@ -11,7 +11,7 @@ const ENDS = { from: 'api', to: 'db', connection: 1 };
 const sql = (text: string): Call => ({ ...ENDS, ...sqlRequest(text, 'postgres') });
 const redis = (text: string): Call => ({ ...ENDS, ...redisRequest(text.split(' ').map((word) => Buffer.from(word))) });
 const inserted = (table: string, after: Row = { value: '1' }): RowChange => ({ table, key: [], before: null, after });
-const declare = (...queues: JobQueue[]): Queues => new Queues(atomic({ pay() {} }, { queues }).atomic!.queues);
+const declare = (...queues: JobQueue[]): Queues => new Queues(atomic({ pay() {} }, { queues }).atomic.queues);
 
 test('keys with the names of a queue belong to the service until that queue has been seen', () => {
   const queues = declare();

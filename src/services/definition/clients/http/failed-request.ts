@@ -24,11 +24,6 @@ export async function namingFailedRequest<T>(action: () => T | Promise<T>): Prom
   }
 }
 
-/** The host of the request that made `setup` fail. Read from the message, which is all that leaves a run's process. */
-export function hostAskedIn(message: string): string | undefined {
-  return /\bsetup failed: [A-Z]+ https?:\/\/([^\s:/]+)/.exec(message)?.[1];
-}
-
 function withRequest(thrown: unknown, reports: readonly Report[]): unknown {
   const text = textOf(thrown);
   for (const { request, error } of reports) {

@@ -27,9 +27,3 @@ export class HttpError extends Error {
     this.status = status;
   }
 }
-
-/** Parses the status from an `HttpError` message, since histories record only the message. */
-export function statusOf(message: string): number | undefined {
-  const status = /^[A-Z]+ \S+ returned (\d{3})\b/.exec(message)?.[1];
-  return status === undefined ? undefined : Number(status);
-}

@@ -1,5 +1,5 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import { entryFile, PROGRAMS } from '../../../../support/package-files.ts';
+import { entryFile } from '../../../../support/package-files.ts';
 import {
   type ClockReadings,
   type Engine,
@@ -8,6 +8,7 @@ import {
   type ProgramSpec,
   type Step,
 } from '../../../hosts/engine.ts';
+import { SERVICE_PROGRAMS } from '../../../support/programs.ts';
 import { Phase, type ProcessCommand, type ProcessEvent, type StartRequest } from './messages.ts';
 
 /** The interval at which a process's output is collected. */
@@ -26,7 +27,7 @@ const WORKER_TIMEOUT_MILLIS = 120_000;
 let worker: Worker | undefined;
 
 function startWorker(): Worker {
-  const started = new Worker(entryFile(PROGRAMS.processWorker), { execArgv: [] });
+  const started = new Worker(entryFile(SERVICE_PROGRAMS.processWorker), { execArgv: [] });
   started.unref();
   return started;
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { shortText } from '../../../../../src/report/html/case/short-sql.ts';
 import type { Finding } from '../../../../../src/services/atomicity/checker/findings.ts';
 import type { TrialCall } from '../../../../../src/services/atomicity/checker/trial.ts';
-import { shortText, stepsOf } from '../../../../../src/services/atomicity/page/steps.ts';
+import { stepsOf } from '../../../../../src/services/atomicity/page/steps.ts';
 
 function call(actor: number, kind: TrialCall['kind'], table = '', transaction?: number): TrialCall {
   const text = `${actor} ${kind} ${table}`.trim();

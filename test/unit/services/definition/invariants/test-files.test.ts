@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type Catalog, loadCatalog } from '../../../../../src/definition/catalog.ts';
+import type { Catalog } from '../../../../../src/definition/catalog.ts';
+import { loadCatalog } from '../../../../../src/services/load-catalog.ts';
 import { defineWorkload } from '../../../../../src/workloads/define-workload.ts';
 import { serviceHistory, succeeded } from '../../../../helpers/service-history.ts';
 import { temporaryFolder } from '../../../../helpers/temporary-folder.ts';

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
+import { assertRule, type DiskFile, PAGE_BYTES, pagesOf } from '../../../../../simulation/disk-files.ts';
 import type { DataFile } from '../../../files/damage.ts';
-import { assertRule, type DiskFile, PAGE_BYTES, pagesOf } from '../../../files/disk-files.ts';
 import type { Range } from '../../../files/file-changes.ts';
 import { Directory, File, type Inode } from '../../../files/inode.ts';
 import { PageCache, type Sync } from '../../../files/page-cache.ts';

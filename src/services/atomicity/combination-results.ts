@@ -1,27 +1,14 @@
-import { groupBy } from '../../../support/group-by.ts';
-import { nameEntry } from './accept.ts';
-import type { TestAnalysis } from './analysis.ts';
-import { byFinding } from './baseline.ts';
-import { type Combination, combinationsOf, coveredBy, nameCombination } from './combinations.ts';
-import { anomaliesOf } from './describe.ts';
-import { operationsOf } from './experiment.ts';
-import { describeGaps } from './gaps.ts';
-import { knownAmong, partsOf } from './known-damage.ts';
-import type { Comparison } from './specification.ts';
-
-/** The result of one pair of operations, or of one operation alone. Plain data. */
-export interface CombinationResult {
-  /** For example, `cancel + pay`. */
-  readonly name: string;
-  /** False if `--touching` excluded the combination, or if a coverage gap could hide a finding. */
-  readonly isTested: boolean;
-  /** The number of race and interruption trials. */
-  readonly trials: number;
-  /** The names of the causes found in this combination. */
-  readonly causes: readonly string[];
-  /** The known findings and accepted differences that occurred in this combination. */
-  readonly accepted: readonly string[];
-}
+import type { CombinationResult } from '../../definition/systems/experiments.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { nameEntry } from './checker/accept.ts';
+import type { TestAnalysis } from './checker/analysis.ts';
+import { byFinding } from './checker/baseline.ts';
+import { type Combination, combinationsOf, coveredBy, nameCombination } from './checker/combinations.ts';
+import { anomaliesOf } from './checker/describe.ts';
+import { operationsOf } from './checker/experiment.ts';
+import { describeGaps } from './checker/gaps.ts';
+import { knownAmong, partsOf } from './checker/known-damage.ts';
+import type { Comparison } from './checker/specification.ts';
 
 /** Returns a result for each combination not left to another shard, and each three-request race with a finding. */
 export function resultsByCombination(analysis: TestAnalysis): readonly CombinationResult[] {
