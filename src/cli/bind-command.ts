@@ -5,22 +5,19 @@ import type { Terminal } from '../report/terminal.ts';
 import { savingLogs } from '../search/cases/logs.ts';
 import type { CommandDefinition } from './command.ts';
 import { createLoader, type NamedCode } from './options/load-systems.ts';
-import { optionNames, type Typed } from './options/option.ts';
+import { HEADINGS, type Typed } from './options/option.ts';
 import { EXPERIMENTAL_NAMES, type OptionName, OPTIONS, parseFlags } from './options/table.ts';
-import { PROGRAM_OPTIONS } from './options/test-options.ts';
-
-const MAELSTROM_NAMES: readonly OptionName[] = ['bin', ...optionNames(PROGRAM_OPTIONS)];
-const MAELSTROM_NOTE =
-  'With --bin PATH, it also accepts the experimental options for Maelstrom programs; see `capcheck maelstrom --help`.';
 
 /** Adds the argument, the options and the help of a definition to a command. */
 export function describeCommand(command: Command, definition: CommandDefinition): Command {
-  const { description, argument, options, defaults, ignored, examples } = definition;
+  const { description, argument, options, unlisted = [], defaults, ignored, examples } = definition;
   if (argument !== undefined) command.argument(...argument);
-  const hidesMaelstrom =
-    definition.listsMaelstromFlags !== true && MAELSTROM_NAMES.every((name) => options.includes(name));
-  if (hidesMaelstrom) command.addHelpText('after', `\n${MAELSTROM_NOTE}`);
-  for (const name of options) {
+  const hidden = unlisted.flatMap((some) => some.options);
+  if (unlisted.length > 0) command.addHelpText('after', ['', ...unlisted.map(({ note }) => note)].join('\n'));
+  // Only commands that list the test flags have enough options to need headings.
+  const hasHeadings = options.includes('timeLimit') && !hidden.includes('timeLimit');
+  const placeOf = (name: OptionName): number => HEADINGS.findIndex((heading) => heading === OPTIONS[name].group);
+  for (const name of hasHeadings ? options.toSorted((a, b) => placeOf(a) - placeOf(b)) : options) {
     const { flags, help, group, isRepeated } = OPTIONS[name];
     const byDefault = defaults?.[name];
     const smaller = definition.slowDefaults?.[name];
@@ -29,10 +26,9 @@ export function describeCommand(command: Command, definition: CommandDefinition)
       byDefault === undefined ? '' : ` (default: ${byDefault === true ? 'on' : String(byDefault)}${exception})`;
     const prefix = EXPERIMENTAL_NAMES.includes(name) ? 'experimental: ' : '';
     const option = command.createOption(flags, prefix + help + suffix);
-    // Only commands that accept all the test flags have enough options to need headings.
-    if (group !== undefined && options.includes('live')) option.helpGroup(group);
+    if (group !== undefined && hasHeadings) option.helpGroup(group);
     if (isRepeated) option.argParser((value: string, before?: readonly string[]) => [...(before ?? []), value]);
-    command.addOption(option.hideHelp(hidesMaelstrom && MAELSTROM_NAMES.includes(name)));
+    command.addOption(option.hideHelp(hidden.includes(name)));
   }
   for (const flags of ignored?.flags ?? []) command.addOption(command.createOption(flags).hideHelp());
   return command

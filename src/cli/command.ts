@@ -16,14 +16,20 @@ export interface CommandInput<Defaulted extends OptionName = never> {
   readonly terminal: Terminal;
 }
 
+/** Flags that a command rarely needs, and the sentence that stands for them in its help. */
+export interface Unlisted {
+  readonly options: readonly OptionName[];
+  readonly note: string;
+}
+
 /** A command of `capcheck`. */
 export interface CommandDefinition<Defaulted extends OptionName = never> {
   readonly description: string;
   /** In the syntax of commander, with its help. Files among `system` arguments are loaded as with `--module`. */
   readonly argument?: readonly [syntax: string, help: string];
   readonly options: readonly OptionName[];
-  /** Whether its help lists the flags of Maelstrom. Other commands that take them refer to it. */
-  readonly listsMaelstromFlags?: true;
+  /** Some of its `options`, which the help only mentions in a sentence. */
+  readonly unlisted?: readonly Unlisted[];
   /** Values as they would be typed. */
   readonly defaults?: TypedFlags & Readonly<Record<Defaulted, string | true>>;
   /** Smaller `defaults` for runners whose runs take seconds. See `forSystems`. */

@@ -7,7 +7,11 @@ import { type CommandDefinition, type CommandInput, forSystems } from '../comman
 import { chooseSeeds } from '../options/campaign-options.ts';
 import { optionNames } from '../options/option.ts';
 import { PLAN_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
-import { TEST_NAMES } from '../options/table.ts';
+import { type OptionName, TEST_NAMES } from '../options/table.ts';
+import { LIVE_NAMES } from '../options/test-options.ts';
+import { FOR_PROGRAMS } from '../options/unlisted.ts';
+
+const REAL_TIME_NAMES: readonly OptionName[] = ['live', ...LIVE_NAMES];
 
 export const DETERMINISM: CommandDefinition<'seeds'> = {
   description:
@@ -16,7 +20,14 @@ export const DETERMINISM: CommandDefinition<'seeds'> = {
     "context in both processes. The default faults are a test's own, or the preset `everything`. Simulated commands " +
     'are also compared at every system call, and the second process interrupts them at random moments.',
   argument: ['[system...]', 'a test file, or system or store names (default: all systems)'],
-  options: [...optionNames(SEED_OPTIONS), ...optionNames(PLAN_OPTIONS), 'nodeBinary', 'json', ...TEST_NAMES],
+  options: [
+    ...optionNames(SEED_OPTIONS),
+    ...optionNames(PLAN_OPTIONS),
+    'nodeBinary',
+    'json',
+    ...TEST_NAMES.filter((name) => !REAL_TIME_NAMES.includes(name)),
+  ],
+  unlisted: [FOR_PROGRAMS],
   defaults: { seeds: '1..20' },
   slowDefaults: { seeds: '1..4' },
   examples: ['capcheck determinism SYSTEM --seeds 1..5', 'capcheck determinism etcd --seeds 1..30'],

@@ -8,6 +8,7 @@ import { optionNames } from '../options/option.ts';
 import { chooseReporters } from '../options/reporter-options.ts';
 import { OUTPUT_OPTIONS } from '../options/run-options.ts';
 import { refuseFlags, TEST_NAMES } from '../options/table.ts';
+import { AS_IN_THE_CAMPAIGN } from '../options/unlisted.ts';
 
 export const MERGE: CommandDefinition = {
   description:
@@ -16,6 +17,7 @@ export const MERGE: CommandDefinition = {
     'The shards of an atomicity test are merged into one run, with one list of findings and one report.',
   argument: ['<results...>', 'results files, or the --out directories of the shards'],
   options: [...optionNames(OUTPUT_OPTIONS), 'shrink', 'updateBaseline', ...TEST_NAMES],
+  unlisted: [AS_IN_THE_CAMPAIGN],
   examples: ['capcheck merge part-1 part-2 --out merged', 'capcheck merge shards --module ./shop.ts --out merged'],
   run: merge,
 };

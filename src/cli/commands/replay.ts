@@ -16,6 +16,7 @@ import { optionNames } from '../options/option.ts';
 import { PLAN_OPTIONS } from '../options/run-options.ts';
 import { refuseFlags, TEST_NAMES } from '../options/table.ts';
 import { PROGRAM_OPTIONS, TEST_OPTIONS } from '../options/test-options.ts';
+import { FOR_LIVE_RUNS, FOR_PROGRAMS } from '../options/unlisted.ts';
 
 export const REPLAY: CommandDefinition<'attempts' | 'out'> = {
   description:
@@ -39,6 +40,7 @@ export const REPLAY: CommandDefinition<'attempts' | 'out'> = {
     ...optionNames(PLAN_OPTIONS),
     ...TEST_NAMES,
   ],
+  unlisted: [FOR_LIVE_RUNS, FOR_PROGRAMS],
   defaults: { attempts: '3', out: DEFAULT_DIRECTORY },
   examples: [
     'capcheck replay SYSTEM --seed 25',

@@ -4,6 +4,7 @@ import { RESULTS_FILE } from '../../search/campaign/stored-results.ts';
 import type { CommandDefinition } from '../command.ts';
 import { openCase } from '../options/open-case.ts';
 import { TEST_NAMES } from '../options/table.ts';
+import { AS_IN_THE_CAMPAIGN } from '../options/unlisted.ts';
 
 export const REPORT: CommandDefinition = {
   description:
@@ -11,6 +12,7 @@ export const REPORT: CommandDefinition = {
     'writes an HTML overview, plus a report for each system and each case, to --out or DIR. A DIR that contains only case files also works.',
   argument: ['<dir>', 'output directory of `capcheck run --out DIR`, or a directory of case files'],
   options: ['out', 'compare', ...TEST_NAMES],
+  unlisted: [AS_IN_THE_CAMPAIGN],
   examples: ['capcheck report reports --compare last-week'],
   async run(input) {
     const { args, flags, load, terminal } = input;

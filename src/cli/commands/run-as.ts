@@ -10,7 +10,8 @@ import { chooseSeeds } from '../options/campaign-options.ts';
 import { isSourceFile } from '../options/find-modules.ts';
 import { optionNames } from '../options/option.ts';
 import { type OptionName, refuseFlags } from '../options/table.ts';
-import { PROGRAM_OPTIONS } from '../options/test-options.ts';
+import { ATOMICITY_NAMES, LIVE_NAMES, PROGRAM_OPTIONS } from '../options/test-options.ts';
+import { FOR_CAMPAIGNS, FOR_LIVE_RUNS, FOR_PROGRAMS } from '../options/unlisted.ts';
 import { run, RUN, RUN_NAMES } from './run.ts';
 
 export const CAMPAIGN: CommandDefinition<'seeds' | 'resumable'> = {
@@ -19,6 +20,7 @@ export const CAMPAIGN: CommandDefinition<'seeds' | 'resumable'> = {
     'in progress; continue it with --resume.',
   argument: RUN.argument!,
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS)],
+  unlisted: [FOR_LIVE_RUNS, FOR_PROGRAMS],
   defaults: { seeds: '1..300', resumable: true },
   examples: [
     'capcheck campaign --seeds 1..10000 --max-time 1h',
@@ -36,6 +38,7 @@ export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
     'processes; faults may overlap. Requires neither root nor containers.',
   argument: ['[system]', `a test file, or a bundled store: ${STORE_NAMES.join(', ')}`],
   options: [...RUN_NAMES.filter((name) => !SIMULATION_NAMES.includes(name)), 'updateBaseline', 'doctor', 'goOverlay'],
+  unlisted: [FOR_CAMPAIGNS],
   defaults: { seeds: '1', live: true, bail: '1' },
   examples: [
     'capcheck live etcd --variant serializable --faults partition --time-limit 20s',
@@ -75,14 +78,25 @@ async function describeMachine({ args, flags, given, terminal }: CommandInput): 
   return [...files[0]!.values()].some((test) => missingFor(test).length > 0) ? EXIT_USAGE : 0;
 }
 
+/** The flags that need a test file or a model. */
+const FILE_NAMES: readonly OptionName[] = [
+  'module',
+  'variant',
+  'outsideFaultModel',
+  'canary',
+  'live',
+  ...LIVE_NAMES,
+  ...ATOMICITY_NAMES,
+];
+
 export const MAELSTROM: CommandDefinition<'seeds'> = {
   description:
     'Like `run --bin`, but with one seed. Starts a cluster in which every node runs your Maelstrom-protocol program. Accepts ' +
     'the flags of `maelstrom test`. Go programs, and all programs on Linux x86-64, run in virtual time, so that a failure ' +
     'can be replayed exactly; others run in real time.',
   argument: ['[test]', 'the word `test`, as in Maelstrom; optional'],
-  options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS)],
-  listsMaelstromFlags: true,
+  options: [...RUN_NAMES.filter((name) => !FILE_NAMES.includes(name)), ...optionNames(PROGRAM_OPTIONS)],
+  unlisted: [FOR_CAMPAIGNS],
   defaults: { seeds: '1' },
   // Accepted for compatibility. Maelstrom inherits these flags from Jepsen, where they configure remote machines and
   // logging.

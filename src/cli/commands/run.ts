@@ -19,9 +19,17 @@ import { type CommandDefinition, type CommandInput, forSystems } from '../comman
 import { chooseSeeds, openResults } from '../options/campaign-options.ts';
 import { optionNames } from '../options/option.ts';
 import { chooseReporters } from '../options/reporter-options.ts';
-import { OUTPUT_OPTIONS, PLAN_OPTIONS, SAVING_OPTIONS, SEARCH_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
+import {
+  CAMPAIGN_OPTIONS,
+  OUTPUT_OPTIONS,
+  PLAN_OPTIONS,
+  SAVING_OPTIONS,
+  SEARCH_OPTIONS,
+  SEED_OPTIONS,
+} from '../options/run-options.ts';
 import { type Flags, type OptionName, refuseFlags } from '../options/table.ts';
 import { CODE_OPTIONS, PROGRAM_OPTIONS, TEST_OPTIONS } from '../options/test-options.ts';
+import { FOR_CAMPAIGNS, FOR_LIVE_RUNS, FOR_PROGRAMS } from '../options/unlisted.ts';
 import { runExhaustive } from './run-exhaustive.ts';
 
 /** The flags of `run`, and of the commands that give it other defaults. */
@@ -31,6 +39,7 @@ export const RUN_NAMES: readonly OptionName[] = [
   ...optionNames(CODE_OPTIONS),
   ...optionNames(TEST_OPTIONS),
   ...optionNames(SEARCH_OPTIONS),
+  ...optionNames(CAMPAIGN_OPTIONS),
   ...optionNames(OUTPUT_OPTIONS),
   ...optionNames(SAVING_OPTIONS),
 ];
@@ -44,14 +53,15 @@ export const RUN: CommandDefinition<'seeds'> = {
     'and prints a command that reproduces the failure. Cases that replay exactly are also shrunk, within a budget.',
   argument: ['[system...]', 'a test file, or system or store names (see `capcheck list`)'],
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS), 'maxFaults', 'updateBaseline'],
+  unlisted: [FOR_CAMPAIGNS, FOR_LIVE_RUNS, FOR_PROGRAMS],
   defaults: { seeds: `1..${DEFAULT_SEEDS}` },
   slowDefaults: { seeds: `1..${DEFAULT_SLOW_SEEDS}` },
   examples: [
-    'capcheck run ./shop.ts --seeds 1..300              test your own services',
-    'capcheck run ./shop.ts --variant read-committed    run a named export of the file',
+    'capcheck run SYSTEM --faults partition,crash       a reference system',
+    'capcheck run SYSTEM --variant NAME                 the same with an injected bug',
+    'capcheck run ./shop.ts --seeds 1..300              your own services',
+    'capcheck run ./shop.ts --variant read-committed    a named export of the file',
     'capcheck run etcd --variant serializable           a real cluster in virtual time',
-    'capcheck run SYSTEM --faults partition,crash',
-    'capcheck run SYSTEM --faults split-brain --variant NAME',
   ],
   run,
 };

@@ -6,12 +6,14 @@ import { threadEngine, tuneV8 } from '../../search/engine/engine.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { TEST_NAMES } from '../options/table.ts';
+import { AS_IN_THE_CAMPAIGN } from '../options/unlisted.ts';
 
 export const WORKER: CommandDefinition = {
   description:
     'Processes jobs from campaigns started with the same --queue, until stopped with Ctrl-C. A worker takes only jobs ' +
     'that match its own code version.',
   options: ['queue', 'workers', ...TEST_NAMES],
+  unlisted: [AS_IN_THE_CAMPAIGN],
   examples: ['capcheck worker --queue redis://127.0.0.1:6379'],
   run: work,
 };

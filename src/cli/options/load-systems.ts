@@ -14,7 +14,7 @@ import { UsageError } from '../../support/usage-error.ts';
 import { findModules, isSourceFile, type WantedCode } from './find-modules.ts';
 import { optionNames } from './option.ts';
 import { type Flags, type OptionName, parseFlags, refuseFlags, type TypedFlags } from './table.ts';
-import { PROGRAM_OPTIONS, TEST_OPTIONS } from './test-options.ts';
+import { LIVE_NAMES, PROGRAM_OPTIONS, TEST_OPTIONS } from './test-options.ts';
 
 /**
  * Loads a command's systems. This is done lazily, because loading takes longer than some entire commands.
@@ -116,7 +116,7 @@ function chooseModules(
 ): readonly (string | TestModule)[] {
   const flags = parseFlags(options);
   const { live: isLive = false, timeLimit, recovery, clients, pace, proxies, archiveData, select, exhaustive } = flags;
-  if (!isLive) refuseFlags(options, ['pace', 'proxies', 'archiveData'], 'requires --live');
+  if (!isLive) refuseFlags(options, LIVE_NAMES, 'requires --live');
   const overrides: TestOverrides = {
     ...(timeLimit !== undefined && { timeLimitMillis: timeLimit }),
     ...(recovery !== undefined && { recoveryMillis: recovery }),

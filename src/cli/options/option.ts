@@ -1,12 +1,26 @@
 import { parseCount } from './arguments.ts';
 
+/** The headings of the help, in their order. Those for models come first. */
+export const HEADINGS = [
+  'Systems and faults:',
+  'Seeds and search:',
+  'Output:',
+  'Campaigns:',
+  'Tests of real software:',
+  'Live runs:',
+  'Atomicity tests:',
+  'Programs, as in Maelstrom:',
+] as const;
+
+type Heading = (typeof HEADINGS)[number];
+
 /** A flag with its one meaning and its one parser. */
 export interface Option<T> {
   /** In commander's syntax. If there are two long names, the first is an alias. */
   readonly flags: string;
   readonly help: string;
   /** Its heading in the help. */
-  readonly group?: string;
+  readonly group?: Heading;
   readonly isRepeated?: true;
   /** Converts the value as it was typed. @throws UsageError or UnknownNameError for an invalid one */
   readonly parse: (given: Typed, flag: string) => T;
@@ -49,7 +63,7 @@ export function optional<T, Fallback>(option: Option<T>, fallback: Fallback): Op
 
 /** The same flags under a heading. */
 export function inGroup<Options extends Readonly<Record<string, Option<unknown>>>>(
-  group: string,
+  group: Heading,
   options: Options,
 ): Options {
   return Object.fromEntries(Object.entries(options).map(([name, option]) => [name, { ...option, group }])) as Options;

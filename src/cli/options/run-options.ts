@@ -15,7 +15,7 @@ const MAX_RUNS = 1_000_000;
 /** Flags that define a plan, without its seed. */
 export type PlanFlags = Required<PlanOptions>;
 
-export const PLAN_OPTIONS: Table<PlanFlags> = inGroup('Plans:', {
+export const PLAN_OPTIONS: Table<PlanFlags> = inGroup('Systems and faults:', {
   variant: text('--variant <name>', "a named export of the test file, or one of the system's injected bugs"),
   faults: value(
     '--nemesis, --faults <names>',
@@ -46,7 +46,7 @@ export interface SeedFlags {
   readonly testCount: number;
 }
 
-export const SEED_OPTIONS: Table<SeedFlags> = inGroup('Plans:', {
+export const SEED_OPTIONS: Table<SeedFlags> = inGroup('Seeds and search:', {
   seed: value('--seed <n>', 'a single seed', parseSeed),
   seeds: value('--seeds <a..b>', 'inclusive range of seeds', parseSeeds),
   testCount: count('--test-count <n>', 'number of seeds, starting at --seed or 1', MAX_SEEDS),
@@ -59,14 +59,9 @@ export interface SearchFlags {
   readonly maxTime: number;
   readonly bail: number;
   readonly shrink: boolean;
-  readonly resumable: boolean;
-  readonly resume: boolean;
-  readonly shard: Shard;
-  readonly canary: string;
-  readonly queue: string;
 }
 
-export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Search:', {
+export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Seeds and search:', {
   guarantee: repeated(text('--guarantee <name>', 'consider only this guarantee')),
   workers: count(
     '--workers <n>',
@@ -80,6 +75,18 @@ export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Search:', {
   ),
   bail: optional(count('--bail [n]', 'stop after this many failing runs (1 if no number is given)', MAX_RUNS), 1),
   shrink: toggle('--no-shrink', 'report failing runs as they were found, without shrinking them'),
+});
+
+/** Flags for long searches, which may be interrupted or spread over machines. */
+export interface CampaignFlags {
+  readonly resumable: boolean;
+  readonly resume: boolean;
+  readonly shard: Shard;
+  readonly canary: string;
+  readonly queue: string;
+}
+
+export const CAMPAIGN_OPTIONS: Table<CampaignFlags> = inGroup('Campaigns:', {
   resumable: toggle('--resumable', 'save each result immediately to campaign.jsonl in --out'),
   resume: toggle('--resume', 'like --resumable, but continue from the results in --out, if any'),
   shard: value(

@@ -3,6 +3,8 @@ import { UsageError } from '../../support/usage-error.ts';
 import { CHECK_OPTIONS, type CheckFlags } from './check-options.ts';
 import { optionNames, type Table, type Typed } from './option.ts';
 import {
+  CAMPAIGN_OPTIONS,
+  type CampaignFlags,
   CASE_OPTIONS,
   type CaseFlags,
   OUTPUT_OPTIONS,
@@ -32,6 +34,7 @@ type Values = CodeFlags &
   PlanFlags &
   SeedFlags &
   SearchFlags &
+  CampaignFlags &
   OutputFlags &
   SavingFlags &
   CaseFlags &
@@ -54,6 +57,7 @@ export const OPTION_TABLES: readonly object[] = [
   PLAN_OPTIONS,
   SEED_OPTIONS,
   SEARCH_OPTIONS,
+  CAMPAIGN_OPTIONS,
   OUTPUT_OPTIONS,
   SAVING_OPTIONS,
   CASE_OPTIONS,

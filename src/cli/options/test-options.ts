@@ -2,7 +2,7 @@
 import type { MaelstromSettings } from '../../services/definition/tests/test-definition.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { parseDuration } from './arguments.ts';
-import { count, inGroup, repeated, type Table, text, toggle, value } from './option.ts';
+import { count, inGroup, optionNames, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_NODES = 1_000;
 const MAX_CLIENTS = 10_000;
@@ -16,13 +16,20 @@ export interface CodeFlags {
   readonly bin: string;
 }
 
-export const CODE_OPTIONS: Table<CodeFlags> = inGroup('Test:', {
-  module: text('--module <file>', 'a JavaScript or TypeScript file that exports tests or systems, or a bundled store'),
-  bin: text(
-    '--bin <path>',
-    "a program that speaks Maelstrom's protocol: an executable, a script, a .wasm file or a Go package folder; put its arguments after --",
-  ),
-});
+export const CODE_OPTIONS: Table<CodeFlags> = {
+  ...inGroup('Systems and faults:', {
+    module: text(
+      '--module <file>',
+      'a JavaScript or TypeScript file that exports tests or systems, or a bundled store',
+    ),
+  }),
+  ...inGroup('Programs, as in Maelstrom:', {
+    bin: text(
+      '--bin <path>',
+      "a program that speaks Maelstrom's protocol: an executable, a script, a .wasm file or a Go package folder; put its arguments after --",
+    ),
+  }),
+};
 
 /** Flags that change a test. Durations are in milliseconds. */
 export interface TestFlags {
@@ -38,7 +45,7 @@ export interface TestFlags {
   readonly archiveData: boolean;
 }
 
-export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
+const SERVICE_OPTIONS = inGroup('Tests of real software:', {
   live: toggle('--live', 'run the nodes as real processes, in real time'),
   timeLimit: value(
     '--time-limit <time>',
@@ -55,6 +62,9 @@ export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
     'number of clients; 3n means three per node (default: set by the test)',
     parseClients,
   ),
+});
+
+const LIVE_OPTIONS = inGroup('Live runs:', {
   pace: value(
     '--pace <time>',
     "with --live: mean pause between a client's operations, such as 5ms; 0 for none",
@@ -68,16 +78,33 @@ export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
     '--proxies',
     'with --live: connect hosts through loopback proxies even if network namespaces are available',
   ),
-  select: text('--select <operations>', 'in an atomicity test, test only these operations (comma-separated)'),
+});
+
+const ATOMICITY_OPTIONS = inGroup('Atomicity tests:', {
+  select: text('--select <operations>', 'test only these operations (comma-separated)'),
   touching: text(
     '--touching <operations>',
-    'in an atomicity test, run only the races that involve these operations or their jobs (comma-separated)',
-  ),
-  exhaustive: toggle(
-    '--exhaustive',
-    'in an atomicity test, try every race; with `run` and a small model, run every schedule (default: --node-count 3 --ops 2)',
+    'run only the races that involve these operations or their jobs (comma-separated)',
   ),
 });
+
+export const TEST_OPTIONS: Table<TestFlags> = {
+  ...SERVICE_OPTIONS,
+  ...LIVE_OPTIONS,
+  ...ATOMICITY_OPTIONS,
+  ...inGroup('Seeds and search:', {
+    exhaustive: toggle(
+      '--exhaustive',
+      'with `run` and a small model, run every schedule (default: --node-count 3 --ops 2); in an atomicity test, try every race',
+    ),
+  }),
+};
+
+/** The flags that need `--live`. */
+export const LIVE_NAMES: readonly (keyof TestFlags)[] = optionNames(LIVE_OPTIONS);
+
+/** The flags that choose the experiments of an atomicity test. */
+export const ATOMICITY_NAMES: readonly (keyof TestFlags)[] = [...optionNames(ATOMICITY_OPTIONS), 'exhaustive'];
 
 /** Jepsen's and Maelstrom's flags are numbers of seconds without a unit. */
 function withSeconds(given: string): string {
@@ -104,7 +131,7 @@ export interface ProgramFlags extends Readonly<Record<keyof MaelstromSettings, s
   readonly nodesFile: string;
 }
 
-export const PROGRAM_OPTIONS: Table<ProgramFlags> = inGroup('With --bin, as in Maelstrom:', {
+export const PROGRAM_OPTIONS: Table<ProgramFlags> = inGroup('Programs, as in Maelstrom:', {
   workload: text(
     '-w, --workload <name>',
     'the operations and their guarantees, such as lin-kv, broadcast or list-append (see docs/reference/workloads.md; default with --bin: lin-kv)',

@@ -55,13 +55,13 @@ export const TOOL_OPTIONS: Table<ToolFlags> = {
     '--go-overlay <dir>',
     'write the overlay files that give a Go server an adjustable clock (`go build -overlay`), and print their path',
   ),
-  ...inGroup('Test:', {
+  ...inGroup('Atomicity tests:', {
     updateBaseline: toggle(
       '--update-baseline',
       "accept an atomicity test's current findings, and save them in a baseline file next to the test",
     ),
   }),
-  ...inGroup('Search:', {
+  ...inGroup('Seeds and search:', {
     maxFaults: value(
       '--max-faults <n>',
       'with --exhaustive: maximum number of faults in a schedule (default: 2)',

@@ -74,13 +74,21 @@ test('the help lists the commands in groups, those for a first test first', asyn
   expect(sections['Test a system']?.slice(0, 3)).toEqual(['init', 'run', 'check']);
 });
 
-test.each(['run', 'campaign', 'live', 'maelstrom'])('the help of %s groups its flags, plans first', async (command) => {
-  const sections = await readSections(command);
-  expect(Object.keys(sections).slice(0, 5)).toEqual(['Arguments', 'Plans', 'Test', 'Search', 'Output']);
+test('the help of run groups its flags, with those for models first', async () => {
+  const sections = await readSections('run');
+  const groups = Object.keys(sections);
+  expect(groups.slice(0, 4)).toEqual(['Arguments', 'Systems and faults', 'Seeds and search', 'Output']);
   expect(sections).toMatchObject({
-    Plans: expect.arrayContaining(['--variant', '--faults', '--seeds']),
-    Test: expect.arrayContaining(['--module', '--time-limit']),
-    Search: expect.arrayContaining(['--workers', '--max-time']),
-    Output: expect.arrayContaining(['--out', '--json']),
+    'Systems and faults': expect.arrayContaining(['--variant', '--faults', '--module']),
+    'Seeds and search': expect.arrayContaining(['--seeds', '--workers', '--max-time']),
+    'Tests of real software': expect.arrayContaining(['--live', '--time-limit']),
+    'Atomicity tests': ['--select', '--touching', '--update-baseline'],
   });
+});
+
+test.each(['report', 'merge', 'worker', 'maelstrom'])('%s lists no flag of live runs or experiments', async (name) => {
+  const listed = Object.values(await readSections(name)).flat();
+  expect(listed).toContain('--help');
+  for (const flag of ['--live', '--pace', '--proxies', '--archive-data', '--select', '--touching', '--exhaustive'])
+    expect(listed).not.toContain(flag);
 });
