@@ -33,7 +33,9 @@ const NO_JOB_LOST: Guarantee = {
     const { time, value } = read.completion!;
     const unsent = value as readonly Unsent[];
     const dropped = unsent.filter(({ fetchedAgo, givenUpAgo }) => {
-      const [from, to] = [time - fetchedAgo * NANOS_PER_MILLI, time - givenUpAgo * NANOS_PER_MILLI];
+      // Each time is from the worker that sent a command. A command that is sent again keeps it, so either may be first.
+      const [fetched, givenUp] = [time - fetchedAgo * NANOS_PER_MILLI, time - givenUpAgo * NANOS_PER_MILLI];
+      const [from, to] = [Math.min(fetched, givenUp), Math.max(fetched, givenUp)];
       return !hasOtherFault(history, from - TOLERANCE_NANOS, to + TOLERANCE_NANOS);
     });
     const anomalies = dropped.map(({ id, fetchedAgo }) => ({
