@@ -3,7 +3,7 @@ import { build } from 'esbuild';
 
 /** Claims, checks, settings, variants and workloads: a change there is not a bug in the system itself. */
 const BESIDE_THE_SYSTEM =
-  /(?:claim|config|invariants|system|variants|workload|small-scope|\/(?:checks|incidents)\/.*)\.ts$/;
+  /(?:claim|config|incidents|invariants|system|variants|workload|small-scope|\/checks\/.*)\.ts$/;
 
 /**
  * The files of src/models that implement a bundled system, relative to the project and sorted. Of `capcheck/unstable/parts`,

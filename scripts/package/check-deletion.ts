@@ -20,9 +20,9 @@ try {
   const copy = copyCheckout(folder);
 
   let lines = readFileSync(join(copy.folder, LIST), 'utf8').split('\n');
-  const systems = readdirSync(join(copy.folder, 'src/models')).filter(
-    (name) => name !== 'parts' && name !== 'index.ts',
-  );
+  const systems = readdirSync(join(copy.folder, 'src/models'), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && entry.name !== 'parts')
+    .map(({ name }) => name);
   for (const system of systems) {
     rmSync(join(copy.folder, 'src/models', system), { recursive: true });
     const others = lines.filter((line) => !line.includes(`./${system}/`));

@@ -182,8 +182,7 @@ export {
   checkLinearizability,
   type LinearizabilityOptions,
 } from '../checkers/linearizability/check-linearizability.ts';
-export { createMonitor } from '../checkers/core/online/create-monitor.ts';
-export type { Monitor } from '../checkers/core/online/monitor.ts';
+export { createMonitor, type Monitor } from '../checkers/core/online/monitor.ts';
 export { checkStaleness } from '../checkers/staleness/check-staleness.ts';
 export { assertHolds, ViolationError } from '../checkers/core/claims/assert-holds.ts';
 export { HistoryError } from '../history/history-error.ts';
@@ -200,7 +199,7 @@ export {
 } from '../services/definition/clients/recorder.ts';
 
 // Other option types
-export type { ExpectedVerdict } from '../checkers/core/claims/expected-verdict.ts';
+export type { ExpectedVerdict } from '../checkers/core/verdict.ts';
 export type { ExactlyOnceOptions } from '../checkers/exactly-once/options.ts';
 export type { IsolationLevel } from '../checkers/isolation/level.ts';
 export type { TransactionCheckOptions } from '../checkers/isolation/transaction-guarantee.ts';

@@ -1,4 +1,3 @@
-import { faultEventOf } from './fault-event.ts';
 import { type FaultName, isEndOf, isNemesis, readFaultNames } from './fault-names.ts';
 import type { History } from './history.ts';
 import type { Operation } from './operation.generated.ts';
@@ -20,6 +19,14 @@ export interface FaultInterval {
   readonly value: unknown;
   /** Set on a crash if a custom fault wiped the host's disk before the restart. */
   readonly isWiped?: true;
+}
+
+/** The beginning or the end of a fault, as the nemesis records it in `start-KIND` and `stop-KIND`. */
+interface FaultEvent {
+  readonly isStart: boolean;
+  readonly kind: string;
+  /** Shared by a fault's start and stop entries. */
+  readonly key: string;
 }
 
 /** All faults of a run, numbered by their start. A fault without an end lasts until the last entry. */
@@ -100,4 +107,22 @@ export function idOf(value: unknown): number | undefined {
 export function recordedMiss({ stop }: Partial<Pick<FaultInterval, 'stop'>>): string | undefined {
   const { whyMissed } = Object(stop?.value) as { readonly whyMissed?: unknown };
   return typeof whyMissed === 'string' ? whyMissed : undefined;
+}
+
+/**
+ * Parses a nemesis entry, or returns undefined if it neither starts nor stops a fault. The key includes the server,
+ * message or thread, because one planned fault can affect several, each for a different duration.
+ */
+export function faultEventOf({ f, value }: Operation): FaultEvent | undefined {
+  const [, verb, kind] = /^(start|stop)-(.*)$/.exec(f) ?? [];
+  if (kind === undefined) return undefined;
+  const { fault, targets, message, thread } = Object(value) as Readonly<Record<string, unknown>>;
+  const key = `${kind} ${String(fault)} ${String(targets)}`;
+  const isStall = kind === 'stalled-call' || kind === 'stalled-thread';
+  return { isStart: verb === 'start', kind, key: isStall ? `${key} ${String(message ?? thread)}` : key };
+}
+
+/** The grudge in the value of a `start-partition`: for each node, the nodes from which it receives nothing. */
+export function recordedGrudge(value: unknown): unknown {
+  return (Object(value) as Readonly<Record<string, unknown>>)['grudge'];
 }

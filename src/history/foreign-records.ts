@@ -1,11 +1,11 @@
-import { isPlainObject, setOwn } from './canonical.ts';
+import { groupBy } from '../support/group-by.ts';
+import { compareCanonically, isPlainObject, setOwn } from './canonical.ts';
 import { type Instant, isNearStart, nanosBetween, parseTime, type TimeUnit } from './clock.ts';
 import { errorName, errorNames } from './error-names.ts';
 import { EtcdTransactions, isEtcdOperation } from './etcd.ts';
 import type { RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
 import { stringifyJson } from './json/exact-json.ts';
-import { orderEvents, type TimedEvent } from './order-events.ts';
 import { interpretKeyValue, PORCUPINE_FIELDS } from './porcupine.ts';
 
 /** Maps the names used in a file to Jepsen's names. */
@@ -56,6 +56,17 @@ export interface Conversion {
   readonly isClientIrrelevant?: boolean;
   /** Errors that prove that a call had no effect, for records that have an error but no `fail` or `info`. */
   readonly definiteErrors?: readonly string[];
+}
+
+/** An invocation or a completion whose place in the history follows from its time. */
+interface TimedEvent {
+  readonly record: Readonly<Record<string, unknown>>;
+  readonly line: number;
+  readonly at: Instant;
+}
+
+interface PairedEvent extends TimedEvent {
+  readonly invocation: TimedEvent | undefined;
 }
 
 /**
@@ -290,4 +301,77 @@ export function mayBeForeign(records: readonly unknown[]): boolean {
     .filter(isPlainObject)
     .find(({ process, type }) => typeof process !== 'string' || type !== 'info');
   return first?.['type'] !== 'invoke';
+}
+
+/**
+ * Sorts events by time. Equal times are common with a coarse clock and imply no order, so an operation that begins
+ * exactly when another ends is treated as overlapping it, as in Porcupine.
+ * @param events the events, in file order
+ * @param isClientIrrelevant whether one client's operations may overlap. If so, overlapping operations are given
+ *   separate processes.
+ */
+function orderEvents(events: readonly TimedEvent[], isClientIrrelevant: boolean): readonly TimedEvent[] {
+  const latest = new Map<unknown, TimedEvent>();
+  const paired = events.map((event): PairedEvent => {
+    if (isCall(event)) latest.set(event.record['process'], event);
+    return { ...event, invocation: latest.get(event.record['process']) };
+  });
+  paired.sort((a, b) => byTime(a, b) || byTime(a.invocation ?? a, b.invocation ?? b));
+  const instants = [...groupBy(paired, ({ at }) => at).values()];
+  const ordered = instants.flatMap((tied) => (tied.length === 1 ? tied : callsFirst(tied, isClientIrrelevant)));
+  return isClientIrrelevant ? onFreeProcesses(ordered) : ordered;
+}
+
+function byTime(a: TimedEvent, b: TimedEvent): number {
+  return a.at < b.at ? -1 : a.at > b.at ? 1 : 0;
+}
+
+function isCall({ record }: TimedEvent): boolean {
+  return record['type'] === 'invoke';
+}
+
+/**
+ * Orders events with the same timestamp so that as many operations as possible overlap. Calls come first and returns
+ * last. A client that returns and then calls again goes in between.
+ *
+ * If two clients do that, any order would put one client's return before the other's call. With `mayOverlap`, only the
+ * first of these clients (by name) keeps its order, and the other clients' operations overlap.
+ */
+function callsFirst(tied: readonly PairedEvent[], mayOverlap: boolean): readonly PairedEvent[] {
+  const clients = [...groupBy(tied, ({ record }) => record['process']).values()];
+  const turns = clients.map((own) => {
+    const firstReturn = own.findIndex((event) => !isCall(event));
+    return firstReturn < 0 ? [] : own.slice(firstReturn, own.findLastIndex(isCall) + 1);
+  });
+  const [first] = turns
+    .filter(({ length }) => length > 0)
+    .sort(([a], [b]) => compareCanonically(a!.record['process'], b!.record['process']));
+  const between = new Set(mayOverlap ? first : turns.flat());
+  const others = tied.filter((event) => !between.has(event));
+  return [...others.filter(isCall), ...between, ...others.filter((event) => !isCall(event))];
+}
+
+/**
+ * Moves a client's overlapping operations to separate processes, since a process can have only one pending operation.
+ * The original name is kept in the `client` field.
+ */
+function onFreeProcesses(events: readonly PairedEvent[]): readonly TimedEvent[] {
+  const clients = new Map<unknown, (TimedEvent | null)[]>();
+  const places = events.map((event) => {
+    const { record, invocation } = event;
+    if (invocation === undefined || record['process'] === 'nemesis') return -1;
+    const open = clients.get(record['process']) ?? [];
+    clients.set(record['process'], open);
+    if (!open.includes(null)) open.push(null);
+    const place = Math.max(0, open.indexOf(isCall(event) ? null : invocation));
+    open[place] = isCall(event) ? invocation : null;
+    return place;
+  });
+  if (places.every((place) => place <= 0)) return events;
+  return events.map((event, i) => {
+    if (places[i]! < 0) return event;
+    const { process = 0 } = event.record;
+    const client = typeof process === 'string' ? process : `client ${String(process)}`;
+    return { ...event, record: { client, ...event.record, process: `${client} ${places[i]}` } };
+  });
 }

@@ -1,10 +1,9 @@
-import { BROKEN_INVARIANT } from './broken-invariant.ts';
 import { errorNames } from './error-names.ts';
 import { isNemesis } from './fault-names.ts';
 import type { History, Outcome } from './history.ts';
-import { isLivelock } from './livelock.ts';
-import type { Operation } from './operation.generated.ts';
+import { BROKEN_INVARIANT, isLivelock } from './observations.ts';
 import { codeOfType, FAIL, INFO, INVOKE, OK } from './operation.ts';
+import type { Operation } from './operation.generated.ts';
 
 /**
  * A summary of a client operation, without its values. Phases are the stretches of history between nemesis entries,

@@ -1,7 +1,7 @@
 import cliProgress from 'cli-progress';
 import { capabilitiesOf } from '../definition/runners/runner-of.ts';
 import type { System } from '../definition/systems/system.ts';
-import { faultEventOf } from '../history/fault-event.ts';
+import { faultEventOf } from '../history/fault-intervals.ts';
 import { countOf, durationText, instantText, roughDuration } from '../history/text/plain-text.ts';
 import type { SaveOptions } from '../search/cases/saved-run.ts';
 import type { Topology } from '../simulation/topology.ts';

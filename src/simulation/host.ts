@@ -1,6 +1,7 @@
+import { BROKEN_INVARIANT, type BrokenInvariant } from '../history/observations.ts';
 import { Call } from './call.ts';
-import { Future, FutureWait, SleepWait } from './future.ts';
 import { CLOCK_START_MICROS } from './clock.ts';
+import { Future, FutureWait, SleepWait } from './future.ts';
 import { hashText, mix } from './hash.ts';
 import type { Kernel } from './kernel.ts';
 import type { Node, Program } from './node.ts';
@@ -8,7 +9,6 @@ import { type QuorumResult, QuorumWait } from './quorum.ts';
 import type { Recorder } from './recorder.ts';
 import type { Message, MessageOf, ReplyTo, Responder } from './request.ts';
 import type { Task, Wait } from './task.ts';
-import { BROKEN_INVARIANT, type BrokenInvariant } from '../history/broken-invariant.ts';
 
 /** The part of a `Simulation` that a host uses. */
 interface World {

@@ -1,4 +1,4 @@
-import { type Livelock, LIVELOCK, type Repetition } from '../history/livelock.ts';
+import { type Livelock, LIVELOCK, type Repetition } from '../history/observations.ts';
 import { StuckError } from '../support/endless-loops/stuck-error.ts';
 import type { Call } from './call.ts';
 import type { Node } from './node.ts';

@@ -1,4 +1,4 @@
-import type { WaitingTask } from '../history/waiting-task.ts';
+import type { WaitingTask } from '../history/observations.ts';
 import { Call } from './call.ts';
 import type { Node } from './node.ts';
 import type { Simulation } from './simulation.ts';

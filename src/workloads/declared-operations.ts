@@ -1,9 +1,8 @@
-import type { Guarantee } from '../checkers/core/guarantee.ts';
-import type { HistoryFile } from '../checkers/core/history-file.ts';
+import type { Guarantee, HistoryFile } from '../checkers/core/guarantee.ts';
 import { type IncrementalCheck, overriding } from '../checkers/core/online/incremental-check.ts';
-import { adviceOnName } from '../checkers/core/operations/synonyms.ts';
-import { specsWith } from '../checkers/linearizability/specs/catalog.ts';
+import { adviceOnName } from '../checkers/core/operations/names.ts';
 import { withAssumptions } from '../checkers/core/verdict.ts';
+import { specsWith } from '../checkers/linearizability/specs/catalog.ts';
 import { History } from '../history/history.ts';
 import { HistoryError, show } from '../history/history-error.ts';
 import type { Operation } from '../history/operation.generated.ts';

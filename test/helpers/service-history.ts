@@ -1,4 +1,4 @@
-import { declarationsFor } from '../../src/checkers/core/claims/declare.ts';
+import { declarationsFor } from '../../src/checkers/core/claims/history-claim.ts';
 import { withDeclarations } from '../../src/history/declarations.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';

@@ -1,8 +1,8 @@
 // A CAP choice is a claim: a false one fails, and one that no run tested does not pass.
 import { expect, test } from 'vitest';
 import { withChoice } from '../../src/checkers/core/claims/choice.ts';
+import type { CapChoice } from '../../src/checkers/core/claims/history-claim.ts';
 import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
-import type { CapChoice } from '../../src/checkers/core/claims/vocabulary.ts';
 import { linearizableRegisters } from '../../src/checkers/linearizability/linearizable-registers.ts';
 import { defineSystem } from '../../src/definition/systems/define-system.ts';
 import type { System } from '../../src/definition/systems/system.ts';

@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { NEVER } from '../../src/checkers/linearizability/call-table.ts';
-import type { Refutation } from '../../src/checkers/linearizability/engine/decision.ts';
-import { problemOfSpan, withCountedCrashes } from '../../src/checkers/linearizability/engine/relaxations.ts';
+import {
+  problemOfSpan,
+  type Refutation,
+  withCountedCrashes,
+} from '../../src/checkers/linearizability/engine/decision.ts';
 import { Search } from '../../src/checkers/linearizability/engine/search.ts';
 import type { Problem } from '../../src/checkers/linearizability/engine/timeline.ts';
 import { proveViolation } from '../../src/checkers/linearizability/explain/counterexample.ts';

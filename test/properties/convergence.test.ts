@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CONVERGENCE } from '../../src/models/dynamo/checks/agreement.ts';
-import { replicaAgreement } from '../../src/models/parts/checks/replica-agreement.ts';
 import { COHERENT_ZONES } from '../../src/models/evcache/checks/coherent-zones.ts';
+import { replicaAgreement } from '../../src/models/parts/checks/replica-states.ts';
 import { compareConvergence } from '../helpers/compare-convergence.ts';
 import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';

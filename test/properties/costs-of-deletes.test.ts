@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Tradeoff } from '../../src/checkers/core/guarantee.ts';
 import { REGISTER_OPERATIONS } from '../../src/checkers/core/operations/accesses.ts';
 import { STALE_HITS } from '../../src/models/evcache/checks/stale-entries.ts';
-import { resurrectedEntries } from '../../src/models/parts/checks/resurrected-entries.ts';
+import { resurrectedEntries } from '../../src/models/parts/checks/last-writer-wins.ts';
 import { RESURRECTED_TWEETS } from '../../src/models/twitter/checks/stale-timelines.ts';
 import { Recording } from '../helpers/recording.ts';
 import { scaled } from '../helpers/scale.ts';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { checkClaim, declared } from '../../src/checkers/core/claims/check-claim.ts';
-import { createMonitor } from '../../src/checkers/core/online/create-monitor.ts';
+import { createMonitor } from '../../src/checkers/core/online/monitor.ts';
 import { overallVerdict, type Verdict, type VerdictKind } from '../../src/checkers/core/verdict.ts';
 import { defineSystem } from '../../src/definition/systems/define-system.ts';
 import { HistoryError } from '../../src/history/history-error.ts';

@@ -1,7 +1,7 @@
 // Replaces results in the valid sample of every workload and spec. A new one is tested as soon as it has a sample.
 import { describe, expect, test } from 'vitest';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
-import { createMonitor } from '../../src/checkers/core/online/create-monitor.ts';
+import { createMonitor } from '../../src/checkers/core/online/monitor.ts';
 import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
 import type { CheckOptions } from '../../src/cli/check/check-options.ts';
 import { chooseCheck } from '../../src/cli/check/choose-check.ts';

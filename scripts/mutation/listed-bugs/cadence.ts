@@ -9,13 +9,13 @@ export const CADENCE: readonly Bug[] = [
   },
   {
     bug: 'continue-as-new drops signals that the code has not consumed',
-    file: 'cadence/servers/pass.ts',
+    file: 'cadence/servers/workflows.ts',
     right: 'isQuiet && ',
     wrong: '',
   },
   {
     bug: 'workflow code ignores a signal and waits for its timer',
-    file: 'cadence/servers/trip.ts',
+    file: 'cadence/servers/workflows.ts',
     right: "context.signal('trip-completed'), ",
     wrong: '',
   },

@@ -9,7 +9,7 @@ export const EVCACHE: readonly Bug[] = [
   },
   {
     bug: 'a warm-up uses the first copy that arrives',
-    file: 'evcache/servers/warm-up.ts',
+    file: 'evcache/servers/server.ts',
     right: 'others.length, SERVER_MICROS, () => true);\n    if (answers.accepted.length === others.length)',
     wrong: '1, SERVER_MICROS, () => true);\n    if (answers.accepted.length >= 1)',
   },
@@ -35,7 +35,7 @@ export const EVCACHE: readonly Bug[] = [
   {
     bug: "a warm-up ignores the server's own journal",
     set: 'recovery',
-    file: 'evcache/servers/warm-up.ts',
+    file: 'evcache/servers/server.ts',
     right: 'cache.warm(copies, own)',
     wrong: 'cache.warm(copies)',
   },

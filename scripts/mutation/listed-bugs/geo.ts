@@ -39,7 +39,7 @@ export const GEO: readonly Bug[] = [
   },
   {
     bug: 'a booking is acknowledged before its sync',
-    file: 'parts/relay-log.ts',
+    file: 'parts/durable-log.ts',
     right: 'yield* this.persist();',
     wrong: '',
   },

@@ -27,7 +27,7 @@ export const RINGPOP: readonly Bug[] = [
   },
   {
     bug: 'an outdated report replaces a newer one',
-    file: 'ringpop/servers/positions.ts',
+    file: 'ringpop/servers/router.ts',
     right: 'if (number < (this.#drivers.get(driver)?.number ?? 0)) return;',
     wrong: '',
   },
@@ -40,7 +40,7 @@ export const RINGPOP: readonly Bug[] = [
   {
     bug: 'drivers that stopped reporting are offered forever',
     set: 'recovery',
-    file: 'ringpop/servers/positions.ts',
+    file: 'ringpop/servers/router.ts',
     right: ' && position.heardAt > since',
     wrong: '',
   },

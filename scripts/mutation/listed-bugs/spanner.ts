@@ -40,7 +40,7 @@ export const SPANNER: readonly Bug[] = [
   },
   {
     bug: 'a snapshot lacks the commit at its own timestamp',
-    file: 'spanner/servers/version-store.ts',
+    file: 'spanner/servers/tablet.ts',
     right: 'version.timestamp <= timestamp',
     wrong: 'version.timestamp < timestamp',
   },

@@ -58,7 +58,7 @@ export const STRIPE: readonly Bug[] = [
   },
   {
     bug: 'after a restart, a durable queue waits for the next item',
-    file: 'stripe/servers/durable-queue.ts',
+    file: 'stripe/servers/webhooks.ts',
     right: 'yield* this.add();\n    for (;;)',
     wrong: 'for (;;)',
   },

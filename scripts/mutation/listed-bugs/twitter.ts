@@ -3,7 +3,7 @@ import type { Bug } from './bug.ts';
 export const TWITTER: readonly Bug[] = [
   {
     bug: 'a restarted server forgets the worker ids that it granted',
-    file: 'twitter/servers/worker-lease.ts',
+    file: 'twitter/servers/id-worker.ts',
     right: 'for (const grant of host.read<Grant>(GRANTED)) this.#grants.set(grant.number, grant);',
     wrong: '',
   },
@@ -23,7 +23,7 @@ export const TWITTER: readonly Bug[] = [
   {
     bug: 'a worker id is granted before the grant is durable',
     set: 'recovery',
-    file: 'twitter/servers/worker-lease.ts',
+    file: 'twitter/servers/id-worker.ts',
     right: 'yield* this.#host.sync(GRANTED);',
     wrong: '',
   },

@@ -138,7 +138,7 @@ export const UNPLANNED: readonly (Bug & { readonly system: string })[] = [
   {
     system: 'schemaless',
     bug: 'a shard is moved without its index entries',
-    file: 'schemaless/servers/shard-mover.ts',
+    file: 'schemaless/servers/leader.ts',
     right: 'cells: [...cells, ...entries]',
     wrong: 'cells: [...cells]',
   },
@@ -166,7 +166,7 @@ export const UNPLANNED: readonly (Bug & { readonly system: string })[] = [
   {
     system: 'ringpop',
     bug: 'a late position report replaces a newer one',
-    file: 'ringpop/servers/positions.ts',
+    file: 'ringpop/servers/router.ts',
     right: 'if (number < (this.#drivers.get(driver)?.number ?? 0)) return;',
     wrong: '',
   },

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { shownKind } from '../../checkers/core/invariants.ts';
+import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact } from '../../definition/systems/look-up.ts';

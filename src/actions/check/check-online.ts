@@ -1,6 +1,6 @@
 import { checkGuarantees, resultOf } from '../../checkers/core/claims/check-claim.ts';
+import { IMPLICIT_GUARANTEES } from '../../checkers/core/claims/history-claim.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
-import { IMPLICIT_GUARANTEES } from '../../checkers/core/claims/guarantees.ts';
 import { type Monitor, OperationMonitor } from '../../checkers/core/online/monitor.ts';
 import type { Verdict } from '../../checkers/core/verdict.ts';
 import type { History } from '../../history/history.ts';

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { labelFindings } from '../../checkers/core/claims/labels.ts';
-import { shownKind } from '../../checkers/core/invariants.ts';
+import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { Anomaly, Violated } from '../../checkers/core/verdict.ts';
 import { type FaultInterval, faultIntervals } from '../../history/fault-intervals.ts';
 import { History } from '../../history/history.ts';

@@ -1,8 +1,7 @@
 import { join } from 'node:path';
 import { withChoice } from '../../checkers/core/claims/choice.ts';
-import { describeUnexpected } from '../../checkers/core/claims/expected-verdict.ts';
 import { partialScore, type Score } from '../../checkers/core/claims/scorecard.ts';
-import { overallVerdict } from '../../checkers/core/verdict.ts';
+import { describeUnexpected, overallVerdict } from '../../checkers/core/verdict.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { caseCommand } from '../../report/command-line.ts';

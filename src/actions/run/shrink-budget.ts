@@ -1,4 +1,4 @@
-import { NO_LIVELOCK } from '../../checkers/core/no-livelock.ts';
+import { NO_LIVELOCK } from '../../checkers/core/implicit-guarantees.ts';
 import type { Run } from '../../definition/run.ts';
 import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import type { System } from '../../definition/systems/system.ts';

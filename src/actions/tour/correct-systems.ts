@@ -1,8 +1,8 @@
 import { checkChoice } from '../../checkers/core/claims/choice.ts';
 import { minorityShares } from '../../checkers/core/claims/claim-result.ts';
+import type { CapChoice } from '../../checkers/core/claims/history-claim.ts';
 import { checkProperty, PROPERTIES } from '../../checkers/core/claims/properties.ts';
 import type { Score } from '../../checkers/core/claims/scorecard.ts';
-import type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
 import type { Catalog } from '../../definition/catalog.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { findGuarantee } from '../../checkers/core/claims/guarantees.ts';
+import { findGuarantee } from '../../checkers/core/claims/history-claim.ts';
 import { PROPERTIES, type Property, propertyOf } from '../../checkers/core/claims/properties.ts';
 import { checkWithPorcupine } from '../../checkers/linearizability/second-opinion.ts';
 import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';

@@ -10,7 +10,7 @@ export type {
 } from '../../checkers/core/claims/claim-result.ts';
 export type { Claim } from '../../definition/systems/claim.ts';
 export type { FaultModel } from '../../nemesis/fault-model.ts';
-export type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
+export type { CapChoice } from '../../checkers/core/claims/history-claim.ts';
 export { groupBy } from '../../support/group-by.ts';
 export { canonicalText, identityOf, sameValue } from '../../history/canonical.ts';
 export { HistoryError } from '../../history/history-error.ts';
@@ -47,7 +47,7 @@ export {
 } from '../../checkers/availability/total-availability.ts';
 export { checkBank, type BankOptions } from '../../checkers/bank/check-bank.ts';
 export { checkCausalReverse } from '../../checkers/causal-reverse/check-causal-reverse.ts';
-export { Cluster } from '../../checkers/core/cluster/cluster.ts';
+export { Cluster, serversInReach } from '../../checkers/core/cluster/cluster.ts';
 export { readCore } from '../../checkers/core/cluster/core.ts';
 export {
   affects,
@@ -56,16 +56,13 @@ export {
   isUndisturbed,
 } from '../../checkers/core/cluster/fault-spans.ts';
 export { type FaultState, statesDuring } from '../../checkers/core/cluster/fault-states.ts';
-export { finalInvocations, finalPhaseStart } from '../../checkers/core/cluster/final-phase.ts';
-export { firstDisruption } from '../../checkers/core/cluster/first-disruption.ts';
+export { finalInvocations, finalPhaseStart, firstDisruption } from '../../checkers/core/cluster/phases.ts';
 export { type Impairment, isTolerable } from '../../checkers/core/cluster/impairment.ts';
 export { reachesCore } from '../../checkers/core/cluster/in-core.ts';
-export { plannedSetting } from '../../checkers/core/cluster/settings.ts';
-export { serversInReach } from '../../checkers/core/cluster/sides.ts';
-export { clientOf, readTopology } from '../../checkers/core/cluster/topology.ts';
+export { clientOf, plannedSetting, readTopology } from '../../checkers/core/cluster/topology.ts';
 export { type CommitNames, noLostCommit } from '../../checkers/commits/no-lost-commit.ts';
 export { counterBounds } from '../../checkers/counter/check-counter.ts';
-export { isInvocation, withEvidence } from '../../checkers/core/evidence.ts';
+export { Findings, isInvocation, withEvidence } from '../../checkers/core/findings.ts';
 export { checkConvergence, convergence, type ConvergenceOptions } from '../../checkers/convergence/convergence.ts';
 export { compareCopies, type Copy, finalObservations, sourceOf, unordered } from '../../checkers/convergence/copies.ts';
 export { compareEffects, type EffectCounts } from '../../checkers/exactly-once/compare-effects.ts';
@@ -73,8 +70,18 @@ export { type Attempt, type Effects, endOf } from '../../checkers/exactly-once/e
 export { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 export { type IdempotencyOptions, idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 export type { ExactlyOnceOptions } from '../../checkers/exactly-once/options.ts';
-export { arrayOf, oneOf, readFields, type Shaped } from '../../checkers/core/operations/fields.ts';
-export { Findings } from '../../checkers/core/findings.ts';
+export {
+  arrayOf,
+  fieldsOf,
+  invalidValue,
+  microsOf,
+  oneOf,
+  pairOf,
+  readFields,
+  resultOf,
+  type Shaped,
+  siblingsOf,
+} from '../../checkers/core/operations/values.ts';
 export type { Guarantee, Measure, Tradeoff } from '../../checkers/core/guarantee.ts';
 export { add, type Integer } from '../../checkers/core/operations/integer.ts';
 export { checkIsolation, type IsolationOptions } from '../../checkers/isolation/check-isolation.ts';
@@ -85,8 +92,11 @@ export {
   type LinearizabilityOptions,
 } from '../../checkers/linearizability/check-linearizability.ts';
 export { linearizable } from '../../checkers/linearizability/linearizable.ts';
-export { linearizableRegions } from '../../checkers/linearizability/linearizable-regions.ts';
-export { linearizableRegisters, type RegisterNames } from '../../checkers/linearizability/linearizable-registers.ts';
+export {
+  linearizableRegions,
+  linearizableRegisters,
+  type RegisterNames,
+} from '../../checkers/linearizability/linearizable-registers.ts';
 export {
   checkWithPorcupine,
   type PorcupineOptions,
@@ -105,8 +115,7 @@ export { Log, type LogDialect } from '../../checkers/log/log.ts';
 export { PartitionHistory, type ReportedOffset } from '../../checkers/log/partition-history.ts';
 export { stepsOf } from '../../checkers/log/steps.ts';
 export { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
-export { createMonitor } from '../../checkers/core/online/create-monitor.ts';
-export type { Monitor } from '../../checkers/core/online/monitor.ts';
+export { createMonitor, type Monitor } from '../../checkers/core/online/monitor.ts';
 export { noPhantomValues } from '../../checkers/phantoms/no-phantom-values.ts';
 export {
   acknowledgedAt,
@@ -147,14 +156,6 @@ export {
 } from '../../checkers/rate-limits/token-bucket.ts';
 export { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
 export { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
-export {
-  fieldsOf,
-  invalidValue,
-  microsOf,
-  pairOf,
-  resultOf,
-  siblingsOf,
-} from '../../checkers/core/operations/values.ts';
 export {
   type Anomaly,
   type Exercised,

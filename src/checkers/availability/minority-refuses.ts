@@ -1,13 +1,15 @@
-import { classOf, requiresQuorum } from '../../history/declarations.ts';
+import { classOf, declarationsOf, requiresQuorum } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { sentence } from '../../history/text/sentence.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
+import { disruptionsDuring } from '../core/cluster/fault-spans.ts';
+import { demandOf } from '../core/cluster/groups.ts';
 import type { Guarantee } from '../core/guarantee.ts';
+import { fieldsOf } from '../core/operations/values.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { longestLeaseMicros } from '../leases/lease-disjointness.ts';
 import { ALL_SERVERS_HINT, looksUnanimous } from './all-servers-hint.ts';
 import { hasOnlyReads, isServedWell, requestsOf } from './answers.ts';
-import { MinoritySide } from './minority-side.ts';
 
 export interface MinorityRefusesOptions {
   /**
@@ -78,4 +80,53 @@ function isBound(history: History, request: Invocation): boolean {
   const { requires, readSteps } = declared;
   if (requires !== 'quorum-to-write') return requiresQuorum(declared);
   return request.outcome !== 'ok' || !hasOnlyReads(request.completion?.value, readSteps);
+}
+
+/** Identifies operations whose client was on a side without a majority from invocation to completion. */
+export class MinoritySide {
+  readonly #history: History;
+  readonly #cluster: Cluster;
+  readonly #reads: ReadonlySet<Invocation>;
+  readonly #writesToAll: boolean;
+
+  /** @throws HistoryError for an undeclared operation */
+  constructor(history: History, cluster: Cluster) {
+    this.#history = history;
+    this.#cluster = cluster;
+    this.#reads = history.view(findReads);
+    this.#writesToAll = Object.values(declarationsOf(history) ?? {}).every(
+      ({ access, requires }) => access !== 'write' || requires === 'all-servers',
+    );
+  }
+
+  /** @param leaseNanos how long after the partition began an older lease may still justify a read */
+  has(invocation: Invocation, leaseNanos: number): boolean {
+    // A live fault takes effect some time after it is recorded, and a server that is shutting down may still vote.
+    if (invocation.completion?.['overlapsChange'] === true) return false;
+    if (disruptionsDuring(this.#history, invocation).some(({ kind }) => kind === 'shutdown')) return false;
+    const client = this.#cluster.clientOf(invocation);
+    const demand = demandOf(this.#history, invocation);
+    if (!this.#reads.has(invocation))
+      return this.#cluster.isCutOff(client, this.#cluster.statesDuring(invocation), demand);
+    // If every write needs all servers, each server is up to date by itself.
+    if (demand.needsAll === true && this.#writesToAll) return false;
+    return this.#cluster.hearsOnlyMinority(client, this.#cluster.statesDuring(invocation, leaseNanos), demand);
+  }
+}
+
+/** The operations that can succeed without changing state, such as a repeated request that gets the stored reply. */
+function findReads(history: History): ReadonlySet<Invocation> {
+  const usedKeys = new Set<unknown>();
+  const reads = new Set<Invocation>();
+  for (const invocation of history.invocations) {
+    const { access, requires, readSteps, idempotencyKey } = classOf(history, invocation);
+    // The steps of a `quorum-to-write` operation are not known until it completes.
+    const isReadOnly = requires !== 'quorum-to-write' && readSteps && hasOnlyReads(invocation.invoke.value, readSteps);
+    if (access === 'read' || isReadOnly === true) reads.add(invocation);
+    if (idempotencyKey === undefined) continue;
+    const key = fieldsOf(invocation.invoke, `{ ${idempotencyKey}, … }`)[idempotencyKey];
+    if (usedKeys.has(key)) reads.add(invocation);
+    usedKeys.add(key);
+  }
+  return reads;
 }

@@ -1,5 +1,5 @@
 // Finds the periods in which a CP system owes answers, and the clients that it owes them to.
-import { faultEventOf } from '../../history/fault-event.ts';
+import { faultEventOf } from '../../history/fault-intervals.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { Cluster } from '../core/cluster/cluster.ts';

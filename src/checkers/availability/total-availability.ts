@@ -5,8 +5,7 @@ import { Cluster } from '../core/cluster/cluster.ts';
 import { isOfCore } from '../core/cluster/core.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
-import { isAnswered } from './answers.ts';
-import { unlessOnlyRejected } from './doubtful-rejections.ts';
+import { isAnswered, unlessOnlyRejected } from './answers.ts';
 
 /** A minority side has few clients, so it sends few requests. */
 const MIN_REJECTIONS = 3;

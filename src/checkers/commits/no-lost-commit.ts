@@ -4,7 +4,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { withStandardNames } from '../core/operations/standard-names.ts';
+import { withStandardNames } from '../core/operations/names.ts';
 import { microsOf, pairOf, resultOf } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 

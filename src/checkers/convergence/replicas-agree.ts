@@ -13,8 +13,7 @@ import type { Guarantee } from '../core/guarantee.ts';
 import type { Entry } from '../core/operations/accesses.ts';
 import { isMarkedFinal } from '../core/operations/final-reads.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
-import { compareCopies, type Copy, finalObservations, sourceOf } from './copies.ts';
-import { describeDifference } from './difference.ts';
+import { compareCopies, type Copy, describeDifference, finalObservations, sourceOf } from './copies.ts';
 
 const MAX_LISTED = 5;
 const MAX_ELEMENT_LENGTH = 60;

@@ -1,3 +1,6 @@
+import type { Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import type { Sentence } from '../../history/text/sentence.ts';
 import type { Anomaly } from './verdict.ts';
 
 /** Number of witnesses that are kept per kind; the others are only counted. */
@@ -38,4 +41,16 @@ export class Findings {
   all(): readonly Anomaly[] {
     return [...this.#counts].flatMap(([kind, count]) => this.of(kind).map((anomaly) => ({ ...anomaly, count })));
   }
+}
+
+/** Attaches evidence that a sentence does not cite: client operations, or single entries of the history. */
+export function withEvidence(text: Sentence, ...sources: readonly (Invocation | Operation | undefined)[]): Sentence {
+  const entries = sources.flatMap((source) =>
+    source !== undefined && isInvocation(source) ? [source.invoke, source.completion] : [source],
+  );
+  return { ...text, operations: [...new Set([...entries.flatMap((entry) => entry?.index ?? []), ...text.operations])] };
+}
+
+export function isInvocation(source: Invocation | Operation): source is Invocation {
+  return !('index' in source);
 }

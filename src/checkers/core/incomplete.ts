@@ -1,7 +1,7 @@
 import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import type { Guarantee } from './guarantee.ts';
-import { createMonitor } from './online/create-monitor.ts';
+import { createMonitor } from './online/monitor.ts';
 import type { Verdict } from './verdict.ts';
 
 /**

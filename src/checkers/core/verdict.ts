@@ -77,6 +77,9 @@ export interface LevelFindings {
 
 export type VerdictKind = 'holds' | 'violated' | 'unknown' | 'vacuous';
 
+/** The verdict that a test declares in `expect`. */
+export type ExpectedVerdict = 'holds' | 'violated';
+
 /**
  * The fields, effects, tables and callback results that a check read. Each name maps to `true` if it exists in the run,
  * or else to a message saying that it is missing. A name that is never found in any run makes the guarantee vacuous
@@ -186,4 +189,15 @@ export function withAssumptions<V extends Verdict>(verdict: V, assumptions: read
 export function withHints(verdict: Verdict, hints: readonly string[]): Verdict {
   if (hints.length === 0 || verdict.verdict !== 'violated') return verdict;
   return { ...verdict, hints: [...(verdict.hints ?? []), ...hints] };
+}
+
+/** Returns a message if the verdict contradicts the test's `expect`. `unknown` and `vacuous` never do. */
+export function describeUnexpected(
+  expected: ExpectedVerdict | null | undefined,
+  verdict: VerdictKind,
+  subject = 'the test',
+): string | undefined {
+  if (!expected || verdict === expected || verdict === 'unknown' || verdict === 'vacuous') return undefined;
+  const advice = verdict === 'holds' ? '; more seeds or a longer run may find the violation' : '';
+  return `unexpected: ${subject} expects "${expected}", but the verdict is "${verdict}"${advice}`;
 }

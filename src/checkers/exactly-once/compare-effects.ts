@@ -3,9 +3,19 @@ import { isErrorAmong } from '../../history/error-names.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
-import { belongsIn, groupRequests, hasContent, type Request } from './effect-requests.ts';
 import { EffectSentences, type Seen } from './effect-sentences.ts';
-import { type Attempt, type EffectAnomaly, type Effects, endOf, type Sighting, startOf } from './effects.ts';
+import {
+  type Attempt,
+  belongsIn,
+  type EffectAnomaly,
+  type Effects,
+  endOf,
+  groupRequests,
+  hasContent,
+  type Request,
+  type Sighting,
+  startOf,
+} from './effects.ts';
 
 /** How thoroughly {@link compareEffects} tested the rules. */
 export type EffectCounts = {

@@ -1,9 +1,8 @@
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { isInvocation, withEvidence } from '../core/evidence.ts';
+import { isInvocation, withEvidence } from '../core/findings.ts';
 import { resultOf } from '../core/operations/values.ts';
 import type { Anomaly } from '../core/verdict.ts';
-import { belongsIn, type Request } from './effect-requests.ts';
-import { type Attempt, type EffectWords, endOf, type Sighting, startOf } from './effects.ts';
+import { type Attempt, belongsIn, type EffectWords, endOf, type Request, type Sighting, startOf } from './effects.ts';
 
 /** A request's effect, and the read or delivery in which it was seen. */
 export interface Seen {

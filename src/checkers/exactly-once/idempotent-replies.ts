@@ -9,7 +9,7 @@ import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
-import { access, type Accessor } from './accessor.ts';
+import { access, type Accessor } from './options.ts';
 
 /** Options of {@link idempotentReplies}. */
 export interface IdempotencyOptions {

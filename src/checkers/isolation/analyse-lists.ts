@@ -1,22 +1,24 @@
+import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { Findings } from '../core/findings.ts';
 import { EdgeList } from '../core/graph/graph.ts';
 import type { StepBudget } from '../core/graph/path.ts';
 import { type Cycle, CycleSearch, type CyclesOfKind, type RespectedOrder } from './cycle-search.ts';
 import { findCyclicPart, orderTransactions } from './cyclic-part.ts';
-import { type Dependencies } from './dependencies.ts';
+import { type Dependencies, RW, UNUSABLE, WR } from './dependencies.ts';
+import { describeStep, describeWrite, ownerOf } from './describe.ts';
 import { explainCycle } from './explain-cycle.ts';
-import { explainListDependency } from './explain-lists.ts';
 import { KnownOrderLevels } from './known-order-levels.ts';
 import { baseOf, type IsolationLevel, orderOf } from './level.ts';
 import type { Analysis, LevelBudget, LevelDecision } from './level-placement.ts';
+import type { ExplainDependency } from './links.ts';
 import { checkListReads, checkListWrites } from './list-anomalies.ts';
-import { listDependencies, orderListVersions } from './list-versions.ts';
+import { listDependencies, type ListVersions, orderListVersions, UNREAD } from './list-versions.ts';
 import { LostAppends } from './lost-writes.ts';
 import { decidePerKey, groupByKey, plainKeys } from './per-key.ts';
 import { accessesOf } from './search/accesses.ts';
 import { decideBySearch } from './search/decide-by-search.ts';
-import { type SearchedBase } from './search/event-graph.ts';
-import type { Transactions } from './transactions.ts';
+import type { SearchedBase } from './search/event-graph.ts';
+import { isPrefix, READ, type Transactions, WRITE } from './transactions.ts';
 import { decideByView, isWeak } from './weak/decide-weak.ts';
 
 /**
@@ -140,4 +142,84 @@ function restrictDependencies(dependencies: Dependencies, kept: Uint8Array): Dep
   const edges = new EdgeList(size >> 2);
   for (let e = 0; e < size; e++) if (kept[from[e]!] === 1 && kept[to[e]!] === 1) edges.add(from[e]!, to[e]!, label[e]!);
   return { ...dependencies, edges, present: dependencies.present.map((one, t) => one & kept[t]!) };
+}
+
+/** Explains edges of a list-append history by the reads that prove them. */
+function explainListDependency(
+  dependencies: Dependencies,
+  versions: ListVersions,
+  lost: LostAppends,
+): ExplainDependency {
+  const { transactions } = dependencies;
+  const { opKey, opValue } = transactions;
+  const { position, longestRead } = versions;
+  const read = (op: number, focus?: number): Sentence =>
+    sentence`${ownerOf(transactions, op)} ${describeStep(transactions, op, focus)}`;
+  const element = (append: number): Sentence =>
+    sentence`${cite.literal(opValue[append])} from ${ownerOf(transactions, append)}`;
+  return (from, to, label, onKey) => {
+    const pairs = listPairs(dependencies, versions, from, to, label).filter(
+      ({ first }) => onKey === -1 || opKey[first] === onKey,
+    );
+    const { first, second } = pairs.reduce((best, pair) => (pair.distance < best.distance ? pair : best));
+    if (label === WR) {
+      // `position` applies only to prefixes of the longest read. In any other list, the appended element comes last.
+      const focus = isPrefix(transactions.lists, second, longestRead[opKey[first]!]!) ? position[first] : undefined;
+      return { first, second, because: sentence`${read(second, focus)}, which includes ${element(first)}` };
+    }
+    const loss = lost.describe(second);
+    if (label === RW)
+      return {
+        first,
+        second,
+        loss,
+        because: sentence`${read(first)} and missed ${describeWrite(transactions, second)}`,
+      };
+    const longest = read(longestRead[opKey[first]!]!, position[first]);
+    const because =
+      position[second] === UNREAD
+        ? sentence`${longest}, with ${element(first)} but without ${element(second)}`
+        : sentence`${longest}, in which ${element(first)} precedes ${element(second)}`;
+    return { first, second, loss, because };
+  };
+}
+
+interface ListPair {
+  readonly first: number;
+  readonly second: number;
+  /**
+   * How far apart the two operations are in the version order. Graph edges connect adjacent versions, so the closest
+   * pair explains an edge best.
+   */
+  readonly distance: number;
+}
+
+function listPairs(
+  { transactions, readsFrom }: Dependencies,
+  { position, longestRead }: ListVersions,
+  from: number,
+  to: number,
+  label: number,
+): ListPair[] {
+  const { opStart, opKind, opKey, lists } = transactions;
+  const rank = (write: number): number => (position[write] === UNREAD ? Number.MAX_SAFE_INTEGER : position[write]!);
+  const pairs: ListPair[] = [];
+  for (let first = opStart[from]!; first < opStart[from + 1]!; first++) {
+    for (let second = opStart[to]!; second < opStart[to + 1]!; second++) {
+      if (opKey[first] !== opKey[second]) continue;
+      if (label === WR && opKind[second] === READ && opKind[first] === WRITE) {
+        const source = readsFrom[second]!;
+        if (source === first) pairs.push({ first, second, distance: 0 });
+        else if (source >= 0 && rank(first) < rank(source) && isPrefix(lists, second, longestRead[opKey[first]!]!))
+          pairs.push({ first, second, distance: rank(source) - rank(first) });
+      }
+      if (label === WR || opKind[second] !== WRITE) continue;
+      if ((label === RW) !== (opKind[first] === READ)) continue;
+      if (label === RW && (readsFrom[first] === UNUSABLE || !isPrefix(lists, first, longestRead[opKey[first]!]!)))
+        continue;
+      const distance = rank(second) - (label === RW ? lists.length[first]! : rank(first));
+      if (distance >= (label === RW ? 0 : 1)) pairs.push({ first, second, distance });
+    }
+  }
+  return pairs;
 }

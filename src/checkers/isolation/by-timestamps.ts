@@ -5,7 +5,7 @@ import { checkLevel, quickVerdict } from '../timestamps/check-timestamps.ts';
 import { EXTERNAL_CONSISTENCY } from '../timestamps/external-consistency.ts';
 import { externalLevel, parseTimestampLevel } from '../timestamps/level.ts';
 import { TimestampedBuilder } from '../timestamps/plain-order.ts';
-import { TimestampedInput } from '../timestamps/timestamped-input.ts';
+import { TimestampedInput } from '../timestamps/timestamped.ts';
 import { ISOLATION_ANOMALIES } from './isolation.ts';
 import type { TransactionKind } from './transactions.ts';
 

@@ -1,7 +1,6 @@
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import type { Guarantee } from '../core/guarantee.ts';
-import type { HistoryFile } from '../core/history-file.ts';
+import type { Guarantee, HistoryFile } from '../core/guarantee.ts';
 import { MALFORMED_RESULTS } from '../core/operations/malformed-results.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { isOwnStep } from './key-value/steps.ts';

@@ -1,6 +1,6 @@
 import { History } from '../../history/history.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { withStandardNames } from '../core/operations/standard-names.ts';
+import { withStandardNames } from '../core/operations/names.ts';
 import { checkIsolation } from './check-isolation.ts';
 
 /** Anomalies that are not cycles, by their names in Adya's and Elle's papers. */

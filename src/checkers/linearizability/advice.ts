@@ -3,8 +3,8 @@ import { sameValue } from '../../history/canonical.ts';
 import type { Columns } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { INVOKE, OK } from '../../history/operation.ts';
-import { adviceOnName } from '../core/operations/synonyms.ts';
 import { isInteger } from '../core/operations/integer.ts';
+import { adviceOnName } from '../core/operations/names.ts';
 import type { Spec } from './spec.ts';
 import { specOf, specsWith } from './specs/catalog.ts';
 

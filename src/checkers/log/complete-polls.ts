@@ -1,6 +1,6 @@
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { finalInvocations } from '../core/cluster/final-phase.ts';
+import { finalInvocations } from '../core/cluster/phases.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { verdictOf } from '../core/verdict.ts';

@@ -1,9 +1,9 @@
 import type { History, Invocation } from '../../history/history.ts';
 import type { Process } from '../../history/operation.generated.ts';
-import { finalInvocations, finalPhaseStart } from '../core/cluster/final-phase.ts';
+import { finalInvocations, finalPhaseStart } from '../core/cluster/phases.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { isMarkedFinal } from '../core/operations/final-reads.ts';
-import { withStandardNames } from '../core/operations/standard-names.ts';
+import { withStandardNames } from '../core/operations/names.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { PartitionHistory, type RecordHistory, type ReportedOffset } from './partition-history.ts';
 import { type LogSteps, partitionsOf, stepsOf } from './steps.ts';

@@ -1,7 +1,7 @@
 import type { Invocation } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { finalPhaseStart } from '../core/cluster/final-phase.ts';
+import { finalPhaseStart } from '../core/cluster/phases.ts';
 import { Findings } from '../core/findings.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 import type { Log, LogGuarantee } from './log.ts';

@@ -1,6 +1,5 @@
 import { cite, sentence } from '../../history/text/sentence.ts';
-import { withEvidence } from '../core/evidence.ts';
-import { Findings } from '../core/findings.ts';
+import { Findings, withEvidence } from '../core/findings.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { verdictOf } from '../core/verdict.ts';
 import type { LogGuarantee } from './log.ts';

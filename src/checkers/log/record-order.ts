@@ -1,8 +1,7 @@
 import { canonicalText } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { withEvidence } from '../core/evidence.ts';
-import { Findings } from '../core/findings.ts';
+import { Findings, withEvidence } from '../core/findings.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 import type { Log, LogGuarantee, LogOperation } from './log.ts';
 import type { PartitionHistory } from './partition-history.ts';

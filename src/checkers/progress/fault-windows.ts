@@ -1,10 +1,9 @@
-import { groupBy } from '../../support/group-by.ts';
 import { declarationsIn, type OperationClass } from '../../history/declarations.ts';
 import { errorName } from '../../history/error-names.ts';
-import { faultEventOf } from '../../history/fault-event.ts';
-import { type FaultInterval, pairFaults } from '../../history/fault-intervals.ts';
+import { faultEventOf, type FaultInterval, pairFaults } from '../../history/fault-intervals.ts';
 import { isMarker, readFaultNames } from '../../history/fault-names.ts';
 import type { Attempt, OutcomeLog } from '../../history/outcome-log.ts';
+import { groupBy } from '../../support/group-by.ts';
 
 /** Selects which operations count as progress, and which failures count as valid answers. */
 export interface ProgressOptions {

@@ -4,7 +4,7 @@ import { groupBy } from '../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { isAnswered, isServedWell } from '../availability/answers.ts';
 import { readCore } from '../core/cluster/core.ts';
-import { finalPhaseStart } from '../core/cluster/final-phase.ts';
+import { finalPhaseStart } from '../core/cluster/phases.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import type { Guarantee, Tradeoff } from '../core/guarantee.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';

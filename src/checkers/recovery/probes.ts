@@ -3,7 +3,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { patternOf } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import type { ObservationDeclaration } from '../../history/text/vocabulary.ts';
-import { beforeFaults } from '../core/cluster/first-disruption.ts';
+import { beforeFaults } from '../core/cluster/phases.ts';
 import type { Anomaly } from '../core/verdict.ts';
 
 /** The `f` of a client's observation whose value is a `ProbeResult`. */

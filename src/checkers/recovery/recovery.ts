@@ -3,7 +3,7 @@ import type { History, Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { readCore } from '../core/cluster/core.ts';
-import { finalInvocations } from '../core/cluster/final-phase.ts';
+import { finalInvocations } from '../core/cluster/phases.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';

@@ -1,6 +1,6 @@
 import { HistoryError } from '../../history/history-error.ts';
 import { type Attempt, OutcomeLog } from '../../history/outcome-log.ts';
-import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
@@ -14,12 +14,21 @@ import {
   type Windows,
   windowsOf,
 } from '../progress/fault-windows.ts';
-import { findOutage } from './outages.ts';
 
 /** Options of {@link timelyRecovery}. */
 export interface RecoveryOptions extends ProgressOptions {
   /** How soon after a fault ends each kind of operation must succeed again, in microseconds. */
   readonly maxRecoveryMicros: number;
+}
+
+/** A period in which requests got no answer. */
+interface Outage {
+  /** The first unanswered request of the outage. */
+  readonly first: Attempt;
+  /** A request that failed or was still waiting after the limit. */
+  readonly witness: Attempt;
+  /** From the first request to the last moment at which a request is known to have been unanswered. */
+  readonly nanos: number;
 }
 
 /**
@@ -171,4 +180,41 @@ function reportLateRecovery(
 
 function citeWitness(witness: Attempt, maxMicros: number): Sentence {
   return sentence`${citeAttempt(witness)} was unsuccessful or pending after the limit of ${cite.duration(maxMicros)}`;
+}
+
+/**
+ * The first period in a window during which requests went unanswered for longer than the limit.
+ *
+ * @param isEverything whether the window covers all clients' requests. In a subset, one lost or slow request is not an
+ *   outage, since the system answered other requests in the meantime.
+ */
+function findOutage(
+  { attempts, toNanos }: Window,
+  { isAnswered }: Windows,
+  maxNanos: number,
+  isEverything: boolean,
+): Outage | undefined {
+  const answers = attempts.filter((attempt) => isAnswered(attempt) && attempt.toNanos < toNanos);
+  answers.sort((a, b) => a.toNanos - b.toNanos);
+  const requests = attempts.filter((attempt) => isEverything || !isAnswered(attempt));
+  requests.sort((a, b) => a.fromNanos - b.fromNanos);
+  let answeredUntil = -Infinity;
+  let next = 0;
+  for (const answer of [...answers, undefined]) {
+    const until = answer?.toNanos ?? toNanos;
+    const unanswered: Attempt[] = [];
+    for (; next < requests.length && requests[next]!.fromNanos < until; next++)
+      if (requests[next]!.fromNanos >= answeredUntil) unanswered.push(requests[next]!);
+    answeredUntil = Math.max(answeredUntil, answer?.lastNanos ?? toNanos);
+    const [first] = unanswered;
+    if (first === undefined || (unanswered.length === 1 && !isEverything)) continue;
+    const deadline = first.fromNanos + maxNanos;
+    const endOf = (attempt: Attempt): number => Math.min(attempt.toNanos, until);
+    // Ignore requests that began after the deadline and were answered. They don't show that the system was down at the
+    // deadline.
+    const late = unanswered.filter((one) => endOf(one) > deadline && (!isAnswered(one) || one.fromNanos <= deadline));
+    const end = late.reduce((max, attempt) => Math.max(max, endOf(attempt)), deadline);
+    if (late[0] !== undefined) return { first, witness: late[0], nanos: end - first.fromNanos };
+  }
+  return undefined;
 }

@@ -5,7 +5,7 @@ import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import { Findings } from '../core/findings.ts';
-import type { Measure, Tradeoff } from '../core/guarantee.ts';
+import type { Guarantee, Measure, Tradeoff } from '../core/guarantee.ts';
 import { type KeyOperations, REGISTER_OPERATIONS } from '../core/operations/accesses.ts';
 import { acknowledgedAt } from '../core/operations/precedence.ts';
 import { traceAccesses, type TracedAccess } from '../core/operations/reads-from.ts';
@@ -21,6 +21,22 @@ export const SESSION_GUARANTEES = [
 ] as const;
 
 export type SessionGuarantee = (typeof SESSION_GUARANTEES)[number];
+
+const TEXTS: Readonly<Record<SessionGuarantee, readonly [promise: string, anomaly: string]>> = {
+  'read-your-writes': ['A client sees its own writes.', 'A client did not see its own write.'],
+  'monotonic-reads': [
+    "A client's reads never go back in time.",
+    'A client read something older than it had read before.',
+  ],
+  'monotonic-writes': [
+    "A client's writes become visible in the order in which it made them.",
+    'A write was seen without an earlier write by the same client.',
+  ],
+  'writes-follow-reads': [
+    'A write becomes visible only after everything that its client had read.',
+    'A write was seen without a write that its client had read earlier.',
+  ],
+};
 
 /**
  * The cost of letting any replica answer a client.
@@ -299,4 +315,17 @@ function witness(read: Read, version: Version, writes: readonly Version[], why: 
 
 function citeVersion({ key, value }: Version): Sentence {
   return key === null ? cite.value(value) : sentence`${cite.key(key)} = ${cite.value(value)}`;
+}
+
+/** {@link checkSessionGuarantees} as four guarantees, which share one pass over a history. */
+export function sessionGuarantees(operations: KeyOperations = REGISTER_OPERATIONS): readonly Guarantee[] {
+  const checkAll = (history: History) => checkSessionGuarantees(history, operations);
+  return SESSION_GUARANTEES.map((name) => ({
+    name,
+    promise: TEXTS[name][0],
+    evidence: 'black-box',
+    isPrefixClosed: true,
+    anomalies: { [name]: TEXTS[name][1] },
+    check: (history) => history.view(checkAll)[name],
+  }));
 }

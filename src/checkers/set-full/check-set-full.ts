@@ -1,5 +1,5 @@
 import { identityOf } from '../../history/canonical.ts';
-import type { Invocation } from '../../history/history.ts';
+import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { operationNoun } from '../../history/text/operation-sentence.ts';
 import { type Citable, cite, type Sentence, sentence } from '../../history/text/sentence.ts';
@@ -275,4 +275,34 @@ function describeLoss(read: Invocation, missing: readonly Element[]): Anomaly {
     ...sentence`${read} is a final read and is missing ${cite.list(values, MAX_LISTED)}, although ${reason}.`,
     occurrences: [resultOf(read).index],
   };
+}
+
+/**
+ * Computes the `stable-latencies` of Jepsen's `set-full` checker, in whole milliseconds, sorted ascending. An element's
+ * latency starts when it is first acknowledged or read, and ends at the invocation of the last read that misses it. The
+ * latency is 0 if no read misses the element. Elements that the final read misses never became stable and are left out.
+ * O(elements × reads).
+ */
+export function stableLatencies(history: History): readonly number[] {
+  const knownNanos = new Map<unknown, number>();
+  const know = (element: unknown, nanos: number): void => {
+    if (nanos < (knownNanos.get(element) ?? Infinity)) knownNanos.set(element, nanos);
+  };
+  for (const add of history.of('add', 'broadcast'))
+    if (add.outcome === 'ok') know(identityOf(add.invoke.value), resultOf(add).time);
+  const reads = history.of('read').filter(({ outcome }) => outcome === 'ok');
+  for (const read of reads)
+    for (const element of listOf(resultOf(read))) know(identityOf(element), resultOf(read).time);
+
+  const latencies: number[] = [];
+  let stable: readonly unknown[] | undefined;
+  for (const read of reads.toReversed()) {
+    const found = new Set(listOf(resultOf(read)).map(identityOf));
+    stable = (stable ?? [...found]).filter((element) => {
+      if (found.has(element)) return true;
+      latencies.push(Math.max(0, Math.floor((read.invoke.time - knownNanos.get(element)!) / NANOS_PER_MILLI)));
+      return false;
+    });
+  }
+  return [...(stable ?? []).map(() => 0), ...latencies.sort((a, b) => a - b)];
 }

@@ -1,8 +1,7 @@
 import type { History } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { withEvidence } from '../core/evidence.ts';
-import { Findings } from '../core/findings.ts';
+import { Findings, withEvidence } from '../core/findings.ts';
 import type { Guarantee, Tradeoff } from '../core/guarantee.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { findStaleReads, type StalenessBound, type StaleRead, type VersionOptions } from './stale-reads.ts';

@@ -3,8 +3,7 @@ import type { Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { resultOf, listOf } from '../core/operations/values.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
-import { type Item, precedes, type Reader } from './readers.ts';
-import { START } from './subscriptions.ts';
+import { type Item, precedes, type Reader, START } from './readers.ts';
 
 /** The first delivery of an item to a reader. */
 export interface Delivery {

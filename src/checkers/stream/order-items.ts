@@ -11,8 +11,7 @@ import {
   type Placement,
   previousOf,
 } from './conflicts.ts';
-import { type Item, precedes, type Reader } from './readers.ts';
-import { START } from './subscriptions.ts';
+import { type Item, precedes, type Reader, START } from './readers.ts';
 
 /** The readers whose position is the end of the log so far, each with the index of its next step. */
 type Cursors = Map<Reader, number>;

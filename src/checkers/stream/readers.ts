@@ -1,11 +1,13 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import type { Process } from '../../history/operation.generated.ts';
+import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
+import { isFields } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
-import { invalidValue } from '../core/operations/values.ts';
+import { finalReads } from '../core/operations/final-reads.ts';
+import { invalidValue, listOf, resultOf } from '../core/operations/values.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
-import { START, type Subscription, subscriptionsOf } from './subscriptions.ts';
 
 /** An item that is in the stream. It was appended between the start of `publish` and the end of `proof`. */
 export interface Item {
@@ -40,6 +42,28 @@ export interface Reader {
   readonly steps: readonly Step[];
   /** The position of each received item in `steps`. */
   readonly ranks: ReadonlyMap<Item, number>;
+}
+
+/** The position before the first item of a stream. */
+export const START: unique symbol = Symbol('start');
+
+/** A successful fetch. */
+interface Fetch {
+  readonly by: Invocation;
+  readonly items: readonly unknown[];
+  /** Whether the fetch is a final read that returned nothing, which means that the consumer had reached the end. */
+  readonly isAtEnd: boolean;
+}
+
+/** Consecutive fetches of one consumer, which must return a contiguous part of the stream. */
+interface Subscription {
+  /**
+   * `START`, or the item after which the consumer resumed. Undefined if the position is unknown. Subscribing at the end
+   * of the stream also counts as unknown, since a replica may lag.
+   */
+  readonly after: unknown;
+  /** The subscription's successful fetches. Never empty. */
+  readonly fetches: readonly Fetch[];
 }
 
 /** Whether real time places one item before another. */
@@ -136,4 +160,50 @@ function describeDuplicate(value: unknown, by: Invocation, earlier: Invocation |
   const returned = sentence`${by} returned ${cite.literal(value)}`;
   if (earlier === undefined) return sentence`${returned}, although the consumer had resumed after that item.`;
   return earlier === by ? sentence`${returned} more than once.` : sentence`${returned} again, after ${earlier}.`;
+}
+
+/**
+ * Splits a history's fetches into subscriptions. Each process is a consumer, and normally begins at the start of the
+ * stream. However, once a consumer's operation has had an unknown outcome, any new process may be that same consumer,
+ * so its position is unknown.
+ * @throws HistoryError for a fetch with an invalid position or result
+ */
+function subscriptionsOf(history: History): readonly Subscription[] {
+  const finals = new Set(finalReads(history.of('fetch'), history.of('publish')));
+  const subscriptions: Subscription[] = [];
+  const current = new Map<Process, Fetch[]>();
+  const consumers = new Set<Process>();
+  let firstUnknown = Infinity;
+  const subscribe = (process: Process, after: unknown): void => {
+    const subscription = { after, fetches: [] };
+    subscriptions.push(subscription);
+    current.set(process, subscription.fetches);
+  };
+  for (const by of history.invocations) {
+    const { invoke, completion, outcome } = by;
+    if (!current.has(invoke.process)) subscribe(invoke.process, invoke.index < firstUnknown ? START : undefined);
+    if (invoke.f === 'fetch') consumers.add(invoke.process);
+    if (outcome === 'info' && consumers.has(invoke.process))
+      firstUnknown = Math.min(firstUnknown, completion?.index ?? Infinity);
+    if (invoke.f !== 'fetch') continue;
+    if ((invoke.value ?? null) !== null) {
+      const position = positionOf(by);
+      // A client may or may not keep the requested position when the fetch fails.
+      subscribe(invoke.process, outcome === 'ok' ? position : undefined);
+    }
+    if (outcome !== 'ok') continue;
+    const items = listOf(resultOf(by));
+    current.get(invoke.process)!.push({ by, items, isAtEnd: items.length === 0 && finals.has(by) });
+  }
+  return subscriptions.filter(({ fetches }) => fetches.length > 0);
+}
+
+function positionOf({ invoke }: Invocation): unknown {
+  const { value } = invoke;
+  if (isFields(value) && Object.keys(value).length === 1) {
+    if ('after' in value) return value['after'] ?? START;
+    if (value['from'] === 'start') return START;
+    if (value['from'] === 'end') return undefined;
+  }
+  throw invalidValue(invoke, 'null, {"from": "start"}, {"from": "end"} or {"after": item}, without other fields');
 }

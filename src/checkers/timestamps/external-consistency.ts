@@ -1,5 +1,5 @@
 import type { Guarantee } from '../core/guarantee.ts';
-import { standardName, withStandardNames } from '../core/operations/standard-names.ts';
+import { standardName, withStandardNames } from '../core/operations/names.ts';
 import { checkExternalConsistency } from './check-timestamps.ts';
 
 export const EXTERNAL_CONSISTENCY: Omit<Guarantee, 'check'> = {

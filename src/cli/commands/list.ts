@@ -1,6 +1,6 @@
 import { presetsOf, systemNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { termsText } from '../../history/text/guarantee-terms.ts';
+import { termsText } from '../../history/text/wording.ts';
 import { FAULT_NAMES, resolveFaults } from '../../nemesis/fault-names.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';

@@ -1,4 +1,4 @@
-import { declareOperations } from '../../checkers/core/claims/declare.ts';
+import { declareOperations } from '../../checkers/core/claims/history-claim.ts';
 import { isEffect } from '../../history/effects.ts';
 import { History } from '../../history/history.ts';
 import { type Miss, Nemesis } from '../../nemesis/nemesis.ts';

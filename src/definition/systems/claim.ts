@@ -1,4 +1,4 @@
-import type { HistoryClaim } from '../../checkers/core/claims/vocabulary.ts';
+import type { HistoryClaim } from '../../checkers/core/claims/history-claim.ts';
 import type { FaultModel, OutsideFault } from '../../nemesis/fault-model.ts';
 
 /** A system's guarantees, and the faults under which they hold. */

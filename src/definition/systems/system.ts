@@ -1,4 +1,4 @@
-import type { ExpectedVerdict } from '../../checkers/core/claims/expected-verdict.ts';
+import type { ExpectedVerdict } from '../../checkers/core/verdict.ts';
 import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
 import type { FaultStyle } from '../../nemesis/fault-names.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';

@@ -1,9 +1,11 @@
 import type { RecordSink } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
-import { parseJson } from './exact-json.ts';
-import { JsonLineScanner } from './line-scanner.ts';
-import { type LineFormat, readLines } from '../rows.ts';
+import { LineScanner, NO_MATCH } from '../line-scanner.ts';
 import { forEachLine } from '../lines.ts';
+import { type LineFormat, readLines } from '../rows.ts';
+import { parseJson } from './exact-json.ts';
+
+const QUOTE = 34;
 
 /** Reads one JSON document from each line. */
 export function readJsonl(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
@@ -31,3 +33,17 @@ export const jsonLines: LineFormat = {
       if (content !== '') sink(parseLine(content, line, ended), line);
     }),
 };
+
+/** Scans a typical JSON line: `{"index":0,"time":0,"process":0,"type":"invoke","f":"read","value":null}`. */
+export class JsonLineScanner extends LineScanner {
+  constructor(pairs: boolean) {
+    super(pairs, { field: (name) => `"${name}":`, type: (name) => `"${name}"`, null: 'null', separator: ',' });
+  }
+
+  protected readName(position: number): number {
+    if (this.bytes[position] !== QUOTE) return NO_MATCH;
+    this.fStart = position + 1;
+    this.fEnd = this.findQuote(this.fStart);
+    return this.fEnd > this.fStart ? this.fEnd + 1 : NO_MATCH;
+  }
+}

@@ -1,8 +1,7 @@
 import { NANOS_PER_MICRO } from '../../support/units.ts';
-import { BROKEN_INVARIANT, type BrokenInvariant } from '../broken-invariant.ts';
 import { effectF, isEffect } from '../effects.ts';
 import type { Invocation } from '../history.ts';
-import { LIVELOCK } from '../livelock.ts';
+import { BROKEN_INVARIANT, type BrokenInvariant, LIVELOCK } from '../observations.ts';
 import type { Operation } from '../operation.generated.ts';
 import {
   hasKeyedValues,
@@ -13,12 +12,18 @@ import {
   registerCall,
   stepsText,
 } from './operation-sentence.ts';
-import { clipped, durationText, words } from './plain-text.ts';
+import { clipped, counterWords, durationText, words } from './plain-text.ts';
 import { isFields, plainValue, type Units, valueText } from './values.ts';
 import type { IsCited, ObservationDeclaration, OperationDeclaration, Vocabulary } from './vocabulary.ts';
 
 const MAX_ERROR_LENGTH = 260;
 const MAX_RESULT_LENGTH = 260;
+
+/** The evidence and limits behind a guarantee's verdict. */
+export interface GuaranteeTerms {
+  readonly evidence?: string | undefined;
+  readonly parameters?: Readonly<Record<string, number | boolean>> | undefined;
+}
 
 /** How the clients, operations and observations of one history are named, in every output. */
 export class Wording {
@@ -145,4 +150,18 @@ function attempt(describe: () => string | undefined): string | undefined {
     if (error instanceof TypeError) return undefined;
     throw error;
   }
+}
+
+/** The evidence and the parameters of a guarantee: `white-box; settle 3 s, lease margin 1.5`. */
+export function termsText({ evidence, parameters = {} }: GuaranteeTerms): string {
+  const limits = Object.entries(parameters).map(([name, value]) => parameterText(name, value));
+  return [evidence, limits.join(', ')].filter(Boolean).join('; ');
+}
+
+/** Formats a parameter, taking its unit from the end of its name, as in `settleMicros`. */
+function parameterText(name: string, value: number | boolean): string {
+  const [, what = name, unit] = /^(.+)(Micros|Nanos|Percent)$/.exec(name) ?? [];
+  if (unit === undefined) return `${counterWords(name)} ${value}`;
+  const amount = unit === 'Percent' ? `${value} %` : durationText(Number(value) / (unit === 'Nanos' ? 1000 : 1));
+  return `${counterWords(what)} ${amount}`;
 }

@@ -2,7 +2,7 @@ import { drawAllButSpares, hasRoles, prefixRole, singleRole, storeFaultTargets }
 import { type DefinedSystem, defineSystem, isDiskDamage, numericSettings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { TripClient } from './clients/client.ts';
-import { FREE_MEALS_2019 } from './incidents/free-meals-2019.ts';
+import { FREE_MEALS_2019 } from './incidents.ts';
 import { ORIGINAL } from './original.ts';
 import { PROVIDER } from './servers/config.ts';
 import { HistoryServer } from './servers/history-server.ts';

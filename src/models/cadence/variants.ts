@@ -7,8 +7,8 @@ import type { ActivityTask, AppendEvents, Decision, Run, StoreReply, WorkflowEve
 import type { WorkflowCode } from './servers/replay.ts';
 import { type Change, decisionName, Shard } from './servers/shard.ts';
 import { HistoryTables } from './servers/store-server.ts';
-import { trip } from './servers/trip.ts';
 import { Worker } from './servers/worker.ts';
+import { trip } from './servers/workflows.ts';
 
 export const VARIANTS: readonly VariantDefinition[] = [
   {

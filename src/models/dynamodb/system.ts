@@ -11,16 +11,14 @@ import {
 } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Application } from './clients/client.ts';
+import { Endpoint, Sdk } from './clients/sdk.ts';
+import { DNS_RACE_2025, METADATA_OVERLOAD_2015 } from './incidents.ts';
 import { ORIGINAL } from './original.ts';
 import { CAPACITIES, LEADER_LEASES_MICROS, type Regions, RETRY_QUOTAS } from './servers/config.ts';
 import { ControlPlane, controlPlaneOf } from './servers/control-plane.ts';
-import { Endpoint } from './clients/endpoint.ts';
-import { Sdk } from './clients/sdk.ts';
 import { DynamodbServer } from './servers/server.ts';
 import { VARIANTS } from './variants.ts';
 import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
-import { METADATA_OVERLOAD_2015 } from './incidents/metadata-overload-2015.ts';
-import { DNS_RACE_2025 } from './incidents/dns-race-2025.ts';
 
 /** A global table of DynamoDB (Elhemali et al., "Amazon DynamoDB", USENIX ATC 2022). */
 export const DYNAMODB: DefinedSystem = defineSystem({

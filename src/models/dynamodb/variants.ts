@@ -2,7 +2,7 @@ import { Leadership } from 'capcheck/unstable/parts';
 import type { Host, Request, Task, VariantDefinition } from 'capcheck/unstable/simulation';
 import { Application } from './clients/client.ts';
 import { type Answer, Sdk } from './clients/sdk.ts';
-import { AdaptiveCapacity } from './servers/adaptive-capacity.ts';
+import { AdaptiveCapacity } from './servers/admission.ts';
 import { LEASE_TRY_MICROS, MAP_REFRESH_MICROS, STORAGE_TRY_MICROS } from './servers/config.ts';
 import { ControlPlane } from './servers/control-plane.ts';
 import { ExpiryScan } from './servers/expiry.ts';

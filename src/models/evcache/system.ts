@@ -1,13 +1,26 @@
-import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
+import {
+  addClients,
+  type Cluster,
+  type DefinedSystem,
+  defineSystem,
+  type SettingRanges,
+} from 'capcheck/unstable/simulation';
+import { groupBy } from 'capcheck/unstable/checkers';
 import { CLAIM } from './claim.ts';
 import { CacheClient } from './clients/client.ts';
 import { ORIGINAL } from './original.ts';
 import { JOURNAL_COPIES, readConfig, SHADOW } from './servers/config.ts';
 import { type Placement, placementOf, regionOf } from './servers/placement.ts';
 import { CacheServer, ShadowServer } from './servers/server.ts';
-import { SETTING_RANGES, supports } from './supported-clusters.ts';
-import { drawTopology, faultyServers, PHASES, WORKLOAD } from './workload.ts';
 import { VARIANTS } from './variants.ts';
+import { drawTopology, faultyServers, PHASES, WORKLOAD } from './workload.ts';
+
+const SETTING_RANGES: SettingRanges = {
+  lifeMicros: [1_000, 86_400_000_000],
+  capacity: [1, 1_000_000],
+  missingAnswers: [0, 10],
+  waitsForQuorum: 'boolean',
+};
 
 /** A cache with a copy in every zone, based on Netflix's EVCache. Stronger than the original: see the variant `as-shipped`. */
 export const EVCACHE: DefinedSystem = defineSystem({
@@ -58,3 +71,10 @@ export const EVCACHE: DefinedSystem = defineSystem({
     });
   },
 });
+
+function supports({ topology }: Cluster): true | string {
+  for (const [name, servers] of groupBy(topology.servers, ({ region }) => region))
+    if (new Set(servers.map(({ zone }) => zone)).size < JOURNAL_COPIES)
+      return `a write needs ${JOURNAL_COPIES} zones of its region, but ${name} has fewer`;
+  return true;
+}

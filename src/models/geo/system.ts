@@ -3,12 +3,12 @@ import { NEW_YEARS_EVE_2016 } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { PhoneClient } from './clients/client.ts';
+import { MALFORMED_MAP_2019 } from './incidents.ts';
 import { ORIGINAL } from './original.ts';
-import { Region } from './servers/region.ts';
+import { Region } from './servers/router.ts';
 import { GeoServer } from './servers/server.ts';
-import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
-import { MALFORMED_MAP_2019 } from './incidents/malformed-map-2019.ts';
 import { VARIANTS } from './variants.ts';
+import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 
 /** Driver locations: any server accepts reports, and each region has an index of hexagonal cells, sharded over its servers. */
 export const GEO: DefinedSystem = defineSystem({

@@ -1,6 +1,6 @@
 import { countOf, type Fields, type IsCited, phrase, shown, type Vocabulary } from 'capcheck/unstable/checkers';
 import { LEASE, LEASE_UNITS } from 'capcheck/unstable/parts';
-import { type StockReading, totalOf, type Units } from './checks/readings.ts';
+import { type StockReading, totalOf, type Units } from './checks/stock-history.ts';
 
 const REFUSALS = [
   'no such reservation',

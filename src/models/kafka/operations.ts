@@ -1,6 +1,6 @@
 import { type Fields, type IsCited, listText, phrase, type Vocabulary } from 'capcheck/unstable/checkers';
 import { LEASE, LEASE_UNITS } from 'capcheck/unstable/parts';
-import { recordText } from './checks/record-text.ts';
+import { recordText } from './checks/reported-logs.ts';
 
 export const VOCABULARY: Vocabulary = {
   units: LEASE_UNITS,

@@ -1,18 +1,38 @@
 import { groupBy } from 'capcheck/unstable/checkers';
 import { NEW_YEARS_EVE_2016 } from 'capcheck/unstable/parts';
-import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
-import type { PlannedServer, Random, Settings, Simulation, SystemPlan } from 'capcheck/unstable/simulation';
+import {
+  addClients,
+  type Cluster,
+  type DefinedSystem,
+  defineSystem,
+  type PlannedServer,
+  type Random,
+  type SettingRanges,
+  type Settings,
+  type Simulation,
+  type SystemPlan,
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/client.ts';
+import { CHRISTMAS_EVE_2012 } from './incidents.ts';
 import { ORIGINAL } from './original.ts';
 import { MAX_SLEEP_MICROS, readConfig } from './servers/config.ts';
 import { Gateway } from './servers/gateway.ts';
+import { sheds } from './servers/load-shedder.ts';
 import { ProfileServer } from './servers/profile-server.ts';
 import { type Instances, UserReplica } from './servers/users.ts';
-import { SETTING_RANGES, supports } from './supported-clusters.ts';
-import { drawTopology, hasOnlyUsers, hasBursts, PHASES, WORKLOAD } from './workload.ts';
-import { CHRISTMAS_EVE_2012 } from './incidents/christmas-eve-2012.ts';
 import { VARIANTS } from './variants.ts';
+import { drawTopology, hasBursts, hasOnlyUsers, PHASES, WORKLOAD } from './workload.ts';
+
+/** The supported range of each setting. The time limits are derived from the claim's latency and recovery objective. */
+const SETTING_RANGES: SettingRanges = {
+  workMicros: [1, 200_000],
+  // With a limit of 1, two concurrent calls to a healthy service would cause a failure, and could open its breaker.
+  callsAtOnce: [2, 1_000],
+  minCalls: [1, 1_000],
+  sleepMicros: [1, MAX_SLEEP_MICROS],
+  maxAttempts: [1, 10],
+};
 
 /** Streaming based on Netflix's design: playback needs only a gateway, and everything else may fail. */
 export const NETFLIX: DefinedSystem = defineSystem({
@@ -96,4 +116,19 @@ function buildNetflix(simulation: Simulation, plan: SystemPlan): void {
       gateways: { near: [home, ...namesOf(near)], all: [home, ...namesOf([...near, ...far])] },
     });
   });
+}
+
+function supports({ topology: { servers, clients }, settings }: Cluster): true | string {
+  const { workMicros } = readConfig(settings);
+  const gateways = servers.filter(({ votes }) => votes);
+  const stray = clients.find(({ home }) => gateways.every(({ name }) => name !== home));
+  if (stray !== undefined) return `the local server of ${stray.name} must be a gateway, not ${stray.home}`;
+  for (const { name, region } of gateways) {
+    if (!servers.some((server) => server.region === region && !server.votes && !hasOnlyUsers(server)))
+      return `${name} has no profile server in its region`;
+    const devices = clients.filter(({ home }) => home === name).length;
+    if (sheds('browse', (devices - 1) * workMicros))
+      return `the ${devices} devices of ${name} overload it even without faults; lower workMicros, or add gateways`;
+  }
+  return true;
 }

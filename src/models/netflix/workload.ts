@@ -13,10 +13,9 @@ import {
   type Topology,
   zipf,
 } from 'capcheck/unstable/simulation';
-import { ENCODINGS } from './servers/catalog.ts';
 import { CLAIM, OBJECTIVE } from './claim.ts';
 import { VOCABULARY } from './operations.ts';
-import { type Config, readConfig } from './servers/config.ts';
+import { type Config, ENCODINGS, readConfig } from './servers/config.ts';
 
 const REGIONS = ['east', 'west'] as const;
 const ZONES = [1, 2] as const;

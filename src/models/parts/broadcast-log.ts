@@ -1,5 +1,5 @@
 import type { Host, Task, Wait } from 'capcheck/unstable/simulation';
-import { RelayLog } from './relay-log.ts';
+import { RelayLog } from './durable-log.ts';
 
 const TRY_MICROS = 400_000;
 /** Maximum interval between messages to a server. Regular messages let the relay detect a restart or a partition. */

@@ -4,24 +4,27 @@ export { AuditLog } from './audit-log.ts';
 export { backOffMicros } from './back-off.ts';
 export { BroadcastLog } from './broadcast-log.ts';
 export { indexAgreement } from './checks/index-agreement.ts';
-export { latestWrites } from './checks/latest-write.ts';
-export { lostUpdates } from './checks/lost-updates.ts';
-export { missedDrivers } from './checks/missed-drivers.ts';
-export { findNearbyDrivers, RECENT_MICROS } from './checks/nearby-drivers.ts';
-export { replicaAgreement } from './checks/replica-agreement.ts';
-export { readReplicaStates, replicaConvergence, type ReplicaState } from './checks/replica-states.ts';
-export { resurrectedEntries } from './checks/resurrected-entries.ts';
+export { latestWrites, lostUpdates, resurrectedEntries } from './checks/last-writer-wins.ts';
+export { findNearbyDrivers, missedDrivers, RECENT_MICROS } from './checks/nearby-drivers.ts';
+export { readReplicaStates, replicaAgreement, replicaConvergence, type ReplicaState } from './checks/replica-states.ts';
 export { childContext, Component } from './component.ts';
 export { type Connection, Connections, Connector, type Reconnect } from './connections.ts';
 export { Detours, type Relay, relay } from './detours.ts';
-export { DurableLog } from './durable-log.ts';
+export { DurableLog, RelayLog } from './durable-log.ts';
 export { askAll, Failover, serversToTry } from './failover.ts';
-export { storeFaultTargets } from './fault-targets.ts';
+export {
+  drawAllButSpares,
+  drawRingTopology,
+  hasRoles,
+  prefixRole,
+  type Role,
+  singleRole,
+  storeFaultTargets,
+} from './topology.ts';
 export { FailureDetector, hasLaterStatus, type Member, MemberTable } from './gossip.ts';
 export { HashRing, type RingMember } from './hash-ring.ts';
 export { HINTS, HintStore, type Journal } from './hint-store.ts';
-export { NEW_YEARS_EVE_2016 } from './incidents/new-years-eve-2016.ts';
-export { PARTITION_2016 } from './incidents/partition-2016.ts';
+export { NEW_YEARS_EVE_2016, PARTITION_2016 } from './incidents.ts';
 export {
   askLeader,
   isNotLeading,
@@ -36,7 +39,6 @@ export { OutboxRelay } from './outbox-relay.ts';
 export type { PrimaryBackupMessage } from './primary-backup-log.ts';
 export { ProcedureStore } from './procedure-store.ts';
 export { Processor } from './processor.ts';
-export { RelayLog } from './relay-log.ts';
 export { Acceptor, LeaseVotes } from './replicated-log/acceptor.ts';
 export { Leadership } from './replicated-log/leadership.ts';
 export {
@@ -53,8 +55,6 @@ export {
 export { ReplicatedLog } from './replicated-log/replicated-log.ts';
 export { type LogOptions, type LogOwner } from './replicated-log/options.ts';
 export { ReplicatedRowStore, RowStore, type RowWrite } from './row-store.ts';
-export { drawRingTopology } from './ring-topology.ts';
-export { drawAllButSpares, hasRoles, prefixRole, type Role, singleRole } from './roles.ts';
 export { Script } from './script.ts';
 export { everySmallWorld, smallTopology } from './small-scope.ts';
 export { TokenBucket } from './token-bucket.ts';

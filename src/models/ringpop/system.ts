@@ -1,17 +1,37 @@
-import { drawAllButSpares, PARTITION_2016 } from 'capcheck/unstable/parts';
-import { type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
+import { drawAllButSpares, PARTITION_2016, type Role } from 'capcheck/unstable/parts';
+import { type Cluster, type DefinedSystem, defineSystem, type SettingRanges } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { PhoneClient } from './clients/client.ts';
+import { DOUBLE_DISPATCH_2010 } from './incidents.ts';
 import { ORIGINAL } from './original.ts';
 import { type Config, DEFAULT_CONFIG, readConfig } from './servers/config.ts';
 import { RingpopServer } from './servers/server.ts';
-import { SETTING_RANGES, supports, TRIP_STORE } from './supported-clusters.ts';
-import { CELLS, drawTopology, PHASES, WORKLOAD } from './workload.ts';
-import { DOUBLE_DISPATCH_2010 } from './incidents/double-dispatch-2010.ts';
 import { VARIANTS } from './variants.ts';
+import { CELLS, drawTopology, PHASES, WORKLOAD } from './workload.ts';
 
 /** These faults never target the trip store, because its leases depend on a bounded clock error. */
 const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'];
+
+/** Timeouts must cover round trips between regions, and fit the claim's deadlines for detection and recovery. */
+const SETTING_RANGES: SettingRanges = {
+  protocolPeriodMicros: [20_000, 300_000],
+  pingTimeoutMicros: [80_000, 400_000],
+  pingRequestTimeoutMicros: [200_000, 800_000],
+  helpers: [1, 10],
+  suspicionMicros: [1_800_000, 4_000_000],
+  healerMicros: [100_000, 4_000_000],
+  virtualNodes: [1, 1_000],
+  forwardTimeoutMicros: [100_000, 1_000_000],
+  forwardTries: [2, 10],
+  forgetMicros: [4_000_000, 3_600_000_000],
+  tryTimeoutMicros: [300_000, 2_000_000],
+  requestTimeoutMicros: [3_000_000, 15_000_000],
+};
+
+const TRIP_STORE: Role = { name: 'voting servers', has: ({ votes }) => votes, min: 2 };
+
+/** A slow round trip between regions. */
+const ROUND_TRIP_MICROS = 80_000;
 
 /**
  * Uber's dispatch on ringpop: a gossip-based ring finds nearby drivers, and a store with conditional writes assigns
@@ -43,3 +63,16 @@ export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem({
   },
   client: (host, { settings, servers }) => new PhoneClient({ host, config: readConfig(settings), nodes: servers }),
 });
+
+function supports({ topology: { servers }, settings }: Cluster): true | string {
+  const config = readConfig(settings);
+  if (servers.filter(TRIP_STORE.has).length < TRIP_STORE.min)
+    return 'the trip store needs two voting servers, a primary and a standby';
+  if (config.pingRequestTimeoutMicros < config.pingTimeoutMicros + ROUND_TRIP_MICROS)
+    return `pingRequestTimeoutMicros must cover pingTimeoutMicros and a round trip of ${ROUND_TRIP_MICROS} µs, or no helper can report a failed ping`;
+  if (config.tryTimeoutMicros < config.forwardTries * (config.forwardTimeoutMicros + ROUND_TRIP_MICROS))
+    return `tryTimeoutMicros must cover forwardTimeoutMicros and ${ROUND_TRIP_MICROS} µs for each of the forwardTries, or clients leave before a node answers for a silent owner`;
+  if (config.requestTimeoutMicros < 8 * config.tryTimeoutMicros)
+    return 'requestTimeoutMicros must be at least eight times tryTimeoutMicros, because messages may be lost';
+  return true;
+}

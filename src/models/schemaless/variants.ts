@@ -1,6 +1,6 @@
 import type { Task, VariantDefinition } from 'capcheck/unstable/simulation';
 import { WriteBuffer } from './servers/buffer.ts';
-import { CellFormatV2 } from './servers/cell-format.ts';
+import { CellFormatV2 } from './servers/cluster-log.ts';
 import { Election } from './servers/election.ts';
 import { IndexRelay } from './servers/index-relay.ts';
 import { Leader } from './servers/leader.ts';

@@ -20,12 +20,12 @@ import { CLAIM } from './claim.ts';
 import { OPERATION_TIMEOUT_MICROS, SpannerClient } from './clients/client.ts';
 import { ORIGINAL } from './original.ts';
 import type { SpannerMessage } from './servers/messages.ts';
-import { contains, type Handover, type KeyRange } from './servers/tablet.ts';
 import { Spanserver, type TimeConfig } from './servers/spanserver.ts';
+import { contains, type Handover, type KeyRange } from './servers/tablet.ts';
 
-import { ACCOUNTS, MOVING_REPLICAS, WORKLOAD } from './workload.ts';
-import { LEAP_SECOND_2012 } from './incidents/leap-second-2012.ts';
+import { LEAP_SECOND_2012 } from './incidents.ts';
 import { VARIANTS } from './variants.ts';
+import { ACCOUNTS, MOVING_REPLICAS, WORKLOAD } from './workload.ts';
 
 const PHASES: Phases = phasesOf({
   loadAfterHealMicros: 1_500_000,

@@ -1,14 +1,12 @@
 import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { UserClient } from './clients/client.ts';
+import { LEAP_RESTARTS_2012, LOST_LEASE_2010, WORLD_CUP_2014 } from './incidents.ts';
 import { ORIGINAL } from './original.ts';
 import { LEASE_MICROS, readConfig } from './servers/config.ts';
 import { TwitterServer } from './servers/server.ts';
-import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
-import { LOST_LEASE_2010 } from './incidents/lost-lease-2010.ts';
-import { LEAP_RESTARTS_2012 } from './incidents/leap-restarts-2012.ts';
-import { WORLD_CUP_2014 } from './incidents/world-cup-2014.ts';
 import { VARIANTS } from './variants.ts';
+import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 
 /** Home timelines with fan-out on write and, for celebrities, on read, after Twitter's design of 2013. */
 export const TWITTER: DefinedSystem = defineSystem({

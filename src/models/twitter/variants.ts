@@ -2,11 +2,10 @@ import { BroadcastLog } from 'capcheck/unstable/parts';
 import type { Task, VariantDefinition } from 'capcheck/unstable/simulation';
 import { Device, type Shown } from './clients/device.ts';
 import { HomeTimelines } from './servers/home-timelines.ts';
-import { IdWorker } from './servers/id-worker.ts';
+import { IdWorker, WorkerLease } from './servers/id-worker.ts';
 import type { Change, Timeline, Tweet } from './servers/messages.ts';
 import { TwitterServer } from './servers/server.ts';
 import { TweetStore } from './servers/tweet-store.ts';
-import { WorkerLease } from './servers/worker-lease.ts';
 
 export const VARIANTS: readonly VariantDefinition[] = [
   {

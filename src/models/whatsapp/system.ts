@@ -1,19 +1,44 @@
-import { drawAllButSpares, storeFaultTargets } from 'capcheck/unstable/parts';
-import { type DefinedSystem, defineSystem, numericSettings, type Settings } from 'capcheck/unstable/simulation';
+import {
+  drawAllButSpares,
+  hasRoles,
+  prefixRole,
+  type Role,
+  singleRole,
+  storeFaultTargets,
+} from 'capcheck/unstable/parts';
+import {
+  type Cluster,
+  type DefinedSystem,
+  defineSystem,
+  numericSettings,
+  type SettingRanges,
+  type Settings,
+  type Topology,
+} from 'capcheck/unstable/simulation';
+import { groupBy } from 'capcheck/unstable/checkers';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/device.ts';
 import { ORIGINAL } from './original.ts';
 import { ChatServer } from './servers/chat-server.ts';
-import { CONFIG, type Config, IMPATIENT_TIMEOUTS_MICROS, PUSH_GATEWAY, SEND_TIMEOUT_MICROS } from './servers/config.ts';
+import { type Config, CONFIG, IMPATIENT_TIMEOUTS_MICROS, PUSH_GATEWAY, SEND_TIMEOUT_MICROS } from './servers/config.ts';
 import { Directory } from './servers/directory.ts';
 import { PushGateway } from './servers/push-gateway.ts';
 import { ShardServer } from './servers/shard-server.ts';
-import { SETTING_RANGES, shardRoles, supports } from './supported-clusters.ts';
 import { VARIANTS } from './variants.ts';
 import { makeTopology, PHASES, WORKLOAD } from './workload.ts';
 
 /** Default for plans without the setting: no short client timeouts. */
 const DEFAULT_SETTINGS: Settings = { impatientTimeoutMicros: SEND_TIMEOUT_MICROS };
+
+const SETTING_RANGES: SettingRanges = {
+  sessionsAtOnce: [1, 2_000_000],
+  connectionsPerSecond: [1, 1_000_000],
+  impatientTimeoutMicros: [1_000, 5_000_000],
+};
+
+const CHAT = prefixRole('chat-');
+/** All devices of a region may connect at once, and must be admitted well before their sends time out. */
+const CONNECT_SECONDS = 2;
 
 /**
  * WhatsApp's messaging system: device sessions, user shards with a synchronous backup, and store-and-forward between
@@ -59,3 +84,23 @@ export const WHATSAPP: DefinedSystem<Config> = defineSystem({
     return new Device({ host, servers: chatServers, ...timeouts });
   },
 });
+
+/** Each shard needs a primary and a standby. */
+function shardRoles({ servers, clients }: Topology): readonly Role[] {
+  const shards = new Set([...servers, ...clients].flatMap(({ quorum }) => quorum ?? []));
+  return [...shards].map((shard) => ({ name: `servers of ${shard}`, has: ({ quorum }) => quorum === shard, min: 2 }));
+}
+
+function supports({ topology, settings }: Cluster): true | string {
+  const homeless = topology.clients.find(({ quorum }) => quorum === undefined);
+  if (homeless !== undefined) return `${homeless.name} needs a "quorum" that specifies its user's shard`;
+  const limits = numericSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
+  for (const [region, { length: devices }] of groupBy(topology.clients, (client) => client.region)) {
+    const { length: servers } = topology.servers.filter((server) => CHAT.has(server) && server.region === region);
+    if (devices > servers * limits.sessionsAtOnce)
+      return `${region} has ${devices} devices, but its chat servers have room for ${servers * limits.sessionsAtOnce} (sessionsAtOnce)`;
+    if (devices > servers * limits.connectionsPerSecond * CONNECT_SECONDS)
+      return `the chat servers of ${region} cannot admit its ${devices} devices within ${CONNECT_SECONDS} seconds (connectionsPerSecond)`;
+  }
+  return hasRoles(topology, [...shardRoles(topology), CHAT, singleRole(PUSH_GATEWAY)]);
+}

@@ -1,4 +1,4 @@
-import { recordedGrudge } from '../../history/fault-event.ts';
+import { recordedGrudge } from '../../history/fault-intervals.ts';
 import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Topology } from '../../simulation/topology.ts';

@@ -1,8 +1,8 @@
 import { type ComponentChildren, createContext, type VNode } from 'preact';
 import { renderToStaticMarkup } from 'preact-render-to-string';
 import type { Exercised, VerdictKind } from '../../checkers/core/verdict.ts';
-import { type GuaranteeTerms, termsText } from '../../history/text/guarantee-terms.ts';
 import { clipped, countedWords, countText, printable } from '../../history/text/plain-text.ts';
+import { type GuaranteeTerms, termsText } from '../../history/text/wording.ts';
 import { shownCounters } from '../counters.ts';
 import type { SystemFacts } from './report-view.ts';
 import { STYLESHEET } from './stylesheet.ts';

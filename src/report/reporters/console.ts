@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { checkChoice } from '../../checkers/core/claims/choice.ts';
-import { shownKind } from '../../checkers/core/invariants.ts';
+import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { clipped, partOf } from '../../history/text/plain-text.ts';
 import type { CampaignSummary, CanaryReport, KeptGroup, SystemScore } from '../../search/campaign/summary.ts';

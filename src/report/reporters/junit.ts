@@ -1,5 +1,5 @@
 import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
-import { shownKind } from '../../checkers/core/invariants.ts';
+import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { CombinationResult } from '../../definition/systems/experiments.ts';
 import type {
   CampaignSummary,

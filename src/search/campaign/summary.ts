@@ -1,7 +1,6 @@
-import type { ExpectedVerdict } from '../../checkers/core/claims/expected-verdict.ts';
+import type { CapChoice } from '../../checkers/core/claims/history-claim.ts';
 import type { Score } from '../../checkers/core/claims/scorecard.ts';
-import type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
-import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import type { ExpectedVerdict, VerdictKind } from '../../checkers/core/verdict.ts';
 import type { CombinationResult } from '../../definition/systems/experiments.ts';
 import { partOf } from '../../history/text/plain-text.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';

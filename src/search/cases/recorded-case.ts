@@ -1,4 +1,4 @@
-import { IMPLICIT_GUARANTEES } from '../../checkers/core/claims/guarantees.ts';
+import { IMPLICIT_GUARANTEES } from '../../checkers/core/claims/history-claim.ts';
 import type { Catalog } from '../../definition/catalog.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Run, SimulateOptions } from '../../definition/run.ts';

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync }
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
-import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
+import { createMonitor } from '../../checkers/core/online/monitor.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Run, RunOptions, RunOutput } from '../../definition/run.ts';
 import { capabilitiesOf, runnerOf } from '../../definition/runners/runner-of.ts';
@@ -12,7 +12,7 @@ import type { System } from '../../definition/systems/system.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { readHistory } from '../../history/read.ts';
 import { SAVED_RUN_NAME } from '../../history/run-folder.ts';
-import { outputOf } from '../../history/text/output-lines.ts';
+import { outputOf } from '../../history/text/output.ts';
 import { countOf, fileNameOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { InvalidTestError } from '../../support/module-error.ts';

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { BROKEN_INVARIANT } from '../../history/broken-invariant.ts';
+import { BROKEN_INVARIANT } from '../../history/observations.ts';
 import { clipped, listText } from '../../history/text/plain-text.ts';
 import { isFields, valueText } from '../../history/text/values.ts';
 import { framesOf, isInModel, originOf, placeText } from '../../support/source-positions.ts';

@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import type { HistoryFile } from '../../checkers/core/history-file.ts';
+import type { HistoryFile } from '../../checkers/core/guarantee.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import { readColumns, readHistory, readOperations } from '../../history/read.ts';
 import { isRegularFile } from '../../history/source.ts';

@@ -1,6 +1,5 @@
 import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
-import { INVARIANTS } from '../../checkers/core/invariants.ts';
-import { NO_LIVELOCK } from '../../checkers/core/no-livelock.ts';
+import { INVARIANTS, NO_LIVELOCK } from '../../checkers/core/implicit-guarantees.ts';
 import type { Anomaly } from '../../checkers/core/verdict.ts';
 import type { Run } from '../../definition/run.ts';
 import {

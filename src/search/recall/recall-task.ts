@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { IMPLICIT_GUARANTEES } from '../../checkers/core/claims/guarantees.ts';
+import { IMPLICIT_GUARANTEES } from '../../checkers/core/claims/history-claim.ts';
 import type { Plan } from '../../definition/plan.ts';
 import { findNamed, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';

@@ -1,5 +1,5 @@
 import type { Plan } from '../../definition/plan.ts';
-import { recordedGrudge } from '../../history/fault-event.ts';
+import { recordedGrudge } from '../../history/fault-intervals.ts';
 import { definitionOf, type Fault, type FaultKind, isSweep } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';

@@ -5,7 +5,7 @@ import type { Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
 import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { faultEventOf } from '../../history/fault-event.ts';
+import { faultEventOf } from '../../history/fault-intervals.ts';
 import { type LostChanges, lostChangesOf } from '../../history/lost-changes.ts';
 import { indexWrites, scalarsOf } from '../../history/mentions.ts';
 import { InvalidTestError } from '../../support/module-error.ts';

@@ -1,5 +1,5 @@
 import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
-import { findGuarantee } from '../../checkers/core/claims/guarantees.ts';
+import { findGuarantee } from '../../checkers/core/claims/history-claim.ts';
 import type { Anomaly } from '../../checkers/core/verdict.ts';
 import { variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';

@@ -2,7 +2,7 @@
 // error during a fault proves nothing. Instead, we compare the time during faults with the time between them. Samples
 // are time slices rather than operations, since a single machine stall hits all clients at once.
 import type { FaultEffect } from '../../checkers/core/claims/claim-result.ts';
-import { finalPhaseStart } from '../../checkers/core/cluster/final-phase.ts';
+import { finalPhaseStart } from '../../checkers/core/cluster/phases.ts';
 import type { RunOutput } from '../../definition/run.ts';
 import { type FaultInterval, faultIntervals, recordedMiss } from '../../history/fault-intervals.ts';
 import type { History, Invocation } from '../../history/history.ts';

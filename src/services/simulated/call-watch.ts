@@ -1,4 +1,4 @@
-import type { CallCount } from '../../checkers/core/claims/call-counts.ts';
+import type { CallCount } from '../../checkers/core/claims/claim-result.ts';
 import type { CallMessage } from '../../simulation/call-message.ts';
 import { hashText } from '../../simulation/hash.ts';
 import type { Simulation } from '../../simulation/simulation.ts';

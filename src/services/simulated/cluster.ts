@@ -1,4 +1,4 @@
-import { faultEventOf } from '../../history/fault-event.ts';
+import { faultEventOf } from '../../history/fault-intervals.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Node, Place } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';

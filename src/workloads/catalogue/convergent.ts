@@ -1,5 +1,5 @@
 import { checkConvergence, convergence, type ConvergenceOptions } from '../../checkers/convergence/convergence.ts';
-import { describeDifference } from '../../checkers/convergence/difference.ts';
+import { describeDifference } from '../../checkers/convergence/copies.ts';
 import type { EntryAccessor, KeyOperations } from '../../checkers/core/operations/accesses.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { type Verdict, withAssumptions, withHints } from '../../checkers/core/verdict.ts';

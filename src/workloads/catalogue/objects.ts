@@ -1,4 +1,4 @@
-import { converging } from '../../checkers/convergence/converging.ts';
+import { converging } from '../../checkers/convergence/convergence.ts';
 import { forEachKey } from '../../checkers/core/each-key.ts';
 import { isInteger } from '../../checkers/core/operations/integer.ts';
 import { listOf, type Shape } from '../../checkers/core/operations/signatures.ts';

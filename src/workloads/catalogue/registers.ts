@@ -12,8 +12,11 @@ import {
   type LinearizableOptions,
 } from '../../checkers/linearizability/linearizable.ts';
 import { noPhantomValues } from '../../checkers/phantoms/no-phantom-values.ts';
-import { SESSION_GUARANTEES, type SessionGuarantee } from '../../checkers/sessions/check-session-guarantees.ts';
-import { sessionGuarantees } from '../../checkers/sessions/session-guarantees.ts';
+import {
+  SESSION_GUARANTEES,
+  type SessionGuarantee,
+  sessionGuarantees,
+} from '../../checkers/sessions/check-session-guarantees.ts';
 import { boundedStaleness } from '../../checkers/staleness/check-staleness.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { HistoryError } from '../../history/history-error.ts';

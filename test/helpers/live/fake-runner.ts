@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
-import { declarationsFor } from '../../../src/checkers/core/claims/declare.ts';
+import { declarationsFor } from '../../../src/checkers/core/claims/history-claim.ts';
 import type { Plan } from '../../../src/definition/plan.ts';
 import type { Ending } from '../../../src/definition/run.ts';
 import type { System } from '../../../src/definition/systems/system.ts';

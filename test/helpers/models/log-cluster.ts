@@ -1,7 +1,8 @@
-import { BROKEN_INVARIANT } from '../../../src/history/broken-invariant.ts';
-import type { IntervalClock } from '../../../src/models/parts/true-time.ts';
+import { BROKEN_INVARIANT } from '../../../src/history/observations.ts';
 import type { LogMessage } from '../../../src/models/parts/replicated-log/messages.ts';
+import type { LogOwner } from '../../../src/models/parts/replicated-log/options.ts';
 import { ReplicatedLog } from '../../../src/models/parts/replicated-log/replicated-log.ts';
+import type { IntervalClock } from '../../../src/models/parts/true-time.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../../src/nemesis/nemesis.ts';
 import type { Host } from '../../../src/simulation/host.ts';
@@ -10,7 +11,6 @@ import type { Message, Request } from '../../../src/simulation/request.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { topologyOf } from '../topology.ts';
-import type { LogOwner } from '../../../src/models/parts/replicated-log/options.ts';
 
 interface LogClusterOptions {
   readonly seed?: number;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { finalInvocations } from '../../../src/checkers/core/cluster/final-phase.ts';
+import { finalInvocations } from '../../../src/checkers/core/cluster/phases.ts';
 import { stepsOf } from '../../../src/checkers/log/steps.ts';
 import { simulate } from '../../helpers/bundled.ts';
 import { customPlan, during, SECOND } from '../../helpers/models/custom-plan.ts';

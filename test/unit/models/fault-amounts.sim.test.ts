@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import type { Plan } from '../../../src/definition/plan.ts';
-import { Endpoint } from '../../../src/models/dynamodb/clients/endpoint.ts';
+import { Endpoint } from '../../../src/models/dynamodb/clients/sdk.ts';
 import type { Step } from '../../../src/nemesis/scenario.generated.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
 import { Host } from '../../../src/simulation/host.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { finalInvocations } from '../../../src/checkers/core/cluster/final-phase.ts';
+import { finalInvocations } from '../../../src/checkers/core/cluster/phases.ts';
 import type { Plan } from '../../../src/definition/plan.ts';
 import { ATTEMPT_MICROS } from '../../../src/models/dynamodb/servers/config.ts';
 import { renderReport } from '../../../src/report/html/write-report.ts';

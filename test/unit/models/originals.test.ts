@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { declarationsFor } from '../../../src/checkers/core/claims/declare.ts';
+import { declarationsFor } from '../../../src/checkers/core/claims/history-claim.ts';
 import { defineSystem } from '../../../src/definition/systems/define-system.ts';
 import { DYNAMO } from '../../../src/models/dynamo/system.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SPLIT_BRAIN_2013 } from '../../../src/models/kafka/incidents/split-brain-2013.ts';
+import { SPLIT_BRAIN_2013 } from '../../../src/models/kafka/incidents.ts';
 import type { Scenario, Step } from '../../../src/nemesis/scenario.generated.ts';
 import { drawPlan, simulatePlan } from '../../helpers/bundled.ts';
 

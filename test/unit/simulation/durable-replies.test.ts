@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { BROKEN_INVARIANT } from '../../../src/history/broken-invariant.ts';
+import { BROKEN_INVARIANT } from '../../../src/history/observations.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';

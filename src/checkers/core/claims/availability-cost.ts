@@ -3,10 +3,10 @@ import type { History, Invocation } from '../../../history/history.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { hasOnlyReads, isAnswered, requestsOf } from '../../availability/answers.ts';
-import { MinoritySide } from '../../availability/minority-side.ts';
+import { MinoritySide } from '../../availability/minority-refuses.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import { finalPhaseStart } from '../cluster/final-phase.ts';
 import type { FaultState } from '../cluster/fault-states.ts';
+import { finalPhaseStart } from '../cluster/phases.ts';
 import type { AvailabilityCost } from './claim-result.ts';
 import { latenciesOf } from './latencies.ts';
 

@@ -17,8 +17,7 @@ import { readCore } from '../cluster/core.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { checkIncomplete } from '../incomplete.ts';
 import type { Verdict } from '../verdict.ts';
-import { declarationsFor } from './declare.ts';
-import type { CapChoice, HistoryClaim } from './vocabulary.ts';
+import { type CapChoice, declarationsFor, type HistoryClaim } from './history-claim.ts';
 
 /** The part of a claim from which guarantees are derived. */
 export type CapClaim = Pick<

@@ -1,19 +1,17 @@
 import { declarationsOf } from '../../../history/declarations.ts';
 import { History } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
-import { isLivelock } from '../../../history/livelock.ts';
+import { isLivelock } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { Guarantee } from '../guarantee.ts';
+import { INVARIANTS, isBrokenInvariant, NO_LIVELOCK } from '../implicit-guarantees.ts';
 import { checkIncomplete, orUnknown } from '../incomplete.ts';
-import { INVARIANTS, isBrokenInvariant } from '../invariants.ts';
-import { NO_LIVELOCK } from '../no-livelock.ts';
 import { combinedVerdict, type Verdict } from '../verdict.ts';
 import { computeAvailabilityCost } from './availability-cost.ts';
 import type { GuaranteeResult, ClaimResult } from './claim-result.ts';
-import { declareOperations } from './declare.ts';
+import { declareOperations, type HistoryClaim } from './history-claim.ts';
 import { labelSentence, labelSource, labelVerdict } from './labels.ts';
-import type { HistoryClaim } from './vocabulary.ts';
 
 /**
  * Checks a history against each guarantee of a claim, and measures each trade-off and the availability.

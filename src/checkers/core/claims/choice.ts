@@ -2,9 +2,8 @@ import { countOf } from '../../../history/text/plain-text.ts';
 import type { ChoiceTest } from '../guarantee.ts';
 import type { VerdictKind } from '../verdict.ts';
 import { isBasisOf } from './cap-guarantees.ts';
-import { declarationsFor } from './declare.ts';
+import { declarationsFor, type HistoryClaim } from './history-claim.ts';
 import type { GuaranteeScore, Score } from './scorecard.ts';
-import type { HistoryClaim } from './vocabulary.ts';
 
 /** The result of one guarantee that tests a CAP choice. */
 export interface ChoiceMeasure extends Pick<ChoiceTest, 'cap'> {

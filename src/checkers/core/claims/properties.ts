@@ -1,7 +1,7 @@
 import type { Guarantee } from '../guarantee.ts';
 import type { VerdictKind } from '../verdict.ts';
+import type { HistoryClaim } from './history-claim.ts';
 import type { Score } from './scorecard.ts';
-import type { HistoryClaim } from './vocabulary.ts';
 
 /** A well-known property that a guarantee can declare it checks. */
 export interface Property {

@@ -8,14 +8,15 @@ import {
   type Verdict,
   type VerdictKind,
 } from '../verdict.ts';
-import { type CallCount, mergeCalls } from './call-counts.ts';
 import {
   type AvailabilityCost,
+  type CallCount,
   type ClaimResult,
   describeUncalled,
   type ErrorCount,
   type FaultEffect,
   type GuaranteeResult,
+  mergeCalls,
   mergeErrors,
   type OperationErrors,
   type SkippedFault,

@@ -1,4 +1,4 @@
-import { faultEventOf, recordedGrudge } from '../../../history/fault-event.ts';
+import { faultEventOf, recordedGrudge } from '../../../history/fault-intervals.ts';
 import type { History, Invocation } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';

@@ -1,19 +1,33 @@
+import { cite, sentence } from '../../../history/text/sentence.ts';
 import { Findings } from '../../core/findings.ts';
 import type { Anomaly } from '../../core/verdict.ts';
 import { analyseReads, type RegisterAnalysis } from '../analyse-registers.ts';
 import { UNUSABLE } from '../dependencies.ts';
+import { citedIndex, introduceStep } from '../describe.ts';
 import { type BaseLevel, baseOf, type IsolationLevel, orderOf, strongerLevels } from '../level.ts';
-import type { Analysis, Explain, IsRuledOut, LevelBudget, LevelDecision } from '../level-placement.ts';
+import {
+  type Analysis,
+  type Explain,
+  type IsRuledOut,
+  type LevelBudget,
+  type LevelDecision,
+  withinSteps,
+} from '../level-placement.ts';
 import { decidePerKey, groupByKey } from '../per-key.ts';
+import {
+  describeAborted,
+  describeFuture,
+  describeIntermediate,
+  describeInternal,
+  describeThinAir,
+} from '../read-anomalies.ts';
 import { isSearched } from '../search/event-graph.ts';
-import { searchOrder } from '../search/search-order.ts';
-import type { Transactions } from '../transactions.ts';
-import { explainOrder } from './explain-order.ts';
-import { explainSources } from './explain-sources.ts';
-import { findImpossibleReads } from './impossible-reads.ts';
+import { type OrderSearch, searchOrder } from '../search/search-order.ts';
+import { laterWrite, READ, type Transactions } from '../transactions.ts';
+import { explainSources, NO_SOURCE, SHOWN_CASES } from './explain-sources.ts';
 import { type SourceQuestion, type Sources, SourceSearch } from './source-search.ts';
 import { type ValueAccesses, valueAccesses } from './value-accesses.ts';
-import { isOfAbsentRow } from './values.ts';
+import { Condition, InvalidRow, isOfAbsentRow } from './values.ts';
 import { type Scope, Versions } from './versions.ts';
 
 /** The step budget, per micro-operation, for resolving reads that can have seen only one write. */
@@ -24,6 +38,18 @@ const SCOPES: Partial<Record<BaseLevel, Scope>> = {
   'read-committed': 'loose',
   'monotonic-atomic-view': 'loose',
 };
+
+/**
+ * A search result showing that a level is violated, whatever the transaction order and whichever writes the reads saw.
+ */
+interface OrderRefutation extends Pick<OrderSearch, 'base' | 'order'> {
+  readonly question: SourceQuestion;
+  /** Reads (micro-operations) that took part in the contradiction. */
+  readonly suspects: readonly number[];
+}
+
+/** Cost of preparing a search, for each micro-operation. */
+const STEPS_PER_OPERATION = 8;
 
 /**
  * Analyses transactions in which a read's value may not identify its source (the write that it saw), because values
@@ -153,4 +179,125 @@ function withPhantoms(anomaly: Anomaly, isRuledOut: IsRuledOut): Anomaly {
 /** Drops reads of a transaction's own writes, because they do not order transactions. */
 function withoutOwnWrites({ transactions: { opTransaction } }: Versions, { readsFrom }: Sources): Int32Array {
   return readsFrom.map((version, read) => (opTransaction[version] === opTransaction[read] ? UNUSABLE : version));
+}
+
+/**
+ * Reports reads in acknowledged transactions that are wrong in any transaction order: the value was never written, was
+ * never committed, or contradicts the transaction's own write or query.
+ */
+function findImpossibleReads(versions: Versions, findings: Findings): void {
+  const { transactions } = versions;
+  const { opKind, opKey, opValue, opTransaction, outcome } = transactions;
+  const open = new Int32Array(opKind.length).fill(UNUSABLE);
+  for (let read = 0; read < opKind.length; read++) {
+    if (opKind[read] !== READ || outcome[opTransaction[read]!] !== 'ok') continue;
+    const result = opValue[read];
+    if (result instanceof InvalidRow) {
+      findings.add(result.kind, () => introduceStep(transactions, read));
+      continue;
+    }
+    if (versions.candidates(read, 'strict', open, 1).length > 0) continue;
+    if (versions.candidates(read, 'loose', open, 1).length > 0) {
+      findings.add('internal', () => describeInternal(transactions, [versions.ownWrite(read)], read));
+      continue;
+    }
+    const [version] = versions.candidates(read, 'dirty', open, 1);
+    if (version !== undefined) reportDirty(versions, read, version, findings);
+    else if (isOfAbsentRow(result) && transactions.initial[opKey[read]!] !== null)
+      findings.add(
+        'thin-air',
+        () =>
+          sentence`${introduceStep(transactions, read)}, although its initial value was ${cite.literal(transactions.initial[opKey[read]!])} and no write explains its absence`,
+      );
+    else if (result instanceof Condition || versions.isIncremented(opKey[read]!))
+      findings.add(
+        'thin-air',
+        () =>
+          sentence`${introduceStep(transactions, read)}, but no write or increment could have left the key in that state`,
+      );
+    else findings.add('thin-air', () => describeThinAir(transactions, read, result));
+  }
+}
+
+function reportDirty({ transactions }: Versions, read: number, write: number, findings: Findings): void {
+  const writer = transactions.opTransaction[write]!;
+  if (writer === transactions.opTransaction[read])
+    findings.add('future-read', () => describeFuture(transactions, read, write));
+  else if (transactions.outcome[writer] === 'fail')
+    findings.add('G1a', () => describeAborted(transactions, read, write));
+  else findings.add('G1b', () => describeIntermediate(transactions, read, write, laterWrite(transactions, write)));
+}
+
+/**
+ * Explains a violation by going through the writes that each read may have seen. If that produces too many cases, it
+ * first drops the reads that the violation does not depend on. If there are still too many, it just lists the remaining
+ * reads.
+ */
+function explainOrder(
+  refutation: OrderRefutation,
+  isRuledOut: IsRuledOut,
+  budget: LevelBudget,
+): readonly [Anomaly, ...Anomaly[]] {
+  const { question } = refutation;
+  const { transactions } = question.versions;
+  const { opKind, opTransaction, outcome } = transactions;
+  const byCases = (reduced: SourceQuestion, share: number) => {
+    const result = withinSteps(budget, budget.steps.stepsLeft * share, (part) => new SourceSearch(reduced, part).run());
+    return result.verdict === 'violated' ? explainSources(reduced, result.refutation, isRuledOut, budget) : undefined;
+  };
+  const whole = byCases(question, 1 / 8);
+  if (whole !== undefined) return whole;
+  const reads = Array.from(opKind, (_, op) => op).filter(
+    (op) => opKind[op] === READ && outcome[opTransaction[op]!] === 'ok' && question.ignored?.has(op) !== true,
+  );
+  const needed = withinSteps(budget, budget.steps.stepsLeft * 0.75, (part) => neededReads(refutation, reads, part));
+  const kept = new Set(needed);
+  const ignored = new Set([...(question.ignored ?? []), ...reads.filter((read) => !kept.has(read))]);
+  // If the budget ran out before the reads were narrowed down, show the reads that the original search blamed.
+  const shown = needed.length > SHOWN_CASES && refutation.suspects.length > 0 ? refutation.suspects : needed;
+  const readers = new Set(needed.map((read) => opTransaction[read]!));
+  return (
+    byCases({ ...question, ignored }, 1 / 2) ?? [
+      {
+        kind: NO_SOURCE,
+        ...sentence`no order of the transactions explains the reads of ${cite.count(readers.size, 'transaction')}`,
+        operations: [
+          ...new Set(shown.slice(0, SHOWN_CASES).map((read) => citedIndex(transactions, opTransaction[read]!))),
+        ],
+        steps: shown.slice(0, SHOWN_CASES).map((read) => introduceStep(transactions, read)),
+      },
+    ]
+  );
+}
+
+/** A small subset of the reads that refutes the level by itself (delta debugging: Zeller and Hildebrandt, 2002). */
+function neededReads(
+  { question, base, order, suspects }: OrderRefutation,
+  reads: readonly number[],
+  budget: LevelBudget,
+): readonly number[] {
+  const { transactions } = question.versions;
+  const { opKind, opKey, opTransaction, outcome } = transactions;
+  const isRefutedBy = (subset: readonly number[]): boolean => {
+    const kept = new Set(subset);
+    const isIgnored = (op: number): boolean =>
+      outcome[opTransaction[op]!] === 'ok' ? !kept.has(op) : question.ignored?.has(op) === true;
+    budget.steps.stepsLeft -= STEPS_PER_OPERATION * opKind.length;
+    const search = { accesses: valueAccesses(transactions, isIgnored), base, order };
+    return withinSteps(budget, budget.steps.stepsLeft / 4, (part) => searchOrder(search, part)).verdict === 'violated';
+  };
+  const suspectedKeys = new Set(suspects.map((read) => opKey[read]!));
+  const suspectedReaders = new Set(suspects.map((read) => opTransaction[read]!));
+  const guesses = [
+    reads.filter((read) => suspectedKeys.has(opKey[read]!) && suspectedReaders.has(opTransaction[read]!)),
+    reads.filter((read) => suspectedKeys.has(opKey[read]!)),
+  ];
+  let needed = guesses.find((guess) => guess.length > 0 && isRefutedBy(guess)) ?? reads;
+  for (let size = needed.length >>> 1; size >= 1; size >>>= 1)
+    for (let start = 0; start < needed.length && budget.steps.stepsLeft > 0;) {
+      const fewer = needed.toSpliced(start, size);
+      if (isRefutedBy(fewer)) needed = fewer;
+      else start += size;
+    }
+  return needed;
 }

@@ -8,8 +8,18 @@ import { withOtherType } from '../../core/operations/values.ts';
 import { microOperations, SINGLE_SIGNATURES } from '../micro-operations.ts';
 import { TransactionsBuilder } from '../read-transactions.ts';
 import type { Transactions } from '../transactions.ts';
-import { fitsBounds, isWithin, type Range } from './range.ts';
-import { isSameRequest, keysOf, type KeyValueStep, perKey, rangeOf, showsEnd, validateStep } from './steps.ts';
+import {
+  fitsBounds,
+  isSameRequest,
+  isWithin,
+  keysOf,
+  type KeyValueStep,
+  perKey,
+  type Range,
+  rangeOf,
+  showsEnd,
+  validateStep,
+} from './steps.ts';
 import { areComparable } from './values.ts';
 
 /**

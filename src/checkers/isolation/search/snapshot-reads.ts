@@ -1,9 +1,8 @@
 import { INITIAL } from '../dependencies.ts';
 import { agrees } from '../key-value/values.ts';
 import { OPEN } from './accesses.ts';
-import type { Candidate } from './candidate.ts';
+import type { Candidate, SourceChoice } from './candidate.ts';
 import { changeCounter } from './counters.ts';
-import type { SourceChoice } from './literals.ts';
 import { type Clause, TRUE } from './solver.ts';
 
 /** Checks reads that must return the current version: at serializable, snapshot isolation and prefix. */

@@ -1,5 +1,4 @@
-import type { Cursor } from './configuration.ts';
-import type { CrashedCounts } from './crashed-counts.ts';
+import type { CrashedCounts, Cursor } from './configuration.ts';
 import { bytesHeld, finishHash, mixHash } from './tables.ts';
 import type { Limit, Timeline } from './timeline.ts';
 

@@ -1,7 +1,6 @@
 import { noteSearchSteps } from '../../core/long-search.ts';
-import { type Configurations, Cursor, type Frontier } from './configuration.ts';
+import { type Configurations, CrashedCounts, Cursor, type Frontier } from './configuration.ts';
 import { ConfigurationStore } from './configuration-store.ts';
-import { CrashedCounts } from './crashed-counts.ts';
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
 import { Lookahead, UnreadStates } from './monotone.ts';
 import { EnablingCalls } from './pruning.ts';

@@ -3,7 +3,6 @@ import type { Verdict, Violated } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
 import { checkSuffix } from './check-suffix.ts';
 import type { ObjectRules } from './object-rules.ts';
-import type { RecentCalls } from './recent-calls.ts';
 import { type Cut, isInert, type TrackedCall } from './tracked-call.ts';
 
 /**
@@ -92,5 +91,35 @@ export class CallWindow {
   #checkFrom(cut: Cut, steps: number, released: readonly TrackedCall[]): Verdict {
     const calls = this.#calls.filter((call) => call.status !== 'open' || this.#rules.isWellFormed(call));
     return checkSuffix(this.#rules, this.#key, cut, [...released, ...calls], steps);
+  }
+}
+
+/**
+ * Calls that the monitor has recently finished checking. They no longer affect the verdict, but are kept for a while so
+ * that explanations can cite them.
+ */
+export class RecentCalls {
+  #older: TrackedCall[] = [];
+  #newer: TrackedCall[] = [];
+
+  /** @param since the cut at which the object last released calls */
+  add(call: TrackedCall, since: Cut): void {
+    call.since = since;
+    this.#newer.push(call);
+  }
+
+  /**
+   * Returns the remembered calls on an object, and the cut since which no call has been forgotten. `cut` is undefined
+   * if there are no calls.
+   */
+  on(object: number): { readonly cut: Cut | undefined; readonly calls: readonly TrackedCall[] } {
+    const calls = [...this.#older, ...this.#newer].filter((call) => call.object === object);
+    return { cut: calls[0]?.since, calls };
+  }
+
+  /** Drops the older generation of calls, which were added before the previous `forget()`. */
+  forget(): void {
+    this.#older = this.#newer;
+    this.#newer = [];
   }
 }

@@ -1,14 +1,12 @@
 import { showKey } from '../../core/describe.ts';
 import type { Verdict, Violated } from '../../core/verdict.ts';
-import { CallWindow } from './call-window.ts';
+import type { Spec } from '../spec.ts';
+import { keyed, statesAfter } from '../states.ts';
+import { CallWindow, type RecentCalls } from './call-window.ts';
 import { unexplainedViolation } from './check-suffix.ts';
-import { type CallClass, CrashedCalls } from './crashed-calls.ts';
-import { Frontier, isTooLarge } from './frontier.ts';
+import { type CallClass, CrashedCalls, Frontier, isTooLarge } from './frontier.ts';
 import type { ObjectRules } from './object-rules.ts';
-import { OverlapCounter } from './overlap-counter.ts';
-import type { QuietObject } from './quiet-object.ts';
-import type { RecentCalls } from './recent-calls.ts';
-import { isInert, returnOf, type TrackedCall } from './tracked-call.ts';
+import { type Cut, isInert, returnOf, type TrackedCall } from './tracked-call.ts';
 
 /** The frontier's step budget: the initial amount, the amount added per call, and the maximum. */
 const INITIAL_STEPS = 20_000;
@@ -37,6 +35,12 @@ interface SharedData {
   readonly rules: ObjectRules;
   readonly recent: RecentCalls;
   readonly counts: { concurrentPairs: number };
+}
+
+/** The minimal record kept for an object whose state is certain and which has no calls that can still take effect. */
+export interface QuietObject extends Cut {
+  /** The number of crashed updates on the object. `OverlapCounter` treats them as still running. */
+  readonly unknownWrites: number;
 }
 
 /**
@@ -262,4 +266,54 @@ export class ObjectMonitor {
     this.violation =
       this.#window.explainViolation() ?? unexplainedViolation(this.#key, call, this.#rules.observingSpec);
   }
+}
+
+/**
+ * Counts how often a read and an update overlap on one object, or two updates if the spec has no reads. The verdict
+ * reports the total, because a history without overlaps is a weak test.
+ */
+class OverlapCounter {
+  /** Includes the crashed updates, which never return. */
+  activeUpdates: number;
+  #activeReads = 0;
+  readonly #specHasReads: boolean;
+
+  constructor(spec: Spec, crashedUpdates: number) {
+    this.#specHasReads = (spec.readOnly?.length ?? 0) > 0;
+    this.activeUpdates = crashedUpdates;
+  }
+
+  /** Returns the number of overlaps that begin with this invocation. */
+  invoke(call: TrackedCall): number {
+    if (call.invocation.outcome === 'fail') return 0;
+    const overlaps = !call.isRead && this.#specHasReads ? this.#activeReads : this.activeUpdates;
+    this.#changeActive(call, 1);
+    return overlaps;
+  }
+
+  complete(call: TrackedCall): void {
+    if (call.invocation.outcome !== 'fail') this.#changeActive(call, -1);
+  }
+
+  #changeActive({ isRead, invocation }: TrackedCall, change: number): void {
+    if (!isRead) this.activeUpdates += change;
+    else if (invocation.outcome === 'ok') this.#activeReads += change;
+  }
+}
+
+/**
+ * Applies a completed call that overlapped no other. Returns undefined if the object needs a monitor instead, for
+ * example because the call's result is wrong or leaves several states possible.
+ *
+ * A fast path that avoids creating an `ObjectMonitor`. In a history with many keys, most objects are idle and most
+ * calls don't overlap.
+ */
+export function afterLoneCall(rules: ObjectRules, object: QuietObject, call: TrackedCall): QuietObject | undefined {
+  if (isInert(call)) return object;
+  const spec = rules.observingSpec;
+  if (!call.known || !spec.operations.includes(call.f)) return undefined;
+  const next = statesAfter(spec, keyed(spec, object.state), call).map(({ state }) => state);
+  if (next.length !== 1 || !rules.canStartIn(next[0]) || isTooLarge(next[0])) return undefined;
+  call.until = returnOf(call);
+  return { index: call.until, state: next[0], unknownWrites: object.unknownWrites };
 }

@@ -10,11 +10,10 @@ import { budgetsOf } from '../budgets.ts';
 import { showsEffect, verdictOn } from '../check-linearizability.ts';
 import { noteOtherError, rejectedName, rejectionFinder } from '../rejections.ts';
 import { isDefaultInitial } from '../states.ts';
+import { RecentCalls } from './call-window.ts';
 import { checkSuffix } from './check-suffix.ts';
-import { ObjectMonitor } from './object-monitor.ts';
-import { afterLoneCall, type QuietObject } from './quiet-object.ts';
+import { afterLoneCall, ObjectMonitor, type QuietObject } from './object-monitor.ts';
 import { type ObjectRules, objectRules, type OnlineOptions } from './object-rules.ts';
-import { RecentCalls } from './recent-calls.ts';
 import type { TrackedCall } from './tracked-call.ts';
 
 const HINT_ON_UNKNOWN = '; checking the saved history may produce a verdict';

@@ -1,13 +1,17 @@
 import type { Columns } from '../../../history/columns.ts';
 import { reportSlowStep } from '../../../support/slow-steps.ts';
-import { ValueNumbers } from '../call-table.ts';
+import type { BudgetOptions } from '../budgets.ts';
+import { type CallTable, NEVER, NONE, ValueNumbers } from '../call-table.ts';
 import { checkObjects, type ObjectCheckOptions, type ObjectVerdicts, type ObjectViolation } from '../check-objects.ts';
-import { componentsOf } from '../components.ts';
+import { type Component, componentsOf } from '../components.ts';
+import { Decision } from '../engine/decision.ts';
+import { MemoizedModel } from '../engine/memoized-model.ts';
+import { Search } from '../engine/search.ts';
+import { cutAt, problemOf, type Subhistory, subhistoryOf } from '../explain/subhistory.ts';
 import type { Partition } from '../partition.ts';
-import type { Spec } from '../spec.ts';
-import { HintError } from '../states.ts';
-import { isWrittenByKey } from './by-key.ts';
-import { confirmByComponent, confirmingSearch } from './confirm-violation.ts';
+import type { Call, Spec } from '../spec.ts';
+import { HintError, isReadOnly, isSameState, keyed } from '../states.ts';
+import { ANY_KEY, isWrittenByKey, traceKeys } from './by-key.ts';
 import { withoutHints } from './without-hints.ts';
 
 /**
@@ -25,6 +29,14 @@ const FIRST_ROUND_SHARE = 1 / 2;
  * multiplies the configurations of all components, so it usually ends either soon or never.
  */
 const UNSPLIT_SHARE = 1 / 10;
+
+const PROBE = 'probe of ';
+const DEAD_END = 'dead end of the search';
+/**
+ * The budget per call for `holdInAllStates`, in units of `MemoizedModel.work`. About ten steps of a spec with a small
+ * state.
+ */
+const PROOF_WORK_PER_CALL = 2_000;
 
 /**
  * Like {@link checkObjects}, for a spec whose hints may be wrong. We check with the hints first, and then confirm the
@@ -119,4 +131,134 @@ function whyUnconfirmed({ anomaly }: ObjectViolation, hints: string, isSplit: bo
     'If you are sure, pass --trust-hints (`trustHints`); otherwise raise --steps and --memory. ' +
     `The suspected violation: ${anomaly.message}`
   );
+}
+
+/**
+ * Builds a search whose violations are real even if the spec's hints are wrong. It covers an object's calls up to the
+ * history position `end`.
+ *
+ * Without the `readOnly` and `overwriting` hints, the search would be exponential in the number of clients, so we still
+ * use them but verify them as we go. Each hinted call gets a probe: an optional update with the same interval, which
+ * the search tries in every state where the call could take effect. The probe runs the call and throws a HintError if
+ * the outcome contradicts the hint. It never succeeds, so it adds no configurations to the search.
+ */
+function confirmingSearch(
+  spec: Spec,
+  initial: unknown,
+  values: ValueNumbers,
+  calls: CallTable,
+  end: number,
+): Search | Decision {
+  const model = new MemoizedModel(withProbes(spec, initial), values, initial);
+  const whole = subhistoryOf(model, calls);
+  const prefix = probedPrefix(whole, end);
+  if (holdInAllStates(model, PROOF_WORK_PER_CALL * calls.length)) return new Decision(problemOf(cutAt(whole, end)));
+  return new Search(problemOf({ ...whole, calls: prefix }));
+}
+
+/**
+ * Confirms a violation by searching each component of an object on its own, up to the history position `end`. The spec
+ * must be written by key (see `isWrittenByKey`).
+ *
+ * Searching only the suspected component would not be sound: with a false `footprint`, any other call might change what
+ * the component reads. So we search all components, each until it has no configuration left, and trace which keys their
+ * calls really touch. Suppose that no key is touched by two components, and take any legal order of the whole object.
+ * By induction on its calls, each component's keys hold what they would hold after that component's calls alone: the
+ * next call then finds the values that it found in the component's search, touches the same keys, and leaves all other
+ * keys alone. The order would therefore contain a legal order of each component, so there is none if a component has
+ * none. The `footprint` only proposes the components; the argument does not depend on it.
+ *
+ * @returns `isViolated` is false if the components share a key, all have an order, or the budget runs out
+ */
+function confirmByComponent(
+  spec: Spec,
+  { initial, stepBudget, memoryBytes }: { readonly initial: unknown } & Required<BudgetOptions>,
+  values: ValueNumbers,
+  components: readonly Component[],
+  end: number,
+): { readonly isViolated: boolean; readonly steps: number } {
+  const owners = new Map<unknown, Component | undefined>([[ANY_KEY, undefined]]);
+  let isShared = false;
+  let isViolated = false;
+  let steps = 0;
+  for (const component of components) {
+    const claim = (key: unknown): void => {
+      isShared ||= owners.has(key) && owners.get(key) !== component;
+      owners.set(key, component);
+    };
+    const step = (state: unknown, call: Call): readonly unknown[] => {
+      traceKeys(spec, state, call, claim);
+      return spec.step(state, call);
+    };
+    const model = new MemoizedModel(withProbes({ ...spec, step }, initial), values, initial);
+    const whole = subhistoryOf(model, component.partition.calls);
+    // A last call that never succeeds keeps the search from stopping at the first order that it finds.
+    const time = Math.min(end, NEVER - 2);
+    const klass = model.classOf({ f: DEAD_END, argument: null, result: null, known: true });
+    const calls = [...probedPrefix(whole, time), { row: NONE, klass, call: time, ret: time + 1, skippable: false }];
+    const search = new Search(problemOf({ ...whole, calls }));
+    const state = search.decide(stepBudget - steps, memoryBytes);
+    steps += search.steps;
+    if (state === 'searching' || isShared) return { isViolated: false, steps };
+    isViolated ||= calls[search.timeline.returns[search.furthest]!]!.ret <= time;
+  }
+  return { isViolated, steps };
+}
+
+/** The calls up to the history position `end`, with their probes. */
+function probedPrefix({ model, calls }: Subhistory, end: number): Subhistory['calls'] {
+  const probed = calls.flatMap((one) => {
+    if (!model.readOnly[one.klass] && !model.overwriting[one.klass]) return [one];
+    const call = model.calls[one.klass]!;
+    return [{ ...one, klass: model.classOf({ ...call, f: PROBE + call.f }), skippable: true }, one];
+  });
+  // Don't use `cutAt` here. It would treat pending calls as crashed, and the search would then try them even in states
+  // from before they began.
+  return probed
+    .filter(({ call, ret, klass }) => call < end && (ret <= end || !model.readOnly[klass]))
+    .map((one) => (one.ret > end ? { ...one, skippable: true } : one));
+}
+
+/**
+ * Tries every call and probe in every reachable state. If this finishes within `maxWork`, the hints are proven, and a
+ * `Decision` can safely rely on them for its approximations.
+ */
+function holdInAllStates(model: MemoizedModel, maxWork: number): boolean {
+  try {
+    for (let state = 0; state < model.states.length; state++) {
+      if (model.work > maxWork) return false;
+      for (const klass of model.calls.keys()) model.step(state, klass);
+    }
+    return true;
+  } catch {
+    // Ignore the error, since the history may never reach this combination of call and state. If it does, the search
+    // will throw the error again.
+    return false;
+  }
+}
+
+function withProbes(spec: Spec, initial: unknown): Spec {
+  const plain = withoutHints(spec, initial);
+  const isProbe = ({ f }: Call): boolean => !spec.operations.includes(f);
+  const isSame = (a: unknown, b: unknown): boolean => Object.is(a, b) || isSameState(keyed(plain, a), keyed(plain, b));
+  const verify = (state: unknown, call: Call): void => {
+    const next = plain.step(state, call);
+    if (isReadOnly(spec, call) && next.some((one) => !isSame(one, state))) throw HintError.notReadOnly(spec, call);
+    if (spec.overwriting?.includes(call.f) !== true) return;
+    const expected = plain.step(initial, call);
+    if (next.length !== 1 || expected.length !== 1 || !isSame(next[0], expected[0]))
+      throw new HintError(spec, `${call.f} is declared \`overwriting\`, but does not always lead to the same state.`);
+  };
+  return {
+    ...plain,
+    operations: [...spec.operations, ...spec.operations.map((f) => PROBE + f), DEAD_END],
+    changesNothing: (call) => !isProbe(call) && isReadOnly(spec, call),
+    readOnly: spec.readOnly ?? [],
+    overwriting: spec.overwriting ?? [],
+    step(state, call) {
+      if (!isProbe(call)) return plain.step(state, call);
+      if (call.f !== DEAD_END) verify(state, { ...call, f: call.f.slice(PROBE.length) });
+      return [];
+    },
+  };
 }

@@ -2,17 +2,13 @@ import type { Spec } from '../spec.ts';
 import { appendOnlyLog } from './append-only-log.ts';
 import { bag, fifoQueue, priorityQueue, stack } from './collections.ts';
 import { counter } from './counter.ts';
-import { fencedLease } from './fenced-lease.ts';
-import { keyValue } from './key-value.ts';
+import { keyValue, versionedKeyValue } from './key-value.ts';
+import { fencedLease, mutex, ownerMutex, semaphore } from './locks.ts';
 import { multiRegister } from './multi-register.ts';
-import { mutex } from './mutex.ts';
 import { objectStore } from './object-store.ts';
-import { ownerMutex } from './owner-mutex.ts';
 import { casRegister, register } from './register.ts';
-import { semaphore } from './semaphore.ts';
 import { set } from './set.ts';
 import { uniqueIds } from './unique-ids.ts';
-import { versionedKeyValue } from './versioned-key-value.ts';
 import { versionedRegister } from './versioned-register.ts';
 
 /** The name of a built-in spec. */

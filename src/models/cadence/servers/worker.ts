@@ -9,9 +9,8 @@ import {
   PROVIDER_TRY_MICROS,
 } from './config.ts';
 import type { ActivityTask, CadenceMessage, TaskOffer, WorkerMessage, WorkflowEvent } from './messages.ts';
-import { pass } from './pass.ts';
 import { replay, type WorkflowCode } from './replay.ts';
-import { trip } from './trip.ts';
+import { pass, trip } from './workflows.ts';
 
 const WORKFLOWS: Readonly<Record<string, WorkflowCode>> = { trip, pass };
 const DRIVERS = ['ann', 'bo', 'cy'] as const;

@@ -15,8 +15,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { isDueAtEnd } from './single-copies.ts';
-import { type Put, readPuts, readSiblings, type SiblingsRead } from './updates.ts';
+import { isDueAtEnd, type Put, readPuts, readSiblings, type SiblingsRead } from './updates.ts';
 
 export const BOUNDED_SIBLINGS: Guarantee = {
   name: 'bounded-siblings',

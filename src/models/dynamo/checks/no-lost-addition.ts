@@ -15,17 +15,19 @@ import {
   withEvidence,
 } from 'capcheck/unstable/checkers';
 import { readReplicaStates, type ReplicaState } from 'capcheck/unstable/parts';
-import { isDueAtEnd, restedOnLostDisk, soleHolder } from './single-copies.ts';
 import {
   type CartItem,
   type CartView,
+  isDueAtEnd,
   mayBeReplaced,
   type Put,
   readCartItems,
   readCartViews,
   readPuts,
   readSiblings,
+  restedOnLostDisk,
   type SiblingsRead,
+  soleHolder,
 } from './updates.ts';
 
 export const NO_LOST_ADDITION: Guarantee = {

@@ -1,11 +1,10 @@
 import { askAll, Component } from 'capcheck/unstable/parts';
 import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/unstable/simulation';
 import { FIRST_BACK_OFF_MICROS, READ_TIMEOUT_MICROS } from '../servers/config.ts';
-import type { Endpoint } from './endpoint.ts';
 import type { DynamodbMessage, GetItem, ItemReply, PutItem, Query } from '../servers/messages.ts';
 import { GROUPS } from '../servers/replicator.ts';
-import type { Answer, Sdk } from './sdk.ts';
 import { onHotKey } from '../workload.ts';
+import type { Answer, Endpoint, Sdk } from './sdk.ts';
 
 /** A user session with a time to live. `token` is null if the session does not exist. */
 interface Session {

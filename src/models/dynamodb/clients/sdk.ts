@@ -3,12 +3,15 @@ import type { Host, Task } from 'capcheck/unstable/simulation';
 import {
   ATTEMPT_MICROS,
   CONNECTION_IDLE_MICROS,
+  DNS_CACHE_MICROS,
   FIRST_BACK_OFF_MICROS,
   LONG_ATTEMPT_MICROS,
   MAX_ATTEMPTS,
   MAX_BACK_OFF_MICROS,
+  RESOLVE_MICROS,
 } from '../servers/config.ts';
-import type { Action, DynamodbMessage, ItemReply, ItemRequest } from '../servers/messages.ts';
+import { controlPlaneOf } from '../servers/control-plane.ts';
+import type { Action, DynamodbMessage, ItemReply, ItemRequest, Resolve } from '../servers/messages.ts';
 
 /** The retry quota of the SDK's standard mode: a retry costs tokens, and a success refunds its cost. */
 const COSTS = { unknown: 14, throttled: 5 } as const;
@@ -22,6 +25,13 @@ export interface Answer {
   readonly throttled: number;
   /** Whether an earlier attempt may have had an effect. */
   readonly isRepeated: boolean;
+}
+
+interface EndpointContext {
+  readonly host: Host<DynamodbMessage>;
+  readonly region: string;
+  /** The server in the client's own zone, which it prefers. */
+  readonly home: string;
 }
 
 /** The AWS SDK with its defaults for DynamoDB: four attempts, full jitter, and a retry quota shared by all requests. */
@@ -98,5 +108,28 @@ export class Sdk extends Component<{ host: Host<DynamodbMessage>; quota: number 
       isOpen = true;
     }
     return { status: 'unknown' };
+  }
+}
+
+/** A region's endpoint. The client looks up the endpoint's addresses in DNS and caches them. */
+export class Endpoint extends Component<EndpointContext> {
+  /** Every address that DNS has ever returned. Health checks may remove a server that can still answer reads. */
+  readonly seen: Set<string> = new Set();
+  readonly #control = controlPlaneOf(this.region);
+  #addresses: readonly string[] = [];
+  #expiresAt = -Infinity;
+
+  /** Returns the endpoint's addresses, nearest first. If DNS does not answer, returns the last known addresses. */
+  *resolve(): Task<readonly string[]> {
+    const now = this.host.now();
+    if (now < this.#expiresAt) return this.#addresses;
+    const message: Resolve = { kind: 'resolve' };
+    const addresses = yield* this.host.call(this.#control, message, RESOLVE_MICROS);
+    if (addresses === undefined) return this.#addresses;
+    for (const address of addresses) this.seen.add(address);
+    const isNear = (address: string): boolean => address === this.home;
+    this.#addresses = [...addresses.filter(isNear), ...addresses.filter((address) => !isNear(address))];
+    if (addresses.length > 0) this.#expiresAt = now + DNS_CACHE_MICROS;
+    return this.#addresses;
   }
 }

@@ -1,9 +1,8 @@
 import { Component } from 'capcheck/unstable/parts';
 import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
-import { AdaptiveCapacity } from './adaptive-capacity.ts';
-import { Admission } from './admission.ts';
+import { AdaptiveCapacity, Admission } from './admission.ts';
 import type { StorageOptions } from './config.ts';
-import { HostAgent } from './host-agent.ts';
+import { HostAgent } from './control-plane.ts';
 import type { Admit, DynamodbMessage, ServerMessage } from './messages.ts';
 import { MetadataNode } from './metadata-service.ts';
 import { FIRST_RANGES, indexedKeyOf, isInLedger } from './partition-map.ts';

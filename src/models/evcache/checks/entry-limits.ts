@@ -11,7 +11,7 @@ import {
   verdictOf,
 } from 'capcheck/unstable/checkers';
 import { cachedEntries } from './coherent-zones.ts';
-import { readHits } from './hits.ts';
+import { readHits } from './stale-entries.ts';
 
 /**
  * Guarantees that entry lifetimes and cache capacity are respected. The generic `boundedStaleness` would miss an

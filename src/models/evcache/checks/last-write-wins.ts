@@ -14,7 +14,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { readHits } from './hits.ts';
+import { readHits } from './stale-entries.ts';
 
 /**
  * Guarantees that the latest update wins. The generic `boundedStaleness` lets either of two overlapping updates win, so

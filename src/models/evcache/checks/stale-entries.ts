@@ -2,9 +2,14 @@ import {
   boundedStaleness,
   entry,
   type Guarantee,
+  type History,
   ignoringMisses,
+  type Invocation,
   type KeyOperations,
+  pairOf,
   plannedSetting,
+  resultOf,
+  siblingsOf,
   staleReads,
   type Tradeoff,
 } from 'capcheck/unstable/checkers';
@@ -36,3 +41,12 @@ export const STALE_HITS: Tradeoff = {
   name: 'stale-hits',
   meaning: 'cache hits on a value that was replaced or deleted before the read began, out of all hits',
 };
+
+/** The reads that returned a value, each with the put that wrote it. Values are unique. */
+export function readHits(history: History): readonly { readonly read: Invocation; readonly put: Invocation }[] {
+  const puts = new Map(history.of('put').map((put) => [pairOf(put.invoke)[1], put]));
+  return history.of('get').flatMap((read) => {
+    const put = read.outcome === 'ok' ? puts.get(siblingsOf(resultOf(read))[1][0]) : undefined;
+    return put === undefined ? [] : [{ read, put }];
+  });
+}

@@ -2,10 +2,20 @@ import { Component, DurableLog, HINTS, HintStore } from 'capcheck/unstable/parts
 import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { Cache } from './cache.ts';
 import { type Config, JOURNAL_COPIES, RELAY_MICROS, REPLAY_MICROS, SERVER_MICROS, STALLED_MICROS } from './config.ts';
-import type { CacheMessage, Confirm, Copy, Entry, Get, Put, Relay, Replay, Version } from './messages.ts';
-import { isLater } from './messages.ts';
+import {
+  type CacheMessage,
+  type Confirm,
+  type Copy,
+  type CopyRequest,
+  type Entry,
+  type Get,
+  isLater,
+  type Put,
+  type Relay,
+  type Replay,
+  type Version,
+} from './messages.ts';
 import type { Placement, RegionPlacement } from './placement.ts';
-import { warmUp } from './warm-up.ts';
 
 interface CacheServerContext {
   readonly host: Host<CacheMessage>;
@@ -278,5 +288,36 @@ export class ShadowServer extends Component<{ host: Host<CacheMessage>; config: 
     const { kind, message } = request;
     if (kind === 'put') this.#cache.put(message.entry);
     else request.reply(this.#cache.get(message.key) ?? null);
+  }
+}
+
+/**
+ * Fills the cache of a restarted server from the other zones. Any one of them may have missed the latest write of a key,
+ * so all must answer. The server's own journal may have writes that no other zone has.
+ */
+export function* warmUp(
+  host: Host<CacheMessage>,
+  region: RegionPlacement,
+  cache: Cache,
+  journal: HintStore<Entry>,
+): Task<void> {
+  const others = region.servers.filter(({ zone }) => zone !== host.zone).map(({ name }) => name);
+  const message: CopyRequest = { kind: 'copy' };
+  // Read the journal first, because a replay may deliver and remove an entry after a zone has made its copy.
+  const own = journal.targets().flatMap((target) => [...journal.heldFor(target).values()]);
+  for (;;) {
+    const answers = yield* host.quorum(others, message, others.length, SERVER_MICROS, () => true);
+    if (answers.accepted.length === others.length) {
+      const copies = answers.accepted.map(({ reply: { entries, forgottenUntil } }) => {
+        const wanted = entries.filter(({ key }) => region.ownersOf(key).includes(host.name));
+        return { entries: wanted, forgottenUntil };
+      });
+      cache.warm(copies, own);
+      host.sometimes('evcache: a restarted server gets its entries back', cache.entries.length > 0);
+      // Repeat until every copy is complete. A write that this server acknowledged before its restart is never replayed
+      // to it.
+      if (answers.accepted.every(({ reply }) => reply.isPartial !== true)) return;
+    }
+    yield* host.sleep(REPLAY_MICROS);
   }
 }

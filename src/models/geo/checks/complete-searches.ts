@@ -13,7 +13,7 @@ import {
   verdictOf,
 } from 'capcheck/unstable/checkers';
 import { LOAD } from './fresh-locations.ts';
-import { readLookups } from './index-answers.ts';
+import { readLookups } from './location-history.ts';
 
 type Limits = {
   /** How long a fault or a surge of searches may still degrade answers. */

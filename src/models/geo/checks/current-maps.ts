@@ -15,7 +15,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { readLookups } from './index-answers.ts';
+import { readLookups } from './location-history.ts';
 
 /**
  * Servers and apps must use the newest valid map. The generic `boundedStaleness` would miss an app that draws the

@@ -12,8 +12,15 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { readLookups } from './index-answers.ts';
-import { metersFrom, type Point, pointOf, radiusOf, readReports, type Report } from './places.ts';
+import {
+  metersFrom,
+  type Point,
+  pointOf,
+  radiusOf,
+  readLookups,
+  readReports,
+  type Report,
+} from './location-history.ts';
 
 /**
  * Guarantees that search results are geometrically correct. No generic checker measures distances, so only this check

@@ -10,7 +10,7 @@ import {
   visibility,
 } from 'capcheck/unstable/checkers';
 import { findNearbyDrivers } from 'capcheck/unstable/parts';
-import { readLookups } from './index-answers.ts';
+import { readLookups } from './location-history.ts';
 
 export type FreshnessBounds = {
   /** Maximum time from the acknowledgement of a report until every index has it. */

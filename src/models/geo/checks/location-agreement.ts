@@ -14,7 +14,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { readReports, type Report } from './places.ts';
+import { readReports, type Report } from './location-history.ts';
 
 /**
  * All regions must end up with each driver's latest location. The generic `convergence` would miss a location that

@@ -8,8 +8,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { type IndexAnswer, readLookups } from './index-answers.ts';
-import { metersFrom, radiusOf, readReports, type Report } from './places.ts';
+import { type IndexAnswer, metersFrom, radiusOf, readLookups, readReports, type Report } from './location-history.ts';
 
 /**
  * Guarantees that an index never drops a driver or goes back in time. `fresh-locations` tolerates some lag, so it

@@ -1,8 +1,7 @@
 import { Component } from 'capcheck/unstable/parts';
 import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import type { GeoMessage, Handover } from './messages.ts';
-import type { Region } from './region.ts';
-import { SERVER_MICROS } from './router.ts';
+import { type Region, SERVER_MICROS } from './router.ts';
 import { driversIn, type Shard } from './shard.ts';
 
 /** A quarter is hot if it has at least this many drivers. Each simulated driver represents many real drivers. */

@@ -1,8 +1,7 @@
 import { BroadcastLog, DurableLog } from 'capcheck/unstable/parts';
 import type { Future, Host, Task } from 'capcheck/unstable/simulation';
 import type { Booking, BookReply, GeoMessage } from './messages.ts';
-import type { Region } from './region.ts';
-import { SERVER_MICROS } from './router.ts';
+import { type Region, SERVER_MICROS } from './router.ts';
 import type { StreetMap } from './street-map.ts';
 
 /** A region counts as cut off if it has not been heard from for this long. */

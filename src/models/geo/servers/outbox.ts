@@ -2,8 +2,7 @@ import { Component, DurableLog, HINTS, HintStore } from 'capcheck/unstable/parts
 import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import { cellAt, quarterOf } from './cells.ts';
 import type { Listing, Locate, Point } from './messages.ts';
-import type { Router } from './router.ts';
-import type { Region } from './region.ts';
+import type { Region, Router } from './router.ts';
 
 const RETRY_MICROS = 100_000;
 

@@ -1,8 +1,8 @@
 import { Component } from 'capcheck/unstable/parts';
 import { groupBy } from 'capcheck/unstable/checkers';
-import type { Host, Task } from 'capcheck/unstable/simulation';
+import { hashText, type Host, type Task } from 'capcheck/unstable/simulation';
+import { districtOf } from './cells.ts';
 import type { GeoMessage, Listing, Ownership, ReadQuarters, WriteQuarters } from './messages.ts';
-import type { Region } from './region.ts';
 
 /** Timeout for a request to another server. */
 export const SERVER_MICROS = 250_000;
@@ -13,6 +13,29 @@ const ROUNDS = 6;
  */
 const IMMEDIATE_ROUNDS = 2;
 const PAUSE_MICROS = 40_000;
+
+/** The servers of a region. Together they hold one copy of the index. */
+export class Region extends Component<{ name: string; servers: readonly string[] }> {
+  readonly #initial = new Map<string, Ownership>();
+
+  /**
+   * Returns the server responsible for a quarter's district. It takes part in every handover of the quarter, so it
+   * always knows the owner.
+   */
+  districtServerOf(quarter: string): string {
+    return this.initialOwnership(quarter).owner;
+  }
+
+  /** The ownership of a quarter that was never handed over. */
+  initialOwnership(quarter: string): Ownership {
+    let ownership = this.#initial.get(quarter);
+    if (ownership === undefined) {
+      ownership = { owner: this.servers[(hashText(districtOf(quarter)) >>> 0) % this.servers.length]!, epoch: 0 };
+      this.#initial.set(quarter, ownership);
+    }
+    return ownership;
+  }
+}
 
 /** Sends requests to the owners of quarters in one region, and learns from redirects who they are. */
 export class Router extends Component<{ host: Host<GeoMessage>; region: Region }> {

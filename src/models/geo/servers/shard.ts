@@ -1,7 +1,7 @@
 import { DurableLog } from 'capcheck/unstable/parts';
 import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { Handover, Listing, Ownership, Quarters, ShardReply } from './messages.ts';
-import type { Region } from './region.ts';
+import type { Region } from './router.ts';
 
 export type ShardRecord = { readonly quarter: string } & (
   | { readonly type: 'listings'; readonly listings: readonly Listing[] }

@@ -1,5 +1,4 @@
-import { groupBy, type History, type Invocation, resultOf } from 'capcheck/unstable/checkers';
-import { earliestEndNanos, indexAtTime } from './moments.ts';
+import { groupBy, type History, type Invocation, partitionPoint, resultOf } from 'capcheck/unstable/checkers';
 import { type Booking, readStockHistory } from './stock-history.ts';
 
 /** The interval in which a reservation certainly held its units. Bounds are indices in the history. */
@@ -11,6 +10,8 @@ export interface HoldInterval {
   /** The first history index at which the reservation may have ended. */
   readonly until: number;
 }
+
+const NANOS_PER_MICRO = 1000;
 
 /**
  * Returns the intervals in which reservations definitely held their units, grouped by item. An interval starts with the
@@ -36,4 +37,21 @@ function holdInterval(history: History, booking: Booking): HoldInterval | undefi
   const over = indexAtTime(history, earliestEndNanos(booking));
   const until = isSold ? Infinity : Math.min(cancel?.invoke.index ?? Infinity, over);
   return from < until ? { booking, grant, from, until } : undefined;
+}
+
+/** Index of the first operation recorded at or after a time; the length of the history if there is none. */
+export function indexAtTime({ operations }: History, nanos: number): number {
+  return partitionPoint(0, operations.length, (at) => operations[at]!.time < nanos);
+}
+
+/** The earliest possible expiry of a reservation. It cannot have been made before the first request for it. */
+export function earliestEndNanos({ attempts, lifeMicros }: Booking): number {
+  return (attempts[0]?.invoke.time ?? 0) + lifeMicros * NANOS_PER_MICRO;
+}
+
+/** Returns the latest time at which a reservation could expire, or undefined if no client saw it granted. */
+export function latestEndNanos({ attempts, lifeMicros }: Booking, clockErrorMicros: number): number | undefined {
+  const granted = attempts.find(({ outcome }) => outcome === 'ok')?.completion;
+  // The clocks that record the grant and the expiry may err in opposite directions.
+  return granted === undefined ? undefined : granted.time + (lifeMicros + 2 * clockErrorMicros) * NANOS_PER_MICRO;
 }

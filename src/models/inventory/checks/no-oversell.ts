@@ -10,8 +10,7 @@ import {
   withEvidence,
 } from 'capcheck/unstable/checkers';
 import { type HoldInterval, holdIntervals } from './hold-intervals.ts';
-import { totalOf } from './readings.ts';
-import { readStockHistory } from './stock-history.ts';
+import { readStockHistory, totalOf } from './stock-history.ts';
 
 export const NO_OVERSELL: Guarantee = {
   name: 'no-oversell',

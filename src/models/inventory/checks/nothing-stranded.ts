@@ -10,9 +10,8 @@ import {
   verdictOf,
   withEvidence,
 } from 'capcheck/unstable/checkers';
-import { latestEndNanos } from './moments.ts';
-import { readingOf } from './readings.ts';
-import { type Booking, readStockHistory } from './stock-history.ts';
+import { latestEndNanos } from './hold-intervals.ts';
+import { type Booking, readingOf, readStockHistory } from './stock-history.ts';
 
 type ReturnLimit = {
   /** The time that a server may need, without faults, to notice an expired reservation and return its units. */

@@ -14,7 +14,7 @@ import {
   verdictOf,
   withEvidence,
 } from 'capcheck/unstable/checkers';
-import { earliestEndNanos, latestEndNanos } from './moments.ts';
+import { earliestEndNanos, latestEndNanos } from './hold-intervals.ts';
 import { type Booking, readStockHistory } from './stock-history.ts';
 
 /** @param clockErrorMicros maximum error of the store's clocks */

@@ -10,8 +10,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { levelsOf, type StockReading, totalOf } from './readings.ts';
-import { readStockHistory } from './stock-history.ts';
+import { levelsOf, readStockHistory, type StockReading, totalOf } from './stock-history.ts';
 
 export const STOCK_CONSERVATION: Guarantee = {
   name: 'stock-conservation',

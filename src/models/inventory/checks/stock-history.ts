@@ -1,4 +1,5 @@
 import {
+  arrayOf,
   groupBy,
   type History,
   type Invocation,
@@ -6,10 +7,11 @@ import {
   readFields,
   resultOf,
 } from 'capcheck/unstable/checkers';
-import { readingOf, type StockReading } from './readings.ts';
 
 const RESERVE = { request: 'string', item: 'string', lifeMicros: 'number' } as const;
 const END = { reservation: 'string', item: 'string' } as const;
+
+const READING = { item: 'string', stock: 'number', available: 'number', reserved: isUnits, sold: isUnits } as const;
 
 /** All operations on one reservation. The reservation's name is the id of the request that created it. */
 export interface Booking {
@@ -35,6 +37,18 @@ export interface StockHistory {
   readonly bookings: ReadonlyMap<string, Booking>;
   /** Successful client reads, in the order of their completions. */
   readonly readings: readonly { readonly read: Invocation; readonly reading: StockReading }[];
+}
+
+/** The units of each reservation. */
+export type Units = readonly (readonly [reservation: string, units: number])[];
+
+/** The stock of an item at one moment, as a client read it or a server reported it. */
+export interface StockReading {
+  readonly item: string;
+  readonly stock: number;
+  readonly available: number;
+  readonly reserved: Units;
+  readonly sold: Units;
 }
 
 /** @throws HistoryError if values have another shape */
@@ -78,4 +92,29 @@ function readStock(history: History): ReadonlyMap<string, number> {
     if (typeof stock === 'number') stocks.set(item, stock);
   }
   return stocks;
+}
+
+/** @throws HistoryError if the value has another shape */
+export function readingOf(operation: Operation): StockReading {
+  return readFields(operation, READING);
+}
+
+/**
+ * The stock of all items as a server reported it, in `{ levels: [reading, …] }`.
+ *
+ * @throws HistoryError if the value has another shape
+ */
+export function levelsOf(report: Operation): readonly StockReading[] {
+  return readFields(report, { levels: arrayOf(READING) }).levels;
+}
+
+export function totalOf(units: Units): number {
+  return units.reduce((sum, [, each]) => sum + each, 0);
+}
+
+function isUnits(value: unknown): value is Units {
+  return (
+    Array.isArray(value) &&
+    value.every((pair) => Array.isArray(pair) && typeof pair[0] === 'string' && typeof pair[1] === 'number')
+  );
 }

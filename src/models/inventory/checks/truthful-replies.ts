@@ -12,7 +12,7 @@ import {
   verdictOf,
   withEvidence,
 } from 'capcheck/unstable/checkers';
-import { earliestEndNanos } from './moments.ts';
+import { earliestEndNanos } from './hold-intervals.ts';
 import { type Booking, readStockHistory, type StockHistory } from './stock-history.ts';
 
 type Clocks = {

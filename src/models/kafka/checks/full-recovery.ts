@@ -17,7 +17,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { floorOf } from './retention.ts';
+import { floorOf } from './reported-logs.ts';
 
 interface RecoveryOptions {
   /** The partitions that workers process, and that retention applies to. */

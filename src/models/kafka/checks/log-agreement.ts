@@ -8,8 +8,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { recordText } from './record-text.ts';
-import { endOf, readReportedLogs, type ReportedLog } from './reported-logs.ts';
+import { endOf, readReportedLogs, recordText, type ReportedLog } from './reported-logs.ts';
 
 export const LOG_AGREEMENT: Guarantee = {
   name: 'log-agreement',

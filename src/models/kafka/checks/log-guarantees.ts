@@ -13,8 +13,7 @@ import {
   stepsOf,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { endOf, readReportedLogs } from './reported-logs.ts';
-import { floorOf, readLogStarts } from './retention.ts';
+import { endOf, floorOf, readLogStarts, readReportedLogs } from './reported-logs.ts';
 
 export const DIALECT: LogDialect = {
   names: { send: 'send', poll: 'poll', txn: 'txn', assign: 'assign' },

@@ -58,3 +58,15 @@ export const AWAY_MICROS = 1_000_000;
 /** Bounds of the device's backoff after a rejection. */
 export const FIRST_BACK_OFF_MICROS = 50_000;
 export const MAX_BACK_OFF_MICROS = 400_000;
+
+/** The best encoding of each title. */
+export const ENCODINGS: Readonly<Record<string, string>> = {
+  crown: '4k-hdr',
+  dark: '4k',
+  ozark: '1080p-hdr',
+  roma: '1080p',
+  witcher: '720p',
+};
+
+/** The encoding that every title has. */
+export const FALLBACK_ENCODING = 'sd';

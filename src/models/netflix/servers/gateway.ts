@@ -1,8 +1,7 @@
 import { childContext, Component } from 'capcheck/unstable/parts';
 import type { Configurable, Future, Host, Request, Task } from 'capcheck/unstable/simulation';
 import { Bus } from './bus.ts';
-import { FALLBACK_ENCODING } from './catalog.ts';
-import { type Config, SCALING_MICROS } from './config.ts';
+import { type Config, FALLBACK_ENCODING, SCALING_MICROS } from './config.ts';
 import { Dependency } from './dependency.ts';
 import { type Cached, EdgeCache } from './edge-cache.ts';
 import { LoadShedder } from './load-shedder.ts';

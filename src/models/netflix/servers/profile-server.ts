@@ -1,6 +1,5 @@
 import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
-import { ENCODINGS, FALLBACK_ENCODING } from './catalog.ts';
-import { RENEW_MICROS } from './config.ts';
+import { ENCODINGS, FALLBACK_ENCODING, RENEW_MICROS } from './config.ts';
 import type { Consume, Profile, ProfileRequest, Renew, View } from './messages.ts';
 import { UserReplica } from './users.ts';
 

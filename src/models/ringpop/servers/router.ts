@@ -1,10 +1,15 @@
 import { Component } from 'capcheck/unstable/parts';
 import type { Task } from 'capcheck/unstable/simulation';
-import type { CellReply, CellRequest, Diverged, Forward } from './messages.ts';
-import { Positions } from './positions.ts';
 import type { Context } from './context.ts';
+import type { CellReply, CellRequest, Diverged, Forward, Locate } from './messages.ts';
 
 const PAUSE_MICROS = 30_000;
+
+interface Position {
+  readonly cell: string;
+  readonly number: number;
+  readonly heardAt: number;
+}
 
 /**
  * Forwards requests about a cell to its owner, at most one hop. If the owner does not answer or has a different ring,
@@ -49,5 +54,26 @@ export class Router extends Component<Context> {
   #serve(request: CellRequest): CellReply {
     if (request.kind === 'locate') this.#positions.report(request);
     return { drivers: this.#positions.in(request.cell) };
+  }
+}
+
+/**
+ * The drivers in the cells that this node owns. In memory only: after a restart or a change of ownership, it learns
+ * them again from reports.
+ */
+class Positions extends Component<Context> {
+  readonly #drivers = new Map<string, Position>();
+
+  /** Stores a report unless a newer one is known. */
+  report({ driver, cell, number }: Locate): void {
+    if (number < (this.#drivers.get(driver)?.number ?? 0)) return;
+    this.#drivers.set(driver, { cell, number, heardAt: this.host.now() });
+  }
+
+  /** Drivers in a cell, newest report first. */
+  in(cell: string): readonly string[] {
+    const since = this.host.now() - this.config.forgetMicros;
+    const near = [...this.#drivers].filter(([, position]) => position.cell === cell && position.heardAt > since);
+    return near.sort(([, a], [, b]) => b.number - a.number).map(([driver]) => driver);
   }
 }

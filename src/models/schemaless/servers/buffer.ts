@@ -3,7 +3,7 @@ import { Component } from 'capcheck/unstable/parts';
 import { Condition, type Task } from 'capcheck/unstable/simulation';
 import { REPLAY_MICROS } from './config.ts';
 import type { Cell } from './messages.ts';
-import type { Term } from './term.ts';
+import type { Term } from './replication.ts';
 
 /**
  * Holds copies of cells that belong to other clusters. Every write is buffered first, so it can be acknowledged safely

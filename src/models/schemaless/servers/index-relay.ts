@@ -1,10 +1,10 @@
 import { backOffMicros, Component } from 'capcheck/unstable/parts';
 import type { Task } from 'capcheck/unstable/simulation';
-import type { CellFormatV1 } from './cell-format.ts';
+import type { CellFormatV1 } from './cluster-log.ts';
 import { FIRST_BACK_OFF_MICROS, INDEX_BATCH_CELLS, MAX_BACK_OFF_MICROS } from './config.ts';
-import { entryOf } from './index-entry.ts';
 import type { Cell, LogRecord } from './messages.ts';
-import type { Term } from './term.ts';
+import type { Term } from './replication.ts';
+import { entryOf } from './shard-table.ts';
 
 /**
  * Builds a secondary index by following the log. An index entry and its cell live on different shards, so they cannot

@@ -1,6 +1,6 @@
 import { Component } from 'capcheck/unstable/parts';
 import type { Host } from 'capcheck/unstable/simulation';
-import { isIndexEntry } from './index-entry.ts';
+import { INDEX, indexRowOf } from '../operations.ts';
 import type { Layout } from './layout.ts';
 import { type Cell, type LogRecord, nameOfCell, type Placement } from './messages.ts';
 
@@ -123,4 +123,18 @@ function startsWith(cells: readonly Cell[], prefix: readonly Cell[]): boolean {
 
 function emptyShard(placement: Placement): Shard {
   return { placement, movesTo: null, cells: [], entries: [], byName: new Map(), byRow: new Map() };
+}
+
+function isIndexEntry({ row }: Cell): boolean {
+  return row.startsWith(`${INDEX} `);
+}
+
+/**
+ * Returns a cell's index entry. The entry is itself a cell, stored in the shard of the indexed value. Returns undefined
+ * for cells without a driver, including index entries.
+ */
+export function entryOf({ row, column, ref, body, request }: Cell): Cell | undefined {
+  const [driver] = (body ?? []) as readonly (string | null)[];
+  if (driver === undefined || driver === null) return undefined;
+  return { row: indexRowOf(driver), column: `${row}/${column}`, ref, body: null, request: `${INDEX} ${request}` };
 }

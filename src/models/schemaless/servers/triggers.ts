@@ -3,7 +3,7 @@ import type { Program, Task } from 'capcheck/unstable/simulation';
 import { POLL_MICROS, POLL_TRY_MICROS, REPLICATION_RETRY_MICROS } from './config.ts';
 import type { Context } from './layout.ts';
 import type { Cell, Placement, PollCells, PollReply } from './messages.ts';
-import type { Term } from './term.ts';
+import type { Term } from './replication.ts';
 
 /** Runs on the leader and answers the trigger runner's polls with committed cells, in insertion order. */
 export class TriggerFeed extends Component<Term> {

@@ -1,7 +1,14 @@
 import { Findings, type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/unstable/checkers';
 import { readApplications } from './event-delivery.ts';
-import { addUp, withEntries, type OrderTotals } from './order-totals.ts';
-import { DECLINED, type NetworkEntry, readNetworkEntries, readPaymentKeys } from './payments.ts';
+import {
+  addUp,
+  DECLINED,
+  type NetworkEntry,
+  type OrderTotals,
+  readNetworkEntries,
+  readPaymentKeys,
+  withEntries,
+} from './payments.ts';
 
 export const NO_OVER_CAPTURE: Guarantee = {
   name: 'no-over-capture',

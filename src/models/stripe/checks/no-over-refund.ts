@@ -7,8 +7,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { addUp, withEntries, type OrderTotals } from './order-totals.ts';
-import { readMovements, readPaymentKeys } from './payments.ts';
+import { addUp, type OrderTotals, readMovements, readPaymentKeys, withEntries } from './payments.ts';
 
 export const NO_OVER_REFUND: Guarantee = {
   name: 'no-over-refund',

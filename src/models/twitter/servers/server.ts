@@ -2,11 +2,10 @@ import { BroadcastLog, Processor } from 'capcheck/unstable/parts';
 import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { type Config, COPYING_MICROS, READ_MICROS } from './config.ts';
 import { HomeTimelines } from './home-timelines.ts';
-import { IdWorker } from './id-worker.ts';
+import { IdWorker, WorkerLease } from './id-worker.ts';
 import type { Change, Feed, NewId, Post, Read, Timeline, Tweet, TwitterMessage } from './messages.ts';
 import { SocialGraph } from './social-graph.ts';
 import { TweetStore } from './tweet-store.ts';
-import { WorkerLease } from './worker-lease.ts';
 
 const IDS = 'ids';
 

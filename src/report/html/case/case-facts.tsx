@@ -1,7 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
 import type { GuaranteeResult } from '../../../checkers/core/claims/claim-result.ts';
-import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
-import { shownKind } from '../../../checkers/core/invariants.ts';
+import { findGuarantee } from '../../../checkers/core/claims/history-claim.ts';
+import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import { capabilitiesOf } from '../../../definition/runners/runner-of.ts';
 import { countOf, durationText, words } from '../../../history/text/plain-text.ts';
 import { ExercisedList, ScrollTable, Section, Terms, VerdictMark } from '../document.tsx';

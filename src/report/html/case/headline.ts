@@ -1,4 +1,4 @@
-import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
+import { anomalySentence } from '../../../checkers/core/claims/history-claim.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
 import { faultIntervals } from '../../../history/fault-intervals.ts';
 import { listText, words } from '../../../history/text/plain-text.ts';

@@ -1,6 +1,6 @@
 import { type ComponentChildren, Fragment, type VNode } from 'preact';
-import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
-import { INVARIANTS, isBrokenInvariant } from '../../../checkers/core/invariants.ts';
+import { findGuarantee } from '../../../checkers/core/claims/history-claim.ts';
+import { INVARIANTS, isBrokenInvariant } from '../../../checkers/core/implicit-guarantees.ts';
 import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import { isNemesis } from '../../../history/fault-names.ts';
 import type { Operation } from '../../../history/operation.generated.ts';

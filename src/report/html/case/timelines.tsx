@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { isLivelock } from '../../../history/livelock.ts';
+import { isLivelock } from '../../../history/observations.ts';
 import { countOf, instantText, listText } from '../../../history/text/plain-text.ts';
 import { Section } from '../document.tsx';
 import { Legend, type RowSizes } from '../timeline/lane-view.tsx';

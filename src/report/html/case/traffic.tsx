@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { capabilitiesOf } from '../../../definition/runners/runner-of.ts';
 import { describeExit } from '../../../history/text/exit.ts';
-import { type OutputLine, outputOf } from '../../../history/text/output-lines.ts';
+import { type OutputLine, outputOf } from '../../../history/text/output.ts';
 import { clipped, countOf, durationText, millisText, printable } from '../../../history/text/plain-text.ts';
 import type { TracedMessage, TracedRun } from '../../../simulation/trace.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';

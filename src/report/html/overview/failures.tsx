@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
+import { anomalySentence } from '../../../checkers/core/claims/history-claim.ts';
 import { clipped, countOf, countText, shareText, words } from '../../../history/text/plain-text.ts';
 import { PRESETS } from '../../../nemesis/preset.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';

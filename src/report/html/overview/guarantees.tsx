@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
-import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
+import { findGuarantee } from '../../../checkers/core/claims/history-claim.ts';
 import { PROPERTIES, propertyOf } from '../../../checkers/core/claims/properties.ts';
 import { partialScore, type Score, scoreRuns, describeRuns } from '../../../checkers/core/claims/scorecard.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { finalPhaseStart } from '../../../checkers/core/cluster/final-phase.ts';
+import { finalPhaseStart } from '../../../checkers/core/cluster/phases.ts';
 import { canonicalText } from '../../../history/canonical.ts';
 import { listText, words } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';

@@ -1,6 +1,6 @@
 import { type AvailabilityCost, minorityShares, type Share } from '../../../checkers/core/claims/claim-result.ts';
+import type { CapChoice } from '../../../checkers/core/claims/history-claim.ts';
 import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
-import type { CapChoice } from '../../../checkers/core/claims/vocabulary.ts';
 import { isViolated, type ReportView } from '../report-view.ts';
 
 /** The cost of a system's CAP choice: requests left unanswered during partitions, and anomalies from answering. */

@@ -1,4 +1,4 @@
-import { shownKind } from '../../../checkers/core/invariants.ts';
+import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import { formatWitness } from '../../../history/text/part.ts';
 import type { ExhaustiveTally, SmallScope } from '../../../search/campaign/exhaustive.ts';
 import type { DeviationKind, ObservedDeviation } from '../../../simulation/deviations.ts';

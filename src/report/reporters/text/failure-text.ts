@@ -1,4 +1,4 @@
-import { shownKind } from '../../../checkers/core/invariants.ts';
+import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import type { Anomaly } from '../../../checkers/core/verdict.ts';
 import type { System } from '../../../definition/systems/system.ts';
 import { formatWitness } from '../../../history/text/part.ts';

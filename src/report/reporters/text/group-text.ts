@@ -1,4 +1,4 @@
-import { shownKind } from '../../../checkers/core/invariants.ts';
+import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import { listText } from '../../../history/text/plain-text.ts';
 import type { KeptGroup } from '../../../search/campaign/summary.ts';
 import { nounsOfFault } from '../../html/faults.ts';

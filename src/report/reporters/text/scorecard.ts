@@ -1,12 +1,12 @@
-import { WARNING } from '../../../checkers/core/guarantee.ts';
-import { describeNeverFailed } from '../../../checkers/core/claims/call-counts.ts';
 import {
   type AvailabilityCost,
+  describeNeverFailed,
   describeSkipped,
   minorityText,
   rateText,
 } from '../../../checkers/core/claims/claim-result.ts';
 import { type Score, describeRuns } from '../../../checkers/core/claims/scorecard.ts';
+import { WARNING } from '../../../checkers/core/guarantee.ts';
 import type { System } from '../../../definition/systems/system.ts';
 import { listText } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';

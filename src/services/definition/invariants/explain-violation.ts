@@ -1,10 +1,10 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isInvocation } from '../../../checkers/core/evidence.ts';
+import { isInvocation } from '../../../checkers/core/findings.ts';
 import type { Anomaly } from '../../../checkers/core/verdict.ts';
-import { BROKEN_INVARIANT } from '../../../history/broken-invariant.ts';
 import { effectF } from '../../../history/effects.ts';
 import type { History, Invocation } from '../../../history/history.ts';
+import { BROKEN_INVARIANT } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
 import { isFields } from '../../../history/text/values.ts';

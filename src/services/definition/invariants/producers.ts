@@ -1,4 +1,4 @@
-import { isInvocation } from '../../../checkers/core/evidence.ts';
+import { isInvocation } from '../../../checkers/core/findings.ts';
 import type { History, Invocation } from '../../../history/history.ts';
 import { indexWrites, isId, Mentions, type Scalar, scalarsOf } from '../../../history/mentions.ts';
 import type { Operation } from '../../../history/operation.generated.ts';

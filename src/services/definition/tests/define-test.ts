@@ -2,7 +2,7 @@ import { REPLICAS_AGREE } from '../../../checkers/convergence/replicas-agree.ts'
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
 import { RECOVERY } from '../../../checkers/recovery/recovery.ts';
 import { checkSecrets } from '../../../definition/secrets/secrets.ts';
-import { BROKEN_INVARIANT } from '../../../history/broken-invariant.ts';
+import { BROKEN_INVARIANT } from '../../../history/observations.ts';
 import { resolveFaults } from '../../../nemesis/fault-names.ts';
 import { needsDefinition, NOT_DEFINED } from '../../../nemesis/faults/catalogue.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';

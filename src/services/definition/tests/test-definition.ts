@@ -1,6 +1,6 @@
-import type { ExpectedVerdict } from '../../../checkers/core/claims/expected-verdict.ts';
-import type { CapChoice } from '../../../checkers/core/claims/vocabulary.ts';
+import type { CapChoice } from '../../../checkers/core/claims/history-claim.ts';
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
+import type { ExpectedVerdict } from '../../../checkers/core/verdict.ts';
 import type { IsolationLevel } from '../../../checkers/isolation/level.ts';
 import type { Secrets } from '../../../definition/secrets/secrets.ts';
 import type { TestFaultLimits } from '../../../nemesis/fault-model.ts';

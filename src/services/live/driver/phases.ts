@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { declarationsFor } from '../../../checkers/core/claims/declare.ts';
+import { declarationsFor } from '../../../checkers/core/claims/history-claim.ts';
 import type { Plan } from '../../../definition/plan.ts';
 import type { Ending } from '../../../definition/run.ts';
 import type { Operation } from '../../../history/operation.generated.ts';

@@ -1,5 +1,5 @@
 import type { Tradeoff } from '../../../checkers/core/guarantee.ts';
-import { stableLatencies } from '../../../checkers/set-full/stable-latencies.ts';
+import { stableLatencies } from '../../../checkers/set-full/check-set-full.ts';
 import type { History } from '../../../history/history.ts';
 import { MESSAGE_COUNTS, type MessageCounts } from '../protocol/wire.ts';
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readBank } from '../../../../src/checkers/bank/bank-history.ts';
-import { checkBank, type BankOptions } from '../../../../src/checkers/bank/check-bank.ts';
-import { replayTransfers } from '../../../../src/checkers/bank/replay.ts';
+import { type BankOptions, checkBank, replayTransfers } from '../../../../src/checkers/bank/check-bank.ts';
 import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { timeline, type Step } from '../../../helpers/timeline.ts';

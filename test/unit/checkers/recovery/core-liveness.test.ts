@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { checkLiveness } from '../../../../src/checkers/recovery/liveness.ts';
-import type { WaitingTask } from '../../../../src/history/waiting-task.ts';
+import type { WaitingTask } from '../../../../src/history/observations.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkGuarantees } from '../../../../src/checkers/core/claims/check-claim.ts';
 import { defineSystem } from '../../../../src/definition/systems/define-system.ts';
 import type { System } from '../../../../src/definition/systems/system.ts';
-import type { Livelock } from '../../../../src/history/livelock.ts';
+import type { Livelock } from '../../../../src/history/observations.ts';
 import { SYNOD } from '../../../../src/models/synod/system.ts';
 import type { CheckedRun } from '../../../../src/search/plans/check-run.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { JsonLineScanner } from '../../../../src/history/json/line-scanner.ts';
+import { JsonLineScanner } from '../../../../src/history/json/read-jsonl.ts';
 import { NO_MATCH } from '../../../../src/history/line-scanner.ts';
 
 const usual = '{"index":3,"time":14,"process":-2,"type":"fail","f":"cas","value":[1,"x"]}';

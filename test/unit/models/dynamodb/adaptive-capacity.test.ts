@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AdaptiveCapacity } from '../../../../src/models/dynamodb/servers/adaptive-capacity.ts';
+import { AdaptiveCapacity } from '../../../../src/models/dynamodb/servers/admission.ts';
 import { DYNAMODB } from '../../../../src/models/dynamodb/system.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
 import { inVariant } from '../../../helpers/models/in-variant.ts';

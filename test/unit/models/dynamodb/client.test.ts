@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest';
 import { Application } from '../../../../src/models/dynamodb/clients/client.ts';
+import { Endpoint, Sdk } from '../../../../src/models/dynamodb/clients/sdk.ts';
 import { controlPlaneOf } from '../../../../src/models/dynamodb/servers/control-plane.ts';
-import { Endpoint } from '../../../../src/models/dynamodb/clients/endpoint.ts';
 import type { ItemRequest } from '../../../../src/models/dynamodb/servers/messages.ts';
-import { Sdk } from '../../../../src/models/dynamodb/clients/sdk.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Cache } from '../../../../src/models/evcache/servers/cache.ts';
 import type { Copy, Entry } from '../../../../src/models/evcache/servers/messages.ts';
 import { RegionPlacement } from '../../../../src/models/evcache/servers/placement.ts';
-import { warmUp } from '../../../../src/models/evcache/servers/warm-up.ts';
+import { warmUp } from '../../../../src/models/evcache/servers/server.ts';
 import { HintStore } from '../../../../src/models/parts/hint-store.ts';
 import { CLOCK_START_MICROS } from '../../../../src/simulation/clock.ts';
 import type { Host } from '../../../../src/simulation/host.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { DurableQueue } from '../../../../src/models/stripe/servers/durable-queue.ts';
 import { AuditLog } from '../../../../src/models/parts/audit-log.ts';
+import { DurableQueue } from '../../../../src/models/stripe/servers/webhooks.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Node, Program } from '../../../../src/simulation/node.ts';
 import type { Message } from '../../../../src/simulation/request.ts';

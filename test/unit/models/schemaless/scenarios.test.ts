@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { BROKEN_INVARIANT, type BrokenInvariant } from '../../../../src/history/broken-invariant.ts';
+import { BROKEN_INVARIANT, type BrokenInvariant } from '../../../../src/history/observations.ts';
 import { replicaConvergence } from '../../../../src/models/parts/checks/replica-states.ts';
 import { Layout } from '../../../../src/models/schemaless/servers/layout.ts';
 import { SCHEMALESS } from '../../../../src/models/schemaless/system.ts';

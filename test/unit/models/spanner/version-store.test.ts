@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { VersionStore } from '../../../../src/models/spanner/servers/version-store.ts';
+import { VersionStore } from '../../../../src/models/spanner/servers/tablet.ts';
 
 function storeWith(versions: readonly (readonly [key: string, timestamp: number, value: unknown])[]): VersionStore {
   const store = new VersionStore();

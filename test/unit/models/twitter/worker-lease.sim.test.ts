@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { LEASE_MICROS } from '../../../../src/models/twitter/servers/config.ts';
-import { WorkerLease } from '../../../../src/models/twitter/servers/worker-lease.ts';
-import { clusterOf } from '../../../helpers/cluster.ts';
+import { WorkerLease } from '../../../../src/models/twitter/servers/id-worker.ts';
 import { drawPlan, simulatePlan } from '../../../helpers/bundled.ts';
+import { clusterOf } from '../../../helpers/cluster.ts';
 
 // Servers compete for worker ids only after a lease has expired, which takes longer than the faults of most runs.
 

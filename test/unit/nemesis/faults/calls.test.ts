@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeNeverFailed, mergeCalls } from '../../../../src/checkers/core/claims/call-counts.ts';
+import { describeNeverFailed, mergeCalls } from '../../../../src/checkers/core/claims/claim-result.ts';
 import { pairFaults } from '../../../../src/history/fault-intervals.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../../../src/nemesis/nemesis.ts';

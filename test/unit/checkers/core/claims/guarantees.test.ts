@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { anomalySentence } from '../../../../../src/checkers/core/claims/guarantees.ts';
+import { anomalySentence } from '../../../../../src/checkers/core/claims/history-claim.ts';
 import { ALL_SYSTEMS } from '../../../../helpers/bundled.ts';
 import { GUARANTEES, guaranteesNamed } from '../../../../helpers/bundled-guarantees.ts';
 

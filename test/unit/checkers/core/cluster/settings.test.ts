@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { plannedSetting } from '../../../../../src/checkers/core/cluster/settings.ts';
+import { plannedSetting } from '../../../../../src/checkers/core/cluster/topology.ts';
 import { History } from '../../../../../src/history/history.ts';
 import { drawPlan, simulate } from '../../../../helpers/bundled.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { REGISTER_OPERATIONS } from '../../../../../src/checkers/core/operations/accesses.ts';
 import { History } from '../../../../../src/history/history.ts';
 import type { Operation } from '../../../../../src/history/operation.generated.ts';
-import { lostUpdates } from '../../../../../src/models/parts/checks/lost-updates.ts';
+import { lostUpdates } from '../../../../../src/models/parts/checks/last-writer-wins.ts';
 import { operationsOf } from '../../../../helpers/operations.ts';
 
 const LOST_UPDATES = lostUpdates(REGISTER_OPERATIONS);

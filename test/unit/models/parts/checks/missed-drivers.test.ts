@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { missedDrivers } from '../../../../../src/models/parts/checks/missed-drivers.ts';
+import { missedDrivers } from '../../../../../src/models/parts/checks/nearby-drivers.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 
 const MISSED_DRIVERS = missedDrivers({ report: 'locate', lookup: 'nearby' });

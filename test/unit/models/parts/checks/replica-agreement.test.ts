@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { replicaAgreement } from '../../../../../src/models/parts/checks/replica-agreement.ts';
+import { replicaAgreement } from '../../../../../src/models/parts/checks/replica-states.ts';
 import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 

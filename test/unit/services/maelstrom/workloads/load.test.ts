@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { rateText } from '../../../../../src/checkers/core/claims/claim-result.ts';
-import { stableLatencies } from '../../../../../src/checkers/set-full/stable-latencies.ts';
+import { stableLatencies } from '../../../../../src/checkers/set-full/check-set-full.ts';
 import { History } from '../../../../../src/history/history.ts';
 import { maelstromWorkload } from '../../../../../src/services/maelstrom/workloads/catalogue.ts';
 import type { MaelstromOptions } from '../../../../../src/services/maelstrom/workloads/options.ts';
