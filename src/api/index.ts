@@ -140,8 +140,7 @@ export type {
   TransactionOptions,
   WriteStep,
 } from '../workloads/catalogue/transactions.ts';
-export type { Attempt } from '../workloads/attempts.ts';
-export type { InputContext, OperationDefinition, UntilContext } from '../workloads/computed-inputs.ts';
+export type { Attempt, InputContext, OperationDefinition, UntilContext } from '../workloads/computed-inputs.ts';
 export { defineWorkload } from '../workloads/define-workload.ts';
 export type { Completion, PlannedOperation } from '../workloads/planned-operation.ts';
 export type { FinalShare, OperationGenerator, Workload } from '../workloads/workload.ts';

@@ -2,15 +2,14 @@ import { UsageError } from '../support/usage-error.ts';
 import type { Random } from '../workloads/random.ts';
 import { aimAtFiles } from './aim-at-files.ts';
 import { type FaultField, withPossibleFaults } from './draw-fault.ts';
-import type { Fault, FaultKind } from './faults/catalogue.ts';
+import { keepWithinFaultModel } from './fault-model.ts';
+import { definitionOf, type Fault, type FaultKind } from './faults/catalogue.ts';
 import { followScript } from './follow-script.ts';
 import { withLastingFault } from './lasting.ts';
-import { limitRestarts } from './limit-restarts.ts';
 import type { Preset } from './preset.ts';
 import { chooseSchedule } from './schedules/catalogue.ts';
 import type { Draw, FaultGenerator, Timeline } from './schedules/schedule.ts';
 import { narrowTargets, withoutOverlap } from './test-limits.ts';
-import { keepWithinFaultModel } from './within-fault-model.ts';
 
 /** The probability that each rare kind is enabled in a run. */
 const RARE_PERCENT = 8;
@@ -70,4 +69,22 @@ function keepAllowed(faults: readonly Fault[], field: FaultField): readonly Faul
   begun.sort((a, b) => a.atMicros - b.atMicros || a.id - b.id);
   const tolerated = keepWithinFaultModel(begun, field.faultModel);
   return field.faultLimits?.overlap === false ? withoutOverlap(tolerated, field.startMicros) : tolerated;
+}
+
+/**
+ * Drops randomly chosen faults that restart servers until at most `max` remain, but always keeps one fault of each
+ * kind.
+ */
+function limitRestarts(random: Random, faults: readonly Fault[], max?: number): readonly Fault[] {
+  if (max === undefined) return faults;
+  const restarts = random.shuffle(faults.filter(isRestart));
+  const repeated = restarts.filter((fault) => restarts.find(({ kind }) => kind === fault.kind) !== fault);
+  const removed = repeated.slice(0, Math.max(0, restarts.length - max));
+  return faults.filter((fault) => !removed.includes(fault));
+}
+
+/** Whether a fault makes servers boot again. */
+export function isRestart({ kind }: Fault): boolean {
+  const { serverState } = definitionOf(kind);
+  return serverState === 'down' || serverState === 'intermittent';
 }

@@ -1,5 +1,5 @@
 import type { FaultLimits } from './fault-definition.ts';
-import type { FaultKind } from './faults/catalogue.ts';
+import { definitionOf, type Fault, type FaultKind, isDiskDamage } from './faults/catalogue.ts';
 
 /** The faults that a claim must survive, with their limits. */
 export interface FaultModel extends FaultLimits {
@@ -42,4 +42,115 @@ export interface TestFaultLimits {
   readonly powerLossHosts?: number;
   /** How many hosts per role may have their disk damaged or lost in one run. Default: a minority, but at least 1. */
   readonly damagedHosts?: number;
+}
+
+/**
+ * Removes faults that are allowed individually but together exceed the fault model. The faults must be sorted by start
+ * time, and that order is preserved.
+ */
+export function keepWithinFaultModel(faults: readonly Fault[], faultModel: FaultModel): readonly Fault[] {
+  const { clockOffsetMicros, clockDriftPpm, accumulatedDriftMicros = Infinity } = faultModel;
+  const kept = withFewPowerLosses(awayFromDiskDamage(faults, faultModel), faultModel);
+  const withinOffset = withBounded(kept, clockOffsetMicros, (fault) => clockErrorOf(fault, 'offset'));
+  const withinRate = withBounded(withinOffset, clockDriftPpm, (fault) => clockErrorOf(fault, 'rate'));
+  return withBounded(withinRate, accumulatedDriftMicros, accumulatedDriftOf);
+}
+
+/**
+ * A cluster survives a damaged disk only while the other copies are complete. If replication takes time
+ * (`settleMicros`), no other fault may be near the damage.
+ */
+function awayFromDiskDamage(faults: readonly Fault[], { settleMicros, disksLost }: FaultModel): readonly Fault[] {
+  const damages: Fault[] = [];
+  for (const fault of faults) {
+    if (!isDiskDamage(fault.kind) || damages.length >= disksLost) continue;
+    if (damages.every((damage) => isApart(fault, damage, settleMicros))) damages.push(fault);
+  }
+  return faults.filter((fault) =>
+    isDiskDamage(fault.kind)
+      ? damages.includes(fault)
+      : settleMicros === 0 || damages.every((damage) => isApart(fault, damage, settleMicros)),
+  );
+}
+
+/**
+ * Limits how many servers may lose power at about the same time, for systems that keep unsynced data in memory and rely
+ * on other replicas to save it.
+ */
+function withFewPowerLosses(
+  faults: readonly Fault[],
+  { powerLossesAtOnce, settleMicros }: FaultModel,
+): readonly Fault[] {
+  if (powerLossesAtOnce === undefined) return faults;
+  const losses: Fault[] = [];
+  return faults.filter((fault) => {
+    // A chase may cut the power of all its targets at once.
+    if (fault.kind === 'leader-chase') return fault.perMillion === 0;
+    if (fault.kind !== 'power-loss') return true;
+    const isWithin = fault.targets !== 'primaries' && fault.targets.length <= powerLossesAtOnce;
+    if (!isWithin || !losses.every((loss) => isApart(fault, loss, settleMicros))) return false;
+    losses.push(fault);
+    return true;
+  });
+}
+
+function isApart(a: Fault, b: Fault, settleMicros: number): boolean {
+  const endOfA = a.atMicros + a.durationMicros;
+  const endOfB = b.atMicros + b.durationMicros;
+  return endOfA + settleMicros < b.atMicros || endOfB + settleMicros < a.atMicros;
+}
+
+/** The clock error that a fault adds in each direction, and whether it stays after the fault. */
+interface ClockError {
+  readonly targets: readonly string[];
+  readonly ahead: number;
+  readonly behind: number;
+  readonly isLasting: boolean;
+}
+
+function clockErrorOf(fault: Fault, of: 'offset' | 'rate'): ClockError | undefined {
+  const { clockError } = definitionOf(fault.kind);
+  if (clockError?.of !== of || !('amount' in fault)) return undefined;
+  const { targets, amount } = fault;
+  const isBothWays = clockError.isBothWays === true;
+  return {
+    targets,
+    ahead: isBothWays ? Math.abs(amount) : Math.max(0, amount),
+    behind: isBothWays ? Math.abs(amount) : Math.max(0, -amount),
+    isLasting: clockError.isLasting === true,
+  };
+}
+
+/**
+ * The clock error that a drift fault leaves behind. Each ppm adds a microsecond per second, and the error remains after
+ * the fault ends.
+ */
+function accumulatedDriftOf(fault: Fault): ClockError | undefined {
+  const rate = clockErrorOf(fault, 'rate');
+  if (rate === undefined) return undefined;
+  const seconds = fault.durationMicros / 1_000_000;
+  return { targets: rate.targets, ahead: rate.ahead * seconds, behind: rate.behind * seconds, isLasting: true };
+}
+
+/** Removes faults that would make the total error of a clock exceed the fault model, in either direction. */
+function withBounded(
+  faults: readonly Fault[],
+  max: number,
+  errorOf: (fault: Fault) => ClockError | undefined,
+): readonly Fault[] {
+  const kept: { readonly error: ClockError; readonly endMicros: number }[] = [];
+  return faults.filter((fault) => {
+    const error = errorOf(fault);
+    if (error === undefined) return true;
+    const isWithin = error.targets.every((name) => {
+      const others = kept.filter((other) => {
+        const isActive = other.error.isLasting || other.endMicros >= fault.atMicros;
+        return isActive && other.error.targets.includes(name);
+      });
+      const sum = (way: 'ahead' | 'behind') => others.reduce((total, other) => total + other.error[way], error[way]);
+      return (error.ahead === 0 || sum('ahead') <= max) && (error.behind === 0 || sum('behind') <= max);
+    });
+    if (isWithin) kept.push({ error, endMicros: fault.atMicros + fault.durationMicros });
+    return isWithin;
+  });
 }

@@ -1,10 +1,9 @@
 import type { Clock } from './clock.ts';
 import type { Disk } from './disk.ts';
 import { hashText } from './hash.ts';
-import type { OperatingSystem } from './operating-system.ts';
+import type { OperatingSystem, Threads } from './operating-system.ts';
 import type { Request } from './request.ts';
 import { TaskList } from './task.ts';
-import type { Threads } from './threads.ts';
 
 /** The location of a node. Faults hit nodes, racks, zones or regions. */
 export interface Place {

@@ -1,7 +1,6 @@
-import type { CallListener } from './call-message.ts';
 import { Clock, CLOCK_START_MICROS } from './clock.ts';
-import { Disk } from './disk.ts';
 import type { EventLog } from './digest.ts';
+import { Disk } from './disk.ts';
 import { hashText, mix } from './hash.ts';
 import { Host, type ProgramFactory } from './host.ts';
 import { Kernel } from './kernel.ts';
@@ -11,6 +10,27 @@ import type { Phases } from './phases.ts';
 import { Recorder } from './recorder.ts';
 import type { Message } from './request.ts';
 import { Trace } from './trace.ts';
+
+/** A server-to-server request or reply that is about to be delivered. */
+export interface CallMessage {
+  /** The calling host and the called host. */
+  readonly from: string;
+  readonly to: string;
+  /** The request without its data. */
+  readonly call: string;
+  readonly part: 'request' | 'reply';
+  /** Identifies this kind of message across runs: `api → db: empty reply to SELECT …`. */
+  readonly key: string;
+  /** Whether the call may change data. */
+  readonly mayWrite: boolean;
+  /** Resets the connection instead of delivering the message. */
+  lose(): void;
+  /** Holds the message, and all later ones on its connection, until the returned function is called. */
+  stall(): () => void;
+}
+
+/** Called before each call message is delivered. Returns true if the listener dropped or stalled the message. */
+export type CallListener = (message: CallMessage) => boolean;
 
 /**
  * A cluster in virtual time: nodes on a network, under faults, with a recorded history. Deterministic: equal input

@@ -1,16 +1,19 @@
 import { isPromise } from 'node:util/types';
-import { LOOP_END, type LoopEnd } from '../checkers/recovery/final-loops.ts';
+import type { Guarantee } from '../checkers/core/guarantee.ts';
+import { vacuousIf } from '../checkers/core/untested.ts';
+import { afterFinalLoops, LOOP_END, type LoopEnd } from '../checkers/recovery/final-loops.ts';
 import { isAnswer } from '../checkers/recovery/recovery.ts';
 import { show } from '../history/history-error.ts';
+import { hashText, mix } from '../simulation/hash.ts';
 import { freezePlainData } from '../simulation/plain-data.ts';
 import { jsonOf, type Untyped } from '../support/json-data.ts';
 import { InvalidTestError } from '../support/module-error.ts';
 import { placeInUserCode } from '../support/stack-frames.ts';
 import { MICROS_PER_MILLI } from '../support/units.ts';
-import { type Attempt, Attempts } from './attempts.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
 import type { Completion } from './planned-operation.ts';
 import { Random } from './random.ts';
-import type { Call, Caller, Inputs, Step } from './workload.ts';
+import type { Call, Caller, Inputs, Step, Workload } from './workload.ts';
 
 /** The context passed to an operation's `input` function. */
 export interface InputContext<Name extends string = string> {
@@ -76,6 +79,20 @@ export interface Draw {
   /** Operations with the same salt pick the same earlier result. */
   readonly salt: number;
 }
+
+/** An operation that has ended, as `attempted` and `until` see it. */
+export interface Attempt {
+  readonly input: Untyped;
+  /** Undefined unless the outcome is `ok`. For a write that returned nothing, this is its input. */
+  readonly output: Untyped;
+  /** `fail` means that the operation had no effect. An `unknown` operation may have taken effect. */
+  readonly outcome: 'ok' | 'fail' | 'unknown';
+  /** The number of the client that performed it, from 0. */
+  readonly client: number;
+}
+
+/** `pick` searches attempts in blocks of this size, and stops at the first block with a candidate. */
+const BLOCK = 4_096;
 
 /** Thrown to abort an input function when the result that it needs does not exist. */
 const NO_RESULT = new Error('there is no such earlier result');
@@ -200,6 +217,62 @@ export class ComputedInputs implements Inputs {
     } catch (error) {
       throw invalid('"until"', f, error);
     }
+  }
+}
+
+/** Wraps guarantees so that they can't hold if an operation kind was skipped or a final loop didn't finish. */
+export function unlessSkipped(
+  { inputs, operations, deadlinesMillis = {} }: Pick<Workload, 'inputs' | 'operations' | 'deadlinesMillis'>,
+  guarantees: readonly Guarantee[],
+): readonly Guarantee[] {
+  if (inputs === undefined) return guarantees;
+  return guarantees.map((guarantee) =>
+    vacuousIf(afterFinalLoops(guarantee, Object.keys(deadlinesMillis)), (history) => {
+      const skipped = Object.keys(operations).find((f) => history.of(f).length === 0);
+      return (
+        skipped &&
+        `${skipped} never ran: it was never generated, or its input needs an earlier result or a setup that did not exist`
+      );
+    }),
+  );
+}
+
+/** Attempts by operation name, in the order of their completion. */
+export class Attempts {
+  readonly #kinds: ReadonlyMap<string, { readonly ids: number[]; readonly attempts: Attempt[] }>;
+
+  constructor(names: readonly string[]) {
+    this.#kinds = new Map(names.map((f) => [f, { ids: [], attempts: [] }]));
+  }
+
+  add(f: string, id: number, attempt: Attempt): void {
+    this.#kinds.get(f)!.ids.push(id);
+    this.#kinds.get(f)!.attempts.push(attempt);
+  }
+
+  of(f: string): readonly Attempt[] {
+    if (!this.#kinds.has(f)) throw new UnknownNameError('operation', f, [...this.#kinds.keys()]);
+    return this.#kinds.get(f)!.attempts;
+  }
+
+  /**
+   * Picks a matching attempt by rendezvous hashing, so that the choice within a block doesn't change when shrinking
+   * removes other operations.
+   */
+  pick(f: string, salt: number, where: (attempt: Attempt) => unknown): Attempt | undefined {
+    const attempts = this.of(f);
+    const { ids } = this.#kinds.get(f)!;
+    const key = mix(salt, hashText(f));
+    const blocks = Math.ceil(ids.length / BLOCK);
+    let best: { readonly score: number; readonly attempt: Attempt } | undefined;
+    for (let block = 0; block < blocks && best === undefined; block++) {
+      const start = ((salt + block) % blocks) * BLOCK;
+      for (let i = start; i < Math.min(start + BLOCK, ids.length); i++) {
+        const score = mix(key, ids[i]!);
+        if ((best === undefined || score > best.score) && where(attempts[i]!)) best = { score, attempt: attempts[i]! };
+      }
+    }
+    return best?.attempt;
   }
 }
 

@@ -1,5 +1,6 @@
 import { LOOP_END, LOOP_END_OBSERVATION } from '../checkers/recovery/final-loops.ts';
 import { checkOptionNames } from '../support/unknown-name-error.ts';
+import { mix } from './combinators.ts';
 import {
   ComputedInputs,
   type Draw,
@@ -7,7 +8,6 @@ import {
   type OperationDefinition,
   type OperationKind,
 } from './computed-inputs.ts';
-import { mix } from './mix.ts';
 import type { DrawnOperation } from './planned-operation.ts';
 import type { Workload } from './workload.ts';
 

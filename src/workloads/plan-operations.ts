@@ -1,8 +1,8 @@
 import type { Topology } from '../simulation/topology.ts';
 import { checkOptionNames } from '../support/unknown-name-error.ts';
+import { stagger } from './combinators.ts';
 import type { DrawnOperation, PlannedOperation } from './planned-operation.ts';
 import type { Random } from './random.ts';
-import { stagger } from './stagger.ts';
 import type { Workload } from './workload.ts';
 
 /**

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { RecallDocument } from '../../src/actions/recall/recall-document.ts';
-import { reproducesInNewProcess } from '../../src/actions/recall/replay-in-new-process.ts';
+import { type RecallDocument, reproducesInNewProcess } from '../../src/actions/recall/recall-document.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -1,6 +1,5 @@
 import type { PartialRequest } from '../../src/definition/plan.ts';
-import { chooseSettings } from '../../src/search/campaign/choose-settings.ts';
-import { ROTATION_SEEDS } from '../../src/search/campaign/sufficient-seeds.ts';
+import { chooseSettings, ROTATION_SEEDS } from '../../src/search/campaign/choose-settings.ts';
 import { CATALOG } from './bundled.ts';
 
 /** The runs of `capcheck run SYSTEM`: seed 1 under each preset, then seed 2, and so on. */

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { caseOf, writeCase } from '../../search/cases/case-file.ts';
@@ -10,9 +11,11 @@ import {
   type RecallOptions,
   type VariantRecall,
 } from '../../search/recall/recall.ts';
+import type { Signature } from '../../search/shrink/signature.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { runProcess } from '../../support/run-process.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
-import { reproducesInNewProcess } from './replay-in-new-process.ts';
+import type { ReplayDocument } from '../cases/replay.ts';
 
 /** The recall of one variant, with medians over its seed ranges. Medians are null if its bug was not found. */
 export interface VariantEntry extends VariantRecall {
@@ -143,4 +146,29 @@ export async function keepRecallCases(
   };
   await Promise.all(Array.from({ length: workers }, replayAll));
   return { folder, kept: files.length, irreproducible: irreproducible.toSorted() };
+}
+
+/**
+ * Replays a case with `command`, the entry file of the CLI, in a new process. Returns true if the run is equal and
+ * fails in the same way.
+ *
+ * @param module the file that exports the system, unless it is bundled
+ * @throws Error when the process cannot be started, or ends without output. The message has its standard error.
+ */
+export async function reproducesInNewProcess(
+  command: URL,
+  path: string,
+  signature: Signature,
+  module?: string,
+): Promise<boolean> {
+  const args = [...process.execArgv, fileURLToPath(command), 'replay', path, '--json'];
+  if (module !== undefined) args.push(`--module=${module}`);
+  const { code, out, err } = await runProcess(process.execPath, args);
+  if (out === '') throw new Error(`the replay of ${path} exited with ${code}: ${err}`);
+  return isSameFailure(JSON.parse(out) as ReplayDocument, signature);
+}
+
+function isSameFailure({ isSameRun, results: [result] }: ReplayDocument, { guarantee, kind }: Signature): boolean {
+  const anomalies = result?.guarantees.find(({ name }) => name === guarantee)?.anomalies ?? [];
+  return isSameRun && anomalies.some((anomaly) => anomaly.kind === kind);
 }

@@ -4,11 +4,11 @@ import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { lostChangesOf } from '../../history/lost-changes.ts';
 import { countOf } from '../../history/text/plain-text.ts';
-import { reportShrinking } from '../../report/shrink-progress.ts';
+import { reportShrinking } from '../../report/progress.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { LOST_WRITE_RUNS } from '../../search/shrink/lost-writes.ts';
+import { type ShrunkRun, traceShrunk } from '../../search/shrink/shrink-case.ts';
 import { shrinkPlan } from '../../search/shrink/shrink-plan.ts';
-import { type ShrunkRun, traceShrunk } from '../../search/shrink/shrunk-run.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
 

@@ -11,13 +11,13 @@ export type {
   SystemDefinition,
   VariantDefinition,
 } from '../../definition/systems/definition.ts';
-export type { Original } from '../../definition/systems/original.ts';
 export type { Override } from '../../definition/systems/overrides.ts';
 export type { Settings } from '../../definition/plan.ts';
 export { defineSystem } from '../../definition/systems/define-system.ts';
 export {
   type Cluster,
   numericSettings,
+  type Original,
   type SettingRanges,
   type SmallWorkload,
   type System,
@@ -27,13 +27,24 @@ export {
 export { CATALOGUE, type CatalogueEntry, catalogueEntry } from '../../workloads/catalogue/catalogue.ts';
 export { listAppend } from '../../workloads/catalogue/transactions.ts';
 export { addClients, type Client } from '../../workloads/client-program.ts';
-export { mix, type Share } from '../../workloads/mix.ts';
-export { hasShortTimeout, timeoutOf } from '../../workloads/timeouts.ts';
-export type { Completion, DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
+export {
+  mix,
+  type Pace,
+  type Reservation,
+  reserve,
+  type Share,
+  stagger,
+  untilOk,
+  zipf,
+} from '../../workloads/combinators.ts';
+export {
+  type Completion,
+  type DrawnOperation,
+  hasShortTimeout,
+  type PlannedOperation,
+  timeoutOf,
+} from '../../workloads/planned-operation.ts';
 export { Random } from '../../workloads/random.ts';
-export { reserve, type Reservation } from '../../workloads/reserve.ts';
-export { type Pace, stagger } from '../../workloads/stagger.ts';
-export { untilOk } from '../../workloads/until-ok.ts';
 export type {
   GeneratedOperation,
   RunOutline,
@@ -41,7 +52,6 @@ export type {
   SystemWorkload,
 } from '../../workloads/plan-operations.ts';
 export type { OperationGenerator, Workload } from '../../workloads/workload.ts';
-export { zipf } from '../../workloads/zipf.ts';
 export { CLOCK_START_MICROS } from '../../simulation/clock.ts';
 export { Condition } from '../../simulation/condition.ts';
 export type { TimeWindow } from '../../simulation/deviations.ts';

@@ -1,7 +1,6 @@
 import { compareProcesses } from '../../actions/run/compare-processes.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
-import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
-import { sufficientSeeds } from '../../search/campaign/sufficient-seeds.ts';
+import { chooseSettings, sufficientSeeds, systemsOf } from '../../search/campaign/choose-settings.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { chooseSeeds } from '../options/campaign-options.ts';

@@ -1,5 +1,4 @@
-import { regenerateReport } from '../../actions/run/regenerate-report.ts';
-import { CAMPAIGN_FILE } from '../../actions/run/stored-files.ts';
+import { CAMPAIGN_FILE, regenerateReport } from '../../actions/run/regenerate-report.ts';
 import { RESULTS_FILE } from '../../search/campaign/stored-results.ts';
 import type { CommandDefinition } from '../command.ts';
 import { openCase } from '../options/open-case.ts';

@@ -1,7 +1,6 @@
 import { lstatSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { ReporterName } from '../../report/reporters/reporter.ts';
-import type { ChosenReporter } from '../../report/reporters/run-reporters.ts';
+import type { ChosenReporter, ReporterName } from '../../report/reporters/run-reporters.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';

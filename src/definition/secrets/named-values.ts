@@ -1,5 +1,6 @@
 // Finds name-value pairs in free text: URLs, headers, logs, JSON fragments, SQL and Redis commands.
-import { findRedisArguments } from './redis-values.ts';
+import { exists, hasFlag } from '@ioredis/commands';
+import { keyPositionsOf } from '../../support/redis-keys.ts';
 import { type NamedValue, UNKNOWN_COLUMN } from './secret-names.ts';
 
 const MAX_NESTED_LENGTH = 8192;
@@ -53,6 +54,12 @@ const SQL_TOKEN = /'([^']*(?:''[^']*)*)'?|[(),]|[^\s'(),]+/dg;
  * `*` or `$1`.
  */
 const PROSE = /^(?=.{0,24}$)(?:[a-z_.:*?-]*(?:[A-Z][a-z_.:-]{2,})*|[A-Z_]+|\$\d+)$/;
+
+/** An HTTP request, such as `GET /token`, is not a command. */
+const VERB = /(?<!\S)[A-Z_]{3,}(?= [^/])/g;
+/** A quoted argument may be JSON, whose own quotes are not escaped. */
+const ARGUMENT = /"(.*?)(?:"(?= |$)|$)|(\S+)/dg;
+const REPLY_ITEM = /"(.*?)(?:"(?=[,:] |[\]}]|$)|$)|nil/g;
 
 /** The named values of a text, in no order. They may overlap. Brackets are searched only after sensitive names. */
 export function findNamedValues(text: string, isSensitive: (name: string) => boolean): readonly NamedValue[] {
@@ -148,4 +155,36 @@ function* findInsertedValues(sql: string): Generator<NamedValue> {
       else if (content !== undefined) yield namedAt(columns[position] ?? '', token.indices![1]!, offset);
     }
   }
+}
+
+/** Pairs each argument with the keys before it, and with the previous argument, which may be its field. */
+function* findRedisArguments(text: string): Generator<NamedValue> {
+  const verb = [...text.matchAll(VERB)].find(([word]) => exists(word.toLowerCase()));
+  if (verb === undefined) return;
+  const command = verb[0].toLowerCase();
+  const offset = verb.index + command.length;
+  const matches = [...text.slice(offset).split('\n', 1)[0]!.matchAll(ARGUMENT)];
+  const args = matches.map((match) => match[1] ?? match[2]!);
+  const positions = new Set(keyPositionsOf(command, args));
+  let keys: string[] = [];
+  for (const [i, arg] of args.entries()) {
+    if (positions.has(i)) keys = positions.has(i - 1) ? [...keys, arg] : [arg];
+    if (positions.has(i) || keys.length === 0) continue;
+    const [start, end] = matches[i]!.indices!.slice(1).find(Boolean)!;
+    const range = { start: start + offset, end: end + offset };
+    // Only SET and its relatives always have the value right after its name. Others may have a time or a score there.
+    if (!hasFlag(command, 'readonly')) yield { ...range, name: args[i - 1]!, isNested: !/set(nx)?$/.test(command) };
+    for (const name of keys) yield { ...range, name, isNested: true };
+  }
+}
+
+/** Pairs each string of a reply with the key or field that was asked for, and with the previous string. */
+export function findRedisResults(request: string, reply: string): readonly (readonly [name: string, value: string])[] {
+  const [command = '', ...args] = request.split(' ');
+  if (!exists(command.toLowerCase()) || !/^["[{]/.test(reply)) return [];
+  const items = [...reply.matchAll(REPLY_ITEM)].map((match) => match[1] ?? '');
+  return items.flatMap((item, i) => {
+    const names = command === 'MGET' ? [args[i]] : [args[0], /^HM?GET$/.test(command) ? args[i + 1] : items[i - 1]];
+    return names.map((name = '') => [name, item] as const);
+  });
 }

@@ -3,8 +3,7 @@ import type { OutputLine } from '../../history/text/output.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { ErrorWithLogs } from '../error-with-logs.ts';
 import { ELLIPSIS, KnownSecrets, PLACEHOLDER, placeholderOf } from './known-secrets.ts';
-import { findNamedValues, findNestedValues } from './named-values.ts';
-import { findRedisResults } from './redis-values.ts';
+import { findNamedValues, findNestedValues, findRedisResults } from './named-values.ts';
 import {
   isDistinctive,
   isSecret,

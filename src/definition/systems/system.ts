@@ -20,7 +20,6 @@ import type { Capabilities } from './capabilities.ts';
 import type { Claim } from './claim.ts';
 import type { CodeSource } from './code-source.ts';
 import type { Experiments } from './experiments.ts';
-import type { Original } from './original.ts';
 import type { Override } from './overrides.ts';
 
 /**
@@ -54,6 +53,30 @@ export interface Variant {
   readonly guarantee: string;
   /** A fault preset that reveals it. */
   readonly preset: string;
+}
+
+/** The real system that a model is based on, and what the model adds to its description. Shown in reports. */
+export interface Original {
+  readonly company: string;
+  /** Whether the real system's description states the CAP choice, or the model's author inferred it. */
+  readonly choice: 'stated' | 'inferred';
+  readonly exaggerations: readonly Exaggeration[];
+}
+
+/** A setting that is unrealistic on purpose, usually so that a rare event happens within a short run. */
+export interface Exaggeration {
+  /** Such as `leader lease`. */
+  readonly setting: string;
+  /** Its values in the model, with their unit. */
+  readonly value: string;
+  /** Omitted if the real value is not known. */
+  readonly real?: string;
+  /** One sentence. */
+  readonly reason: string;
+  /** Set if only some plans use this setting. The run report omits it if this returns false. */
+  appliesTo?(plan: { readonly settings: Settings; readonly operations: readonly PlannedOperation[] }): boolean;
+  /** The settings that turn the exaggeration off. Shrinking tries them, so a case keeps it only if needed. */
+  readonly without?: Settings;
 }
 
 /** A source of failures other than faults. `explain` removes it to check whether a failure depends on it. */

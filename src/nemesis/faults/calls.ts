@@ -1,9 +1,8 @@
 // Faults aimed at calls between servers. Random losses mostly hit idle polls, and rarely the one reply that matters.
 import { clipped } from '../../history/text/plain-text.ts';
-import type { CallListener, CallMessage } from '../../simulation/call-message.ts';
 import { hashText, mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
+import type { CallListener, CallMessage, Simulation } from '../../simulation/simulation.ts';
 import type { FaultDefinition, PlannedFault, RecordedFault } from '../fault-definition.ts';
 import type { Effect } from '../targets.ts';
 

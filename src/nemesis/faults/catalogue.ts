@@ -1,9 +1,10 @@
 import type { Simulation } from '../../simulation/simulation.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Draw, FaultDefinition, FaultFamily, FaultFields, PlannedFault } from '../fault-definition.ts';
+import type { Effect } from '../targets.ts';
 import * as calls from './calls.ts';
 import * as clients from './clients.ts';
 import * as clock from './clock.ts';
-import * as connections from './connections.ts';
 import {
   type AddedFault,
   beginCustom,
@@ -18,10 +19,9 @@ import * as disk from './disk.ts';
 import * as diskDamage from './disk-damage.ts';
 import * as failOver from './fail-over.ts';
 import * as leaderChase from './leader-chase.ts';
-import * as leaderTransfer from './leader-transfer.ts';
-import * as membership from './membership-change.ts';
 import * as messages from './messages.ts';
 import * as midWrite from './mid-write-power-loss.ts';
+import * as operatorOrders from './operator-orders.ts';
 import * as partition from './partition.ts';
 import * as process from './process.ts';
 import * as restarts from './restarts.ts';
@@ -29,8 +29,6 @@ import * as selective from './selective.ts';
 import * as sessions from './sessions.ts';
 import * as shutdown from './shutdown.ts';
 import * as stalledThread from './stalled-thread.ts';
-import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import type { Effect } from '../targets.ts';
 
 type Planned<D> = D extends FaultDefinition<infer Kind, infer F> ? PlannedFault<Kind, F> : never;
 type FaultsIn<Module> = Module extends unknown ? Planned<Module[keyof Module]> : never;
@@ -39,15 +37,13 @@ type BuiltInFault = FaultsIn<
   | typeof calls
   | typeof clients
   | typeof clock
-  | typeof connections
   | typeof disk
   | typeof diskDamage
   | typeof failOver
   | typeof leaderChase
-  | typeof leaderTransfer
-  | typeof membership
   | typeof messages
   | typeof midWrite
+  | typeof operatorOrders
   | typeof partition
   | typeof process
   | typeof restarts
@@ -92,8 +88,8 @@ export const FAULTS: readonly AnyDefinition[] = [
   messages.DUPLICATE_STORM,
   messages.HEAVY_TAIL,
   messages.BANDWIDTH,
-  connections.CLOG,
-  connections.RESET,
+  messages.CLOG,
+  messages.RESET,
   messages.MALFORMED_RESPONSE,
   clients.RETRY_STORM,
   clients.THUNDERING_HERD,
@@ -115,8 +111,8 @@ export const FAULTS: readonly AnyDefinition[] = [
   messages.SLOW_DEPENDENCY,
   messages.LOST_REPLY,
   clients.HOT_KEY,
-  membership.MEMBERSHIP_CHANGE,
-  leaderTransfer.LEADER_TRANSFER,
+  operatorOrders.MEMBERSHIP_CHANGE,
+  operatorOrders.LEADER_TRANSFER,
   disk.HUNG_DISK,
   process.BAD_CONFIGURATION,
   disk.SYNC_ERROR,

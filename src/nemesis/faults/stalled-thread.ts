@@ -2,7 +2,7 @@
 // fall behind the others. See docs/internals/stalls.md.
 import { hashText, mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
-import type { StallWindow, ThreadStall } from '../../simulation/threads.ts';
+import type { StallWindow, ThreadStall } from '../../simulation/operating-system.ts';
 import type { FaultDefinition, PlannedFault, RecordedFault } from '../fault-definition.ts';
 import { namesOf, nodesOf } from '../targets.ts';
 

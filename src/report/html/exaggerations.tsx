@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import type { Plan } from '../../definition/plan.ts';
-import type { Exaggeration } from '../../definition/systems/original.ts';
+import type { Exaggeration } from '../../definition/systems/system.ts';
 import { ScrollTable, Section } from './document.tsx';
 import type { FailureCase, SystemFacts } from './report-view.ts';
 

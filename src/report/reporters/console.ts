@@ -2,17 +2,25 @@ import { dirname, join } from 'node:path';
 import { checkChoice } from '../../checkers/core/claims/choice.ts';
 import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { clipped, partOf } from '../../history/text/plain-text.ts';
-import type { CampaignSummary, CanaryReport, KeptGroup, SystemScore } from '../../search/campaign/summary.ts';
+import { clipped, countOf, listText, partOf } from '../../history/text/plain-text.ts';
+import { nameOfKind } from '../../nemesis/faults/custom.ts';
+import type {
+  CampaignSummary,
+  CanaryReport,
+  FaultNeeds,
+  KeptGroup,
+  SystemScore,
+} from '../../search/campaign/summary.ts';
 import type { PlanSize } from '../../search/shrink/shrunk-from.ts';
 import { isExampleOf } from '../../search/shrink/signature.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { casePageName } from '../html/page-names.ts';
-import { describeGroup } from './text/group-text.ts';
-import { describeNeeds } from './text/needs-text.ts';
+import { describeGroup } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { formatScore, notesOf, statisticsOf } from './text/scorecard.ts';
 import { count, paintVerdict, withCap } from './text/words.ts';
+
+const SEEDS_SHOWN = 10;
 
 export interface ReporterOptions {
   readonly isVerbose?: boolean;
@@ -202,4 +210,23 @@ function describeCanary({ setting, guarantee, runs, caught, caseFile }: CanaryRe
   const what = `canary ${nameSetting(setting)}:`;
   if (caseFile === null) return `${what} NOT DETECTED: ${guarantee} was not violated in ${count(runs, 'run')}.`;
   return `${what} detected, ${guarantee} violated in ${caught} of ${count(runs, 'run')} (${caseFile}).`;
+}
+
+/** Lists failing runs by the faults that they need, and says how to search without a fault that all of them need. */
+function describeNeeds({ system, variant, groups, whyUnknown, leaveOut }: FaultNeeds): readonly string[] {
+  const hasOnePreset = new Set(groups.flatMap(({ runs }) => runs.map(({ preset }) => preset))).size === 1;
+  const lines = groups.map(({ needs, runs }) => {
+    const what = needs === null ? `not known (${whyUnknown})` : listText(needs.map(nameOfKind)) || 'no fault';
+    // A seed identifies a run only within its preset.
+    const which =
+      hasOnePreset && runs.length <= SEEDS_SHOWN
+        ? `${runs.length === 1 ? 'seed' : 'seeds'} ${runs.map(({ seed }) => seed).join(', ')}`
+        : countOf(runs.length, 'run');
+    return `  ${what}: ${which}`;
+  });
+  return [
+    `faults that the failures of ${variant === null ? system : `${system}/${variant}`} need:`,
+    ...lines,
+    ...leaveOut.map(({ kind, command }) => `to look for bugs that do not need ${nameOfKind(kind)}: ${command}`),
+  ];
 }

@@ -1,6 +1,6 @@
 import { describeSkipped } from '../../checkers/core/claims/claim-result.ts';
 import type { CampaignSummary, KeptGroup, SettingScore } from '../../search/campaign/summary.ts';
-import { describeGroup, titleOf } from './text/group-text.ts';
+import { describeGroup, titleOf } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { count } from './text/words.ts';
 

@@ -11,11 +11,10 @@ import type {
 import type { BrokenRun } from '../../search/engine/run-batch.ts';
 import { type Setting, settingKey, settingOf } from '../../search/plans/setting.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { describeGroup, titleOf } from './text/group-text.ts';
+import { describeGroup, titleOf } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { noteLines } from './text/scorecard.ts';
 import { count, describeExercised } from './text/words.ts';
-import { escapeXmlAttribute, escapeXmlText } from './text/xml.ts';
 
 /** The JUnit outcomes other than passed. */
 type JunitResult = 'failure' | 'error' | 'skipped';
@@ -189,4 +188,35 @@ function formatCase({ name, outcome, title = '', text = '' }: Case, suite: strin
   const attributes = outcome === 'skipped' ? '' : ` type="${outcome === 'failure' ? 'violated' : 'error'}"`;
   const detail = `      <${outcome} message="${escapeXmlAttribute(title)}"${attributes}`;
   return [`${open}>`, text === '' ? `${detail}/>` : `${detail}>${escapeXmlText(text)}</${outcome}>`, '    </testcase>'];
+}
+
+/**
+ * Characters that XML 1.0 doesn't allow in any form: most control characters, lone surrogates, two non-characters
+ * (section 2.2).
+ */
+const FORBIDDEN = /[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu;
+
+const ENTITIES: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&apos;',
+  '\n': '&#10;',
+  '\r': '&#13;',
+  '\t': '&#9;',
+};
+
+/** Escapes text between tags. A carriage return would otherwise become a line feed (section 2.11). */
+function escapeXmlText(text: string): string {
+  return escape(text, /[&<>\r]/g);
+}
+
+/** Escapes an attribute's value, in which all white space would otherwise become spaces (section 3.3.3). */
+function escapeXmlAttribute(text: string): string {
+  return escape(text, /[&<>"'\n\r\t]/g);
+}
+
+function escape(text: string, special: RegExp): string {
+  return text.replace(FORBIDDEN, '\uFFFD').replace(special, (character) => ENTITIES[character] ?? character);
 }

@@ -2,7 +2,23 @@ import type { System } from '../../definition/systems/system.ts';
 import type { CampaignSummary } from '../../search/campaign/summary.ts';
 import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
 import { type Terminal, withoutControls } from '../terminal.ts';
-import { type ReporterName, REPORTERS } from './reporter.ts';
+import { type ReporterOptions, reportOnConsole } from './console.ts';
+import { reportToGithub } from './github.ts';
+import { reportAsJson } from './json.ts';
+import { reportAsJunit } from './junit.ts';
+
+/** Formats the summary of a campaign, for standard output or a file. */
+type Reporter = (summary: CampaignSummary, options: ReporterOptions) => string;
+
+export type ReporterName = 'console' | 'json' | 'junit' | 'github';
+
+/** All reporters by name. */
+const REPORTERS: Readonly<Record<ReporterName, Reporter>> = {
+  console: reportOnConsole,
+  json: reportAsJson,
+  junit: reportAsJunit,
+  github: reportToGithub,
+};
 
 /** A reporter and its output file; undefined for standard output. */
 export interface ChosenReporter {

@@ -4,8 +4,15 @@ import type { LoggedEvent } from '../../simulation/digest.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { runProcess } from '../../support/run-process.ts';
 import { type Divergence, findDivergence } from '../cases/replay.ts';
-import { unpackDifference, unpackLog } from './packed-log.ts';
-import { SECOND_ENVIRONMENT, FIRST_ENVIRONMENT, type Job, type JobResult, type ProcessEnvironment } from './run-job.ts';
+import {
+  FIRST_ENVIRONMENT,
+  type Job,
+  type JobResult,
+  type ProcessEnvironment,
+  SECOND_ENVIRONMENT,
+  unpackDifference,
+  unpackLog,
+} from './run-job.ts';
 
 /** A plan whose runs differ between two processes, or use a source of nondeterminism. */
 export interface Nondeterminism {

@@ -1,16 +1,17 @@
+import { createHash } from 'node:crypto';
+import { constants, deflateSync, inflateSync } from 'node:zlib';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Module } from '../../definition/catalog.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { EventLog } from '../../simulation/digest.ts';
+import { EventLog, type LoggedEvent } from '../../simulation/digest.ts';
 import { NondeterminismError } from '../../simulation/guards.ts';
 import type { Trail } from '../cases/replay.ts';
 import { checkRun } from '../plans/check-run.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
 import { execute } from '../plans/run-plan.ts';
 import { withSkippedFaults } from '../plans/skipped-faults.ts';
-import { type PackedLog, packLog } from './packed-log.ts';
 
 /** The job of a process. Plain data. */
 export interface Job {
@@ -38,7 +39,12 @@ export interface JobResult {
   readonly log: PackedLog;
 }
 
+/** An event log in compressed blocks, since logs of supervised processes can have a million entries. */
+type PackedLog = readonly { readonly hash: string; readonly base64: string }[];
+
 const WARM_UP_SEEDS_AWAY = 1_000_003;
+
+const BLOCK_ENTRIES = 4096;
 
 /** Runs the plans of a job in its order, and emits each result. */
 export async function runJob(
@@ -106,3 +112,29 @@ export const SECOND_ENVIRONMENT: ProcessEnvironment = {
   flags: ['--hash-seed=271828', '--random-seed=314159'],
   isSecond: true,
 };
+
+function packLog(entries: readonly LoggedEvent[]): PackedLog {
+  return Array.from({ length: Math.ceil(entries.length / BLOCK_ENTRIES) }, (_, i) => {
+    const bytes = Buffer.from(JSON.stringify(entries.slice(i * BLOCK_ENTRIES, (i + 1) * BLOCK_ENTRIES)));
+    return {
+      hash: createHash('sha256').update(bytes).digest('base64'),
+      base64: deflateSync(bytes, { level: constants.Z_BEST_SPEED }).toString('base64'),
+    };
+  });
+}
+
+export function unpackLog(log: PackedLog): readonly LoggedEvent[] {
+  return log.flatMap(
+    ({ base64 }) => JSON.parse(inflateSync(Buffer.from(base64, 'base64')).toString()) as LoggedEvent[],
+  );
+}
+
+/** The same part of two logs, around their first difference; undefined if they are equal. */
+export function unpackDifference(
+  one: PackedLog,
+  other: PackedLog,
+): readonly [readonly LoggedEvent[], readonly LoggedEvent[]] | undefined {
+  const at = (one.length > other.length ? one : other).findIndex((_, i) => one[i]?.hash !== other[i]?.hash);
+  const around = (log: PackedLog): readonly LoggedEvent[] => unpackLog(log.slice(Math.max(0, at - 1), at + 2));
+  return at < 0 ? undefined : [around(one), around(other)];
+}

@@ -1,9 +1,11 @@
 // Replays a failing plan on two versions of a model, and finds the first action that differs. A run depends only on its
 // code and its plan, so that action is the first visible effect of the bug.
 import { readFileSync } from 'node:fs';
-import { isDeepStrictEqual } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
+import type { DefinedSystem } from '../../definition/systems/definition.ts';
+import { membersOf } from '../../definition/systems/overrides.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { BROKEN_INVARIANT } from '../../history/observations.ts';
 import { clipped, listText } from '../../history/text/plain-text.ts';
@@ -11,10 +13,9 @@ import { isFields, valueText } from '../../history/text/values.ts';
 import { framesOf, isInModel, originOf, placeText } from '../../support/source-positions.ts';
 import { simulate } from '../plans/run-plan.ts';
 import { checkOne } from '../shrink/probe.ts';
-import type { CodePlace, Comparison, DifferingAction, Suspect } from './diagnosis.ts';
-import { type CallCounts, countCalls } from './running-code.ts';
+import type { CodePlace, Comparison, DifferingAction, Listing, Suspect, VariantChange } from './diagnosis.ts';
+import { type CallCounts, countCalls, sourceOf } from './running-code.ts';
 import { functionAt } from './source-code.ts';
-import { variantChanges } from './variant-code.ts';
 
 /** Another version of a system, which is believed to be correct. */
 export interface Reference {
@@ -28,6 +29,9 @@ const MAX_SUSPECTS = 5;
 const MAX_VALUE_LENGTH = 200;
 /** Deep enough to get past the harness to the model's frames. */
 const STACK_DEPTH = 40;
+
+/** The fields of a property descriptor that can hold code. */
+const PARTS = ['value', 'get', 'set'] as const;
 
 /** Compares a plan that violates `guarantee` with the reference or, by default, the system without its variant. */
 export function compareCode(system: System, plan: Plan, guarantee: string, given?: Reference): Comparison {
@@ -225,4 +229,42 @@ function findSuspects(failing: Version, correct: Version, event: number): readon
     .sort((a, b) => +b.isChanged - +a.isChanged || +b.isInEvent - +a.isInEvent || a.calls - b.calls)
     .slice(0, MAX_SUSPECTS)
     .map(({ source, isInEvent, isChanged }) => ({ name: source.name, place: placeText(source), isInEvent, isChanged }));
+}
+
+/** What a variant changes: each method that it overrides, and each setting. */
+export function variantChanges(system: System & Partial<DefinedSystem>, variant: string): readonly VariantChange[] {
+  const overrides = (system.overridesOf?.(variant) ?? []).flatMap((override) => {
+    const base = Object.getPrototypeOf(override) as typeof override;
+    return membersOf(override).flatMap((member) => {
+      const [own, correct] = [override, base].map(({ prototype }) => memberOf(prototype as object, member));
+      return PARTS.filter((part) => own![part] !== undefined).map((part) => {
+        const replaced = correct![part];
+        // A bundler may have renamed the class, so prefer the name in the source.
+        const name = (replaced && sourceOf(replaced)?.name) ?? `${base.name}.${String(member)}`;
+        return { name, own: codeOf(own![part]), correct: codeOf(replaced) };
+      });
+    });
+  });
+  const correct = new Map(Object.entries(system.mechanismsOf?.(null) ?? {}));
+  const settings = Object.entries(system.mechanismsOf?.(variant) ?? {})
+    .filter(([name, value]) => !isDeepStrictEqual(value, correct.get(name)))
+    .map(([name, value]) => ({ name, own: codeOf(value), correct: codeOf(correct.get(name)) }));
+  return [...overrides, ...settings];
+}
+
+/** A method or accessor, which may be inherited. Reading it as a property would call a getter. */
+function memberOf(
+  prototype: object,
+  name: string | symbol,
+): Partial<Record<(typeof PARTS)[number], (value: never) => unknown>> {
+  return Object.getOwnPropertyDescriptor(prototype, name) ?? memberOf(Object.getPrototypeOf(prototype) as object, name);
+}
+
+function codeOf(value: unknown): Listing | string {
+  if (typeof value !== 'function') return inspect(value, { depth: null, breakLength: Infinity });
+  const source = sourceOf(value);
+  // Without its source file, show the function as it was compiled.
+  if (source === undefined) return String(value);
+  const indent = Math.min(...source.lines.map((line) => line.search(/\S/)).filter((column) => column >= 0));
+  return { place: placeText(source), firstLine: source.line, lines: source.lines.map((line) => line.slice(indent)) };
 }

@@ -1,20 +1,49 @@
+import { availableParallelism } from 'node:os';
+import type { HistoryFile } from '../../checkers/core/guarantee.ts';
 import type { Verdict } from '../../checkers/core/verdict.ts';
-import { type BudgetOptions, budgetsOf } from '../../checkers/linearizability/budgets.ts';
-import { checkColumns, verdictOn } from '../../checkers/linearizability/check-linearizability.ts';
+import { type BudgetOptions, budgetsOf, type Share } from '../../checkers/linearizability/budgets.ts';
+import {
+  checkColumns,
+  type LinearizabilityOptions,
+  verdictOn,
+} from '../../checkers/linearizability/check-linearizability.ts';
 import type { Part } from '../../checkers/linearizability/partition.ts';
 import { joinFindings, partsOf } from '../../checkers/linearizability/parts.ts';
 import type { LinearizabilityResult } from '../../checkers/linearizability/result.ts';
-import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../checkers/linearizability/specs/catalog.ts';
 import type { Columns } from '../../history/columns.ts';
+import type { ReadOptions } from '../../history/input.ts';
+import { readColumns, readHistory, readOperations } from '../../history/read.ts';
+import { isRegularFile } from '../../history/source.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { startThreads } from '../../support/thread-pool.ts';
-import type { PartRequest, PartsOptions } from './part-request.ts';
 
 const PARTS = 16;
 /** Below this size, checking a history takes less time than starting a thread. */
 const MIN_ROWS = 50_000;
 /** A search of this many steps in total finishes faster than threads could start and compile the code. */
 const EASY_STEPS = 2_000_000;
+
+/** Options for a check on several threads. They must name the spec, since functions cannot cross threads. */
+type PartsOptions = LinearizabilityOptions & { readonly spec: SpecName };
+
+/** A part of a history, to be checked by a thread. */
+export interface PartRequest {
+  readonly columns: Columns;
+  readonly options: PartsOptions;
+  readonly share: Share;
+}
+
+/** The file at a path, for `Guarantee.checkFile`. By default there is one thread for each processor. */
+export function historyFile(path: string, read: ReadOptions, threads: number = availableParallelism()): HistoryFile {
+  return {
+    isRegular: isRegularFile(path),
+    history: () => readHistory(path, read),
+    columns: (independent) => readColumns(path, independent ? { ...read, independent } : read),
+    operations: (visit) => readOperations(path, read, visit),
+    checkInParts: (columns, options) => checkInParts(columns, options, threads),
+  };
+}
 
 /**
  * A multi-threaded `checkLinearizabilityOfColumns`. A large history with several objects is split into parts if its

@@ -1,6 +1,6 @@
 import { checkColumns } from '../../checkers/linearizability/check-linearizability.ts';
 import type { LinearizabilityResult } from '../../checkers/linearizability/result.ts';
-import type { PartRequest } from './part-request.ts';
+import type { PartRequest } from './check-in-parts.ts';
 
 /** Entry point of a worker thread. */
 export default function work({ columns, options, share }: PartRequest): LinearizabilityResult {

@@ -3,7 +3,7 @@ import { declared } from '../../checkers/core/claims/check-claim.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Ending, Run, RunOptions, RunOutput, SimulateOptions } from '../../definition/run.ts';
 import { runnerOf } from '../../definition/runners/runner-of.ts';
-import { requireSupportedCluster } from '../../definition/systems/supported-cluster.ts';
+import { requireSupportedCluster } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import { formatOperation } from '../../history/json/exact-json.ts';

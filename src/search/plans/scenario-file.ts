@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type * as Jsonc from 'jsonc-parser';
 import type { ErrorObject, ValidateFunction } from 'ajv';
-import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
-import { UnsupportedClusterError } from '../../definition/systems/supported-cluster.ts';
+import { systemNamed, UnsupportedClusterError, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { show } from '../../history/history-error.ts';
 import { FAULTS, kindNamed } from '../../nemesis/faults/catalogue.ts';
@@ -11,7 +12,9 @@ import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import { SCOPES } from '../../nemesis/targets.ts';
 import { compileSchema } from '../../support/schemas.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import { lineOfSyntaxError, lineOfValue } from './json-lines.ts';
+
+/** Loaded lazily, since few commands read a scenario. */
+const jsonc = (): typeof Jsonc => createRequire(import.meta.url)('jsonc-parser') as typeof Jsonc;
 
 let compiled: ValidateFunction<Scenario> | undefined;
 
@@ -134,6 +137,30 @@ function explainTarget(given: unknown): string {
 
 function fieldOf(pointer: string): string {
   return pointer.split('/').slice(1).join('.');
+}
+
+/** The line of the first syntax error; undefined for valid JSON. */
+export function lineOfSyntaxError(text: string): number | undefined {
+  const errors: Jsonc.ParseError[] = [];
+  jsonc().parseTree(text, errors, { disallowComments: true });
+  return errors[0] && lineAt(text, errors[0].offset);
+}
+
+/** The line of the value at a JSON pointer, such as `/steps/0/at`, or else of the nearest value that would contain it. */
+export function lineOfValue(text: string, pointer: string): number {
+  const { parseTree, findNodeAtLocation } = jsonc();
+  let node = parseTree(text)!;
+  for (const segment of pointer.split('/').slice(1)) {
+    const child = findNodeAtLocation(node, [node.type === 'array' ? Number(segment) : segment]);
+    if (child === undefined) break;
+    node = child;
+  }
+  return lineAt(text, node.offset);
+}
+
+/** Lines count from 1. */
+function lineAt(text: string, offset: number): number {
+  return text.slice(0, offset).split('\n').length;
 }
 
 /**

@@ -16,8 +16,16 @@ import { dropIdleClients, dropServers } from './nodes.ts';
 import { dropClients, dropOperations, dropSteps, dropUnneeded, numberValues } from './operations.ts';
 import { type Best, type Pass, tryEach } from './pass.ts';
 import { SWEEP_PASSES } from './sweeps.ts';
-import { dropBeginning, dropPriorities, healEarlier, narrowTime, roundTimes, steadyLatency } from './time.ts';
-import { dropEarliest, dropLatest } from './window.ts';
+import {
+  dropBeginning,
+  dropEarliest,
+  dropLatest,
+  dropPriorities,
+  healEarlier,
+  narrowTime,
+  roundTimes,
+  steadyLatency,
+} from './time.ts';
 
 /** Maximum size of a small case. */
 export const MAX_SMALL_FAULTS = 3;

@@ -1,18 +1,22 @@
+import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import type { Plan } from '../../definition/plan.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
+import { writeOwnFile } from '../../support/own-files.ts';
+import { writingTo } from '../../support/write-atomically.ts';
 import { writeCase } from '../cases/case-file.ts';
 import { codeVersion } from '../cases/code-version.ts';
+import { markUnreplayable } from '../cases/confirm-failure.ts';
 import type { OpenedCase } from '../cases/recorded-case.ts';
 import { saveRun } from '../cases/saved-run.ts';
 import { chooseProber, type EngineOptions } from '../engine/choose-engine.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
-import { Journal } from './journal.ts';
+import { runPlan } from '../plans/run-plan.ts';
 import { repeatingProber } from './prober.ts';
-import { type ShrinkOptions, shrinkPlan, type ShrinkProgress } from './shrink-plan.ts';
-import { type Shrunk, shrunkFrom } from './shrunk-from.ts';
-import { type ShrunkRun, traceShrunk } from './shrunk-run.ts';
-import { type Signature, signatureOf } from './signature.ts';
+import { keyOf, type ShrinkOptions, shrinkPlan, type ShrinkProgress } from './shrink-plan.ts';
+import { type Shrunk, type ShrunkFrom, shrunkFrom } from './shrunk-from.ts';
+import { findAnomaly, type Signature, signatureOf } from './signature.ts';
 
 /** The default of `maxTime` for runs that take real time. */
 const REAL_TIME_MILLIS = 600_000;
@@ -37,6 +41,11 @@ export interface ShrinkCaseOptions extends Pick<EngineOptions, 'workers'>, Pick<
   readonly directory: string;
   readonly onStart: (plan: Plan) => void;
   readonly onAttempt: (checked: CheckedRun, attempt: number) => void;
+}
+
+/** The run of a shrunk plan, with the record of its search. */
+export interface ShrunkRun extends CheckedRun {
+  readonly shrunk: ShrunkFrom;
 }
 
 /**
@@ -107,5 +116,57 @@ export async function shrinkCase(
     return shrunk && (await save(isOutOfTime ? { ...shrunk, end: 'budget' } : shrunk));
   } finally {
     await prober.close();
+  }
+}
+
+/** The default path of the case to which a case shrinks. */
+export function shrunkFile(caseFile: string): string {
+  return `${caseFile.replace(/(\.case|\.shrunk)?\.json$/, '')}.shrunk.json`;
+}
+
+/**
+ * Reruns the shrunk plan with tracing for its report, and checks that the run is repeatable. Returns undefined if the
+ * rerun doesn't show the anomaly.
+ */
+export async function traceShrunk(
+  system: System,
+  original: Plan,
+  found: Shrunk,
+  signature: Signature,
+): Promise<ShrunkRun | undefined> {
+  const checked = await runPlan(system, found.plan, { trace: true });
+  if (findAnomaly(checked.result.claimResult, signature) === undefined) return undefined;
+  const confirmed = checked.run.digest === found.digest ? checked : markUnreplayable(checked, 'had a different digest');
+  return { ...confirmed, shrunk: shrunkFrom(original, found, signature) };
+}
+
+/**
+ * A file that lists the plans which did not reproduce the anomaly, one per line. That is enough to resume an
+ * interrupted shrink, because all other decisions follow from it. An incomplete last line is ignored.
+ */
+export class Journal {
+  readonly failures: ReadonlySet<string>;
+  readonly #path: string;
+
+  /** Loads the existing journal if it is from the same search and code version. Otherwise starts a new journal. */
+  constructor(path: string, plan: Plan, signature: Signature, codeVersion: string) {
+    const header = JSON.stringify({
+      format: 'capcheck-shrink-journal/1',
+      codeVersion,
+      plan: keyOf(plan),
+      signature,
+    });
+    const [first, ...lines] = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+    this.#path = path;
+    this.failures = new Set(first === header ? lines : []);
+    writeOwnFile(path, 'journal', [header, ...this.failures, ''].join('\n'));
+  }
+
+  add(key: string): void {
+    writingTo(this.#path, () => appendFileSync(this.#path, `${key}\n`));
+  }
+
+  remove(): void {
+    rmSync(this.#path, { force: true });
   }
 }

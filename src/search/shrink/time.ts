@@ -2,8 +2,9 @@ import type { Plan } from '../../definition/plan.ts';
 import type { PriorityPlan } from '../../simulation/link-priorities.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
-import { afterDelay } from '../../workloads/planned-operation.ts';
-import { type Best, type Pass, tryEach } from './pass.ts';
+import { afterDelay, type PlannedOperation } from '../../workloads/planned-operation.ts';
+import { keepOperations, startOf } from './operations.ts';
+import { type Best, type Pass, type Proposal, tryEach } from './pass.ts';
 
 /** Gaps up to this length are not shortened. */
 const SMALLEST_GAP_MICROS = 50_000;
@@ -81,6 +82,12 @@ export const roundTimes: Pass = {
   ),
 };
 
+/** Drops as many as possible of the last faults and operations. Final operations stay. */
+export const dropLatest: Pass = bisection('the end of the run', (a, b) => b - a);
+
+/** Drops as many as possible of the first faults and operations. */
+export const dropEarliest: Pass = bisection('the start of the run', (a, b) => a - b);
+
 type Gap = readonly [fromMicros: number, toMicros: number];
 type Move = (micros: number) => number;
 
@@ -151,4 +158,38 @@ function roundPlan({ plan, keepsStartTimes }: Best, round: Move): Plan {
       durationMicros: round(fault.durationMicros),
     })),
   };
+}
+
+/**
+ * A service failure usually arises within one burst of operations. Bisecting by time finds that burst in a few
+ * attempts, whereas dropping faults, clients and operations separately takes dozens.
+ *
+ * @param compare sorts times into the order in which their events are dropped
+ */
+function bisection(name: string, compare: (aMicros: number, bMicros: number) => number): Pass {
+  const begin = (best: Best): Proposal | undefined => {
+    const { faults, operations } = best.plan;
+    const isTimed = ({ phase }: PlannedOperation): boolean => phase === 'chaos';
+    const starts = [
+      ...faults.map(({ atMicros }) => atMicros),
+      ...operations.filter(isTimed).map((operation) => startOf(best, operation)),
+    ];
+    const times = [...new Set(starts)].sort(compare);
+    const without = (dropped: ReadonlySet<number>): Plan => ({
+      ...keepOperations(best, (operation) => !isTimed(operation) || !dropped.has(startOf(best, operation))),
+      faults: faults.filter(({ atMicros }) => !dropped.has(atMicros)),
+    });
+    // Invariant: the plan still fails after dropping `low` of the times, but not after dropping `high`.
+    const between = (low: number, high: number): Proposal | undefined => {
+      const count = Math.floor((low + high) / 2);
+      if (count === low) return undefined;
+      return {
+        candidate: without(new Set(times.slice(0, count))),
+        onSuccess: () => between(count, high),
+        onFailure: () => between(low, count),
+      };
+    };
+    return between(0, times.length);
+  };
+  return { name, begin };
 }

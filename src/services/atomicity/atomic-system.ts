@@ -1,17 +1,25 @@
 import type { Claim } from '../../definition/systems/claim.ts';
 import { defineSystem } from '../../definition/systems/define-system.ts';
-import type { Experiments } from '../../definition/systems/experiments.ts';
+import type { CombinationResult, Experiments } from '../../definition/systems/experiments.ts';
 import type { Runner, System } from '../../definition/systems/system.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { noUnexpectedExit } from '../definition/servers/no-unexpected-exit.ts';
 import { describeTest, SERVER_OBSERVATIONS } from '../definition/tests/describe-test.ts';
 import type { ServiceTest } from '../definition/tests/test.ts';
+import { nameEntry } from './checker/accept.ts';
+import type { TestAnalysis } from './checker/analysis.ts';
 import { analysisOf } from './checker/atomicity.ts';
+import { byFinding } from './checker/baseline.ts';
+import { type Combination, combinationsOf, coveredBy, nameCombination } from './checker/combinations.ts';
+import { anomaliesOf } from './checker/describe.ts';
 import { type Experiment, faultOf, operationsOf } from './checker/experiment.ts';
-import { type Trial, TRIAL } from './checker/trial.ts';
-import { resultsByCombination } from './combination-results.ts';
-import { type RunCopy, runCopies } from './experiments/copies.ts';
+import { describeGaps } from './checker/gaps.ts';
+import { knownAmong, partsOf } from './checker/known-damage.ts';
+import type { Comparison } from './checker/specification.ts';
+import { TRIAL, type Trial } from './checker/trial.ts';
+import { runCopies, type RunCopy } from './experiments/copies.ts';
 
 /** Builds the system for an atomicity test. Plans have no operations or faults, since runs derive their experiments. */
 export function atomicSystem(
@@ -70,4 +78,32 @@ function whyInvalid(experiment: Experiment): string | undefined {
   if (kind === 'interruption' && faultOf(experiment) === undefined)
     return 'an interruption in "plan.experiments" needs a step with "loses" or "delayMillis".';
   return undefined;
+}
+
+/** Returns a result for each combination not left to another shard, and each three-request race with a finding. */
+function resultsByCombination(analysis: TestAnalysis): readonly CombinationResult[] {
+  const { copies, compared, causes, baseline } = analysis;
+  const anomalies = anomaliesOf(analysis);
+  const { shard: _, ...selection } = copies[0]!.scope;
+  const isSelected = coveredBy([selection]);
+  const isOwn = coveredBy(copies.map(({ scope }) => scope));
+  const isFinished = coveredBy(describeGaps(analysis).length === 0 ? copies.map(({ scope }) => scope) : []);
+  const nameOf = ({ trial }: Comparison): string => nameCombination(operationsOf(trial.experiment));
+  const byName = groupBy(compared, nameOf);
+  const acceptedIn = ({ trial, accepted }: Comparison): readonly string[] => {
+    const parts = accepted.flatMap(partsOf);
+    const known = knownAmong(parts, trial, baseline);
+    return [...byFinding([...known.values()]).keys(), ...parts.filter((one) => !known.has(one)).map(nameEntry)];
+  };
+  const listed: readonly Combination[] = [
+    ...combinationsOf({ operations: selection.operations }).filter((names) => isOwn(names) || !isSelected(names)),
+    ...causes.flat().map(({ trial }) => operationsOf(trial.experiment)),
+  ];
+  return [...groupBy(listed, nameCombination)].map(([name, [names]]) => ({
+    name,
+    isTested: isFinished(names!),
+    trials: byName.get(name)?.length ?? 0,
+    causes: causes.flatMap((findings, i) => (findings.map(nameOf).includes(name) ? [anomalies[i]!.cause!] : [])),
+    accepted: [...new Set(byName.get(name)?.flatMap(acceptedIn))],
+  }));
 }

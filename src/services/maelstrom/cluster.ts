@@ -1,10 +1,14 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plan } from '../../definition/plan.ts';
+import { stringifyJson } from '../../history/json/exact-json.ts';
+import { clipped } from '../../history/text/plain-text.ts';
 import { EPOCH_MICROS } from '../../simulation/clock.ts';
 import { Future } from '../../simulation/future.ts';
 import type { Host } from '../../simulation/host.ts';
+import type { Kernel } from '../../simulation/kernel.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
+import type { NetworkModel } from '../../simulation/network.ts';
 import type { Phases } from '../../simulation/phases.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { PlannedServer } from '../../simulation/topology.ts';
@@ -16,9 +20,9 @@ import type { Engine } from '../hosts/engine.ts';
 import { SimulatedProbes } from '../runs/simulated-probes.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 import { MISBEHAVIOR } from './misbehavior.ts';
-import { maelstromNetwork } from './network-model.ts';
 import type { ProgramOptions } from './options.ts';
 import { INIT_CLIENT, type NodeEnvironment, ProgramNode } from './program-node.ts';
+import { bodyOf, type Envelope } from './protocol/envelope.ts';
 import { isClientId, Wire } from './protocol/wire.ts';
 import { addServices } from './services/services.ts';
 import { stderrText } from './stderr-log.ts';
@@ -33,6 +37,14 @@ const MAX_CLOCK_OFFSET_MICROS = 200;
 const IDLE_CHECK_MICROS = MICROS_PER_SECOND;
 const START_TIME = purposeOf('start time');
 const IDLE_CHECK = purposeOf('idle check');
+
+/**
+ * Every message takes at least this long, which models Maelstrom's pipes and threads. With zero latency, an endless
+ * exchange of messages would stop virtual time.
+ */
+const MIN_LATENCY_MICROS = 250;
+const MAX_TRACED_LENGTH = 400;
+const LATENCY = purposeOf('latency');
 
 /** The parent of this thread's run folders. Needed because Ctrl-C exits before a run can remove its own folder. */
 let rootFolder: string | undefined;
@@ -215,5 +227,25 @@ function afterSetup(host: Host, client: Client, ready: Future<true>, probes: Sim
     },
     receive: (request) => client.receive?.(request),
     retryAfter: (operation, completion, attempt) => client.retryAfter?.(operation, completion, attempt),
+  };
+}
+
+/** Maelstrom's network: `--latency` applies except to clients, and faults hit only the links between two nodes. */
+function maelstromNetwork(kernel: Kernel, { nodes, latency, latencyDist }: ProgramOptions): NetworkModel {
+  const meanMicros = Math.round(latency * MICROS_PER_MILLI);
+  const draw = (label: number): number => {
+    if (latencyDist === 'constant' || meanMicros === 0 || kernel.network.hasSteadyLatency) return meanMicros;
+    if (latencyDist === 'uniform') return kernel.random.below(2 * meanMicros + 1, label, LATENCY);
+    return kernel.random.exponential(meanMicros, label, LATENCY);
+  };
+  return {
+    latencyMicros: (from, to, label) =>
+      Math.max(MIN_LATENCY_MICROS, isClientId(from.name) || isClientId(to.name) ? 0 : draw(label)),
+    isReliable: (from, to) => from === to || !nodes.includes(from.name) || !nodes.includes(to.name),
+    describe(message) {
+      const { type, ...fields } = bodyOf(message as Envelope);
+      const text = typeof type === 'string' ? `${type} ${stringifyJson(fields)}` : stringifyJson({ type, ...fields });
+      return clipped(text, MAX_TRACED_LENGTH);
+    },
   };
 }

@@ -5,20 +5,20 @@ import type { RunOutput } from '../../definition/run.ts';
 import { runPhases, SimulationError } from '../../definition/runners/run-phases.ts';
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { RunContext, Runner, System } from '../../definition/systems/system.ts';
+import type { FaultStyle } from '../../nemesis/fault-names.ts';
 import { definitionOf, type FaultKind, supportsForRealCode } from '../../nemesis/faults/catalogue.ts';
 import { phasesOf } from '../../simulation/phases.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
 import { describeTest } from '../definition/tests/describe-test.ts';
 import { hostsOf, type Test } from '../definition/tests/test.ts';
 import { Cluster, type ClusterDefinition } from './cluster.ts';
-import type { EngineChoice } from './engines/choose-engine.ts';
-import { DISK_KINDS, LINK_KINDS, maelstromStyle, NEMESIS_KINDS } from './faults.ts';
+import { type EngineChoice, openProgram } from './engines/choose-engine.ts';
 import { MISBEHAVIOR, MISBEHAVIOR_DECLARATION, withProtocol } from './misbehavior.ts';
-import { openProgram } from './open-program.ts';
 import { type ProgramOptions, readOptions } from './options.ts';
-import { refuseUnreadOptions, workloadOf } from './workload-of.ts';
+import { maelstromWorkload, optionsReadBy } from './workloads/catalogue.ts';
 import {
   FINAL_OPERATIONS_MICROS,
   type ProgramWorkload,
@@ -26,6 +26,24 @@ import {
   singleRequests,
 } from './workloads/program-workload.ts';
 import { scheduleOperations } from './workloads/schedule.ts';
+
+/** The faults of links between nodes. */
+const LINK_KINDS: readonly FaultKind[] = [
+  'partition',
+  'loss',
+  'duplication',
+  'reordering',
+  'delay',
+  'heavy-tail',
+  'duplicate-storm',
+  'clog',
+];
+const COMMON_KINDS: readonly FaultKind[] = [...LINK_KINDS, 'crash', 'restart-loop', 'pause', 'slow-cpu'];
+const CLOCK_KINDS: readonly FaultKind[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-strobe'];
+const DISK_KINDS: readonly FaultKind[] = ['power-loss', 'mid-write-power-loss', 'slow-disk', 'stalled-disk'];
+
+/** The faults that can be generated for programs. Not every engine supports clock and disk faults. */
+export const NEMESIS_KINDS: readonly FaultKind[] = [...COMMON_KINDS, ...CLOCK_KINDS, ...DISK_KINDS];
 
 /** The program of one role, with its engine. */
 interface OpenedProgram extends EngineChoice {
@@ -105,6 +123,49 @@ function chooseWorkload(
     );
   refuseUnreadOptions(options, ['availability'], label);
   return programWorkload({ workload, sessions: singleRequests(messages!), availability: options.availability });
+}
+
+/**
+ * The Maelstrom workload that the options name.
+ *
+ * @param label the name of an option in error messages
+ * @throws as `maelstromWorkload` and `refuseUnreadOptions`
+ */
+function workloadOf(options: ProgramOptions, label: (option: string) => string): ProgramWorkload {
+  const workload = maelstromWorkload(options.workload, {
+    ...options,
+    latencyMicros: options.latency * MICROS_PER_MILLI,
+  });
+  refuseUnreadOptions(options, optionsReadBy(options.workload), label);
+  return workload;
+}
+
+/** @throws ModuleError if a workload-specific option is set but not listed in `read` */
+function refuseUnreadOptions(
+  options: ProgramOptions,
+  read: readonly string[],
+  label: (option: string) => string,
+): void {
+  for (const option of Object.keys(options).filter((given) => !read.includes(given))) {
+    const readers = MAELSTROM_WORKLOADS.filter((name) => optionsReadBy(name).includes(option));
+    if (readers.length > 0)
+      throw new ModuleError(
+        `${label(option)} does not apply to the workload ${options.workload}, only to ${readers.join(', ')}; remove it.`,
+      );
+  }
+}
+
+/**
+ * Mimics Maelstrom: partitions use its four shapes, and each fault kind alternates with quiet periods. Faults and quiet
+ * periods each last up to twice the interval.
+ */
+function maelstromStyle(intervalMicros: number): FaultStyle {
+  return {
+    shapes: ['random-node', 'halves', 'minority-third', 'majorities-ring'],
+    scopes: ['node', 'node', 'minority', 'majority', 'all'],
+    gapMicros: intervalMicros,
+    durationMicros: [Math.round(intervalMicros / 10), 2 * intervalMicros],
+  };
 }
 
 function maelstromRunner(

@@ -10,7 +10,7 @@ import { ModuleError } from '../../support/module-error.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import { type Engine, type ProgramDisk, ProgramFailure, type ProgramProcess, type Step } from '../hosts/engine.ts';
 import type { Misbehavior } from './misbehavior.ts';
-import type { RequestBody } from './protocol/connection.ts';
+import type { RequestBody } from './protocol/client.ts';
 import { abbreviate, bodyOf, type Envelope, envelopeOf, parseLine, ProtocolError } from './protocol/envelope.ts';
 import { isClientId } from './protocol/wire.ts';
 import { SERVICE_IDS } from './services/services.ts';

@@ -1,7 +1,6 @@
 import type { CallCount } from '../../checkers/core/claims/claim-result.ts';
-import type { CallMessage } from '../../simulation/call-message.ts';
 import { hashText } from '../../simulation/hash.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
+import type { CallMessage, Simulation } from '../../simulation/simulation.ts';
 import { abbreviate } from '../definition/calls/abbreviate.ts';
 import type { Call, CallReply } from '../definition/calls/call.ts';
 import type { CallLayer } from '../definition/calls/call-layer.ts';

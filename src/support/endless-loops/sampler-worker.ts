@@ -2,7 +2,7 @@
 import { Session } from 'node:inspector';
 import { setInterval } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
-import type { SamplerData } from './stack-sampler.ts';
+import type { SamplerData } from './step-timeout.ts';
 
 const { threadId, expression, steps, afterMillis } = workerData as SamplerData;
 const request = { id: 1, method: 'Runtime.evaluate', params: { expression } };

@@ -1,7 +1,8 @@
 // Interrupts endless loops that never yield to the simulation kernel, and so never hit its step limit. The playground
 // bundles this file, so it must not import Node modules.
+import type { Worker } from 'node:worker_threads';
+import { entryFile, PROGRAMS } from '../package-files.ts';
 import { maxStepMillis } from '../step-limit.ts';
-import { StackSampler } from './stack-sampler.ts';
 import { StuckError } from './stuck-error.ts';
 
 /** A model handles an event in microseconds, so this is generous even on a busy machine. */
@@ -15,6 +16,20 @@ const MAX_TIMEOUT_MILLIS = 2 ** 32 - 1;
 
 /** The time limit of a whole run or of its checks, as a multiple of the step timeout. */
 export const TIMEOUTS_PER_RUN = 60;
+
+/** The global function that the sampler's thread calls through the inspector. */
+const HOOK = 'capcheckSampleStack';
+/** The model's frames can be buried under many kernel or library frames. */
+const MAX_FRAMES = 50;
+
+export interface SamplerData {
+  /** The thread to interrupt. */
+  readonly threadId: number;
+  readonly expression: string;
+  /** One shared counter of the steps that have begun. */
+  readonly steps: Int32Array;
+  readonly afterMillis: number;
+}
 
 /** Runs one step of a computation under a timeout. */
 export interface StepTimeout {
@@ -79,4 +94,40 @@ function runAsScript<T>(step: () => T, timeout: number): T {
 function isTimeout(error: unknown): boolean {
   const { code, cause } = (error ?? {}) as NodeJS.ErrnoException;
   return code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' || (cause !== undefined && isTimeout(cause));
+}
+
+/**
+ * Captures this thread's stack during a long step. A busy thread can't sample itself, so a worker thread interrupts it.
+ */
+class StackSampler {
+  /** An error whose stack is the sample of the current step. */
+  sample: Error | undefined;
+  readonly #steps = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  readonly #worker: Worker;
+
+  /** @param afterMillis how long a step runs before it is sampled */
+  constructor(afterMillis: number) {
+    const threads = process.getBuiltinModule('node:worker_threads');
+    const { threadId } = threads;
+    const workerData: SamplerData = { threadId, expression: `${HOOK}()`, steps: this.#steps, afterMillis };
+    Reflect.set(globalThis, HOOK, () => this.#takeSample());
+    this.#worker = new threads.Worker(entryFile(PROGRAMS.samplerWorker), { workerData, execArgv: [] });
+  }
+
+  beginStep(): void {
+    this.sample = undefined;
+    Atomics.add(this.#steps, 0, 1);
+  }
+
+  stop(): void {
+    Reflect.deleteProperty(globalThis, HOOK);
+    void this.#worker.terminate();
+  }
+
+  #takeSample(): void {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = MAX_FRAMES;
+    this.sample = new Error('sample');
+    Error.stackTraceLimit = stackTraceLimit;
+  }
 }

@@ -12,7 +12,7 @@ import { brokerResults } from '../../checkers/log/steps.ts';
 import { streamDelivery } from '../../checkers/stream/stream-delivery.ts';
 import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
 import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
-import { mix } from '../mix.ts';
+import { mix } from '../combinators.ts';
 import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';

@@ -5,8 +5,8 @@ import {
 } from '../../checkers/isolation/transaction-guarantee.ts';
 import type { TransactionKind } from '../../checkers/isolation/transactions.ts';
 import { checkOptionNames } from '../../support/unknown-name-error.ts';
+import { mix } from '../combinators.ts';
 import { nullIfEmpty } from '../copies.ts';
-import { mix } from '../mix.ts';
 import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { Random } from '../random.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';

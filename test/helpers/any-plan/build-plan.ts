@@ -2,11 +2,11 @@
 import type { Plan } from '../../../src/definition/plan.ts';
 import type { System } from '../../../src/definition/systems/system.ts';
 import { drawMajority } from '../../../src/nemesis/core.ts';
+import { keepWithinFaultModel } from '../../../src/nemesis/fault-model.ts';
 import { FAULT_SEPARATOR } from '../../../src/nemesis/fault-separator.ts';
 import { behaviorOf, definitionOf, type Fault, FAULTS, isDiskDamage } from '../../../src/nemesis/faults/catalogue.ts';
 import { whyInvalid } from '../../../src/nemesis/invalid-faults.ts';
 import type { Grudge } from '../../../src/nemesis/partition-shapes.ts';
-import { keepWithinFaultModel } from '../../../src/nemesis/within-fault-model.ts';
 import type { Topology } from '../../../src/simulation/topology.ts';
 import { groupBy } from '../../../src/support/group-by.ts';
 import type { PlannedOperation } from '../../../src/workloads/planned-operation.ts';

@@ -1,4 +1,4 @@
-import { whyUnsupportedCluster } from '../../../src/definition/systems/supported-cluster.ts';
+import { whyUnsupportedCluster } from '../../../src/definition/systems/look-up.ts';
 import type { Cluster, System } from '../../../src/definition/systems/system.ts';
 import { buildTopology, type PlannedServer, type Topology } from '../../../src/simulation/topology.ts';
 import { Random } from '../../../src/workloads/random.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../src/definition/plan.ts';
-import { whyUnsupportedCluster } from '../../../src/definition/systems/supported-cluster.ts';
+import { whyUnsupportedCluster } from '../../../src/definition/systems/look-up.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
 import { partitionOff } from '../../../src/nemesis/follow-script.ts';
 import { buildPlan } from '../../helpers/any-plan/build-plan.ts';

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { FaultModel } from '../../../src/nemesis/fault-model.ts';
+import { type FaultModel, keepWithinFaultModel } from '../../../src/nemesis/fault-model.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
-import { keepWithinFaultModel } from '../../../src/nemesis/within-fault-model.ts';
 
 const FAULT_MODEL: FaultModel = {
   faults: ['crash', 'disk-loss', 'clock-offset', 'clock-jump'],

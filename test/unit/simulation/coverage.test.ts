@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Coverage } from '../../../src/simulation/coverage.ts';
+import { Coverage } from '../../../src/simulation/kernel.ts';
 
 test('counts hits, registers marks without hits, and sorts by name', () => {
   const coverage = new Coverage();

@@ -1,11 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { SPANNER } from '../../../src/models/spanner/system.ts';
-import { mix } from '../../../src/workloads/mix.ts';
+import { mix, reserve, stagger, untilOk, zipf } from '../../../src/workloads/combinators.ts';
 import { Random } from '../../../src/workloads/random.ts';
-import { reserve } from '../../../src/workloads/reserve.ts';
-import { stagger } from '../../../src/workloads/stagger.ts';
-import { untilOk } from '../../../src/workloads/until-ok.ts';
-import { zipf } from '../../../src/workloads/zipf.ts';
 import { clusterWithTask } from '../../helpers/cluster.ts';
 
 test('a mix draws each option in proportion to its weight, and never one with weight 0', () => {

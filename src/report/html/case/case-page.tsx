@@ -1,14 +1,17 @@
 import { Fragment, type VNode } from 'preact';
 import { REPLICA } from '../../../checkers/convergence/replicas-agree.ts';
 import { measureProgress, type Progress } from '../../../checkers/progress/measure-progress.ts';
-import { words } from '../../../history/text/plain-text.ts';
-import { Folded } from '../document.tsx';
+import { progressNotes, progressTables } from '../../../checkers/progress/progress-text.ts';
+import { describeSync, type LostChanges, lostChangesOf } from '../../../history/lost-changes.ts';
+import { millisText, printable, words } from '../../../history/text/plain-text.ts';
+import { adviseOnFileSystem } from '../../../search/shrink/shrunk-from.ts';
+import { Folded, ScrollTable, Section } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { linearizationOf } from '../linearization/linearization.ts';
 import { LinearizationSection } from '../linearization/linearization-section.tsx';
 import { packSubject, type PageData } from '../page-data.ts';
 import { Plots } from '../plots/plots.tsx';
-import type { FailureCase, CheckedHistory, SystemFacts } from '../report-view.ts';
+import type { CheckedHistory, FailureCase, SystemFacts } from '../report-view.ts';
 import { windowsAround } from '../timeline/layout.ts';
 import { CaseFacts, FaultList, Verdicts } from './case-facts.tsx';
 import { CaseHeader, HistoryHeader } from './case-header.tsx';
@@ -16,13 +19,13 @@ import { type CaseView, caseViewOf } from './case-view.ts';
 import { CodeSection } from './code-section.tsx';
 import { ExplainSection } from './explain-section.tsx';
 import { Explanation, OtherAnomalies } from './explanation.tsx';
-import { LostChangesSection } from './lost-changes.tsx';
 import { Observations, Operations } from './operations.tsx';
-import { ProgressSection } from './progress-section.tsx';
 import { relevantIntervals } from './relevant.ts';
 import { Story } from './story.tsx';
 import { Replicas, SpaceTime, Timelines } from './timelines.tsx';
 import { Traffic } from './traffic.tsx';
+
+const MAX_ROWS = 30;
 
 /** The content of the HTML report for a run or a history. */
 export interface PageContent {
@@ -125,4 +128,93 @@ function pageOf(
     </main>
   );
   return { title, body, data: packSubject({ checked, system: view.system, points: linearization?.points ?? [] }) };
+}
+
+/** Lists the file changes discarded by power losses and failed syncs, and the syncs that would have saved them. */
+function LostChangesSection({ view }: { readonly view: CaseView }): VNode | null {
+  const shrunk = view.failure?.shrunk;
+  const decisive = new Set(shrunk?.decisive);
+  const all = lostChangesOf(view.history).toSorted((a, b) => Number(decisive.has(b.id)) - Number(decisive.has(a.id)));
+  if (all.length === 0) return null;
+  const omitted = all.length > MAX_ROWS ? `: the first ${MAX_ROWS} of ${all.length}; see the history for the rest` : '';
+  return (
+    <Section id="lost-writes" title="Lost writes">
+      {decisive.size > 0 && <p>The failure disappears if any change marked as decisive survives.</p>}
+      {adviseOnFileSystem(shrunk).map((advice) => (
+        <p key={advice}>{advice}</p>
+      ))}
+      <ScrollTable caption={`File changes that were not durable${omitted}`}>
+        <thead>
+          <tr>
+            {['time (ms)', 'host', 'file or folder', 'lost', 'why'].map((name) => (
+              <th key={name} scope="col">
+                {name}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {all.slice(0, MAX_ROWS).map((lost, i) => (
+            <tr key={i}>
+              <td class="number">{millisText(lost.nanos)}</td>
+              <td>{lost.host}</td>
+              <td>
+                <code>{printable(lost.path)}</code>
+              </td>
+              <td>
+                <Changes lost={lost} isDecisive={decisive.has(lost.id)} />
+              </td>
+              <td>{describeSync(lost)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </ScrollTable>
+    </Section>
+  );
+}
+
+function Changes({ lost, isDecisive }: { readonly lost: LostChanges; readonly isDecisive: boolean }): VNode {
+  const [first, ...others] = lost.changes.map((change) => printable(change));
+  const unlisted = lost.count - lost.changes.length;
+  return (
+    <>
+      {isDecisive ? <strong>decisive: {first}</strong> : first}
+      {[...others, ...(unlisted > 0 ? [`${unlisted} more`] : [])].map((text) => `; ${text}`)}
+    </>
+  );
+}
+
+/** The outcomes of each kind of operation, and the recovery from each fault. */
+function ProgressSection({ progress }: { readonly progress: Progress }): VNode | null {
+  if (progress.operations.length === 0) return null;
+  return (
+    <Section id="progress" title="Progress">
+      {progressNotes(progress).map((note) => (
+        <p key={note}>Note: {note}.</p>
+      ))}
+      {progressTables(progress).map(({ caption, rows: [header = [], ...rows] }) => (
+        <ScrollTable key={caption} caption={caption}>
+          <thead>
+            <tr>
+              {header.map((name) => (
+                <th key={name} scope="col">
+                  {name}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map(([name, ...cells]) => (
+              <tr key={name}>
+                <th scope="row">{name}</th>
+                {cells.map((cell, column) => (
+                  <td key={header[column + 1]}>{cell}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </ScrollTable>
+      ))}
+    </Section>
+  );
 }

@@ -10,8 +10,7 @@ import type { Topology } from '../../../simulation/topology.ts';
 import type { TracedRun } from '../../../simulation/trace.ts';
 import { healOf } from '../faults.ts';
 import type { CheckedHistory, FailureCase, SystemFacts } from '../report-view.ts';
-import { citedBy, sentenceText } from './citation-text.ts';
-import { Citations, type Cited } from './citations.ts';
+import { Citations, type Cited, citedBy, sentenceText } from './citations.ts';
 
 /** The data shared by all sections of a run report. */
 export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' | 'claim' | 'spec'> {

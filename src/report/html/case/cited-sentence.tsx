@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import type { Part } from '../../../history/text/part.ts';
 import type { CaseView } from './case-view.ts';
-import { sentenceSpans } from './citation-text.ts';
+import { sentenceSpans } from './citations.ts';
 
 const MAX_REFERENCES = 8;
 

@@ -7,7 +7,7 @@ import { clipped, countOf, countText, words } from '../../../history/text/plain-
 import { cite, sentence } from '../../../history/text/sentence.ts';
 import { Section } from '../document.tsx';
 import type { CaseView } from './case-view.ts';
-import { sentenceText } from './citation-text.ts';
+import { sentenceText } from './citations.ts';
 import { CitedSentence } from './cited-sentence.tsx';
 
 const MAX_OTHERS = 20;

@@ -7,7 +7,7 @@ import { nameStall } from '../../../nemesis/faults/stalled-thread.ts';
 import { nounsOfFault } from '../faults.ts';
 import type { SystemFacts } from '../report-view.ts';
 import { neededFaults, type ReportedFailure, type Witness, witnessOf } from './case-view.ts';
-import { sentenceText } from './citation-text.ts';
+import { sentenceText } from './citations.ts';
 
 const MAX_NAMED_STALLS = 3;
 

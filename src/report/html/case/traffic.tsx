@@ -1,14 +1,15 @@
 import type { VNode } from 'preact';
 import { capabilitiesOf } from '../../../definition/runners/runner-of.ts';
+import type { History } from '../../../history/history.ts';
 import { describeExit } from '../../../history/text/exit.ts';
 import { type OutputLine, outputOf } from '../../../history/text/output.ts';
 import { clipped, countOf, durationText, millisText, printable } from '../../../history/text/plain-text.ts';
+import { isFields } from '../../../history/text/values.ts';
 import type { TracedMessage, TracedRun } from '../../../simulation/trace.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { ScrollTable, Section } from '../document.tsx';
 import { faultText } from '../faults.ts';
 import { type CaseView, causesOf } from './case-view.ts';
-import { deploymentEvents, versionedNames } from './deployment.ts';
 
 /** With more messages than this, only the cited operations' messages are listed. */
 const MAX_MESSAGES = 300;
@@ -32,6 +33,12 @@ interface Row {
   readonly source?: string | undefined;
   /** Index of the invocation that caused it. */
   readonly operation?: number;
+}
+
+interface DeploymentEvent {
+  readonly nanos: number;
+  readonly where: string;
+  readonly text: string;
 }
 
 /** A chronological table of messages, output, exits and faults. Shown only for services and programs. */
@@ -263,4 +270,31 @@ function eventsOf({ faults, history, topology }: CaseView): readonly Row[] {
     { nanos: fault.toNanos, where: `fault ${fault.number}`, kind: 'event', text: 'The fault ends.' },
   ]);
   return [...bounds, ...exits, ...deploymentEvents(history).map((event): Row => ({ ...event, kind: 'event' }))];
+}
+
+/** The end of each graceful shutdown, and each start of a second version. */
+export function deploymentEvents(history: History): readonly DeploymentEvent[] {
+  const eventsOf = (f: string, describe: (value: Readonly<Record<string, unknown>>) => string): DeploymentEvent[] =>
+    history
+      .observations(f)
+      .flatMap(({ time, process, value }) =>
+        isFields(value) ? [{ nanos: time, where: String(process), text: describe(value) }] : [],
+      );
+  return [
+    ...eventsOf('shutdown', ({ code, killed }) =>
+      killed === true ? 'The grace period is over.' : `The process ends after SIGTERM, with code ${String(code)}.`,
+    ),
+    ...eventsOf('upgrade', ({ to }) => `Version 2 starts: ${String(to)}`),
+  ];
+}
+
+/** Returns a function that labels a host name with the version running at a given time, if the host has two. */
+export function versionedNames(history: History): (host: string, nanos: number) => string {
+  const upgrades = new Map(
+    history
+      .observations('upgrade')
+      .toReversed()
+      .map(({ process, time }) => [process, time]),
+  );
+  return (host, nanos) => (upgrades.has(host) ? `${host} (v${nanos < upgrades.get(host)! ? 1 : 2})` : host);
 }

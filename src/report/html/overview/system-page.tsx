@@ -1,19 +1,26 @@
 import type { VNode } from 'preact';
+import type { TradeoffMeasure } from '../../../checkers/core/claims/claim-result.ts';
+import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
+import { finalPhaseStart } from '../../../checkers/core/cluster/phases.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
-import { countOf, durationText, listText, words } from '../../../history/text/plain-text.ts';
-import { CapMark } from '../document.tsx';
+import { canonicalText } from '../../../history/canonical.ts';
+import { countOf, countText, durationText, listText, words } from '../../../history/text/plain-text.ts';
+import type { RunResult } from '../../../search/plans/run-result.ts';
+import { groupBy } from '../../../support/group-by.ts';
+import { type CaseView, caseViewOf } from '../case/case-view.ts';
+import { CapMark, ScrollTable, VerdictMark } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { documentText } from '../page-html.ts';
-import { groupRuns, type ReportView } from '../report-view.ts';
+import { TimeScale } from '../plots/frame.tsx';
+import { GoodputPlot, isScripted } from '../plots/goodput-plot.tsx';
+import { type CaseLink, groupRuns, type ReportView } from '../report-view.ts';
 import { CostSection } from './availability-cost.tsx';
 import { ChoiceSection } from './choices.tsx';
-import { CoverageTable } from './coverage.tsx';
 import { expectedOutsideFault, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList, HeatMap, Signatures } from './failures.tsx';
 import { Guarantees } from './guarantees.tsx';
-import { Incidents } from './incidents.tsx';
+import { MIN_SAMPLE, ShareText } from './share.tsx';
 import { costsOf } from './system-cost.ts';
-import { TradeoffTable } from './tradeoffs.tsx';
 
 /** Renders one system's page as HTML. */
 export function systemPage(report: ReportView, name: string): string {
@@ -108,4 +115,190 @@ function FaultModelFacts({ claim }: { readonly claim: Claim }): VNode {
       </ul>
     </section>
   );
+}
+
+/** The documented trade-offs of a system, with and without faults. They are neither a pass nor a failure. */
+function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
+  const rows = view.names.flatMap((system) => {
+    const results = view.groups.correct.filter((result) => result.system === system);
+    const isFaultFree = ({ faults }: (typeof results)[number]): boolean => faults.length === 0;
+    const faulty = scoreRuns(results.filter((result) => !isFaultFree(result))).tradeoffs;
+    const faultFree = scoreRuns(results.filter(isFaultFree)).tradeoffs;
+    return scoreRuns(results).tradeoffs.map(({ name }) => ({
+      system,
+      name,
+      faulty: faulty.find((measure) => measure.name === name),
+      faultFree: faultFree.find((measure) => measure.name === name),
+    }));
+  });
+  if (rows.length === 0) return null;
+  return (
+    <section aria-labelledby="tradeoffs">
+      <h2 id="tradeoffs">Documented trade-offs</h2>
+      <p class="quiet">
+        Properties that a system gives up by design. They are measured, and never fail a run. Samples of fewer than{' '}
+        {MIN_SAMPLE} have no percentage.
+      </p>
+      <ScrollTable caption="Trade-offs observed within the fault model" class="numbers stacked">
+        <thead>
+          <tr>
+            <th scope="col" class="name">
+              trade-off
+            </th>
+            <th scope="col">with faults</th>
+            <th scope="col">without faults</th>
+            <th scope="col" class="prose">
+              what is counted
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ system, name, faulty, faultFree }) => (
+            <tr key={`${system} ${name}`}>
+              <th scope="row">{words(name)}</th>
+              <MeasureCell label="with faults" measure={faulty} />
+              <MeasureCell label="without faults" measure={faultFree} />
+              <td class="prose">{view.factsOf(system)?.claim.tradeoffs.find((one) => one.name === name)?.meaning}</td>
+            </tr>
+          ))}
+        </tbody>
+      </ScrollTable>
+    </section>
+  );
+}
+
+function MeasureCell({
+  label,
+  measure,
+}: {
+  readonly label: string;
+  readonly measure: TradeoffMeasure | undefined;
+}): VNode {
+  return (
+    <td data-label={label}>
+      {measure === undefined ? <span class="quiet">not run</span> : <ShareText share={measure} />}
+    </td>
+  );
+}
+
+/** Cases in which a variant and the correct system ran the same plan of a scenario, side by side; null without any. */
+function Incidents({ view }: { readonly view: ReportView }): VNode | null {
+  const byPlan = groupBy(
+    view.cases.filter(({ failure }) => isScripted(failure.run.plan)),
+    ({ failure }) => canonicalText({ ...failure.run.plan, variant: null }),
+  );
+  const pairs = [...byPlan.values()].flatMap((links) => {
+    const fixed = links.find(({ failure }) => failure.result.variant === null);
+    const variants = links.filter(({ failure }) => failure.result.variant !== null);
+    return fixed === undefined ? [] : variants.map((buggy) => ({ buggy, fixed }));
+  });
+  if (pairs.length === 0) return null;
+  return (
+    <section aria-labelledby="incidents">
+      <h2 id="incidents">Incidents, before and after the fix</h2>
+      <p class="quiet">Both runs of an incident use the same requests and faults. Shaded bands mark faults.</p>
+      {pairs.map((pair) => (
+        <Incident key={pair.buggy.page} view={view} {...pair} />
+      ))}
+    </section>
+  );
+}
+
+interface IncidentProps {
+  readonly view: ReportView;
+  readonly buggy: CaseLink;
+  readonly fixed: CaseLink;
+}
+
+function Incident({ view, buggy, fixed }: IncidentProps): VNode {
+  const { system, scenario, preset } = buggy.failure.run.plan;
+  const sides = [buggy, fixed].map(({ failure, page }) => ({
+    page,
+    result: failure.result,
+    shown: caseViewOf(failure, view.factsOf(system)),
+  }));
+  const both = sides.map(({ shown }) => shown);
+  const x = new TimeScale([{ fromNanos: 0, toNanos: Math.max(1, ...both.map(endOfLoad)) }]);
+  return (
+    <>
+      <h3>
+        {system}: {scenario?.name ?? preset}
+      </h3>
+      <div class="charts">
+        {sides.map(({ page, result: { variant, claimResult }, shown }) => (
+          <div key={page}>
+            <p>
+              <a href={page}>{variant === null ? 'Fixed' : `With the bug (${variant})`}</a>{' '}
+              <VerdictMark verdict={claimResult.verdict} />{' '}
+              {listText(
+                claimResult.guarantees.flatMap(({ name, verdict }) =>
+                  verdict.verdict === 'violated' ? words(name) : [],
+                ),
+              )}
+            </p>
+            <GoodputPlot view={shown} x={x} beside={both} />
+          </div>
+        ))}
+      </div>
+    </>
+  );
+}
+
+/**
+ * Returns when the faults and the regular load end. Plots stop there, since the quiet phase would look like an outage
+ * and the final reads like a recovery.
+ */
+function endOfLoad({ history, faults }: CaseView): number {
+  const final = finalPhaseStart(history) ?? Infinity;
+  const last = history.invocations.findLast(({ invoke }) => invoke.index < final);
+  return Math.max(last?.invoke.time ?? 0, ...faults.map(({ toNanos }) => toNanos));
+}
+
+/** Coverage marks of a system, with the number of hits. */
+function CoverageTable({ results }: { readonly results: readonly RunResult[] }): VNode | null {
+  const marks = tallyCoverage(results);
+  if (marks.length === 0) return null;
+  return (
+    <section aria-labelledby="coverage">
+      <h2 id="coverage">Coverage marks</h2>
+      <p class="quiet">The verdicts say nothing about a code path that no run reached.</p>
+      <ScrollTable caption="Rare code paths and how often the runs reached them" class="numbers">
+        <thead>
+          <tr>
+            <th scope="col">mark</th>
+            <th scope="col">hits</th>
+            <th scope="col">runs (of {countText(results.length)})</th>
+          </tr>
+        </thead>
+        <tbody>
+          {marks.map(({ name, count, runs }) => (
+            <tr key={name}>
+              <th scope="row">{name}</th>
+              <td>{count === 0 ? <strong class="bad">never</strong> : countText(count)}</td>
+              <td>{countText(runs)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </ScrollTable>
+    </section>
+  );
+}
+
+/** Hits of a coverage mark. */
+interface CoverageTally {
+  readonly name: string;
+  readonly count: number;
+  /** Number of runs with at least one hit. */
+  readonly runs: number;
+}
+
+/** Total hits by mark, sorted by name. Marks without hits have the count 0. */
+function tallyCoverage(results: readonly RunResult[]): readonly CoverageTally[] {
+  const tallies = new Map<string, CoverageTally>();
+  for (const { coverage } of results)
+    for (const [name, count] of Object.entries(coverage)) {
+      const before = tallies.get(name) ?? { name, count: 0, runs: 0 };
+      tallies.set(name, { name, count: before.count + count, runs: before.runs + (count > 0 ? 1 : 0) });
+    }
+  return [...tallies.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }

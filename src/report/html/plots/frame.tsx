@@ -1,8 +1,9 @@
 import type { ScaleContinuousNumeric } from 'd3-scale';
 import type { ComponentChildren, VNode } from 'preact';
+import { partitionPoint } from '../../../support/binary-search.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { faultGroupOf } from '../faults.ts';
-import { round, ticksOf, type Window } from '../timeline/layout.ts';
+import { lengthOf, round, ticksOf, totalLength, type Window } from '../timeline/layout.ts';
 import { ElasticScale } from '../timeline/scale.ts';
 
 export const PLOT = { width: 560, height: 190, left: 58, right: 8, top: 8, bottom: 24 } as const;
@@ -26,6 +27,23 @@ export class TimeScale extends ElasticScale {
       `${bins[i - 1]?.toNanos === bin.fromNanos ? 'L' : 'M'}${this.at(bin.fromNanos)},${round(y(bin))}H${this.at(bin.toNanos)}`;
     return bins.map(step).join('');
   }
+}
+
+/** Divides sorted periods into about `count` bins of equal length, each with a tally. The time between periods has no bins. */
+export function binsOf<Tally>(periods: readonly Window[], count: number, empty: Tally): readonly (Window & Tally)[] {
+  const width = Math.ceil(totalLength(periods) / count);
+  return periods.flatMap((period) =>
+    Array.from({ length: Math.ceil(lengthOf(period) / width) }, (_, i) => {
+      const fromNanos = period.fromNanos + i * width;
+      return { ...empty, fromNanos, toNanos: fromNanos + width };
+    }),
+  );
+}
+
+/** The bin that contains a time, if any. */
+export function binAt<Bin extends Window>(bins: readonly Bin[], nanos: number): Bin | undefined {
+  const bin = bins[partitionPoint(0, bins.length, (i) => bins[i]!.fromNanos <= nanos) - 1];
+  return bin !== undefined && nanos <= bin.toNanos ? bin : undefined;
 }
 
 /** The minimum distance between labels on the time axis, in pixels. */

@@ -8,8 +8,7 @@ import type { History } from '../../../history/history.ts';
 import { durationText } from '../../../history/text/plain-text.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { lengthOf, totalLength, type Window } from '../timeline/layout.ts';
-import { binAt, binsOf } from './bins.ts';
-import { PLOT, PlotFrame, type TimeScale } from './frame.tsx';
+import { binAt, binsOf, PLOT, PlotFrame, type TimeScale } from './frame.tsx';
 
 /** Built-in scenarios are named after the incident and its year. */
 const SCENARIO_NAME = /-20\d\d$/;

@@ -11,8 +11,7 @@ import type { CaseView } from '../case/case-view.ts';
 import { Section } from '../document.tsx';
 import { activePeriods } from '../timeline/active-periods.ts';
 import { lengthOf, round, totalLength, type Window } from '../timeline/layout.ts';
-import { binAt, binsOf } from './bins.ts';
-import { PLOT, PlotFrame, TimeScale } from './frame.tsx';
+import { binAt, binsOf, PLOT, PlotFrame, TimeScale } from './frame.tsx';
 import { GoodputPlot } from './goodput-plot.tsx';
 import { StalenessPlot } from './staleness-plot.tsx';
 

@@ -2,10 +2,14 @@ import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import type { Anomaly } from '../../../checkers/core/verdict.ts';
 import type { System } from '../../../definition/systems/system.ts';
 import { formatWitness } from '../../../history/text/part.ts';
+import { listText } from '../../../history/text/plain-text.ts';
+import type { KeptGroup } from '../../../search/campaign/summary.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { type ReportedFailure, witnessOf } from '../../html/case/case-view.ts';
 import { failureHeadline } from '../../html/case/headline.ts';
+import { nounsOfFault } from '../../html/faults.ts';
 import { nameSetting } from './reproduce.ts';
+import { count } from './words.ts';
 
 /** Describes a failing run: its headline, then one witness per violated guarantee, starting with the headline's. */
 export function describeFailure(failure: ReportedFailure, system: System): string {
@@ -27,4 +31,23 @@ function brokenGuarantees({
   return claimResult.guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated' ? [{ name, anomalies: verdict.anomalies }] : [],
   );
+}
+
+/** Describes a kind of failure: the violated guarantee, the number of runs, their faults, and one witness. */
+export function describeGroup({ signature, necessary, runs, message }: KeptGroup): string {
+  const faults =
+    necessary === null
+      ? describeFaults(signature, runs)
+      : ` (the shrunk case needs ${listText(necessary.map((kind) => nounsOfFault(kind)[1])) || 'no fault'})`;
+  return `${titleOf(signature)} in ${count(runs, 'run')}${faults}: ${message}`;
+}
+
+/** Such as `external-consistency violated, stale-order`. */
+export function titleOf({ guarantee, anomaly, cause }: KeptGroup['signature']): string {
+  return `${guarantee} violated, ${shownKind(guarantee, anomaly)}${cause === undefined ? '' : ` (${cause})`}`;
+}
+
+function describeFaults({ faults }: KeptGroup['signature'], runs: number): string {
+  if (faults.length === 0) return '';
+  return `, ${runs === 1 ? 'with' : 'all with'} ${faults.join(', ')}`;
 }

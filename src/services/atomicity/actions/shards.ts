@@ -20,7 +20,7 @@ import { settingOf } from '../../../search/plans/setting.ts';
 import { writeOwnFile } from '../../../support/own-files.ts';
 import { UsageError } from '../../../support/usage-error.ts';
 import { atomicityAmong } from '../checker/atomicity.ts';
-import { joinRuns } from '../experiments/join-runs.ts';
+import { joinRuns } from '../experiments/copies.ts';
 
 const FORMAT = 'capcheck-shard/1';
 const FILE_NAME = /^shard-\d+-of-\d+\.json$/;

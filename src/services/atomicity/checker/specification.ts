@@ -1,15 +1,14 @@
 // A service as its own sequential specification, after Burckhardt, Dern, Musuvathi and Tan, "Line-Up: A Complete and
 // Automatic Linearizability Checker", PLDI 2010.
-import { type Accepted, appliesTo, covers } from './accept.ts';
+import { type Accepted, appliesTo, covers, type DifferenceKind } from './accept.ts';
 import { compareRows, type Difference, isInTimestamp, rowOf } from './differences.ts';
 import { cachesIn, exceptionFor, type ServiceFacts } from './exceptions.ts';
 import { type Experiment, inOrder, kindOf, waitMillisOf } from './experiment.ts';
 import { brokenInvariantsIn, failedJobsIn, repeatedEffectsIn } from './flaws.ts';
 import { knownAmong, partsOf } from './known-damage.ts';
 import { type Candidate, candidatesOf, idleJobsOf, keyOf } from './orders.ts';
-import { isReplyTable, learnShapes, learnValues, type Outcome, outcomeOf } from './outcome.ts';
-import { pairReplies } from './replies.ts';
-import { repliesOf, type Trial } from './trial.ts';
+import { isReplyTable, learnShapes, learnValues, type MaskedRow, type Outcome, outcomeOf } from './outcome.ts';
+import { repliesOf, type Reply, type Trial } from './trial.ts';
 import { Variation } from './variation.ts';
 import { type Warning, WARNINGS } from './warnings.ts';
 
@@ -242,4 +241,40 @@ function sizeOf(differences: readonly Difference[]): number {
       .map((one) => [rowOf(one), isReplyTable(one.table) && one.column !== undefined ? 100 : 1_000]),
   );
   return [...weights.values()].reduce((sum, weight) => sum + weight, differences.length);
+}
+
+interface PairedReplies {
+  /** Requests that succeeded in only one of the two trials, or that failed in different ways. */
+  readonly differences: readonly Difference[];
+  /** The replies to requests that succeeded in both trials. Their bodies are compared along with the rows. */
+  readonly actual: readonly MaskedRow[];
+  readonly expected: readonly MaskedRow[];
+}
+
+/** Pairs a trial's replies with a serial run's replies. */
+function pairReplies(trial: Trial, own: Outcome, serial: Outcome): PairedReplies {
+  const paired = { differences: [] as Difference[], actual: [] as MaskedRow[], expected: [] as MaskedRow[] };
+  const { kind } = trial.experiment;
+  const others = [...serial.replies];
+  for (const [i, [reply, actual]] of [...own.replies].entries()) {
+    const [twin, expected] =
+      (kind === 'serial' ? others[i] : others.findLast(([one]) => one.caller === reply.caller)) ?? [];
+    if (reply.outcome === 'ok' && twin?.outcome === 'ok') {
+      paired.actual.push(actual);
+      paired.expected.push(expected!);
+      continue;
+    }
+    const damage = differenceKindOf(reply, twin);
+    if (damage === undefined) continue;
+    paired.differences.push({ table: actual.change.table, damage, actual, expected });
+  }
+  return paired;
+}
+
+/** @param twin undefined if the serial order lacks the request */
+function differenceKindOf(reply: Reply, twin: Reply | undefined): DifferenceKind | undefined {
+  if (reply.outcome === 'ok') return 'success';
+  if (twin?.outcome === 'ok') return 'failure-with-effect';
+  if (reply.outcome === twin?.outcome && reply.status === twin.status) return undefined;
+  return reply.outcome === 'refused' ? 'refusal' : 'error';
 }

@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import type { Plan } from '../../../definition/plan.ts';
 import type { RunOutput } from '../../../definition/run.ts';
 import type { RunContext } from '../../../definition/systems/system.ts';
+import { History } from '../../../history/history.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
 import { InvalidTestError } from '../../../support/module-error.ts';
 import { subdivide, WHOLE } from '../../../support/shard.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import { combinationsOf } from '../checker/combinations.ts';
-import { joinRuns } from './join-runs.ts';
 
 /** Runs a plan on one copy of the service. Calls with different `copy` numbers, counted from 0, may overlap. */
 export type RunCopy = (plan: Plan, context: RunContext, copy: number) => RunOutput | Promise<RunOutput>;
@@ -57,4 +58,37 @@ function refuseSharedResources({ nodes }: ServiceTest): void {
         `--workers cannot run several copies of "${role}", since they would share ${shared}. Use --shard on separate machines instead.`,
       );
   }
+}
+
+/**
+ * Combines several runs into one by concatenating their histories.
+ *
+ * @param label distinguishes their logs, as in `api.copy-2`
+ */
+export function joinRuns(runs: readonly RunOutput[], label: 'copy' | 'shard'): RunOutput {
+  const operations: Operation[] = [];
+  for (const { history } of runs) {
+    const startTime = operations.at(-1)?.time ?? 0;
+    const firstProcess = operations.reduce(
+      (max, { process }) => (typeof process === 'number' ? Math.max(max, process + 1) : max),
+      0,
+    );
+    for (const entry of history.operations) {
+      const process = typeof entry.process === 'number' ? firstProcess + entry.process : entry.process;
+      operations.push({ ...entry, process, index: operations.length, time: startTime + entry.time });
+    }
+  }
+  const endings = runs.flatMap(({ ending }) => ending ?? []);
+  const ending = endings.find(({ type }) => type !== 'stopped') ?? endings[0];
+  const { isSimulated, engines, environment } = runs[0]!;
+  return {
+    history: new History(operations),
+    output: runs.flatMap(({ output = [] }, i) =>
+      output.map((line) => ({ ...line, node: `${line.node}.${label}-${i + 1}` })),
+    ),
+    ...(ending && { ending }),
+    ...(isSimulated && { isSimulated }),
+    ...(engines && { engines }),
+    ...(environment && { environment }),
+  };
 }

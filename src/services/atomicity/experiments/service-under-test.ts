@@ -1,7 +1,9 @@
+import { inspect } from 'node:util';
 import { isPlainObject } from '../../../history/canonical.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
 import type { Call } from '../../definition/calls/call.ts';
 import type { Exchange } from '../../definition/calls/exchange.ts';
+import { describeError, isClientBug } from '../../definition/clients/client-errors.ts';
 import { ClientContract, textOf } from '../../definition/clients/client-functions.ts';
 import { EXCHANGES } from '../../definition/clients/http/exchanges.ts';
 import type { Capabilities, Footprint } from '../../definition/nodes/capabilities.ts';
@@ -14,7 +16,6 @@ import { Queues } from '../queues/queues.ts';
 import type { AtomicContext, AtomicOperations } from '../workload.ts';
 import { type Environment, Waiter } from './environment.ts';
 import { Invariants } from './invariants.ts';
-import { describeFailure, describeResult, type Ending, isClosedConnection } from './reply.ts';
 import { LEASE_MILLIS, REPAIR_MILLIS, STORE_TIMEOUT_MILLIS } from './timing.ts';
 
 const MAX_ERROR_LENGTH = 240;
@@ -27,6 +28,8 @@ interface Sender {
   readonly exchanges: Exchange[];
   readonly calls: readonly unknown[];
 }
+
+type Ending = Pick<Reply, 'outcome' | 'status' | 'body'>;
 
 /** The nodes of a test after its `setup`: their operations and their data. */
 export class ServiceUnderTest {
@@ -221,5 +224,50 @@ export class ServiceUnderTest {
     } catch (error) {
       throw this.#contract.invalid(`${what} failed: ${textOf(error)}`);
     }
+  }
+}
+
+/**
+ * Turns the result of an operation into plain data.
+ *
+ * @param exchanges a returned `Response` is added here. Note that `fetch` does not throw on error statuses.
+ */
+async function describeResult(result: unknown, exchanges: Exchange[]): Promise<Ending> {
+  if (Object.prototype.toString.call(result) !== '[object Response]') return { outcome: 'ok', body: toData(result) };
+  const { status, url } = result as Response;
+  const body = await (result as Response).text();
+  exchanges.push({ url, response: { status, body } });
+  return { outcome: status < 400 ? 'ok' : outcomeOf(status), status, body };
+}
+
+/** Turns the error of an operation into plain data. */
+function describeFailure(error: unknown): Ending {
+  const { name, status } = Object(error) as { name?: string; status?: unknown };
+  const body = isClientBug(error) ? describeError(error) : textOf(error);
+  if (name === 'Refused') return { outcome: 'refused', body };
+  return typeof status === 'number' ? { outcome: outcomeOf(status), status, body } : { outcome: 'error', body };
+}
+
+function isClosedConnection(error: unknown): boolean {
+  const { cause = error } = Object(error) as { cause?: unknown };
+  return ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'].includes((Object(cause) as { code: string }).code);
+}
+
+function outcomeOf(status: number): Reply['outcome'] {
+  return status < 500 ? 'refused' : 'error';
+}
+
+/** @throws TypeError for a result with a cycle, such as the response object of some HTTP clients */
+function toData(result: unknown): unknown {
+  const convert = (_key: string, value: unknown): unknown => {
+    if (value instanceof Map || value instanceof Set) return [...value];
+    return typeof value === 'bigint' ? String(value) : value;
+  };
+  try {
+    return JSON.parse(JSON.stringify(result, convert) ?? 'null');
+  } catch {
+    throw new TypeError(
+      `its result cannot be compared; return the body of the reply, not ${inspect(result, { depth: -1 })}`,
+    );
   }
 }

@@ -1,17 +1,16 @@
 import { isDependency, isSupervised } from '../../definition/tests/test.ts';
 import { type Combination, nameCombination } from '../checker/combinations.ts';
-import { type Experiment, faultOf, nameExperiment } from '../checker/experiment.ts';
+import { type Experiment, faultOf, inOrder, nameExperiment } from '../checker/experiment.ts';
+import { repliesOf } from '../checker/trial.ts';
 import { readsThenWrites, shareData } from '../experiments/conflicts.ts';
-import { mayWrite } from '../experiments/data-call.ts';
+import { mayWrite, pointOf } from '../experiments/data-call.ts';
 import type { Experimenter } from '../experiments/experimenter.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
-import { coldRacesOf } from './cold-starts.ts';
 import { CombinationSearch, type SearchOptions } from './combination-search.ts';
 import { racePairsAfterExpiry, worksAfterExpiry } from './expiry.ts';
 import { faultsOf, slowRacesAfter } from './faults.ts';
-import { type Operation, pollsSharing } from './operations.ts';
-import { conflictKeysAmong, sequenceOf } from './race-pairs.ts';
-import type { RacePair } from './race-pairs.ts';
+import { type Operation, pollsSharing, requestOf } from './operations.ts';
+import { conflictKeysAmong, type RacePair, sequenceOf } from './race-pairs.ts';
 import { Races } from './races.ts';
 
 /** Restarts are expensive, so all operations share this many cold-start races. Each gets at least one. */
@@ -149,4 +148,34 @@ function riskOf(pair: readonly Operation[]): number {
 /** Estimates the number of trials. Most races preempt an actor before one of its writes. */
 function sizeOf(members: readonly Operation[]): number {
   return members.length + members.flatMap(({ calls }) => calls.filter(mayWrite)).length;
+}
+
+/**
+ * Races right after a restart, while the service fills its caches. They preempt an operation at a call it makes only
+ * after startup. Races against itself come first.
+ */
+async function coldRacesOf(
+  experimenter: Experimenter,
+  operation: Operation,
+  all: readonly Operation[],
+): Promise<readonly Experiment[]> {
+  const request = requestOf(operation.name, 0);
+  const { trial, runs } = await experimenter.observe({ ...inOrder(request), isCold: true });
+  if (repliesOf(trial)[0]!.outcome !== repliesOf(operation.alone.trial)[0]!.outcome) {
+    experimenter.untested.add(`cold starts of ${operation.name}, which ends differently after a restart`);
+    return [];
+  }
+  const calls = runs[0]!.calls.filter(
+    ({ name, occurrence }) => occurrence === 0 && !operation.calls.some((one) => one.name === name),
+  );
+  return [...new Set([operation, ...all])].flatMap(({ name }) =>
+    calls.map((call): Experiment => ({
+      kind: 'race',
+      // Both requests must run on the same host, so that they share memory.
+      actors: [request, { ...requestOf(name, 1), instance: 0 }],
+      subjects: [0, 1],
+      steps: [{ actor: 0, until: pointOf(call) }, { actor: 1 }],
+      isCold: true,
+    })),
+  );
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
-import { extname, isAbsolute } from 'node:path';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { delimiter, extname, isAbsolute, join, resolve } from 'node:path';
+import { ModuleError } from '../../../support/module-error.ts';
 import { type Engine, type EngineName, ProgramFailure, type ProgramSpec } from '../../hosts/engine.ts';
 import { whyNoSupervisor } from '../../hosts/linux/availability.ts';
 import { buildGoPackage } from '../../hosts/wasi/build-go-package.ts';
@@ -19,6 +20,16 @@ export interface EngineChoice {
   /** Why runs cannot be replayed exactly; undefined if they can. */
   readonly reason: string | undefined;
 }
+
+/** A program as the user typed it. */
+interface NamedProgram {
+  /** A file, the folder of a Go package, or a command on the `PATH`. */
+  readonly path: string;
+  readonly args: readonly string[];
+}
+
+/** The same length as a run's digest. */
+const HASH_LENGTH = 16;
 
 function read(path: string): Buffer {
   try {
@@ -79,4 +90,36 @@ export function chooseEngine({ path: named, args }: ProgramSpec, forced?: Engine
   if (reason === undefined) return { engine: openSupervisorEngine(command), hash, reason };
   if (forced === 'supervisor') throw new ProgramFailure(`${reason}.`);
   return { engine: openRealTimeEngine(command), hash, reason };
+}
+
+/**
+ * Finds a program, builds it if necessary, and chooses its engine. Nodes run in folders of their own, so arguments that
+ * name files become absolute.
+ *
+ * @param directory the base of relative paths
+ * @throws ModuleError if the program does not exist, or cannot run under the engine
+ */
+export function openProgram({ path, args }: NamedProgram, directory: string, engine?: EngineName): EngineChoice {
+  const absolute = (arg: string): string => (isFile(resolve(directory, arg)) ? resolve(directory, arg) : arg);
+  try {
+    const choice = chooseEngine({ path: locate(path, directory), args: args.map(absolute) }, engine);
+    return { ...choice, hash: choice.hash.slice(0, HASH_LENGTH) };
+  } catch (error) {
+    if (error instanceof ProgramFailure) throw new ModuleError(`${error.message}\n${error.stderr}`.trimEnd());
+    throw error;
+  }
+}
+
+function locate(path: string, directory: string): string {
+  const local = resolve(directory, path);
+  if (path !== '' && existsSync(local)) return local;
+  const folders = /[/\\]/.test(path) ? [] : (process.env['PATH'] ?? '').split(delimiter);
+  const found = folders.flatMap((folder) => [join(folder, path), join(folder, `${path}.exe`)]).find(isFile);
+  if (found !== undefined) return resolve(found);
+  const advice = /\s/.test(path) ? ' Give its arguments separately, as in: --bin python3 -- node.py' : '';
+  throw new ModuleError(`program not found: "${path}".${advice}`);
+}
+
+function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
 }

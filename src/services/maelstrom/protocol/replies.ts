@@ -1,7 +1,45 @@
+import { Findings } from '../../../checkers/core/findings.ts';
+import type { Guarantee } from '../../../checkers/core/guarantee.ts';
+import { verdictOf } from '../../../checkers/core/verdict.ts';
 import { isPlainObject } from '../../../history/canonical.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
+import { cite, sentence } from '../../../history/text/sentence.ts';
 import { abbreviate, type Body } from './envelope.ts';
-import { ERROR_CODES } from './error-codes.ts';
+
+export type ErrorName =
+  | 'timeout'
+  | 'node-not-found'
+  | 'not-supported'
+  | 'temporarily-unavailable'
+  | 'malformed-request'
+  | 'crash'
+  | 'abort'
+  | 'key-does-not-exist'
+  | 'key-already-exists'
+  | 'precondition-failed'
+  | 'txn-conflict';
+
+/** An error code that Maelstrom defines. */
+interface ErrorCode {
+  readonly code: number;
+  /** Whether the request certainly had no effect, and never will. */
+  readonly isDefinite: boolean;
+}
+
+/** Maelstrom's error codes by name (its resources/errors.edn). Any other code is indefinite. */
+export const ERROR_CODES: Readonly<Record<ErrorName, ErrorCode>> = {
+  timeout: { code: 0, isDefinite: false },
+  'node-not-found': { code: 1, isDefinite: true },
+  'not-supported': { code: 10, isDefinite: true },
+  'temporarily-unavailable': { code: 11, isDefinite: true },
+  'malformed-request': { code: 12, isDefinite: true },
+  crash: { code: 13, isDefinite: false },
+  abort: { code: 14, isDefinite: true },
+  'key-does-not-exist': { code: 20, isDefinite: true },
+  'key-already-exists': { code: 21, isDefinite: true },
+  'precondition-failed': { code: 22, isDefinite: true },
+  'txn-conflict': { code: 30, isDefinite: true },
+};
 
 /** The `code` of a reply that does not have the form that the workload specifies. */
 export const MALFORMED_REPLY = 'malformed reply';
@@ -85,3 +123,29 @@ export function integerIn(reply: Body, name: string, value: unknown = fieldOf(re
   if (typeof value !== 'number' || !Number.isInteger(value)) throw malformed(reply, `an integer in "${name}"`);
   return value;
 }
+
+const PREFIX = `${MALFORMED_REPLY}: `;
+
+/** Other guarantees treat a malformed reply as an unknown outcome, so this guarantee has to report it. */
+export const VALID_REPLIES: Guarantee = {
+  name: 'valid-replies',
+  promise: 'Each reply has the type and the fields that the workload specifies.',
+  evidence: 'black-box',
+  isPrefixClosed: true,
+  anomalies: { 'malformed-reply': 'A node sent a reply that does not follow the protocol.' },
+  check(history) {
+    const findings = new Findings();
+    for (const operation of history.invocations) {
+      const { completion } = operation;
+      const error = completion?.error;
+      if (typeof error === 'string' && error.startsWith(PREFIX))
+        findings.add(
+          'malformed-reply',
+          () =>
+            sentence`${operation} had a malformed reply${cite.entries(completion!)}: ${error.slice(PREFIX.length)}.`,
+        );
+    }
+    const replies = history.invocations.filter(({ outcome }) => outcome === 'ok').length;
+    return verdictOf(findings.all(), { replies }, replies === 0 ? 'no operation succeeded' : undefined);
+  },
+};

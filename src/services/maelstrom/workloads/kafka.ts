@@ -1,6 +1,6 @@
 import type { Task } from '../../../simulation/task.ts';
 import type { Completion, PlannedOperation } from '../../../workloads/planned-operation.ts';
-import type { Connection } from '../protocol/connection.ts';
+import type { Connection } from '../protocol/client.ts';
 import { entriesIn, integerIn, malformed, RequestFailure } from '../protocol/replies.ts';
 import type { ProgramWorkloadDefinition } from './program-workload.ts';
 

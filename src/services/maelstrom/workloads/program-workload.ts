@@ -3,6 +3,8 @@ import type { Tradeoff } from '../../../checkers/core/guarantee.ts';
 import { unlessUntested } from '../../../checkers/core/untested.ts';
 import { PROBE, PROBE_OBSERVATION } from '../../../checkers/recovery/probes.ts';
 import { RECOVERY } from '../../../checkers/recovery/recovery.ts';
+import { stableLatencies } from '../../../checkers/set-full/check-set-full.ts';
+import type { History } from '../../../history/history.ts';
 import type { Host } from '../../../simulation/host.ts';
 import type { Message } from '../../../simulation/request.ts';
 import type { PlannedClient } from '../../../simulation/topology.ts';
@@ -10,17 +12,29 @@ import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import type { Client } from '../../../workloads/client-program.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import type { OperationMessages } from '../../definition/tests/test-definition.ts';
-import { MaelstromClient, type Perform } from '../protocol/client.ts';
-import { Connection, type RequestBody } from '../protocol/connection.ts';
-import { VALID_REPLIES } from '../protocol/valid-replies.ts';
-import { MESSAGE_COUNTS, type Wire } from '../protocol/wire.ts';
-import { MESSAGE_STATISTICS } from './statistics.ts';
+import { Connection, MaelstromClient, type Perform, type RequestBody } from '../protocol/client.ts';
+import { VALID_REPLIES } from '../protocol/replies.ts';
+import { MESSAGE_COUNTS, type MessageCounts, type Wire } from '../protocol/wire.ts';
 
 /** Maelstrom's timeout of a client request. */
 const TIMEOUT_MICROS = 5_000_000;
 
 /** The time limit for final operations. It lets each client use all its attempts on two operations. */
 export const FINAL_OPERATIONS_MICROS = 150_000_000;
+
+/** Maelstrom's `msgs-per-op`: messages sent, divided by the invocations of clients. */
+const MESSAGE_STATISTICS: readonly Tradeoff[] = [
+  perOperation('messages', 'All messages', ({ clients, servers }) => clients + servers),
+  perOperation('client-messages', 'Messages from and to clients', ({ clients }) => clients),
+  perOperation('server-messages', 'Messages among nodes and services', ({ servers }) => servers),
+];
+
+/** Maelstrom's `stable-latencies`. Over several runs, each is the mean of the runs' values. */
+export const LATENCY_STATISTICS: readonly Tradeoff[] = [
+  latencyQuantile('median', 'The median', 0.5),
+  latencyQuantile('p95', 'The 95th percentile', 0.95),
+  latencyQuantile('max', 'The maximum', 1),
+];
 
 /** A workload for programs that speak Maelstrom's protocol. */
 export interface ProgramWorkload {
@@ -76,6 +90,32 @@ export function programWorkload(definition: ProgramWorkloadDefinition): ProgramW
         const connection = new Connection(host, wire, home, timeoutMicros);
         return new MaelstromClient(connection, workload.operations, sessionOf(connection));
       };
+    },
+  };
+}
+
+function perOperation(name: string, subject: string, select: (counts: MessageCounts) => number): Tradeoff {
+  return {
+    name,
+    meaning: `${subject}, including lost ones, for each client operation.`,
+    rate: { factor: 1, unit: 'per operation', decimals: 2 },
+    measure(history) {
+      const counts = history.observations(MESSAGE_COUNTS)[0]?.value as MessageCounts | undefined;
+      const observed = counts === undefined ? 0 : select(counts);
+      return { observed, of: counts === undefined ? 0 : history.invocations.length, example: undefined };
+    },
+  };
+}
+
+function latencyQuantile(name: string, subject: string, quantile: number): Tradeoff {
+  return {
+    name: `stable-latency-${name}`,
+    meaning: `${subject} of the time from the acknowledgement of an element to the last read that misses it.`,
+    rate: { factor: 1, unit: 'ms' },
+    measure(history: History) {
+      const millis = history.view(stableLatencies);
+      const observed = millis[Math.min(millis.length - 1, Math.floor(millis.length * quantile))];
+      return { observed: observed ?? 0, of: observed === undefined ? 0 : 1, example: undefined };
     },
   };
 }

@@ -1,6 +1,6 @@
+import { stagger } from '../../../workloads/combinators.ts';
 import type { PlannedOperation } from '../../../workloads/planned-operation.ts';
 import type { Random } from '../../../workloads/random.ts';
-import { stagger } from '../../../workloads/stagger.ts';
 import type { OperationGenerator } from '../../../workloads/workload.ts';
 
 /** The load of a run. */

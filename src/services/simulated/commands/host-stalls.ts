@@ -1,4 +1,4 @@
-import type { StallWindow, Threads, ThreadStall } from '../../../simulation/threads.ts';
+import type { StallWindow, Threads, ThreadStall } from '../../../simulation/operating-system.ts';
 import { describeCallers, nameOfCall } from '../../hosts/linux/call-sites.ts';
 import { encodeNumber, type Message, type Report } from '../../hosts/linux/messages.ts';
 import type { Session } from '../../hosts/linux/session.ts';

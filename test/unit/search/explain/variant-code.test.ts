@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { variantChanges } from '../../../../src/search/explain/variant-code.ts';
+import { variantChanges } from '../../../../src/search/explain/compare-code.ts';
 import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 
 const count = (text: string, character: string): number => text.split(character).length;

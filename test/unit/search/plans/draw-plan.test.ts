@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan, PlanRequest } from '../../../../src/definition/plan.ts';
 import { SPANNER } from '../../../../src/models/spanner/system.ts';
-import { keepWithinFaultModel } from '../../../../src/nemesis/within-fault-model.ts';
+import { keepWithinFaultModel } from '../../../../src/nemesis/fault-model.ts';
 import { drawPlan, simulatePlan, simulate, SYSTEMS } from '../../../helpers/bundled.ts';
 
 const REQUEST = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { lineOfSyntaxError, lineOfValue } from '../../../../src/search/plans/json-lines.ts';
+import { lineOfSyntaxError, lineOfValue } from '../../../../src/search/plans/scenario-file.ts';
 
 test.each([
   ['', 1],

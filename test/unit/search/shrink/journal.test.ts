@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Journal } from '../../../../src/search/shrink/journal.ts';
+import { Journal } from '../../../../src/search/shrink/shrink-case.ts';
 import type { Signature } from '../../../../src/search/shrink/signature.ts';
 import { plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';

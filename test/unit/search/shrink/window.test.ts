@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dropEarliest, dropLatest } from '../../../../src/search/shrink/window.ts';
+import { dropEarliest, dropLatest } from '../../../../src/search/shrink/time.ts';
 import { bestOf, crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 
 const range = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, i) => from + i);

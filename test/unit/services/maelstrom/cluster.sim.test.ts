@@ -6,7 +6,7 @@ import { caseOf, validateCase } from '../../../../src/search/cases/case-file.ts'
 import { withSkippedFaults } from '../../../../src/search/plans/skipped-faults.ts';
 import { shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
 import { signaturesOf } from '../../../../src/search/shrink/signature.ts';
-import { NEMESIS_KINDS } from '../../../../src/services/maelstrom/faults.ts';
+import { NEMESIS_KINDS } from '../../../../src/services/maelstrom/maelstrom-system.ts';
 import type { TracedMessage } from '../../../../src/simulation/trace.ts';
 import { exportSystem } from '../../../helpers/live/fake-runner.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { node, postgres, workloads } from '../../../../src/api/index.ts';
 import type { Plan } from '../../../../src/definition/plan.ts';
-import { sufficientSeeds } from '../../../../src/search/campaign/sufficient-seeds.ts';
+import { sufficientSeeds } from '../../../../src/search/campaign/choose-settings.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { serviceTest, unstartedSystem } from '../../../helpers/service-test.ts';
 

@@ -6,7 +6,7 @@ import { mix } from '../../../../simulation/hash.ts';
 import type { Host } from '../../../../simulation/host.ts';
 import type { Kernel } from '../../../../simulation/kernel.ts';
 import type { Node } from '../../../../simulation/node.ts';
-import type { Threads } from '../../../../simulation/threads.ts';
+import type { Threads } from '../../../../simulation/operating-system.ts';
 import { describeLimit, limitNamed } from '../../../definition/limits/limits.ts';
 import type {
   Connection,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../../../../src/checkers/core/verdict.ts';
-import type { Original } from '../../../../../src/definition/systems/original.ts';
+import type { Original } from '../../../../../src/definition/systems/system.ts';
 import type { SystemFacts } from '../../../../../src/report/html/report-view.ts';
 import { renderReport } from '../../../../../src/report/html/write-report.ts';
 import type { RunResult } from '../../../../../src/search/plans/run-result.ts';

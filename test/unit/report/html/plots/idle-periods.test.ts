@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { caseViewOf } from '../../../../../src/report/html/case/case-view.ts';
-import { binAt, binsOf } from '../../../../../src/report/html/plots/bins.ts';
-import { TimeScale } from '../../../../../src/report/html/plots/frame.tsx';
+import { binAt, binsOf, TimeScale } from '../../../../../src/report/html/plots/frame.tsx';
 import { activePeriods } from '../../../../../src/report/html/timeline/active-periods.ts';
 import { HistoryBuilder } from '../../../../helpers/report/history-builder.ts';
 

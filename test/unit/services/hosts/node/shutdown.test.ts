@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { readFaultStates } from '../../../../../src/checkers/core/cluster/fault-states.ts';
 import { History } from '../../../../../src/history/history.ts';
 import type { Fault } from '../../../../../src/nemesis/faults/catalogue.ts';
-import { deploymentEvents, versionedNames } from '../../../../../src/report/html/case/deployment.ts';
+import { deploymentEvents, versionedNames } from '../../../../../src/report/html/case/traffic.tsx';
 import { node } from '../../../../../src/services/definition/nodes/node.ts';
 import { implementationOf } from '../../../../../src/services/definition/nodes/node-definition.ts';
 import { during, runHosts, runPrograms, type ServiceRun } from '../../../../helpers/service-run.ts';
