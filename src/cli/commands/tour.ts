@@ -1,5 +1,5 @@
 import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
-import { CHECKS, tour } from '../../actions/tour/tour.ts';
+import { CHECKS, tour } from '../../actions/tour.ts';
 import { wrapLine } from '../../report/reporters/text/table.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import type { CommandDefinition } from '../command.ts';

@@ -24,7 +24,7 @@ import type { ProgramOptions } from './options.ts';
 import { INIT_CLIENT, type NodeEnvironment, ProgramNode } from './program-node.ts';
 import { bodyOf, type Envelope } from './protocol/envelope.ts';
 import { isClientId, Wire } from './protocol/wire.ts';
-import { addServices } from './services/services.ts';
+import { addServices } from './services.ts';
 import { stderrText } from './stderr-log.ts';
 import type { ProgramWorkload } from './workloads/program-workload.ts';
 

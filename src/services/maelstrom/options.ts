@@ -5,7 +5,7 @@ import { allHosts, type Test } from '../definition/tests/test.ts';
 import type { MaelstromSettings } from '../definition/tests/test-definition.ts';
 import type { EngineName } from '../hosts/engine.ts';
 import { isClientId } from './protocol/wire.ts';
-import { SERVICE_IDS } from './services/services.ts';
+import { SERVICE_IDS } from './services.ts';
 
 const ENGINES: readonly EngineName[] = ['wasi', 'supervisor', 'real-time'];
 const DISTRIBUTIONS = ['constant', 'uniform', 'exponential'] as const;

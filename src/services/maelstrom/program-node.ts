@@ -13,7 +13,7 @@ import type { Misbehavior } from './misbehavior.ts';
 import type { RequestBody } from './protocol/client.ts';
 import { abbreviate, bodyOf, type Envelope, envelopeOf, parseLine, ProtocolError } from './protocol/envelope.ts';
 import { isClientId } from './protocol/wire.ts';
-import { SERVICE_IDS } from './services/services.ts';
+import { SERVICE_IDS } from './services.ts';
 import { StderrLog, stderrText } from './stderr-log.ts';
 
 /** The sender of `init`. It is not a node of the simulation. */

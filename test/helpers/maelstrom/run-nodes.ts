@@ -6,7 +6,7 @@ import type { History } from '../../../src/history/history.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
 import { type Body, bodyOf, type Envelope, envelopeOf } from '../../../src/services/maelstrom/protocol/envelope.ts';
 import { Wire } from '../../../src/services/maelstrom/protocol/wire.ts';
-import { addServices } from '../../../src/services/maelstrom/services/services.ts';
+import { addServices } from '../../../src/services/maelstrom/services.ts';
 import { type MaelstromOptions, maelstromWorkload } from '../../../src/services/maelstrom/workloads/catalogue.ts';
 import { FINAL_OPERATIONS_MICROS } from '../../../src/services/maelstrom/workloads/program-workload.ts';
 import { scheduleOperations } from '../../../src/services/maelstrom/workloads/schedule.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../../../src/checkers/linearizability/spec.ts';
 import type { Body } from '../../../../src/services/maelstrom/protocol/envelope.ts';
-import { lastWriteWinsStore, sequentialStore } from '../../../../src/services/maelstrom/services/services.ts';
+import { lastWriteWinsStore, sequentialStore } from '../../../../src/services/maelstrom/services.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 import { type FakeNode, proxyTo, runNodes } from '../../../helpers/maelstrom/run-nodes.ts';
 import { rootIn, type Step } from '../../../helpers/maelstrom/transaction-nodes.ts';

@@ -1,11 +1,11 @@
-import { canonicalText } from '../../../history/canonical.ts';
-import { parseJson } from '../../../history/json/exact-json.ts';
-import type { Host } from '../../../simulation/host.ts';
-import type { Place } from '../../../simulation/node.ts';
-import type { Simulation } from '../../../simulation/simulation.ts';
-import { abbreviate, type Body, bodyOf, type Envelope, envelopeOf } from '../protocol/envelope.ts';
-import { ERROR_CODES, type ErrorName } from '../protocol/replies.ts';
-import type { Wire } from '../protocol/wire.ts';
+import { canonicalText } from '../../history/canonical.ts';
+import { parseJson } from '../../history/json/exact-json.ts';
+import type { Host } from '../../simulation/host.ts';
+import type { Place } from '../../simulation/node.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import { abbreviate, type Body, bodyOf, type Envelope, envelopeOf } from './protocol/envelope.ts';
+import { ERROR_CODES, type ErrorName } from './protocol/replies.ts';
+import type { Wire } from './protocol/wire.ts';
 
 /** Returns the reply to a request of `client`; undefined for an unknown type of request. */
 type Service = (client: string, request: Body) => Body | undefined;
