@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCli } from '../../src/cli/run-cli.ts';
 import { loadTests } from '../../src/services/definition/tests/load-test.ts';
-import { STORE_NAMES } from '../../src/services/init/stores.ts';
+import { STORE_NAMES } from '../../src/services/init/service.ts';
 import { entryFile } from '../../src/support/package-files.ts';
 import { writeProject } from '../helpers/project.ts';
 import { runCliIn } from '../helpers/run-cli-here.ts';

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { writeLogs } from '../../src/search/cases/logs.ts';
-import { writeFiles } from '../../src/services/support/write-files.ts';
+import { writeFiles } from '../../src/services/support/folder-image.ts';
 import { runCliHere, runCliIn } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

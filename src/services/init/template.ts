@@ -1,6 +1,5 @@
 import { inspect } from 'node:util';
-import type { Service } from './service.ts';
-import { isSql, type Store } from './stores.ts';
+import { isSql, type Service, type Store } from './service.ts';
 
 /** Returns the source text of a first test for the service. */
 export function formatTest(name: string, service: Service): string {

@@ -1,16 +1,18 @@
 // Decides whether clients noticed a live run's faults. A busy machine also causes timeouts and slow responses, so one
 // error during a fault proves nothing. Instead, we compare the time during faults with the time between them. Samples
 // are time slices rather than operations, since a single machine stall hits all clients at once.
-import type { FaultEffect } from '../../checkers/core/claims/claim-result.ts';
+import { isAnswered } from '../../checkers/availability/answers.ts';
+import { type ErrorCount, type FaultEffect, mergeErrors } from '../../checkers/core/claims/claim-result.ts';
 import { finalPhaseStart } from '../../checkers/core/cluster/phases.ts';
 import type { RunOutput } from '../../definition/run.ts';
 import { type FaultInterval, faultIntervals, recordedMiss } from '../../history/fault-intervals.ts';
 import type { History, Invocation } from '../../history/history.ts';
+import { patternOf } from '../../history/text/plain-text.ts';
+import { plainValue } from '../../history/text/values.ts';
 import { findFault } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { NANOS_PER_MILLI } from '../../support/units.ts';
-import { countErrors, groupErrors, messageOf } from './client-error-counts.ts';
 
 const SLICE_NANOS = 100 * NANOS_PER_MILLI;
 /** The significance level. It is low because a run makes dozens of comparisons. */
@@ -161,4 +163,25 @@ function isMoreFrequent(sample: readonly boolean[], control: readonly boolean[])
   for (let k = hits; k <= Math.min(sample.length, allHits); k++)
     chance += Math.exp(logChoose(sample.length, k) + logChoose(control.length, allHits - k) - logChoose(size, allHits));
   return chance < SIGNIFICANCE;
+}
+
+/**
+ * The operations that ended with an error, grouped by message, most frequent first. A rejection that the workload
+ * declares, such as `card declined`, is an answer and not an error.
+ */
+function groupErrors(history: History, invocations: readonly Invocation[]): readonly (readonly Invocation[])[] {
+  const failed = invocations.filter((one) => one.completion?.error !== undefined && !isAnswered(history, one));
+  const groups = groupBy(failed, (one) => patternOf(messageOf(one)));
+  return [...groups.values()].sort((a, b) => b.length - a.length);
+}
+
+/** The errors of all clients, most frequent first. */
+export function countErrors(history: History): readonly ErrorCount[] {
+  const failed = groupErrors(history, history.invocations).flat();
+  return mergeErrors(failed.map((one) => ({ error: messageOf(one), count: 1 })));
+}
+
+function messageOf({ completion }: Invocation): string {
+  const error = completion?.error;
+  return typeof error === 'string' ? error : plainValue(error);
 }

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +7,8 @@ import type { Ending, RunOutput } from '../../definition/run.ts';
 import type { RunContext } from '../../definition/systems/system.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { entryFile } from '../../support/package-files.ts';
-import { type ServiceTest, supervisedRolesOf } from '../definition/tests/test.ts';
+import type { GatewayReport } from '../definition/nodes/live-role.ts';
+import { type ServiceTest, supervisedRolesOf, type Test } from '../definition/tests/test.ts';
 import { inNamespaces, SEARCH_PATH } from '../support/machine.ts';
 import { endWithThisProcess, forEachLine, killAfterThisProcess, unlessExited } from '../support/processes.ts';
 import { SERVICE_PROGRAMS } from '../support/programs.ts';
@@ -17,7 +18,6 @@ import { usesProxies } from './doctor.ts';
 import { monotonicNanos, type Report, type Request } from './driver/messages.ts';
 import { Evidence } from './evidence.ts';
 import { withClientView } from './fault-effects.ts';
-import { Gateways } from './gateways.ts';
 
 /** How long the driver gets to stop or exit on request. A client may be blocking it. */
 const GRACE_MILLIS = 5_000;
@@ -129,4 +129,54 @@ function startDriver(isIsolated: boolean, env: NodeJS.ProcessEnv): ChildProcess 
     unlessExited(() => process.kill(-pid, 'SIGKILL'));
     cancel();
   });
+}
+
+/**
+ * The gateway processes for a test's already running servers. Each gateway drops its database when its channel to this
+ * process closes, so cleanup happens even if this process is killed.
+ */
+class Gateways {
+  /** Gateway ports by role. The promise never settles if a gateway fails. */
+  readonly ports: Promise<Readonly<Record<string, number>>>;
+  /** Notes for the result. Complete once `ports` has settled. */
+  readonly caveats: string[] = [];
+  readonly #children: ChildProcess[] = [];
+  readonly #exits: Promise<unknown>[] = [];
+  #isClosing = false;
+
+  constructor({ nodes }: Pick<Test, 'nodes'>, onFailure: (message: string) => void) {
+    const entries = Object.entries(nodes).flatMap(([role, { live }]) => {
+      if (live?.server === undefined) return [];
+      // Detach the gateway, so that Ctrl-C doesn't kill it before it has dropped its database.
+      const child = fork(entryFile(SERVICE_PROGRAMS.storeGateway), {
+        detached: true,
+        execArgv: [],
+        stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      });
+      this.#children.push(child);
+      this.#exits.push(new Promise((resolve) => child.on('exit', resolve).on('error', resolve)));
+      child.on('disconnect', () => this.#isClosing || onFailure(`${role}: the gateway to its server has exited.`));
+      // Send the server's details as a message. On the command line, the password would be visible to other users.
+      child.send(live.server);
+      return new Promise<[string, number]>((resolve) => {
+        child.on('message', (report: GatewayReport) => {
+          if ('error' in report) return onFailure(`${role}: ${report.error}`);
+          if (report.isPrivileged) this.caveats.push(describeRisk(role));
+          resolve([role, report.port]);
+        });
+      });
+    });
+    this.ports = Promise.all(entries).then((ports) => Object.fromEntries(ports));
+  }
+
+  /** Waits until the databases are removed. */
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    for (const child of this.#children) if (child.connected) child.disconnect();
+    await Promise.all(this.#exits);
+  }
+}
+
+function describeRisk(role: string): string {
+  return `The user in the "url" of ${role} may change the whole server. capcheck refuses the requests that it recognizes, but others, such as code built at run time, can reach other databases. Use a restricted user; see docs/how-to/running-database.md.`;
 }

@@ -5,9 +5,8 @@ import { Redactor } from '../../definition/secrets/redactor.ts';
 import { LastOutput } from '../../history/text/output.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { migratingRolesOf } from '../definition/nodes/migrations.ts';
-import { type NamedPorts, namedPortsOf } from '../definition/nodes/named-ports.ts';
+import { type NamedPorts, namedPortsOf, possibleWorkersOf } from '../definition/nodes/named-ports.ts';
 import type { PreparedNode } from '../definition/nodes/node-implementation.ts';
-import { possibleWorkersOf } from '../definition/nodes/workers.ts';
 import { LogWatcher } from '../definition/servers/log-watcher.ts';
 import { ownFaultsOf } from '../definition/tests/defined-faults.ts';
 import { buildTestTopology } from '../definition/tests/describe-test.ts';
@@ -25,8 +24,7 @@ import {
 import { limitsOf } from '../definition/tests/test-faults.ts';
 import { secretsOf } from '../runs/with-secrets.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
-import type { SupervisedHosts } from './commands/supervised-role.ts';
-import { prepareSupervised } from './commands/supervised-role.ts';
+import { prepareSupervised, type SupervisedHosts } from './commands/supervised-role.ts';
 import { RoleOperator } from './role-operator.ts';
 import { loadSharedModules } from './test-process.ts';
 

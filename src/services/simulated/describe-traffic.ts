@@ -4,11 +4,45 @@ import type { TracedCall, TracedMessage } from '../../simulation/trace.ts';
 import type { Protocol, Request } from '../definition/calls/protocol.ts';
 import { lineOf } from '../definition/calls/source-line.ts';
 import { Transcript } from '../definition/calls/transcript.ts';
-import { attributeMessages, type Exchange } from './attribute-messages.ts';
 
 const MAX_CHARACTERS = 300;
 
 const CONTROL_SEGMENTS = { syn: 'connect', 'syn-ack': 'accept', fin: 'close' } as const;
+
+/** A request that is never answered, for example after a crash, counts as open for this long. */
+const MAX_UNANSWERED_MICROS = 5_000_000;
+
+/**
+ * A traced message with its decoded content. For a reply, `answers` lists the calls that it fully or partly answers.
+ */
+export interface Exchange extends TracedMessage {
+  readonly connection?: string | undefined;
+  readonly answers?: readonly TracedCall[];
+}
+
+/** A sequence of messages, each triggered by the previous one. A later message may reveal the chain's operation. */
+interface Chain {
+  operation: number;
+  isGuessed: boolean;
+  /**
+   * The host on which the chain started, and the operations that were in progress there at the time. Set only for a
+   * chain started by a `command()` host, until the chain leads to a reply.
+   */
+  start?: { readonly host: string; readonly open: readonly number[] } | undefined;
+}
+
+interface Arrival {
+  readonly chain: Chain;
+  /** The connection on which the receiver sent its first message after this arrival. */
+  continuedOn?: string | undefined;
+}
+
+/** A request for an operation, from its arrival at a host until its reply. */
+interface Service {
+  readonly operation: number;
+  readonly fromMicros: number;
+  readonly toMicros: number;
+}
 
 /**
  * Replaces the bytes in the segments and datagrams of a trace by readable text. Segments without data get kinds of their own.
@@ -96,4 +130,95 @@ function joinSplitWrites(messages: readonly TracedMessage[]): readonly TracedMes
     const later = arrivalOf(first) > arrivalOf(message) ? first : message;
     return [{ ...later, segment: { ...segment, data: first.segment.data + segment.data } }];
   });
+}
+
+/**
+ * Corrects which operation each message belongs to. A reply inherits from its request, and any other message from the
+ * message that woke its sender. A command can only be working on requests that it hasn't answered yet.
+ *
+ * The kernel attributes a message to the operation whose event sent it. That is wrong when one request wakes another
+ * (say, a commit that releases a lock), and for commands, whose threads all share one timer.
+ */
+export function attributeMessages(
+  messages: readonly Exchange[],
+  isCommand: (host: string) => boolean,
+): readonly TracedMessage[] {
+  const answeredAt = new Map(
+    messages.flatMap(({ answers = [], sentMicros }) => answers.map((call) => [call, sentMicros])),
+  );
+  const ofCalls = new Map<TracedCall | undefined, Chain>();
+  const ofConnections = new Map<string | undefined, Chain>();
+  /** Message arrivals, keyed by receiver, time and the operation that the kernel assigned. */
+  const arrived = new Map<string, Arrival>();
+  const services = new Map<string, readonly Service[]>();
+
+  /** The client of each operation, and the time of the reply to its latest request. */
+  const clients = new Map<number, { readonly host: string; readonly untilMicros: number }>();
+
+  const chainOfCommand = ({ from: host, sentMicros, connection }: Exchange, trigger: Arrival | undefined): Chain => {
+    const unanswered = services.get(host)!.filter(({ toMicros }) => toMicros > sentMicros);
+    services.set(host, unanswered);
+    const open = unanswered.filter(({ fromMicros }) => fromMicros <= sentMicros).map(({ operation }) => operation);
+    const isOwn = (chain: Chain): boolean =>
+      chain.start?.host === host && (chain.operation < 0 || open.includes(chain.operation));
+    // An arrival is assumed to trigger messages on only one connection. Messages on other connections may come from
+    // another thread.
+    const cause = trigger && (trigger.continuedOn ??= connection) === connection ? trigger.chain : undefined;
+    if (cause !== undefined && isOwn(cause)) return cause;
+    if (cause !== undefined && open.includes(cause.operation)) return { ...cause, start: { host, open } };
+    const likely = [ofConnections.get(connection)?.operation, trigger?.chain.operation];
+    const operation = open.length === 1 ? open[0]! : (likely.find((one) => open.includes(one ?? -1)) ?? -1);
+    return { operation, isGuessed: true, start: { host, open } };
+  };
+
+  const chainOf = (message: Exchange): Chain => {
+    const { from, sentMicros, operation, answers, kind, connection } = message;
+    const trigger = arrived.get(`${from} ${sentMicros} ${operation}`);
+    const request = ofCalls.get(answers?.[0]);
+    if (request !== undefined && trigger?.chain.start?.host === from) conclude(trigger.chain, request);
+    // A reply normally belongs to its request's operation, but only while that operation is still waiting. The reply to
+    // a worker's blocking call belongs to the operation that supplied the work.
+    const isAwaited = (chain: Chain): boolean =>
+      chain.start !== undefined || sentMicros <= (clients.get(chain.operation)?.untilMicros ?? -1);
+    if (request !== undefined && isAwaited(request)) return request;
+    // The kernel's attribution can only be improved for a command that has received requests in a known protocol.
+    if (services.has(from) && (kind === 'request' || kind === 'connect')) return chainOfCommand(message, trigger);
+    const earlier = kind === 'retransmission' || kind === 'response' ? ofConnections.get(connection) : undefined;
+    // A handshake reply has no call to inherit from, and no trigger either if the server delayed it. Fall back to the
+    // connection's previous message.
+    return trigger?.chain ?? (earlier?.start === undefined ? { operation, isGuessed: false } : earlier);
+  };
+
+  const chains = messages.map((message) => {
+    const { from, to, arrivals, operation, connection, calls = [] } = message;
+    const chain = chainOf(message);
+    ofConnections.set(connection, chain);
+    for (const { micros, isLost } of arrivals) if (!isLost) arrived.set(`${to} ${micros} ${operation}`, { chain });
+    for (const call of calls) {
+      ofCalls.set(call, chain);
+      if (chain.operation < 0) continue;
+      const host = clients.get(chain.operation)?.host ?? from;
+      if (host === from) clients.set(chain.operation, { host, untilMicros: answeredAt.get(call) ?? Infinity });
+      if (!isCommand(to)) continue;
+      const fromMicros = arrivals[0]?.micros ?? message.sentMicros;
+      const toMicros = answeredAt.get(call) ?? fromMicros + MAX_UNANSWERED_MICROS;
+      services.set(to, [...(services.get(to) ?? []), { operation: chain.operation, fromMicros, toMicros }]);
+    }
+    return chain;
+  });
+  return messages.map(({ answers: _, connection: __, ...message }, i) => {
+    const { operation, isGuessed } = chains[i]!;
+    return { ...message, operation, ...(isGuessed && operation >= 0 && { isGuessed }) };
+  });
+}
+
+/**
+ * Assigns a chain to the operation whose reply it led to. The result is marked as a guess if the chain was triggered by
+ * a different request, or started before this request arrived.
+ */
+function conclude(chain: Chain, { operation, isGuessed }: Chain): void {
+  const wasOpen = chain.start!.open.includes(operation);
+  chain.isGuessed = isGuessed || !wasOpen || (!chain.isGuessed && chain.operation !== operation);
+  if (wasOpen) chain.operation = operation;
+  chain.start = undefined;
 }

@@ -16,8 +16,14 @@ import { phasesFor } from '../../workloads/workload.ts';
 import { CallLayer } from '../definition/calls/call-layer.ts';
 import { httpProtocol } from '../definition/calls/http-protocol.ts';
 import type { Protocol } from '../definition/calls/protocol.ts';
-import { hostsOf, isAtomic, isSupervised, type ServiceTest, supervisedRolesOf } from '../definition/tests/test.ts';
-import { describeUnresolved } from '../definition/tests/unresolved-names.ts';
+import {
+  describeUnresolved,
+  hostsOf,
+  isAtomic,
+  isSupervised,
+  type ServiceTest,
+  supervisedRolesOf,
+} from '../definition/tests/test.ts';
 import { probeOptionsOf } from '../runs/recovery-probes.ts';
 import { SimulatedProbes } from '../runs/simulated-probes.ts';
 import { CallWatch } from './call-watch.ts';

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import type { Ending } from '../../definition/run.ts';
 import type { Exit } from '../../history/text/exit.ts';
 import type { LastOutput } from '../../history/text/output.ts';
+import { type FaultKind, findFault, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
 import type { CustomKind } from '../../nemesis/faults/custom.ts';
 import { Future } from '../../simulation/future.ts';
 import type { Host } from '../../simulation/host.ts';
@@ -12,8 +13,14 @@ import { zonePlace } from '../../simulation/topology.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { describeFailedMigration, describeMigration, MIGRATION_MILLIS } from '../definition/nodes/migrations.ts';
-import { type NamedPorts, PortWait } from '../definition/nodes/named-ports.ts';
 import {
+  describeNotListening,
+  type NamedPorts,
+  PortWait,
+  WORKER_IDLE_MILLIS,
+} from '../definition/nodes/named-ports.ts';
+import {
+  describeAbandoned,
   describeExits,
   describeReadyError,
   describeSlowStart,
@@ -26,14 +33,12 @@ import {
   startOrderOf,
   startTimeoutOf,
 } from '../definition/nodes/role-life.ts';
-import { describeNotListening, WORKER_IDLE_MILLIS } from '../definition/nodes/workers.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
 import { allHosts, hostsOf, isSupervised, type ServiceTest } from '../definition/tests/test.ts';
 import type { Launch } from '../hosts/linux/session.ts';
 import { LEFT_OUT } from '../runs/fault-performer.ts';
 import type { Cluster } from './cluster.ts';
 import type { SupervisedHosts } from './commands/supervised-role.ts';
-import { isDamaged, replaceHost } from './damaged-hosts.ts';
 import { HookProcess } from './hook-process.ts';
 import { awaitStart, type Start } from './readiness.ts';
 import { SimulatedFaults } from './simulated-faults.ts';
@@ -387,4 +392,22 @@ export class RoleOperator implements Operator {
   #remaining(role: string): readonly string[] {
     return hostsOf(this.#test, role).filter((name) => !this.#hooks.lost.includes(name));
   }
+}
+
+/** Whether a fault has destroyed durable data of a host. Refusing to start is then a correct reaction. */
+function isDamaged({ recorder }: Simulation, host: string): boolean {
+  return recorder.operations.some(({ process, f, value }) => {
+    const kind = f.replace(/^start-/, '');
+    if (process !== 'nemesis' || findFault(kind) === undefined || !isDiskDamage(kind as FaultKind)) return false;
+    return (value as { targets: readonly string[] }).targets.includes(host);
+  });
+}
+
+/** Turns a host off, and sends its clients to another one, as an operator would. */
+function replaceHost(simulation: Simulation, host: string, substitute: string): void {
+  const { substitutes, recorder } = simulation;
+  simulation.crash(simulation.nodeNamed(host));
+  for (const [replaced, current] of substitutes) if (current === host) substitutes.set(replaced, substitute);
+  substitutes.set(host, substitute);
+  recorder.observe('nemesis', 'caveats', [describeAbandoned(host)]);
 }

@@ -7,6 +7,7 @@ import { History } from '../../history/history.ts';
 import type { EventLog } from '../../simulation/digest.ts';
 import { entryFile } from '../../support/package-files.ts';
 import { slowStepReporter } from '../../support/slow-steps.ts';
+import { maxStepMillis } from '../../support/step-limit.ts';
 import type { TestOrigin } from '../definition/tests/test.ts';
 import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import {
@@ -21,7 +22,6 @@ import {
   type ThreadMessage,
 } from './thread-protocol.ts';
 import type { Survey } from './timing.ts';
-import { waitForReply } from './watchdog.ts';
 
 /** Large enough that most objects of a run die young. */
 const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
@@ -31,6 +31,9 @@ const NO_PROGRESS =
 const POLL_MILLIS = 50;
 /** The time that an interrupted thread has to finish its trial. */
 const GRACE_MILLIS = 10_000;
+
+const CHECK_MILLIS = 5_000;
+const IDLE_CPU_MILLIS = 5;
 
 /** A generator that yields before each blocking wait. The yielded value is the number of messages received so far. */
 type Waits<Result> = Generator<number, Result, void>;
@@ -163,4 +166,38 @@ export class RunThread {
 
 function complete<Result>(waits: Waits<Result>): Result {
   for (let wait = waits.next(); ; wait = waits.next()) if (wait.done) return wait.value;
+}
+
+/**
+ * Blocks until a thread has posted more than `replies` replies. This catches infinite loops that the step counter
+ * misses, such as a runaway regular expression.
+ *
+ * @param onWait called every few seconds
+ * @returns false if the thread is stuck
+ */
+export function waitForReply(counters: Int32Array, replies: number, onWait?: () => void): boolean {
+  const limit = maxStepMillis();
+  let progress = Atomics.load(counters, PROGRESS);
+  let checkedAt = cpuMillis();
+  let stuckMillis = 0;
+  while (Atomics.load(counters, REPLIES) === replies) {
+    // A wake-up may be a late notification for an earlier message, so check the counter again.
+    if (Atomics.wait(counters, REPLIES, replies, CHECK_MILLIS) !== 'timed-out') continue;
+    onWait?.();
+    const used = cpuMillis() - checkedAt;
+    checkedAt += used;
+    // Count CPU time rather than real time, since a busy machine can delay a thread for minutes. Real time is used only
+    // if the process is idle. CPU time is summed over all threads, so cap it at the interval, which is the most that
+    // one thread can use.
+    stuckMillis += used < IDLE_CPU_MILLIS ? CHECK_MILLIS : Math.min(used, CHECK_MILLIS);
+    const latest = Atomics.load(counters, PROGRESS);
+    if (latest !== progress || Atomics.load(counters, SUPERVISED) === 1) [progress, stuckMillis] = [latest, 0];
+    if (stuckMillis >= limit) return false;
+  }
+  return true;
+}
+
+function cpuMillis(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }

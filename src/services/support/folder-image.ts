@@ -1,5 +1,5 @@
 import { lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 /** A file, a link or a folder in memory. */
 export type Image =
@@ -23,4 +23,12 @@ export function writeImage(path: string, image: Image): void {
   if ('bytes' in image) return writeFileSync(path, image.bytes, { mode: image.mode });
   mkdirSync(path, { mode: image.mode, recursive: true });
   for (const [name, entry] of image.entries) writeImage(join(path, name), entry);
+}
+
+/** Writes a map of relative paths to contents into a folder, creating subfolders as needed. */
+export function writeFiles(folder: string, texts: Readonly<Record<string, string>>): void {
+  for (const [name, text] of Object.entries(texts)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
 }

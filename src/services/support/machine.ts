@@ -1,5 +1,15 @@
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  statSync,
+} from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from '../../support/jiti.ts';
@@ -9,6 +19,9 @@ export const SEARCH_PATH: string = [
   ...[process.env['PATH'] ?? '', '/usr/sbin', '/sbin'],
   ...(process.platform === 'darwin' ? homebrewFolders() : []),
 ].join(':');
+
+/** Linux reads this much of a script's first line. */
+const MAX_LINE_BYTES = 256;
 
 /** Homebrew does not link the programs of versioned packages, such as `postgresql@17`. */
 function homebrewFolders(): readonly string[] {
@@ -159,4 +172,16 @@ export function whyNoNamespaces(): string | undefined {
   if (missing.length > 0) return `${missing.join(', ')} ${missing.length === 1 ? 'is' : 'are'} not installed`;
   const failure = failureInNamespaces('ip', 'link', 'set', 'lo', 'up');
   return failure === undefined ? undefined : `not permitted on this machine: ${failure}`;
+}
+
+/** The path of a script's interpreter, or the name that it passes to `env`; undefined for any other file. */
+export function interpreterOf(path: string): string | undefined {
+  const start = Buffer.alloc(MAX_LINE_BYTES);
+  const fd = openSync(path, 'r');
+  try {
+    readSync(fd, start);
+  } finally {
+    closeSync(fd);
+  }
+  return /^#! *(?:\S*\/env +(?:-S +)?)?(\S+)/.exec(start.toString())?.[1];
 }

@@ -5,7 +5,7 @@ import type { Call } from '../../definition/calls/call.ts';
 import type { Exchange } from '../../definition/calls/exchange.ts';
 import { describeError, isClientBug } from '../../definition/clients/client-errors.ts';
 import { ClientContract, textOf } from '../../definition/clients/client-functions.ts';
-import { EXCHANGES } from '../../definition/clients/http/exchanges.ts';
+import { EXCHANGES } from '../../definition/clients/http/send.ts';
 import type { Capabilities, Footprint } from '../../definition/nodes/capabilities.ts';
 import type { Snapshot } from '../../definition/nodes/snapshot.ts';
 import { hostsOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';

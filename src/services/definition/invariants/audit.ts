@@ -1,5 +1,5 @@
+import { isPromise } from 'node:util/types';
 import { isPlainObject } from '../../../history/canonical.ts';
-import { Callbacks } from './callbacks.ts';
 
 /**
  * An audit stops after this many property reads, because proxies are slow. Even a check that compares all pairs of
@@ -11,6 +11,8 @@ const IDENTIFIER = /^[A-Za-z_]\w*$/;
 /** Stack frames of code that looks for fields such as `toJSON` and `size` on any object. */
 const GENERIC_READER = /[( ]node:|JSON\.stringify|node_modules[\\/](@?vitest|@?jest|chai|deep-eql|expect|loupe)/;
 const MAX_FIELDS_SHOWN = 8;
+
+const PREDICATE_METHODS = new Set(['every', 'some', 'filter', 'find', 'findIndex', 'findLast', 'findLastIndex']);
 
 /** Values that have the same shape, such as all outputs of one operation. */
 export interface Origin {
@@ -31,6 +33,8 @@ interface FieldRead {
 }
 
 type Trap = (target: object, key: string | symbol) => unknown;
+
+type Callback = (...args: unknown[]) => unknown;
 
 /**
  * Reruns a check on proxied data to see what it reads, and so whether its result was meaningful. The verdict itself
@@ -150,4 +154,36 @@ function describeAbsence({ origin, depth, name }: FieldRead): string | undefined
 
 function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
+}
+
+/** Tracks the return values of callbacks that a check passes to array methods. */
+class Callbacks {
+  /** Describes a callback result that the array method cannot use. */
+  lostResult: string | undefined;
+  /** Whether `every` was called, but only on empty lists. */
+  isEveryEmpty: boolean | undefined;
+  /** Maps each predicate, such as `some((x) => x < 0)`, to whether it has ever returned a value. */
+  readonly predicates: Map<string, boolean> = new Map();
+  /** How often the check read `undefined` from its data. Returning that value from a predicate counts as a result. */
+  undefinedReads = 0;
+
+  /** Wraps a callback that the check passed to an array method, in order to track what it returns. */
+  watch(method: string, list: readonly unknown[], callback: Callback): Callback {
+    if (method === 'every') this.isEveryEmpty = (this.isEveryEmpty ?? true) && list.length === 0;
+    const isPredicate = PREDICATE_METHODS.has(method);
+    // Identify callbacks by their source text, because each evaluation of the check creates new function objects.
+    const name = `${method}(${String(callback)})`;
+    return (...args) => {
+      const before = this.undefinedReads;
+      const result = callback(...args);
+      if (isPromise(result)) {
+        result.catch(() => undefined);
+        this.lostResult = `the ${method} callback returned a promise; a check must be synchronous`;
+      } else if (method === 'forEach' && result === false)
+        this.lostResult = 'the forEach callback returned false, which forEach ignores; use every() or a for loop';
+      if (isPredicate && this.predicates.get(name) !== true)
+        this.predicates.set(name, result !== undefined || this.undefinedReads > before);
+      return result;
+    };
+  }
 }

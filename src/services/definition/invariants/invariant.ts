@@ -17,8 +17,7 @@ import type { TestGuarantee, WorkloadCalls } from '../tests/call-types.ts';
 import { type FinalQuery, findAnswer } from '../tests/final-queries.ts';
 import { isAssertionError } from './assertion.ts';
 import { Audit } from './audit.ts';
-import { findCounterexamples, type Positions } from './counterexamples.ts';
-import { explainViolation, placeOf } from './explain-violation.ts';
+import { explainViolation, findCounterexamples, placeOf, type Positions } from './explain-violation.ts';
 import {
   type InvariantContext,
   type InvariantOptions,
@@ -27,8 +26,7 @@ import {
   type Source,
   type View,
 } from './invariant-context.ts';
-import { audited } from './origins.ts';
-import { verdictOfPass } from './vacuity.ts';
+import { audited, verdictOfPass } from './vacuity.ts';
 
 type Check = (context: InvariantContext) => unknown;
 

@@ -2,9 +2,13 @@ import { inspect } from 'node:util';
 import { isPromise } from 'node:util/types';
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
 import { type Verdict, verdictOf } from '../../../checkers/core/verdict.ts';
+import type { LinearizabilityOptions } from '../../../checkers/linearizability/check-linearizability.ts';
 import { linearizable } from '../../../checkers/linearizability/linearizable.ts';
 import type { Call, RejectionCondition, Spec } from '../../../checkers/linearizability/spec.ts';
+import { areEqual } from '../../../checkers/linearizability/state-equality.ts';
+import { SpecError } from '../../../checkers/linearizability/states.ts';
 import { announce } from '../../../definition/unused-guarantees.ts';
+import { canonicalText } from '../../../history/canonical.ts';
 import { declarationsOf } from '../../../history/declarations.ts';
 import type { History } from '../../../history/history.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
@@ -21,7 +25,6 @@ import {
   type TestGuarantee,
   type WorkloadCalls,
 } from '../tests/call-types.ts';
-import { checkModel } from './insertion-order.ts';
 import { matches, resolve, unknownOutput } from './placeholders.ts';
 
 /** The argument of `linearizableModel`. */
@@ -67,6 +70,9 @@ const BROKEN = 'broken';
 const MAX_STATE_LENGTH = 300;
 const INVALID_INITIAL =
   'linearizableModel(): "initial" must be an object that operations can change, such as { count: 0 }, or return one.';
+
+/** Step budget for confirming a violation without merging states. */
+const CONFIRMATION_STEPS = 200_000;
 
 /**
  * The `linearizable-model` guarantee: the service behaves like a sequential model in which each operation takes effect
@@ -244,4 +250,55 @@ function specOf({ fs, reads, rejectionsOf, apply }: Model, initial: unknown, for
 
 function invalid(problem: string): Error {
   return new InvalidTestError(`linearizableModel(): ${problem}`);
+}
+
+/**
+ * Checks a history against the spec of a model, whose states keep their order of insertion.
+ *
+ * Concurrent insertions can leave a Map's entries in many orders, and treating each as a separate state takes
+ * exponential time. Most models ignore the order, so these states are merged unless the model turns out to depend on
+ * it.
+ */
+function checkModel(history: History, spec: Spec, explain = true): Verdict {
+  // Trusting hints is safe here. Models can't declare hints, and can't compare objects by identity because each step
+  // gets a cloned state.
+  const check = (options: LinearizabilityOptions): Verdict =>
+    linearizable({ ...options, trustHints: true }).check(history);
+  let verdict: Verdict;
+  try {
+    verdict = check({ spec: ignoringOrder(spec), explain });
+  } catch (error) {
+    if (!(error instanceof SpecError)) throw error;
+    return check({ spec, explain });
+  }
+  // A passing verdict is safe: its linearization was replayed with the entries in their true order.
+  if (verdict.verdict !== 'violated') return verdict;
+  const exact = check({ spec, explain: false, stepBudget: CONFIRMATION_STEPS });
+  return exact.verdict === 'holds' || exact.verdict === 'vacuous' ? exact : verdict;
+}
+
+/**
+ * Wraps a spec so that states which differ only in entry order are merged. As a safeguard, each step also runs with the
+ * entries reversed, and throws a SpecError if the outcome differs.
+ */
+function ignoringOrder(spec: Spec): Spec {
+  return {
+    ...spec,
+    key: sorted,
+    step(state, call) {
+      const next = spec.step(state, call);
+      const reversed = resolve(state, undefined, (entries) => entries.reverse());
+      if (areEqual(sorted(new Set(next)), sorted(new Set(spec.step(reversed, call))))) return next;
+      throw new SpecError(spec, 'its outcomes depend on the order of insertion.');
+    },
+  };
+}
+
+function sorted(state: unknown): unknown {
+  return resolve(state, undefined, (entries) =>
+    entries
+      .map((entry) => ({ entry, text: canonicalText(entry) }))
+      .sort((a, b) => (a.text < b.text ? -1 : 1))
+      .map(({ entry }) => entry),
+  );
 }

@@ -1,7 +1,6 @@
 import { checkOptions } from '../../../support/unknown-name-error.ts';
-import { writeFiles } from '../../support/write-files.ts';
-import { SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
-import { graceOf } from './grace.ts';
+import { writeFiles } from '../../support/folder-image.ts';
+import { graceOf, SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
 import type { Argv, HostContext, ProcessCommand, RoleContext, RoleHooks, StartContext } from './live-role.ts';
 import { checkMigrations, type MigrationOptions } from './migrations.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';

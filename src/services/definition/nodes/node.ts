@@ -1,20 +1,20 @@
 import { existsSync, realpathSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
+import { isBuiltin } from 'node:module';
 import { entryFile } from '../../../support/package-files.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { checkOptions } from '../../../support/unknown-name-error.ts';
 import { isTypeScript } from '../../support/modules/project.ts';
 import { usesProjectCompiler } from '../../support/modules/project-compiler.ts';
+import { isPath, type Loader, resolveModule } from '../../support/modules/resolve.ts';
 import { nodeArgv } from '../../support/processes.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
-import { SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
+import { graceOf, SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
 import { ServiceError } from '../tests/service-error.ts';
-import { graceOf } from './grace.ts';
 import type { StartContext } from './live-role.ts';
 import { checkMigrations, type MigrationOptions } from './migrations.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
 import { HOME, type NodeImplementation } from './node-implementation.ts';
-import { Replacements } from './replacements.ts';
 import { checkWorkingFolder, workingFolder } from './working-folder.ts';
 
 /** Makes jiti follow the `paths` of tsconfig.json. */
@@ -178,4 +178,58 @@ export function nodeProcess(
 function argvOf(main: string, file: string): readonly string[] {
   if (!usesProjectCompiler(file)) return nodeArgv(main, file);
   return [process.execPath, '--import', entryFile(SERVICE_PROGRAMS.typescriptRegister).href, main];
+}
+
+/** The option `replace` of a node, resolved from the folder of the test file. */
+class Replacements {
+  readonly #role: string;
+  readonly #from: string;
+  /** The replacements, keyed by package name or absolute path. */
+  readonly #entries = new Map<string, { readonly key: string; readonly substitute: string }>();
+  readonly #used = new Set<string>();
+
+  /** @throws ServiceError if a substitute or a replaced file doesn't exist, or a module is built in */
+  constructor(role: string, directory: string, replace: Readonly<Record<string, string>>) {
+    this.#role = role;
+    this.#from = join(directory, '[test].ts');
+    for (const [key, substitute] of Object.entries(replace)) {
+      if (isBuiltin(key))
+        throw new ServiceError(`${role}: replace: "${key}" is built into Node and cannot be replaced.`);
+      this.#resolve(substitute, 'import');
+      this.#entries.set(isPath(key) ? this.#resolve(key, 'import') : key, { key, substitute });
+    }
+  }
+
+  /**
+   * Returns the file to load instead of `module` (a package name or an absolute path), if there is one. Imports made by
+   * the substitute are not redirected, so that it can load the original.
+   */
+  find(module: string, importer: string, loader: Loader): string | undefined {
+    const entry = this.#entries.get(module);
+    const file = entry && this.#resolve(entry.substitute, loader);
+    if (entry === undefined || file === importer) return undefined;
+    this.#used.add(entry.key);
+    return file;
+  }
+
+  /** Resets usage tracking for a new run. */
+  reset(): void {
+    this.#used.clear();
+  }
+
+  /** A sentence for each entry that has had no effect in this run. */
+  describeUnused(): readonly string[] {
+    return [...this.#entries.values()]
+      .filter(({ key }) => !this.#used.has(key))
+      .map(({ key }) => `${this.#role} never loaded "${key}", so its entry in replace had no effect. Check the name.`);
+  }
+
+  #resolve(specifier: string, loader: Loader): string {
+    const file = resolveModule(specifier, this.#from, loader);
+    if (file !== undefined) return file;
+    const advice = isPath(specifier)
+      ? 'Paths are relative to the test file.'
+      : `Install it: npm install -D ${specifier}`;
+    throw new ServiceError(`${this.#role}: replace: cannot find "${specifier}". ${advice}`);
+  }
 }

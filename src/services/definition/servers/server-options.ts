@@ -2,6 +2,8 @@ import { posix } from 'node:path';
 import { types } from 'node:util';
 import { checkOptionNames } from '../../../support/unknown-name-error.ts';
 
+const DEFAULT_GRACE_MILLIS = 5_000;
+
 /** Describes an intentional process exit. An exit must match every field that is set. */
 export interface ExpectedExit {
   /** The exit code, from 0 to 255. For a signal, it is 128 plus the signal's number, as in a shell. */
@@ -56,4 +58,15 @@ export function serverOptionsOf(subject: string, options: ServerOptions): Requir
 /** A copy without the `g` and `y` flags, which would make each match depend on the previous one. */
 export function stateless({ source, flags }: RegExp): RegExp {
   return new RegExp(source, flags.replaceAll(/[gy]/g, ''));
+}
+
+/**
+ * The option `graceMillis` of a node, or its default.
+ *
+ * @param who the call that has the option, for the message
+ * @throws RangeError if it is not a positive integer
+ */
+export function graceOf(who: string, graceMillis: number = DEFAULT_GRACE_MILLIS): number {
+  if (Number.isSafeInteger(graceMillis) && graceMillis > 0) return graceMillis;
+  throw new RangeError(`${who}: graceMillis must be a positive integer, not ${graceMillis}`);
 }

@@ -1,6 +1,6 @@
 // Damage to durable data, as in Jepsen's `bitflip` and `truncate-file`, and in TigerBeetle's simulated storage.
-import { type RandomInt, type DamageKind, type DiskFile, SECTOR_BYTES } from '../../../simulation/disk-files.ts';
-import { withoutOldSnapshots } from './old-snapshots.ts';
+import { type DamageKind, type DiskFile, type RandomInt, SECTOR_BYTES } from '../../../simulation/disk-files.ts';
+import { groupBy } from '../../../support/group-by.ts';
 
 export interface DataFile extends Omit<DiskFile, 'isDeleted'> {
   readonly bytes: Buffer;
@@ -8,6 +8,11 @@ export interface DataFile extends Omit<DiskFile, 'isDeleted'> {
 
 const MAX_FLIPS = 4;
 const EMPTY_SECTOR = Buffer.alloc(SECTOR_BYTES);
+
+/** A numbered file or folder that is called a snapshot, or that lies directly in a folder of snapshots. */
+const SNAPSHOT = /^(.*?\/)?((?:snap(?:shot)?s?\/)[^/]*\d[^/]*|(?=[^/]*snap(?!py))[^/]*\d[^/]*)(?=\/|$)/i;
+const NUMBER = /\b[\da-f]+\b|\d+/gi;
+const MAX_DIGITS = 32;
 
 /**
  * Damages a random file in a region that contains data. Stores preallocate far more space than they use, so damage at a
@@ -64,4 +69,23 @@ function usedSectors(bytes: Buffer): readonly number[] {
     if (bytes.compare(EMPTY_SECTOR, 0, length, from, from + length) !== 0) offsets.push(from);
   }
   return offsets;
+}
+
+/**
+ * Leaves out each snapshot that has a later one beside it, with the same name except for its numbers.
+ *
+ * A store restarts from its latest snapshot, and deletes the older ones unread, so damaging them would test nothing.
+ * Only a file's name says what it is. Other numbered files, such as log segments and tables, may all be in use.
+ */
+function withoutOldSnapshots<File extends { readonly path: string }>(files: readonly File[]): readonly File[] {
+  const snapshots = files.flatMap((file) => {
+    const [, folder = '', name] = SNAPSHOT.exec(file.path) ?? [];
+    if (name === undefined) return [];
+    const order = name.replaceAll(NUMBER, (digits) => digits.padStart(MAX_DIGITS, '0'));
+    return { file, order, series: folder + name.replaceAll(NUMBER, '#') };
+  });
+  const old = [...groupBy(snapshots, ({ series }) => series).values()].flatMap((series) =>
+    series.filter(({ order }) => series.some((other) => other.order > order)),
+  );
+  return files.filter((file) => !old.some((snapshot) => snapshot.file === file));
 }

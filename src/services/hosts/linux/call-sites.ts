@@ -1,7 +1,6 @@
 // Puts the place at which a thread has stopped into words.
 import { basename } from 'node:path';
-import { demangle } from './demangle.ts';
-import { functionAt } from './symbols.ts';
+import { demangle, functionAt } from './symbols.ts';
 
 /** The calls at which servers usually stop, by their numbers on x86-64. */
 const CALL_NAMES: Readonly<Record<number, string>> = {

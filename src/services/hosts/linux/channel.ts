@@ -4,7 +4,6 @@ import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSupervisor } from './build-supervisor.ts';
-import { SupervisorError } from './supervisor-error.ts';
 
 const endedError = (): Error => new SupervisorError('the supervisor ended unexpectedly; it may have been killed');
 
@@ -132,4 +131,9 @@ export function openChannel(): { readonly pid: number; readonly channel: Channel
     channel.close();
     throw error;
   }
+}
+
+/** The supervisor cannot start or continue. The caller adds the host name and suggests an alternative. */
+export class SupervisorError extends Error {
+  override readonly name = 'SupervisorError';
 }

@@ -4,9 +4,8 @@ import { InternalError } from '../../../support/internal-error.ts';
 import { maxStepMillis } from '../../../support/step-limit.ts';
 import type { PathListener } from '../../definition/nodes/node-implementation.ts';
 import { buildPreload } from './build-supervisor.ts';
-import { type Channel, openChannel } from './channel.ts';
+import { type Channel, openChannel, SupervisorError } from './channel.ts';
 import { decodeBatch, encodeBatch, encodeStrings, type Message, type Report } from './messages.ts';
-import { SupervisorError } from './supervisor-error.ts';
 
 /** The folder of an isolated host's own files, as in `c/mounts.h`. */
 export const HOST_FOLDER = '/run/capcheck';

@@ -1,11 +1,10 @@
 import { spawn } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, fchmodSync, ftruncateSync, openSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Machine } from '../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { asNobody, SEARCH_PATH } from '../../support/machine.ts';
 import { endWithThisProcess, unlessExited } from '../../support/processes.ts';
-import { type ProcessEntry, ProcessTable } from './process-table.ts';
 import type { Workspace } from './workspace.ts';
 
 export interface ServerCommand {
@@ -26,6 +25,25 @@ const MAX_LOG_LINES = 10;
 /** Keeps monotonic times above 0, which stands for no deadline. */
 const MONOTONIC_OFFSET = 1_000_000;
 const sleeper = new Int32Array(new SharedArrayBuffer(4));
+
+const MAX_PROCESSES = 32_768;
+const WORD = 8;
+const HEADER_WORDS = 5;
+const PROCESS_WORDS = 4;
+const STATES = ['running', 'idle', 'exited'] as const;
+const RUNNING = Uint8Array.of(STATES.indexOf('running'));
+
+interface ProcessEntry {
+  /** Position in the order of creation; 0 is the server's first process. */
+  readonly index: number;
+  readonly state: (typeof STATES)[number];
+  /** Whether the process is new, or has been signalled by another process since its last turn. */
+  readonly isSignalled: boolean;
+  /** Monotonic time in microseconds at which its wait ends; `Infinity` if it has no timeout. */
+  readonly deadline: number;
+  /** Its real process id; 0 until it has started. */
+  readonly pid: number;
+}
 
 /** Starts a real server and gives turns to its processes, one at a time. All methods block until they are done. */
 export class Scheduler {
@@ -149,4 +167,86 @@ function isAlive(pid: number): boolean {
 /** Ignores a process that has already exited. The next wait will report the exit. */
 function signal(pid: number, name: NodeJS.Signals): void {
   unlessExited(() => process.kill(pid, name));
+}
+
+/**
+ * Reads and writes the process table, a file that every process of a lockstep server maps into memory. The layout is
+ * `struct table` in library.c.
+ */
+class ProcessTable {
+  readonly #file: number;
+  /** A reusable buffer, since every turn accesses the table several times. */
+  readonly #words = new BigInt64Array(offsetOf(MAX_PROCESSES));
+  #count = 1;
+
+  constructor(path: string, seed: number, rootTakesTurns: boolean) {
+    // Create a new file, because a process of an earlier server may still have the old file mapped.
+    rmSync(path, { force: true });
+    this.#file = openSync(path, 'w+');
+    fchmodSync(this.#file, 0o666);
+    ftruncateSync(this.#file, WORD * offsetOf(MAX_PROCESSES));
+    this.#write(2, [seed, Number(rootTakesTurns), 1]);
+  }
+
+  setClocks(wallMicros: number, monotonicMicros: number): void {
+    this.#write(0, [wallMicros, monotonicMicros]);
+  }
+
+  /** Number of processes that were ever created. */
+  get count(): number {
+    return Number(this.#read(HEADER_WORDS - 1, 1)[0]);
+  }
+
+  /** The processes that have not exited. */
+  living(): ProcessEntry[] {
+    const words = this.#read(0, offsetOf(this.#count));
+    const count = Number(words[HEADER_WORDS - 1]);
+    if (count > this.#count) {
+      this.#count = count;
+      return this.living();
+    }
+    const living: ProcessEntry[] = [];
+    for (let index = 0; index < count; index++)
+      if (STATES[Number(words[offsetOf(index)])] !== 'exited') living.push(entryOf(index, words, offsetOf(index)));
+    return living;
+  }
+
+  entry(index: number): ProcessEntry {
+    return entryOf(index, this.#read(offsetOf(index), PROCESS_WORDS), 0);
+  }
+
+  /** Lets an idle process continue, and clears its signal. */
+  markRunning(index: number): void {
+    this.#write(offsetOf(index) + 1, [0]);
+    // Write the state last, and only the byte that changes: the process may resume and update its entry immediately.
+    writeSync(this.#file, RUNNING, 0, 1, WORD * offsetOf(index));
+  }
+
+  close(): void {
+    closeSync(this.#file);
+  }
+
+  #read(offset: number, length: number): BigInt64Array {
+    readSync(this.#file, this.#words, 0, WORD * length, WORD * offset);
+    return this.#words;
+  }
+
+  #write(offset: number, values: readonly number[]): void {
+    values.forEach((value, i) => (this.#words[i] = BigInt(value)));
+    writeSync(this.#file, this.#words, 0, WORD * values.length, WORD * offset);
+  }
+}
+
+function offsetOf(index: number): number {
+  return HEADER_WORDS + index * PROCESS_WORDS;
+}
+
+function entryOf(index: number, words: BigInt64Array, offset: number): ProcessEntry {
+  return {
+    index,
+    state: STATES[Number(words[offset])] ?? 'running',
+    isSignalled: words[offset + 1] !== 0n,
+    deadline: Number(words[offset + 2]) || Infinity,
+    pid: Number(words[offset + 3]),
+  };
 }

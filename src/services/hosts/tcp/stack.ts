@@ -5,9 +5,18 @@ import type { Node } from '../../../simulation/node.ts';
 import type { Packet, Route, Segment, SocketAddress } from '../../../simulation/operating-system.ts';
 import type { Simulation } from '../../../simulation/simulation.ts';
 import type { Timer } from '../../../simulation/timer.ts';
-import { addressOf, ANY_IPV4, findHost, isIpv6, isLoopback, isWildcard, LOOPBACK_ADDRESS } from './addresses.ts';
+import { adviseOnStore, OTHER_STORES } from '../../definition/nodes/known-packages.ts';
+import {
+  addressOf,
+  ANY_IPV4,
+  ANY_IPV6,
+  findHost,
+  isIpv6,
+  isLoopback,
+  isWildcard,
+  LOOPBACK_ADDRESS,
+} from './addresses.ts';
 import { Endpoint, type EndpointAddress, type EndpointHandler, type EndpointOwner } from './endpoint.ts';
-import { PortHistory } from './port-history.ts';
 import { type Binding, covers, PortTable } from './port-table.ts';
 import { type Tap, TappedEndpoint } from './tapped-endpoint.ts';
 import type { ProbeAnswer } from './timers.ts';
@@ -333,4 +342,57 @@ export class TcpStack implements EndpointOwner {
 /** The key includes the side, because both ends of a loopback connection are in the same stack. */
 function keyOf(connection: string, isServer: boolean): string {
   return isServer ? `${connection} server` : connection;
+}
+
+/**
+ * Records where a host listened and where it refused connections during a run, to help diagnose a wrong port or
+ * address.
+ */
+class PortHistory {
+  readonly #host: string;
+  readonly #listened: Binding[] = [];
+  /** The first refusal at each address and port. */
+  readonly #refused = new Map<string, SocketAddress & { readonly peer: string }>();
+
+  constructor(host: string) {
+    this.#host = host;
+  }
+
+  addListener({ address, port, isIpv6Only = false }: Binding): void {
+    this.#listened.push({ address, port, isIpv6Only });
+  }
+
+  addRefusal(peer: string, { address, port }: SocketAddress): void {
+    const key = `${address} ${port}`;
+    if (!this.#refused.has(key)) this.#refused.set(key, { address, port, peer });
+  }
+
+  /** The listeners that were not reachable at an address, such as `127.0.0.1:80`. */
+  hiddenFrom(destination: string): readonly string[] {
+    return this.#listened
+      .filter((binding) => !covers(binding, destination))
+      .map(({ address, port }) => (isIpv6(address) ? `[${address}]:${port}` : `${address}:${port}`));
+  }
+
+  /** Describes each refused destination on this host that it never listened on during the run. */
+  describeRefusals(): readonly string[] {
+    const name = this.#host;
+    const ports = [...new Set(this.#listened.map(({ port }) => port))].join(', ');
+    const hint = ports === '' ? `${name} never listens.` : `${name} listens on port ${ports}.`;
+    return [...this.#refused.values()].flatMap(({ address, port, peer }) => {
+      const listeners = this.#listened.filter((binding) => binding.port === port);
+      if (listeners.some((binding) => covers(binding, address))) return [];
+      if (listeners[0] !== undefined) {
+        const bound = listeners[0].address === ANY_IPV6 ? 'IPv6 only' : listeners[0].address;
+        return peer === name
+          ? `${name} connects to port ${port} of ${address}, but listens on ${bound}.`
+          : `Connections to ${name}:${port} are refused: it listens on ${bound}. Make it listen on 0.0.0.0.`;
+      }
+      const store = OTHER_STORES.find((each) => each.port === port);
+      const advice = store && `That is the port of ${store.name}. ${adviseOnStore(store)}`;
+      return peer === name
+        ? `${name} connects to localhost:${port}, where nothing listens. ${advice ?? "Give it the other node's host name in env."}`
+        : `Connections to ${name}:${port} are refused: ${hint}${advice === undefined ? '' : ` ${advice}`}`;
+    });
+  }
 }

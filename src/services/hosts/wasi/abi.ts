@@ -1,7 +1,9 @@
 // The binary interface of WASI preview 1: https://github.com/WebAssembly/WASI/blob/main/legacy/preview1/docs.md
-import type { CommandExports } from './webassembly.ts';
 
 export const WASI_MODULE = 'wasi_snapshot_preview1';
+
+/** Node's type definitions lack the WebAssembly API. */
+export const wasm = Reflect.get(globalThis, 'WebAssembly') as unknown as WebAssemblyApi;
 
 /** System calls by name. Each returns 0, an error number or `WAIT`. Arguments of 64 bits are bigints. */
 export type SystemCalls = Readonly<Record<string, (...args: never[]) => number>>;
@@ -22,6 +24,33 @@ export const ERRNO = {
   NOTEMPTY: 55,
   SPIPE: 70,
 } as const;
+
+export type WasmModule = object;
+
+export interface WasmGlobal<T> {
+  value: T;
+}
+
+/** The exports of a WASI command. */
+export interface CommandExports {
+  readonly memory: { readonly buffer: ArrayBuffer };
+  readonly _start: () => void;
+}
+
+interface Descriptor {
+  readonly name: string;
+  readonly kind: string;
+}
+
+interface WebAssemblyApi {
+  readonly Module: {
+    new (bytes: Uint8Array): WasmModule;
+    imports(module: WasmModule): (Descriptor & { readonly module: string })[];
+    exports(module: WasmModule): Descriptor[];
+  };
+  readonly Instance: new (module: WasmModule, imports: object) => { readonly exports: CommandExports };
+  readonly RuntimeError: new () => Error;
+}
 
 /** Thrown by a system call to return an error number. */
 export class SystemCallError extends Error {

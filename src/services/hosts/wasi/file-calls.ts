@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
 import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../../support/units.ts';
-import type { ProgramDisk } from '../engine.ts';
+import { type ProgramDisk, ProgramFailure } from '../engine.ts';
 import { Directory, File, type Inode } from '../files/inode.ts';
 import { type Place, Volume, type VolumeBase } from '../files/volume.ts';
 import { ERRNO, type Memory, SystemCallError, type SystemCalls, WAIT } from './abi.ts';
-import { Input, Output } from './standard-streams.ts';
 
 const FILE_TYPE = { unknown: 0, directory: 3, file: 4 } as const;
 const OPEN = { create: 1, directory: 2, exclusive: 4, truncate: 8 } as const;
@@ -19,6 +19,8 @@ const NEW_DISK: VolumeBase = {
   find: (path) => (path === '/' || path === '/tmp' ? new Directory(path, 0o755, 0) : undefined),
   list: (directory) => (directory === '/' ? ['tmp'] : []),
 };
+
+const MAX_STEP_OUTPUT_MIB = 64;
 
 interface Descriptor {
   /** A directory is its absolute path. */
@@ -298,4 +300,45 @@ export class FileCalls {
 function typeOf(target: Descriptor['target']): number {
   if (target instanceof File) return FILE_TYPE.file;
   return typeof target === 'string' ? FILE_TYPE.directory : FILE_TYPE.unknown;
+}
+
+/** The standard input of a process. It never ends. */
+class Input {
+  #unread: Buffer = Buffer.alloc(0);
+
+  get isEmpty(): boolean {
+    return this.#unread.length === 0;
+  }
+
+  append(text: string): void {
+    if (text !== '') this.#unread = this.isEmpty ? Buffer.from(text) : Buffer.concat([this.#unread, Buffer.from(text)]);
+  }
+
+  read(target: Buffer): number {
+    const count = this.#unread.copy(target);
+    this.#unread = this.#unread.subarray(count);
+    return count;
+  }
+}
+
+/** The standard output or error of a process. */
+class Output {
+  readonly #decoder = new StringDecoder();
+  #text = '';
+
+  write(bytes: Buffer): number {
+    if (this.#text.length + bytes.length > MAX_STEP_OUTPUT_MIB * 2 ** 20)
+      throw new ProgramFailure(
+        `the program wrote more than ${MAX_STEP_OUTPUT_MIB} MiB without waiting. Look for an endless loop that prints.`,
+      );
+    this.#text += this.#decoder.write(bytes);
+    return bytes.length;
+  }
+
+  /** The complete characters that were written since the last call. */
+  take(): string {
+    const text = this.#text;
+    this.#text = '';
+    return text;
+  }
 }

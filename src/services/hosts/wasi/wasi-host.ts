@@ -1,9 +1,18 @@
 import { createHash } from 'node:crypto';
 import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../../support/units.ts';
 import { type ClockReadings, type ProgramDisk, ProgramFailure, type Step } from '../engine.ts';
-import { ERRNO, Memory, SystemCallError, type SystemCalls, WAIT, WASI_MODULE } from './abi.ts';
+import {
+  type CommandExports,
+  ERRNO,
+  Memory,
+  SystemCallError,
+  type SystemCalls,
+  WAIT,
+  WASI_MODULE,
+  wasm,
+  type WasmModule,
+} from './abi.ts';
 import { FileCalls } from './file-calls.ts';
-import { type CommandExports, wasm, type WasmModule } from './webassembly.ts';
 
 const REALTIME_CLOCK = 0;
 const EVENT = { clock: 0, read: 1 } as const;

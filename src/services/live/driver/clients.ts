@@ -8,7 +8,7 @@ import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import type { Completion, DrawnOperation } from '../../../workloads/planned-operation.ts';
 import { Random } from '../../../workloads/random.ts';
 import type { Call, Caller, Inputs, OperationGenerator } from '../../../workloads/workload.ts';
-import { describeError, isInvalidRequest, isRejection } from '../../definition/clients/client-errors.ts';
+import { describeError, isClientBug, isInvalidRequest, isRejection } from '../../definition/clients/client-errors.ts';
 import {
   ClientContract,
   type Functions,
@@ -25,7 +25,6 @@ import { settle } from '../../runs/run-setup.ts';
 import type { Journal } from './journal.ts';
 import type { Network } from './network.ts';
 import { countingSockets, type SocketUse } from './socket-counts.ts';
-import { WarmUp } from './warm-up.ts';
 
 const DEFAULT_PACE_MILLIS = 20;
 /** How long a client pauses after an error, so that a dead node doesn't flood the history with failures. */
@@ -37,6 +36,11 @@ const MAX_INVALID_ATTEMPTS = 3;
 
 /** The hosts that the current operation selected with `pick` or `home`. */
 const namedHosts = new AsyncLocalStorage<Set<string>>();
+
+/** The warm-up needs this many answers among the last `2 * MIN_ANSWERS` operations. */
+const MIN_ANSWERS = 20;
+const MIN_TIMEOUT_MILLIS = 15_000;
+const POLL_MILLIS = 10;
 
 /** A run's clients. They share one generator, and generate each operation just before performing it. */
 export class Clients {
@@ -374,4 +378,57 @@ class Client {
 /** Backs off, since on a busy machine even a healthy cluster can be leaderless for several seconds. */
 function pauseAfter(attempts: number): Promise<void> {
   return sleep((attempts * RETRY_MICROS) / 1000);
+}
+
+/** Watches the first operations of a run, so that faults begin only when the system works. */
+class WarmUp {
+  readonly #timeoutMillis: number;
+  /** The last error for each kind of operation that has been invoked but never answered. */
+  readonly #unanswered = new Map<string, string>();
+  readonly #answered = new Set<string>();
+  /** The latest outcomes: an error, or undefined for an answer. */
+  #recent: readonly (string | undefined)[] = [];
+  #bug: string | undefined;
+
+  constructor(operationTimeoutMillis: number) {
+    this.#timeoutMillis = Math.max(MIN_TIMEOUT_MILLIS, 3 * operationTimeoutMillis);
+  }
+
+  invoked(f: string): void {
+    if (!this.#answered.has(f) && !this.#unanswered.has(f)) this.#unanswered.set(f, 'no reply');
+  }
+
+  answered(f: string): void {
+    this.#remember(undefined);
+    this.#answered.add(f);
+    this.#unanswered.delete(f);
+  }
+
+  hasAnswered(f: string): boolean {
+    return this.#answered.has(f);
+  }
+
+  failed(f: string, text: string, error: unknown): void {
+    this.#remember(text);
+    if (isClientBug(error)) this.#bug ??= `${f} threw ${describeError(error)}`;
+    if (!this.#answered.has(f)) this.#unanswered.set(f, text);
+  }
+
+  /** Waits until the system works or the time is up, and returns any remaining problems. */
+  async problems(): Promise<readonly string[]> {
+    const deadline = performance.now() + this.#timeoutMillis;
+    const errors = (): readonly string[] => this.#recent.filter((error) => error !== undefined);
+    const works = (): boolean => this.#recent.length - errors().length >= MIN_ANSWERS && this.#unanswered.size === 0;
+    while (!works() && this.#bug === undefined && performance.now() < deadline) await sleep(POLL_MILLIS);
+    if (this.#bug !== undefined) return [this.#bug];
+    if (this.#unanswered.size === 0 && 2 * errors().length > this.#recent.length)
+      return [
+        `${errors().length} of the last ${this.#recent.length} operations failed, most recently with "${errors().at(-1)}"`,
+      ];
+    return [...this.#unanswered].map(([f, error]) => `${f} never succeeded; the last attempt ended with "${error}"`);
+  }
+
+  #remember(error: string | undefined): void {
+    this.#recent = [...this.#recent.slice(1 - 2 * MIN_ANSWERS), error];
+  }
 }

@@ -17,6 +17,13 @@ import {
   type StartContext,
 } from '../../definition/nodes/live-role.ts';
 import {
+  describeNotListening,
+  namedPortsOf,
+  PortWait,
+  possibleWorkersOf,
+  WORKER_IDLE_MILLIS,
+} from '../../definition/nodes/named-ports.ts';
+import {
   describeExits,
   describeReadyError,
   describeSlowStart,
@@ -30,10 +37,18 @@ import {
   startTimeoutOf,
 } from '../../definition/nodes/role-life.ts';
 import { workingFolder } from '../../definition/nodes/working-folder.ts';
-import { allHosts, hostsOf, isAtomic, isDependency, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
-import { describeUnresolved } from '../../definition/tests/unresolved-names.ts';
+import {
+  allHosts,
+  describeUnresolved,
+  hostsOf,
+  isAtomic,
+  isDependency,
+  roleOf,
+  type ServiceTest,
+  type Test,
+} from '../../definition/tests/test.ts';
 import { AS_NOBODY, asNobody, spawnAsNobody } from '../../support/machine.ts';
-import { execute, processesWith, unlessExited } from '../../support/processes.ts';
+import { execute, isBusy, processesWith, unlessExited } from '../../support/processes.ts';
 import { within } from '../../support/within.ts';
 import { trustFor } from '../aliases.ts';
 import { Clocks } from '../clocks.ts';
@@ -45,7 +60,6 @@ import { quote } from '../remote/connection.ts';
 import { RemoteDisks } from '../remote/remote-disks.ts';
 import { RemoteMachine } from '../remote/remote-machine.ts';
 import { RemoteNetwork } from '../remote/remote-network.ts';
-import { DefaultReadiness } from './default-readiness.ts';
 import { Disks } from './disks.ts';
 import { Host } from './host.ts';
 import type { Journal } from './journal.ts';
@@ -60,6 +74,8 @@ import type { Disturbance, Network } from './network.ts';
 const EXEC = ['/bin/sh', '-c', 'exec "$@"', 'sh'];
 /** Kept short, because experiments have to wait for every restart. */
 const QUICK_RESTART_MILLIS = 10;
+
+const IDLE_POLLS = WORKER_IDLE_MILLIS / POLL_MILLIS;
 
 interface ClusterOptions {
   readonly proxies: boolean;
@@ -380,5 +396,62 @@ export class Cluster {
     if (live === undefined)
       throw new Error(`"nodes.${role}" can only be simulated. Run this test with "capcheck run".`);
     return live;
+  }
+}
+
+/** The readiness check for hosts without a `ready` hook: the host must be listening, or be an idle worker. */
+class DefaultReadiness {
+  readonly #test: Test;
+  readonly #network: Network;
+  readonly #where: string;
+  readonly #possibleWorkers: readonly string[];
+  readonly #portWait: PortWait;
+  readonly #haveListened = new Set<string>();
+  /** The process ids of hosts that have opened their named ports. */
+  readonly #started = new Set<string>();
+  readonly #workers = new Set<string>();
+  /** Keyed by the host's process ids, so that a restart resets the count. */
+  readonly #idlePolls = new Map<string, number>();
+
+  constructor(test: Test, network: Network, proxies: boolean) {
+    this.#test = test;
+    this.#network = network;
+    this.#where = proxies
+      ? ' that is known to be its own (see "fixedPorts" in docs/reference/proxies.md)'
+      : ' of 0.0.0.0';
+    this.#possibleWorkers = possibleWorkersOf(test);
+    this.#portWait = new PortWait(namedPortsOf(test));
+  }
+
+  /** Call this every `POLL_MILLIS`. Returns undefined if the host is ready. */
+  async whyNotReady(host: Host): Promise<string | undefined> {
+    const { name, role, groups } = host;
+    const polls = this.#idlePolls.get(groups.join()) ?? 0;
+    // Return early, since every trial checks again and scanning for listening sockets is slow.
+    if (polls >= IDLE_POLLS) return undefined;
+    if (await this.#network.isListening(name)) return this.#whyNotStarted(host);
+    const isServer = this.#haveListened.has(name);
+    if (!isServer && this.#test.nodes[role]!.live!.mayNotListen && this.#network.hasSettled(host)) return undefined;
+    if (isServer || !this.#possibleWorkers.includes(role)) return describeNotListening(false, this.#where);
+    const isIdle = this.#network.hasConnected(name) && !host.pids.some(isBusy);
+    this.#idlePolls.set(groups.join(), isIdle ? polls + 1 : Math.max(0, polls - 1));
+    if (isIdle && !this.#workers.has(name) && polls + 1 === IDLE_POLLS) {
+      this.#workers.add(name);
+      await this.#network.holdConnections?.(name);
+    }
+    return describeNotListening(true);
+  }
+
+  /** For a host that listens on some port. */
+  async #whyNotStarted(host: Host): Promise<string | undefined> {
+    const { name, groups } = host;
+    this.#haveListened.add(name);
+    if (this.#started.has(groups.join())) return undefined;
+    const open: number[] = [];
+    for (const port of this.#portWait.expectedOf(name))
+      if (await this.#network.isListening(name, port)) open.push(port);
+    const reason = this.#portWait.whyNotReady(name, open, () => !host.pids.some(isBusy));
+    if (reason === undefined) this.#started.add(groups.join());
+    return reason;
   }
 }

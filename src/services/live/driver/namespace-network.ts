@@ -1,15 +1,15 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { OWN_PORTS, type ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { aliasesOf, allHosts, hostsOf, type Test } from '../../definition/tests/test.ts';
 import { execute, isBusy } from '../../support/processes.ts';
 import { tlsFront } from '../aliases.ts';
 import type { Host } from './host.ts';
-import { startNameServer } from './name-server.ts';
-import { amountFor, type Disturbance, type Network } from './network.ts';
-import { dropRules, randomShare, replaceTable } from './packet-filter.ts';
+import { amountFor, type Disturbance, dropRules, type Network, randomShare, replaceTable } from './network.ts';
 import { type Endpoint, socketsOf } from './sockets.ts';
 
 const SUBNET = '10.77.0';
@@ -23,6 +23,11 @@ const ABORT = ['ss', '--kill', '--tcp', '--numeric'];
 /** After this many idle polls, we assume that a program has started and will never listen. */
 const IDLE_POLLS = 15;
 const HOLD_POLL_MILLIS = 500;
+
+const HEADER_BYTES = 12;
+const TYPE_A = 1;
+/** A response with recursion available and the code NXDOMAIN (RFC 1035, section 4.1.1). */
+const NO_SUCH_NAME = 0x8183;
 
 /**
  * A network namespace for each host, connected by a bridge in the namespace of the clients. Faults are packet filters
@@ -220,4 +225,21 @@ export class NamespaceNetwork implements Network {
   #on(host: string, argv: readonly string[], input?: string): Promise<string> {
     return execute([...this.prefixOf(host), ...argv], input);
   }
+}
+
+/** Starts a DNS server that rejects every name. The run's hosts are in /etc/hosts, so only unknown names reach it. */
+async function startNameServer(address: string, onUnknown: (name: string) => void): Promise<void> {
+  const server = createSocket('udp4').on('message', (query, sender) => {
+    const labels: string[] = [];
+    let at = HEADER_BYTES;
+    for (; at < query.length && query[at] !== 0; at += 1 + query[at]!)
+      labels.push(query.toString('latin1', at + 1, at + 1 + query[at]!));
+    // The question ends with a zero byte, its type and its class.
+    if (at + 5 > query.length) return;
+    const reply = Buffer.from(query.subarray(0, at + 5)).fill(0, 6, HEADER_BYTES);
+    reply.writeUInt16BE(NO_SUCH_NAME, 2);
+    server.send(reply, sender.port, sender.address, () => undefined);
+    if (query.readUInt16BE(at + 1) === TYPE_A) onUnknown(labels.join('.'));
+  });
+  await once(server.bind(53, address), 'listening');
 }

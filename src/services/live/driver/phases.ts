@@ -9,18 +9,19 @@ import { MICROS_PER_SECOND } from '../../../support/units.ts';
 import type { Environment } from '../../atomicity/experiments/environment.ts';
 import { runExperiments } from '../../atomicity/experiments/run-experiments.ts';
 import { ServiceUnderTest } from '../../atomicity/experiments/service-under-test.ts';
+import { describeAbandoned } from '../../definition/nodes/role-life.ts';
 import { capClaimOf } from '../../definition/tests/cap-claim.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
-import { isDependency, type ServiceTest } from '../../definition/tests/test.ts';
+import { hostsOf, isDependency, type ServiceTest } from '../../definition/tests/test.ts';
 import { runSetup } from '../../runs/run-setup.ts';
 import { hasSqliteFile } from '../../support/sqlite-files.ts';
+import { substituteHost } from '../proxies/redirect.ts';
 import { Clients } from './clients.ts';
-import type { Cluster } from './cluster.ts';
+import { type Cluster, NotReadyError } from './cluster.ts';
 import { performQueries, recordReplicas } from './final-checks.ts';
 import type { Journal } from './journal.ts';
 import { injectFaults, withoutFixedClocks } from './nemesis.ts';
 import { Quiescence } from './quiescence.ts';
-import { awaitRecovery } from './recovery.ts';
 
 /** Clients continue for this long after the heal, as in the simulation. */
 const LOAD_AFTER_HEAL_MILLIS = 500;
@@ -128,4 +129,40 @@ function sqliteHostsOf({ test, hosts, disks }: Cluster): readonly string[] {
   // folder.
   const isShared = owners.length === 0 && hasSqliteFile(dirname(test.file), performance.timeOrigin);
   return (isShared ? services : owners).map(({ name }) => name);
+}
+
+/** Waits until the cluster has recovered from the faults. Returns the run's ending if it does not. */
+async function awaitRecovery(cluster: Cluster, journal: Journal): Promise<Ending | undefined> {
+  const abandoned: string[] = [];
+
+  /**
+   * It is correct for a server to refuse to start with a damaged file. As in the simulation, continue without that
+   * server as long as a majority remains.
+   */
+  async function awaitSurvivors(): Promise<Ending | undefined> {
+    try {
+      return void (await cluster.awaitReady());
+    } catch (error) {
+      if (!(error instanceof NotReadyError)) throw error;
+      const { message } = error;
+      const host = cluster.host(error.host);
+      if (!host.isDamaged) return { type: 'not-recovered', host: host.name, message };
+      const survivors = cluster.hostContextOf(host.name).hosts.length - 1;
+      if (2 * survivors <= hostsOf(cluster.test, host.role).length) return { type: 'damaged', message };
+      await host.kill();
+      cluster.retire(host);
+      abandoned.push(host.name);
+      return awaitSurvivors();
+    }
+  }
+
+  // Check twice, since a server may listen for a while and then give up.
+  const ending = (await awaitSurvivors()) ?? (await sleep(cluster.test.recoveryMillis).then(awaitSurvivors));
+  if (ending !== undefined) return ending;
+  for (const name of abandoned) {
+    const { host, hosts } = cluster.hostContextOf(name);
+    substituteHost([name, host.address], hosts[0]!.name);
+    journal.caveat(describeAbandoned(name));
+  }
+  return undefined;
 }

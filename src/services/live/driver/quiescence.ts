@@ -1,9 +1,10 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { Patience } from '../../runs/patience.ts';
+import { treeOf, unlessExited } from '../../support/processes.ts';
 import type { Cluster } from './cluster.ts';
-import { ThreadWatch } from './thread-watch.ts';
 
 /** A node that cannot be watched counts as quiescent after this time without traffic or output. */
 const SILENCE_MILLIS = 20;
@@ -11,6 +12,17 @@ const MIN_SETTLE_MILLIS = 50;
 const MAX_SETTLE_MILLIS = 5_000;
 /** The pause between scans, as a fraction of the time waited so far. */
 const PAUSE_SHARE = 0.2;
+
+/** Programs that run the service outside their own process tree, where we can't watch its threads. */
+const WRAPPER = /\((docker|podman|nerdctl|kubectl|ssh)(-\w+)?\)/;
+const RUNNABLE_OR_IN_DISK_WAIT = /\) [RD] [^)]*$/;
+/** The 20th field of `stat`. */
+const THREAD_COUNT = /\) (?:[^ )]+ ){17}(\d+) [^)]*$/;
+/** A thread counts as active for this many scans after it has run. */
+const ACTIVE_SCANS = 20;
+const buffer = Buffer.alloc(65_536);
+
+type State = 'busy' | 'moved' | 'still';
 
 /** Implements `Environment.settle`. This process runs the proxies and the client, so it must be idle too. */
 export class Quiescence {
@@ -83,4 +95,114 @@ function staysIdle(millis: number): Promise<boolean> {
       else timer = setTimeout(awaitTurn, millis);
     });
   });
+}
+
+/** A thread's files in /proc. They stay open, since opening costs more than reading. */
+class Thread {
+  readonly pid: number;
+  /** The thread's CPU time and time slice count at the last scan. */
+  counters = '';
+  activeUntilScan = 0;
+  isWrapper = false;
+  readonly #folder: string;
+  readonly #files = new Map<string, number>();
+
+  constructor(pid: number, id: number) {
+    this.pid = pid;
+    this.#folder = `/proc/${pid}/task/${id}`;
+  }
+
+  /** Returns undefined once the thread has exited. */
+  read(name: 'stat' | 'schedstat' | 'children'): string | undefined {
+    return unlessExited(() => {
+      if (!this.#files.has(name)) this.#files.set(name, openSync(`${this.#folder}/${name}`, 'r'));
+      return buffer.toString('latin1', 0, readSync(this.#files.get(name)!, buffer, 0, buffer.length, 0));
+    });
+  }
+
+  close(): void {
+    for (const file of this.#files.values()) closeSync(file);
+  }
+}
+
+/** Watches all threads of this process and its descendants, except the calling one. */
+class ThreadWatch {
+  readonly #own = new Thread(process.pid, process.pid);
+  readonly #threads = new Map<number, Thread>();
+  readonly #hasProc = this.#own.read('children') !== undefined && /[1-9]/.test(this.#own.read('schedstat') ?? '');
+  #lastBusy: Thread | undefined;
+  #scans = 0;
+
+  /**
+   * False if `scan` is known to miss activity, because /proc lacks the data or a service runs behind a wrapper such as
+   * Docker.
+   */
+  get seesAll(): boolean {
+    return this.#hasProc && ![...this.#threads.values()].some(({ isWrapper }) => isWrapper);
+  }
+
+  /** Starts watching any of a process's threads that aren't watched yet. */
+  add(pid: number): void {
+    for (const id of unlessExited(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [])
+      if (id !== process.pid && !this.#threads.has(id)) this.#threads.set(id, new Thread(pid, id));
+  }
+
+  /**
+   * Returns `still` if all threads have been asleep since the last scan. A single scan proves nothing, since a thread
+   * may hand its work to another thread that was already checked.
+   */
+  scan(): State {
+    if (!this.#hasProc) return 'still';
+    if (RUNNABLE_OR_IN_DISK_WAIT.test(this.#lastBusy?.read('stat') ?? '')) return 'busy';
+    this.#lastBusy = undefined;
+    this.#scans++;
+    // Most threads rarely run, so scan the recently active threads first, and the rest only if those are idle.
+    const state = this.#scanThreads(true);
+    if (state !== 'still') return state;
+    this.#addOffspring(this.#own);
+    return this.#scanThreads(false);
+  }
+
+  #scanThreads(areActive: boolean): State {
+    let hasMoved = false;
+    const shrunk = new Set<number>();
+    for (const [id, thread] of this.#threads) {
+      const isActive = this.#scans < thread.activeUntilScan;
+      if (isActive !== areActive) continue;
+      // Once a thread has moved, another scan must follow. All that is left for this one is to update the counters.
+      if (hasMoved && thread.read('schedstat') === thread.counters) continue;
+      const stat = thread.read('stat') ?? '';
+      const isBusy = RUNNABLE_OR_IN_DISK_WAIT.test(stat);
+      const counters = thread.read('schedstat');
+      if (!isBusy && counters === thread.counters) continue;
+      thread.activeUntilScan = this.#scans + ACTIVE_SCANS;
+      if (isBusy) {
+        this.#lastBusy = thread;
+        break;
+      }
+      hasMoved = true;
+      if (counters === undefined) {
+        thread.close();
+        this.#threads.delete(id);
+        shrunk.add(thread.pid);
+      } else {
+        thread.counters = counters;
+        thread.isWrapper = WRAPPER.test(stat);
+        this.#addOffspring(thread);
+      }
+    }
+    // Another thread inherits the exited thread's children.
+    for (const pid of [...shrunk].flatMap(treeOf)) this.add(pid);
+    return this.#lastBusy ? 'busy' : hasMoved ? 'moved' : 'still';
+  }
+
+  #addOffspring(thread: Thread): void {
+    let known = Number(thread.pid === process.pid);
+    for (const { pid } of this.#threads.values()) if (pid === thread.pid) known++;
+    // Listing threads is slow. If a new one has replaced an old one, the count is the same, but a scan notices the exit.
+    // `stat` is read anew, since the count must not be older than the thread's counters.
+    if (Number(THREAD_COUNT.exec(thread.read('stat') ?? '')?.[1]) !== known) this.add(thread.pid);
+    for (const pid of thread.read('children')?.match(/\d+/g)?.map(Number) ?? [])
+      if (!this.#threads.has(pid)) this.add(pid);
+  }
 }

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ProcessCommand, StartContext } from '../../definition/nodes/live-role.ts';
+import { type LiveHost, OWN_PORTS, type ProcessCommand, type StartContext } from '../../definition/nodes/live-role.ts';
 import {
   describeFailedMigration,
   describeMigration,
@@ -17,15 +17,15 @@ import {
   WAITING_FOR_MIGRATIONS,
   whyOrderPreventsCaching,
 } from '../../runs/migration-rules.ts';
-import { statusOf, TracedEntry } from '../../runs/traced-cache.ts';
+import { fingerprintOf, statusOf, TracedEntry } from '../../runs/traced-cache.ts';
 import { type Image, readImage, writeImage } from '../../support/folder-image.ts';
+import { findProgram } from '../../support/machine.ts';
 import { trustFor } from '../aliases.ts';
 import type { Disks } from '../driver/disks.ts';
 import type { Host } from '../driver/host.ts';
 import type { Journal } from '../driver/journal.ts';
 import type { Launch } from '../driver/machine.ts';
 import type { Network } from '../driver/network.ts';
-import { describeFiles, keyOf, stableCommandsOf } from './cache-key.ts';
 import { Trace } from './trace.ts';
 
 /**
@@ -35,6 +35,10 @@ import { Trace } from './trace.ts';
 const MAX_AGE_MILLIS = 3_600_000;
 /** Matches the ports and loopback addresses that are assigned afresh for each run with proxies. */
 const CHOSEN_ADDRESS = /\b(?:\d{5}|127\.(?!0\.)\d+\.\d+\.\d+)\b/g;
+
+/** Variables that differ between shells or runs, but don't configure the application. */
+const INCIDENTAL =
+  /^(?:_|OLDPWD|PWD|SHLVL|WINDOWID|COLUMNS|LINES|npm_lifecycle_\w+|(?:CAPCHECK|TERM|TMUX|SSH|VSCODE|VITEST|XDG_SESSION)(?:_\w+)?)$/;
 
 /** The parts of a cluster that migrations use. */
 interface Hosts {
@@ -258,4 +262,53 @@ export class Migrations {
 
 function isInside(path: string, folders: readonly string[]): boolean {
   return folders.some((folder) => `${path}/`.startsWith(`${folder}/`));
+}
+
+/** A role's migration or server commands, with stable names instead of the addresses and ports chosen per run. */
+function stableCommandsOf(test: Test, role: string, context: StartContext): readonly ProcessCommand[] {
+  const live = test.nodes[role]!.live!;
+  const stable = (host: LiveHost): LiveHost => ({ ...host, ...OWN_PORTS, address: host.name, bind: host.name });
+  const named = {
+    ...context,
+    host: stable(context.host),
+    hosts: context.hosts.map(stable),
+    hostsOf: (other: string) => context.hostsOf(other).map(stable),
+  };
+  return live.migrations?.(named) ?? live.processes(named);
+}
+
+/**
+ * Builds the cache key for a migrating role or a store. It covers everything that affects the migrated data, except for
+ * the files that the migrations read, which are traced separately.
+ */
+function keyOf(test: Test, role: string, context: StartContext): string {
+  const commands = stableCommandsOf(test, role, context);
+  const { keptData } = test.nodes[role]!.live!;
+  if (keptData !== undefined) {
+    const program = String(commands[0]!.argv[0]);
+    return JSON.stringify([
+      role,
+      commands,
+      fingerprintOf(findProgram(program) ?? program, false),
+      keptData.fingerprint(context.directory),
+    ]);
+  }
+  const inherited = Object.keys(process.env)
+    .filter((name) => !INCIDENTAL.test(name) && !(name in trustFor(test)))
+    .sort();
+  return JSON.stringify([
+    role,
+    commands,
+    inherited.map((name) => [name, process.env[name]]),
+    describeFiles(context.host.data),
+  ]);
+}
+
+/** The names and contents of all files in a folder, as text that can be searched. */
+function describeFiles(folder: string): string {
+  const describe = (image: Image): unknown => {
+    if ('entries' in image) return [...image.entries].map(([name, entry]) => [name, describe(entry)]);
+    return 'bytes' in image ? [image.mode, image.bytes.toString('latin1')] : image;
+  };
+  return JSON.stringify(describe(readImage(folder)));
 }

@@ -8,9 +8,9 @@ import {
   type ProgramSpec,
   type Step,
 } from '../../hosts/engine.ts';
+import { SupervisorError } from '../../hosts/linux/channel.ts';
 import type { Report } from '../../hosts/linux/messages.ts';
 import { type Launch, Session } from '../../hosts/linux/session.ts';
-import { SupervisorError } from '../../hosts/linux/supervisor-error.ts';
 
 /**
  * Variables that describe the terminal or launcher. The environment affects a program's memory addresses, and so its

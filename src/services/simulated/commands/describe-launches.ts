@@ -1,24 +1,26 @@
 // Describes the commands of a role for its cases, so that a replay that differs can say why.
 import { realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, normalize, relative, resolve } from 'node:path';
 import { cacheFolder } from '../../../support/build-cache.ts';
-import { isReadableFile, labelOf, labelOfFile } from '../../../support/content-label.ts';
+import { isReadableFile, labelOf, labelOfFile, LOADED_FILE } from '../../../support/content-label.ts';
 import { MICROS_PER_SECOND } from '../../../support/units.ts';
 import { DISK_MEBIBYTES } from '../../definition/nodes/live-role.ts';
 import type { PathListener } from '../../definition/nodes/node-implementation.ts';
 import { allHosts, type Test } from '../../definition/tests/test.ts';
+import { SupervisorError } from '../../hosts/linux/channel.ts';
 import type { Launch } from '../../hosts/linux/session.ts';
-import { SupervisorError } from '../../hosts/linux/supervisor-error.ts';
 import { cachedByFiles } from '../../runs/traced-cache.ts';
 import { cached, cacheEntryAt, hashOf } from '../../support/disk-cache.ts';
-import { findProgram } from '../../support/machine.ts';
-import { interpreterOf } from './interpreter.ts';
+import { findProgram, interpreterOf } from '../../support/machine.ts';
 import { inheritedEnvironment } from './launches.ts';
 import { openHost } from './open-host.ts';
 
 /** Programs known to support `--version`. Other programs might ignore the flag and start running. */
 const HAS_VERSION =
   /^(etcd|postgres|mariadbd|mysqld|mongod|consul|(redis|valkey|nats)-server|java|node|(python|ruby|php)[\d.]*)$/;
+
+/** Installed packages have thousands of files, and bytecode follows from its source. */
+const NOT_SOURCE = /\/(?:site-packages|node_modules|__pycache__|lib\/python[\d.]+)\//;
 
 /** Describes each launched program and script interpreter, as in `etcd 3.4.23 (sha256 5f0c2a9e)`. */
 export function describePrograms(test: Test, launches: readonly Launch[]): string {
@@ -103,4 +105,41 @@ function askVersion(
     session.close();
   }
   return /(?<=^|[ =]v?|^v)\d+(\.\d+)+/.exec(output)?.[0];
+}
+
+/**
+ * The project's files that the programs of a role use in a run, such as the modules that a script imports. A case
+ * records them, so that a replay that differs can name the file that has changed.
+ */
+export class LoadedFiles {
+  readonly #base: string;
+  readonly #folders: readonly string[];
+  readonly #paths = new Set<string>();
+  /** Undefined for a path that is not a file of the real machine. */
+  readonly #labels = new Map<string, string | undefined>();
+
+  constructor(testFile: string, launches: readonly Launch[]) {
+    this.#base = realpathSync(dirname(testFile));
+    const searched = launches.flatMap(({ cwd, env }) => [cwd, ...(env['PYTHONPATH']?.split(':') ?? [])]);
+    this.#folders = [...new Set([this.#base, ...searched])].filter((folder) => folder.startsWith('/'));
+  }
+
+  add(path: string): void {
+    this.#paths.add(path);
+  }
+
+  clear(): void {
+    this.#paths.clear();
+  }
+
+  /** @param described entries that the case has anyway, such as the script on the command line */
+  describe(described: Readonly<Record<string, string>>): Record<string, string> {
+    const entries = [...new Set([...this.#paths].map(normalize))].sort().flatMap((path) => {
+      if (NOT_SOURCE.test(path) || !this.#folders.some((folder) => path.startsWith(`${folder}/`))) return [];
+      if (!this.#labels.has(path)) this.#labels.set(path, isReadableFile(path) ? labelOfFile(path) : undefined);
+      const [name, label] = [relative(this.#base, path), this.#labels.get(path)];
+      return label === undefined || `file ${name}` in described ? [] : [[LOADED_FILE + name, label] as const];
+    });
+    return Object.fromEntries(entries);
+  }
 }

@@ -2,11 +2,11 @@ import { mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { NotSimulatedError, ServiceError } from '../../definition/tests/service-error.ts';
 import { aliasesOf, allHosts, type Test } from '../../definition/tests/test.ts';
+import { SupervisorError } from '../../hosts/linux/channel.ts';
 import { stateFolders, temporaryEntries } from '../../hosts/linux/real-paths.ts';
 import { HOST_FOLDER, type Launch, Session, type SessionOptions } from '../../hosts/linux/session.ts';
-import { SupervisorError } from '../../hosts/linux/supervisor-error.ts';
 import { parseAddress } from '../../hosts/tcp/addresses.ts';
-import { writeFiles } from '../../support/write-files.ts';
+import { writeFiles } from '../../support/folder-image.ts';
 import { machineFiles } from './machine-files.ts';
 import { describeHost } from './role-context.ts';
 

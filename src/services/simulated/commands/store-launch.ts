@@ -5,8 +5,7 @@ import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { memoized } from '../../../support/memoized.ts';
 import type { LiveRole } from '../../definition/nodes/live-role.ts';
 import { HOST_FOLDER, type Launch } from '../../hosts/linux/session.ts';
-import { findProgram, SEARCH_PATH } from '../../support/machine.ts';
-import { interpreterOf } from './interpreter.ts';
+import { findProgram, interpreterOf, SEARCH_PATH } from '../../support/machine.ts';
 
 /** A folder with a link to each of a store's programs. */
 const LINKS = `${HOST_FOLDER}/bin`;

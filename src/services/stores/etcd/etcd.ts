@@ -1,7 +1,21 @@
+import type { DefinedFault, FaultContext, LiveHost } from '../../definition/nodes/live-role.ts';
 import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { defineFault } from '../../definition/tests/define-fault.ts';
+import { within } from '../../support/within.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
-import { etcdFaults, JOINING } from './faults.ts';
-import { CLIENT_PORT, findLeader, PEER_PORT, peerUrlOf, post } from './gateway.ts';
+import { waitUntil } from '../requests.ts';
+import { CLIENT_PORT, findLeader, type Member, PEER_PORT, peerUrlOf, post, type Reply } from './gateway.ts';
+
+/** The mode of a host that joins a running cluster. */
+const JOINING = 'joining';
+/** Keep the timeout short: if a host is paused or cut off, we can ask another host instead. */
+const REQUEST_MILLIS = 2_000;
+
+const ask = (host: string, path: string, body: object = {}): Promise<Reply> =>
+  within(REQUEST_MILLIS, post(host, path, body));
+
+/** A linearizable read. Afterwards, the host has applied all earlier changes. */
+const catchUp = (host: string): Promise<Reply> => ask(host, 'kv/range', { key: btoa('x') });
 
 /**
  * An etcd cluster on port 2379, with three hosts by default. `settings` are passed to `etcd` as flags.
@@ -31,4 +45,89 @@ export function etcd(options: StoreOptions = {}): NodeDefinition {
     leader: findLeader,
     faults: etcdFaults(options.count ?? 3),
   });
+}
+
+/**
+ * Looks up a host in the member list. The list isn't linearizable before etcd 3.5, so make the queried host catch up
+ * first.
+ */
+async function memberOf(host: LiveHost, asked: string): Promise<Member | undefined> {
+  await catchUp(asked);
+  const { members = [] } = await ask(asked, 'cluster/member/list');
+  return members.find(({ peerURLs }) => peerURLs.includes(peerUrlOf(host)));
+}
+
+function pickOther({ host, hosts, random }: FaultContext): LiveHost {
+  return random.pick(hosts.filter(({ name }) => name !== host.name));
+}
+
+const compaction = defineFault({
+  name: 'compaction',
+  repeatMillis: 250,
+  async start({ host: { name } }) {
+    await ask(name, 'kv/compaction', { revision: (await catchUp(name)).header.revision, physical: true });
+  },
+});
+
+const defragmentation = defineFault({
+  name: 'defragmentation',
+  repeatMillis: 250,
+  start: ({ host }) => ask(host.name, 'maintenance/defragment'),
+});
+
+const leaderTransfer = defineFault({
+  name: 'leader-transfer',
+  repeatMillis: 500,
+  async start(context) {
+    const leader = await within(REQUEST_MILLIS, findLeader(context));
+    if (leader === undefined) throw new Error('the cluster has no leader');
+    const successor = leader === context.host.name ? pickOther(context) : context.host;
+    const { header } = await ask(successor.name, 'maintenance/status');
+    await ask(leader, 'maintenance/transfer-leadership', { targetID: header.member_id });
+  },
+});
+
+const membershipChange = defineFault({
+  name: 'membership-change',
+  // Longer than `waitUntil`'s timeout, so that `start` is no longer retrying the removal when `stop` runs.
+  timeoutMillis: 60_000,
+  // A member stops when it learns of its removal, and again at each restart with its old data.
+  expectedExits: [{ code: 0 }, { code: 1, output: /permanently removed from the cluster/ }],
+  async start(context) {
+    // etcd refuses a change until its members have been connected for five seconds.
+    await waitUntil('the member is removed', async () => {
+      const other = pickOther(context).name;
+      const member = await memberOf(context.host, other);
+      if (member !== undefined) await ask(other, 'cluster/member/remove', { ID: member.ID });
+    });
+    await context.kill(context.host);
+    return { hasStarted: false };
+  },
+  async stop(context, replacement) {
+    const { host, wipe, restart } = context;
+    const other = pickOther(context).name;
+    // Check the member list, since the removal may have taken effect even if `start` failed.
+    const isRemoved = (await memberOf(host, other)) === undefined;
+    if (isRemoved) await ask(other, 'cluster/member/add', { peerURLs: [peerUrlOf(host)] });
+    if (isRemoved || replacement?.hasStarted === false) {
+      await wipe(host);
+      await restart(host, JOINING);
+    }
+    if (replacement !== undefined) replacement.hasStarted = true;
+    await catchUp(host.name);
+  },
+});
+
+/**
+ * The faults of a cluster of this size.
+ *
+ * The maintenance of an etcd cluster, as its operations guide describes it.
+ */
+function etcdFaults(count: number): readonly DefinedFault[] {
+  return [
+    compaction,
+    defragmentation,
+    ...(count > 1 ? [leaderTransfer] : []),
+    ...(count > 2 ? [membershipChange] : []),
+  ];
 }

@@ -1,19 +1,7 @@
+import { quote } from '../../definition/calls/abbreviate.ts';
 import type { ClientPart, Conversation, Protocol, Request, ServerPart } from '../../definition/calls/protocol.ts';
-import { SqlReply } from '../sql/reply.ts';
+import { type Column, SqlReply } from '../sql/reply.ts';
 import { sqlRequest } from '../sql/statement.ts';
-import {
-  type Features,
-  readFieldList,
-  readLogin,
-  readPrepared,
-  readResults,
-  readRows,
-  readSinglePacket,
-  type Response,
-  type Statement,
-  STATUS,
-} from './responses.ts';
-import { hasBit, showBinary } from './values.ts';
 import { CAPABILITY, COMMAND, HEADER, type Packet, readPacket, UNREADABLE } from './wire.ts';
 
 /** The commands that are answered with one packet, such as a change of the database, a ping and the resets. */
@@ -34,8 +22,38 @@ const INDICATORS = [undefined, 'NULL', 'DEFAULT', 'IGNORE'];
 const MAX_BULK_ROWS = 5;
 const PROTOCOL_VERSION = 10;
 
-/** The protocol of MySQL, as a MariaDB server speaks it. */
-export const mysqlProtocol: Protocol = () => new MysqlConversation();
+const STATUS = { inTransaction: 1, autocommit: 2, moreResults: 8, cursorExists: 0x40 } as const;
+
+const TYPE = { decimal: 246, float: 4, double: 5, null: 6, timestamp: 7, date: 10, time: 11, datetime: 12 } as const;
+/** The sizes of the types TINY, SHORT, LONG, LONGLONG, INT24 and YEAR. */
+const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 };
+const UNSIGNED_PARAMETER = 0x80_00;
+const UNSIGNED_COLUMN = 0x20;
+
+/** The capabilities that client and server share. */
+interface Features {
+  readonly omitsEof: boolean;
+  readonly cachesMetadata: boolean;
+}
+
+interface Statement {
+  readonly sql: string;
+  /**
+   * The parameter and column types. They must be remembered, because the client and the server may send them only once.
+   */
+  parameters: readonly number[];
+  columns: readonly Column[];
+  /** The parameters of the next execution that were sent in advance. */
+  readonly longData: Set<number>;
+}
+
+/**
+ * Yields `upload` if the client must send a file. Returns the server's status flags, if any.
+ *
+ * Readers for server responses. Each reader is a generator that is fed one response's packets. An error packet can end
+ * a response at any point, so the caller handles errors and readers never see them.
+ */
+type Response<T = number | undefined> = Generator<'upload' | undefined, T, Packet>;
 
 interface Pending {
   readonly response: Response;
@@ -44,6 +62,9 @@ interface Pending {
   /** The line that reports show for the response, if the command is not a call. */
   readonly text?: 'connected' | 'prepared' | 'OK';
 }
+
+/** The protocol of MySQL, as a MariaDB server speaks it. */
+export const mysqlProtocol: Protocol = () => new MysqlConversation();
 
 class MysqlConversation implements Conversation {
   /** The server's capability flags: MySQL's, then MariaDB's extensions. */
@@ -218,4 +239,153 @@ function readBulk(packet: Packet, statement: Statement): string[] {
     rows.push(parameters.map((type) => INDICATORS[packet.integer(1)] ?? showBinary(packet, type, "'")));
   if (!packet.isAtEnd) rows.push(parameters.map(() => '…'));
   return rows.length === 1 ? rows[0]! : parameters.map((_, i) => `{${rows.map((row) => row[i]).join(' | ')}}`);
+}
+
+function* readLogin(): Response {
+  for (;;) {
+    const packet = yield;
+    if (packet.payload[0] === HEADER.ok) return readOk(packet).status;
+  }
+}
+
+function* readSinglePacket(): Response {
+  const packet = yield;
+  return packet.payload[0] === HEADER.ok ? readOk(packet).status : undefined;
+}
+
+function* readFieldList(): Response {
+  while (!(yield).isEof);
+  return undefined;
+}
+
+function* readPrepared(features: Features, statement: Statement, onId: (id: number) => void): Response {
+  const packet = yield;
+  onId(packet.skip(1).integer(4));
+  const counts = { columns: packet.integer(2), parameters: packet.integer(2) };
+  for (const list of ['parameters', 'columns'] as const) {
+    const columns = yield* readColumns(counts[list]);
+    if (list === 'columns') statement.columns = columns;
+    else statement.parameters = columns.map(({ type }) => type);
+    if (counts[list] > 0 && !features.omitsEof) yield;
+  }
+  return undefined;
+}
+
+/** @param statement set for the binary protocol */
+function* readResults(features: Features, reply: SqlReply, statement?: Statement): Response {
+  for (;;) {
+    let packet = yield;
+    if (packet.payload[0] === HEADER.null) packet = yield 'upload';
+    const ok = packet.payload[0] === HEADER.ok ? readOk(packet) : undefined;
+    if (ok !== undefined) reply.endResult(ok.rows === 0 ? 'OK' : `OK, ${showCount(ok.rows)}`, ok.rows);
+    const status = ok?.status ?? (yield* readResultSet(packet, features, reply, statement));
+    if (!(status & STATUS.moreResults)) return status;
+  }
+}
+
+function* readResultSet(first: Packet, features: Features, reply: SqlReply, statement?: Statement): Response<number> {
+  const count = first.count();
+  const isCached = features.cachesMetadata && first.integer(1) === 0;
+  const columns = isCached ? statement!.columns : yield* readColumns(count);
+  if (statement !== undefined) statement.columns = columns;
+  const status = features.omitsEof ? 0 : statusOfEof(yield, features);
+  if (!(status & STATUS.cursorExists)) return yield* readRows(features, reply, columns, statement !== undefined);
+  reply.endResult('cursor', undefined);
+  return status;
+}
+
+function* readRows(
+  features: Features,
+  reply: SqlReply,
+  columns: readonly Column[],
+  isBinary: boolean,
+): Response<number> {
+  for (;;) {
+    const packet = yield;
+    if (packet.isEof) {
+      reply.endResult(showCount(reply.rowCount), reply.rowCount);
+      return statusOfEof(packet, features);
+    }
+    reply.addRow(packet.payload, columns, () => showRow(packet, columns, isBinary));
+  }
+}
+
+function* readColumns(count: number): Response<Column[]> {
+  const columns: Column[] = [];
+  while (columns.length < count) columns.push(columnOf(yield));
+  return columns;
+}
+
+function readOk(packet: Packet): { readonly rows: number; readonly status: number } {
+  const rows = packet.skip(1).count();
+  packet.count(); // the generated id
+  return { rows, status: packet.integer(2) };
+}
+
+function statusOfEof(packet: Packet, { omitsEof }: Features): number {
+  return omitsEof ? readOk(packet).status : packet.skip(3).integer(2);
+}
+
+function showCount(rows: number): string {
+  return rows === 1 ? '1 row' : `${rows} rows`;
+}
+
+/** Reads the definition of a column. Its type gets the same bit for UNSIGNED as the type of a parameter. */
+function columnOf(packet: Packet): Column {
+  // The catalog, the schema, the table's alias and name, and the column's alias and name.
+  const [, , , , alias, name] = Array.from({ length: 6 }, () => packet.bytes(packet.count()).toString());
+  const { payload } = packet;
+  // Read the type from the end of the packet, because the fields before it vary between servers.
+  return { name: name || alias!, type: payload.at(-6)! | (payload.at(-5)! & UNSIGNED_COLUMN ? UNSIGNED_PARAMETER : 0) };
+}
+
+function hasBit(bitmap: Buffer, index: number): boolean {
+  return (bitmap[index >> 3]! & (1 << (index % 8))) !== 0;
+}
+
+function showRow(packet: Packet, columns: readonly Column[], isBinary: boolean): string[] {
+  if (!isBinary) return columns.map(() => showString(packet, ''));
+  // The first two bits are reserved.
+  const nulls = packet.skip(1).bytes(Math.ceil((columns.length + 2) / 8));
+  return columns.map(({ type }, i) => (hasBit(nulls, i + 2) ? 'NULL' : showBinary(packet, type, '')));
+}
+
+/** Reads and shows a value of the binary protocol. */
+function showBinary(packet: Packet, typeWithSign: number, mark: string): string {
+  const type = typeWithSign & 0xff;
+  const size = INTEGER_BYTES[type];
+  if (size !== undefined) {
+    const value = size === 8 ? packet.bytes(size).readBigUInt64LE() : BigInt(packet.integer(size));
+    return String(typeWithSign & UNSIGNED_PARAMETER ? value : BigInt.asIntN(8 * size, value));
+  }
+  switch (type) {
+    case TYPE.null:
+      return 'NULL';
+    case TYPE.float:
+      return String(Number(packet.bytes(4).readFloatLE().toPrecision(7)));
+    case TYPE.double:
+      return String(packet.bytes(8).readDoubleLE());
+    case TYPE.timestamp:
+    case TYPE.date:
+    case TYPE.time:
+    case TYPE.datetime:
+      // The protocol omits trailing fields that are zero, so pad the value to its full length.
+      return mark + showTime(Buffer.concat([packet.bytes(packet.count())], 8), type) + mark;
+    default:
+      return showString(packet, type === TYPE.decimal ? '' : mark);
+  }
+}
+
+function showString(packet: Packet, mark: string): string {
+  const bytes = packet.string();
+  return bytes === undefined ? 'NULL' : quote(bytes, mark);
+}
+
+function showTime(bytes: Buffer, type: number): string {
+  const join = (separator: string, ...fields: number[]): string =>
+    fields.map((field) => String(field).padStart(2, '0')).join(separator);
+  if (type === TYPE.time)
+    return (bytes[0] ? '-' : '') + join(':', 24 * bytes.readUInt32LE(1) + bytes[5]!, ...bytes.subarray(6));
+  const date = join('-', bytes.readUInt16LE(), ...bytes.subarray(2, 4));
+  return type === TYPE.date ? date : `${date} ${join(':', ...bytes.subarray(4, 7))}`;
 }

@@ -2,7 +2,7 @@
 // It runs in the network namespace of the host. Its working directory has the server's socket.
 import { createServer } from 'node:net';
 import { PORT } from './engine.ts';
-import { relayToSocket } from './socket-relay.ts';
+import { relayToSocket } from './relay.ts';
 
 const ignore = (): void => undefined;
 const relay = relayToSocket('.');

@@ -3,17 +3,26 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { entryFile } from '../../../support/package-files.ts';
 import type { LiveHost, LiveRole, ProcessCommand, RoleContext } from '../../definition/nodes/live-role.ts';
-import type { SupervisedRole } from '../../definition/nodes/node-implementation.ts';
+import type {
+  BootedStore,
+  ConnectionHandler,
+  Machine,
+  SupervisedRole,
+} from '../../definition/nodes/node-implementation.ts';
+import { handlerFor, type Peer, type Session } from '../../hosts/tcp/session.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { formatFlags, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
+import { SessionTable } from '../simulated/session-table.ts';
 import { readSqlFiles } from '../sql/files.ts';
 import { openSession, query } from './connection.ts';
+import { openDemotable } from './demotion.ts';
 import { PORT, POSTGRES } from './engine.ts';
 import { initdb, initdbFromCache, pathOf } from './programs.ts';
+import { type Queries, runQueries } from './query.ts';
+import { createRelay, relayToSocket } from './relay.ts';
 import { sendSchema } from './schema.ts';
-import { relayToSocket } from './socket-relay.ts';
-import { serveFront } from './supervised-front.ts';
+import { Startup } from './startup.ts';
 
 const SETTINGS = { listen_addresses: '', timezone: 'UTC', log_line_prefix: '' };
 /** Lets a standby reconnect quickly, and keeps enough WAL for it to catch up. */
@@ -29,6 +38,8 @@ const formatSource = (host: string): string => `host=${host} port=${PORT} user=$
 /** Turns read-only mode on or off. Connects over the server's Unix socket, which network faults don't affect. */
 const demote = ({ data }: LiveHost, isDemoted: boolean): Promise<string> =>
   query(data, `alter system set default_transaction_read_only = ${isDemoted}`, 'select pg_reload_conf()');
+
+type Connect = (handler: ConnectionHandler) => Peer;
 
 export const isPrimary = async (host: string): Promise<boolean> =>
   (await query(host, 'select pg_is_in_recovery()')) === 'f';
@@ -126,4 +137,53 @@ export async function loadSchema(schema: readonly string[], { hosts, directory }
   if (schema.length === 0) return;
   const session = await openSession(hosts[0]!.address);
   await sendSchema(readSqlFiles('postgres', schema, directory), session).finally(session.close);
+}
+
+/** Accepts simulated connections, and passes them to a supervised server on another port of the same host. */
+function serveFront(machine: Machine, serverPort: number): BootedStore {
+  const connect: Connect = (handler) => machine.connect(machine.host.name, serverPort, handler);
+  const relay = createRelay(connect);
+  const sessions = new SessionTable(machine);
+  const startup = new Startup({
+    cancel: (request) => relay.cancel(request),
+    open(peer, parameters) {
+      const open = (client: Peer): Session => relay.open(client, parameters);
+      return 'replication' in parameters ? open(peer) : addSession(sessions, peer, open, connect);
+    },
+  });
+  machine.listen(PORT, (connection) => handlerFor(connection, startup.accept(connection)));
+  return { sessions };
+}
+
+/**
+ * Registers a session that faults can terminate. Closing the connection wouldn't stop a running statement, so
+ * termination calls `pg_terminate_backend`, and the client stays connected until the server ends the session.
+ */
+function addSession(sessions: SessionTable, peer: Peer, open: (client: Peer) => Session, connect: Connect): Session {
+  let pid: number | undefined;
+  let isTerminating = false;
+  const write = (bytes: Uint8Array): void => peer.write(bytes);
+  return sessions.add({ write, close: () => void (isTerminating || peer.close()) }, (client) => {
+    const close = (): void => (isTerminating ? peer : client).close();
+    const session = openDemotable({ write, close }, open, (id) => (pid = id));
+    return {
+      ...session,
+      close: () => void (isTerminating || session.close()),
+      terminate() {
+        if (pid === undefined) return;
+        isTerminating = true;
+        runQueries(
+          (_port, handler) => connect(handler),
+          terminateBackend(pid),
+          (result) => {
+            if (!('rows' in result)) session.close();
+          },
+        );
+      },
+    };
+  });
+}
+
+function* terminateBackend(pid: number): Queries {
+  return { rows: yield `select pg_terminate_backend(${pid})` };
 }

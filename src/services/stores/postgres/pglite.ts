@@ -1,14 +1,13 @@
-import type { Extension } from '@electric-sql/pglite';
 import type * as Library from '@electric-sql/pglite';
+import type { Extension } from '@electric-sql/pglite';
 import { serialize } from 'pg-protocol';
 import { EPOCH_MICROS } from '../../../simulation/clock.ts';
 import { mix } from '../../../simulation/hash.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import type { Machine } from '../../definition/nodes/node-implementation.ts';
-import { type EmbeddedPackage, requireFrom } from '../simulated/embedded-package.ts';
+import { type EmbeddedPackage, requireFrom } from '../simulated/choose-engine.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { SharedSession } from './shared-session.ts';
-import { type EmscriptenModule, takeSnapshot } from './snapshot.ts';
 import { needsServer, refuseUnsupported } from './unsupported.ts';
 import { rowsOf } from './wire.ts';
 
@@ -31,6 +30,25 @@ const EXTENSIONS = {
   pgcrypto: 'pgcrypto',
   uuid_ossp: 'uuid-ossp',
 };
+
+/** The part of an Emscripten module that has state: its linear memory and its in-memory file system. */
+interface EmscriptenModule {
+  readonly HEAPU8: Uint8Array;
+  readonly FS: {
+    readonly root: FileNode;
+    nameTable: unknown[];
+    streams: ({ readonly shared: object } | null | undefined)[];
+    nextInode: number;
+    unlink(path: string): void;
+    createDevice(folder: string, name: string, readByte: () => number): void;
+  };
+}
+
+interface FileNode {
+  mtime: number;
+  /** The bytes of a file, or the entries of a folder. */
+  contents?: Uint8Array | Record<string, FileNode> | null;
+}
 
 /** Supplies PGlite with simulated time and randomness. No machine is attached until the first run. */
 class Environment {
@@ -155,4 +173,45 @@ export async function embeddedPostgres(
       return new SharedSession(execute, greeting, machine.host.randomBelow(2 ** 30) / 2 ** 30, schema);
     },
   };
+}
+
+/**
+ * Snapshots an idle module and returns a function that restores it. Restoring also resets transaction ids, object ids
+ * and caches, which dropping the schema would not, so runs stay independent.
+ * @param mark a small number unique to this snapshot. It becomes every file's modification time, so that restoring can
+ *   skip unchanged files.
+ */
+function takeSnapshot(module: EmscriptenModule, mark: number): () => void {
+  const { FS } = module;
+  const memory = module.HEAPU8.slice();
+  const nodes = nodesBelow(FS.root).map((node) => {
+    node.mtime = mark;
+    const { contents, ...fields } = node;
+    return { node, fields, contents: copyOf(contents) };
+  });
+  const { nextInode } = FS;
+  const nameTable = [...FS.nameTable];
+  const streams = [...FS.streams];
+  // Closing a file changes its stream, and reading it changes the shared part.
+  const openFiles = streams
+    .flatMap((stream) => (stream ? [stream, stream.shared] : []))
+    .map((part) => ({ part, saved: { ...part } }));
+  return () => {
+    module.HEAPU8.set(memory);
+    for (const { node, fields, contents } of nodes) {
+      const isIntact = ArrayBuffer.isView(contents) && node.mtime === mark;
+      Object.assign(node, fields, isIntact ? {} : { contents: copyOf(contents) });
+    }
+    Object.assign(FS, { nextInode, nameTable: [...nameTable], streams: [...streams] });
+    for (const { part, saved } of openFiles) Object.assign(part, saved);
+  };
+}
+
+function nodesBelow(node: FileNode): FileNode[] {
+  const { contents } = node;
+  return [node, ...(!contents || ArrayBuffer.isView(contents) ? [] : Object.values(contents).flatMap(nodesBelow))];
+}
+
+function copyOf(contents: FileNode['contents']): FileNode['contents'] {
+  return ArrayBuffer.isView(contents) ? contents.slice() : contents && { ...contents };
 }

@@ -1,18 +1,31 @@
+import { DatabaseError } from 'pg-protocol';
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
-import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
+import type { BootedStore, Machine, NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { serverOptionsOf } from '../../definition/servers/server-options.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+import { handlerFor, type Peer } from '../../hosts/tcp/session.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { runningStore, type UrlOption } from '../gateway/node.ts';
 import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
+import { SessionTable } from '../simulated/session-table.ts';
 import { hashSqlFiles, readSqlFiles } from '../sql/files.ts';
-import type { PostgresEngine, Query } from './engine.ts';
-import { queryPostgres } from './final-query.ts';
+import { openDemotable } from './demotion.ts';
+import {
+  type InspectableServer,
+  PORT,
+  POSTGRES,
+  type PostgresEngine,
+  type PostgresServer,
+  type Query,
+} from './engine.ts';
 import { livePostgres, loadSchema, supervisedPostgres } from './live.ts';
+import { describeLockWaits } from './lock-waits.ts';
 import { embeddedPostgres } from './pglite.ts';
 import { postgresProtocol } from './protocol.ts';
+import { queryPostgres } from './query.ts';
 import { applySchema } from './schema.ts';
-import { serve } from './serve.ts';
 import { hasRealPostgres, realPostgres } from './server.ts';
+import { Startup } from './startup.ts';
 import { saveTables } from './tables.ts';
 
 const URL_FORM = {
@@ -119,4 +132,50 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
       };
     },
   });
+}
+
+/**
+ * Accepts simulated connections to a server.
+ *
+ * @param roles the users that the schema has created; any other is the superuser
+ * @param keepAliveMicros see `Connection.setKeepAlive`
+ */
+function serve(
+  machine: Machine,
+  server: InspectableServer,
+  roles: ReadonlySet<string>,
+  keepAliveMicros: number,
+): BootedStore {
+  const sessions = new SessionTable(machine);
+  const hostsByPeer = new WeakMap<Peer, string>();
+  const hostsByPid = new Map<number, string>();
+  const open: PostgresServer['open'] = (peer, parameters) =>
+    sessions.add(peer, (client) =>
+      openDemotable(
+        client,
+        (filter) =>
+          server.open(filter, roles.has(parameters['user']!) ? parameters : { ...parameters, user: POSTGRES }),
+        (pid) => hostsByPid.set(pid, hostsByPeer.get(peer)!),
+      ),
+    );
+  const startup = new Startup({ open, cancel: (request) => server.cancel(request) });
+  machine.listen(PORT, (connection) => {
+    connection.setKeepAlive(keepAliveMicros);
+    hostsByPeer.set(connection, connection.peer);
+    return handlerFor(connection, startup.accept(connection));
+  });
+  return {
+    sessions,
+    describeLocks() {
+      try {
+        return describeLockWaits(server.lockWaits(), hostsByPid);
+      } catch (error) {
+        // Listing locks can fail if the service has used up all connections or locked a catalog. The run must still get
+        // its verdict.
+        if (error instanceof DatabaseError) return [`the locks cannot be listed: ${error.message}.`];
+        if (error instanceof ServiceError) return ['the locks cannot be listed: the server does not answer.'];
+        throw error;
+      }
+    },
+  };
 }

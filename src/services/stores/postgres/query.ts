@@ -12,8 +12,17 @@ const BOOLEAN = 16;
 const NUMBERS = [20, 21, 23, 700, 701, 1700];
 const JSON_TYPES = [114, 3802];
 
+/** The session's unreported scans of each table. A partition's scans count towards its root table. */
+const SCANS = `
+  select relname as name, oid::regclass::text as path, scans from pg_class join (
+    select coalesce(pg_partition_root(relid)::oid, relid) as oid, sum(seq_scan + coalesce(idx_scan, 0)) as scans
+    from pg_stat_xact_user_tables group by 1
+  ) as counts using (oid) order by 2`;
+
 /** A generator that yields queries, receives each query's rows, and returns the overall result. */
 export type Queries = Generator<string, QueryRows, QueryRows['rows']>;
+
+type Scans = readonly { readonly name: string; readonly path: string; readonly scans: number }[];
 
 /** Runs queries in order on a new superuser connection, stopping at the first error. */
 export function runQueries(
@@ -77,4 +86,24 @@ function valueOf(type: number, text: string | null): unknown {
   if (type === BOOLEAN) return text === 't';
   if (JSON_TYPES.includes(type)) return JSON.parse(text);
   return NUMBERS.includes(type) && Math.abs(Number(text)) <= Number.MAX_SAFE_INTEGER ? Number(text) : text;
+}
+
+/**
+ * Runs the query of an invariant, and finds the tables that it has examined. The server's counters also cover views and
+ * functions, which neither the text nor the plan of the query would show.
+ */
+export const queryPostgres: Querier = (connect, sql, done) => runQueries(connect, withTables(sql), done);
+
+function* withTables(sql: string): Queries {
+  // Use a transaction so that the scan counters aren't reset, and disable parallel workers, which count separately.
+  const settings = `set local max_parallel_workers_per_gather = 0;
+    do $$ begin set local track_counts = on; exception when insufficient_privilege then end $$`;
+  const before = (yield `begin; ${settings}; ${SCANS}`) as Scans;
+  const rows = yield sql;
+  const after = (yield SCANS) as Scans;
+  const tables: Record<string, boolean> = {};
+  for (const { name, path, scans } of after)
+    if (scans > (before.find((table) => table.path === path)?.scans ?? 0))
+      tables[name] ||= (yield `select 1 from ${path} limit 1`).length > 0;
+  return { rows, tables };
 }

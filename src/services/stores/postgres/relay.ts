@@ -1,8 +1,12 @@
+import { connect } from 'node:net';
+import { join } from 'node:path';
 import { serialize } from 'pg-protocol';
+import type { Front } from '../../definition/nodes/live-role.ts';
 import type { ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
 import type { Peer, Session } from '../../hosts/tcp/session.ts';
-import { POSTGRES, type PostgresServer } from './engine.ts';
+import { POSTGRES, type PostgresServer, SOCKET } from './engine.ts';
 import { type Queries, runQueries } from './query.ts';
+import { Startup } from './startup.ts';
 import { fatalError } from './wire.ts';
 
 const CANNOT_CONNECT_NOW = '57P03';
@@ -55,4 +59,15 @@ export function createRelay(connect: (handler: ConnectionHandler) => Peer): Post
     return { receive: (bytes) => (server === undefined ? void early.push(bytes) : server.write(bytes)), close };
   };
   return { open, cancel };
+}
+
+/** The front of a live server whose Unix socket is in this folder. */
+export function relayToSocket(folder: string): Front {
+  const relay = createRelay(({ onData, onEnd }) => {
+    const server = connect({ path: join(folder, SOCKET) });
+    server.on('data', onData).on('close', onEnd);
+    server.on('error', () => undefined);
+    return { write: (bytes) => void server.write(bytes), close: () => void server.end() };
+  });
+  return new Startup(relay);
 }

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { DatabaseError } from 'pg-protocol';
 import { errorIn, type SqlFile } from '../sql/files.ts';
+import { lexemeAt } from '../sql/tokens.ts';
 import type { AdminSession } from './connection.ts';
 import { POSTGRES, type Query } from './engine.ts';
-import { splitScript, type Statement } from './script.ts';
 
 /** A generator that yields statements and receives each statement's error, if any. */
 type Loading = Generator<Omit<Statement, 'offset'>, void, DatabaseError | undefined>;
@@ -13,6 +13,15 @@ const HARMLESS_COMMAND = /^\\((un)?restrict|echo|set ON_ERROR_STOP)\b/;
 /** Errors to ignore in a dump: setting a parameter that this server version lacks, and creating the `public` schema. */
 const HARMLESS_ERROR = /^(42704 SET \w+ = |42P06 CREATE SCHEMA public;)/;
 const PLAIN_DUMP = 'dump one database with pg_dump, without --create and --clean';
+
+interface Statement {
+  /** SQL, or a command of psql with its backslash. */
+  readonly sql: string;
+  /** Its position in the script. */
+  readonly offset: number;
+  /** The lines after a `COPY … FROM stdin`. */
+  readonly rows?: string;
+}
 
 /** @throws ServiceError with the file, and the line if it is known */
 export function applySchema(files: readonly SqlFile[], query: Query): void {
@@ -82,4 +91,58 @@ function* execute({ path, content, isDump }: SqlFile, statement: Statement, isSi
 function createRole(name: string): string {
   const role = `"${name.replaceAll('"', '""')}"`;
   return `create role ${role} login; grant all on database ${POSTGRES} to ${role}; grant all on schema public to ${role}`;
+}
+
+/**
+ * Splits a SQL script into statements the way psql does. psql itself can't connect to PGlite or to a simulated server.
+ */
+function* splitScript(script: string): Generator<Statement> {
+  for (let offset = 0; offset < script.length;) {
+    const { type, text } = lexemeAt(script, offset, 'postgres');
+    if (type === 'space' || type === 'comment') {
+      offset += text.length;
+      continue;
+    }
+    const end = text === '\\' ? find(/$/gm, script, offset) : endOfStatement(script, offset);
+    const sql = script.slice(offset, end);
+    if (/^copy\b[^]*\bfrom\s+stdin\b/i.test(sql)) {
+      const first = find(/\n/g, script, end) + 1;
+      const last = find(/(?<=\n)\\\.\r?$/gm, script, first);
+      yield { sql, offset, rows: script.slice(first, last) };
+      offset = last + 2;
+    } else {
+      yield { sql, offset };
+      offset = end;
+    }
+  }
+}
+
+/** The position of the next match, or of the end. */
+function find(pattern: RegExp, text: string, start: number): number {
+  pattern.lastIndex = start;
+  return pattern.exec(text)?.index ?? text.length;
+}
+
+/**
+ * Finds the semicolon that ends a statement, skipping semicolons inside parentheses (rules) and between BEGIN ATOMIC
+ * and END (function bodies).
+ */
+function endOfStatement(script: string, start: number): number {
+  let end = start;
+  let brackets = 0;
+  let blocks = 0;
+  let previous = '';
+  while (end < script.length) {
+    const { type, text } = lexemeAt(script, end, 'postgres');
+    end += text.length;
+    if (type !== 'word' && type !== 'symbol') continue;
+    const key = text.toUpperCase();
+    if (key === '(') brackets++;
+    else if (key === ')') brackets--;
+    else if ((key === 'ATOMIC' && previous === 'BEGIN') || (key === 'CASE' && blocks > 0)) blocks++;
+    else if (key === 'END' && blocks > 0) blocks--;
+    else if (key === ';' && brackets <= 0 && blocks === 0) break;
+    previous = key;
+  }
+  return end;
 }

@@ -3,8 +3,8 @@ import { exists, hasFlag } from '@ioredis/commands';
 import { keyPositionsOf } from '../../../support/redis-keys.ts';
 import { abbreviate, MAX_CALL_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
 import type { CallKind } from '../../definition/calls/call.ts';
+import { isIdentifier } from '../../definition/calls/identifiers.ts';
 import type { Request } from '../../definition/calls/protocol.ts';
-import { patternOf } from './key-pattern.ts';
 
 const MAX_WORDS = 100;
 const MAX_NAMED_KEYS = 3;
@@ -99,4 +99,15 @@ function showCommand(command: string, words: readonly Buffer[]): string {
   // Hide credentials, since reports get shared and a test may use a real password.
   const auth = command === 'AUTH' || command === 'HELLO' ? shown.findIndex((word) => /^auth$/i.test(word)) : -1;
   return abbreviate((auth < 0 ? shown : [...shown.slice(0, auth + 1), '…']).join(' '), MAX_CALL_LENGTH);
+}
+
+/**
+ * Replaces the ids in a key with wildcards, so `order:17:items` becomes `order:*:items`. The pattern plays the role of
+ * a table name.
+ */
+export function patternOf(key: string): string {
+  // Keep a word that precedes an identifier, as in `cart_17`, unless the word could be hexadecimal.
+  return key.replaceAll(/[^:/|{}]+/g, (part) =>
+    isIdentifier(part) ? `${/^(?![a-f]+-)[a-z]{3,}[-_.](?=[\da-f-]+$)/.exec(part)?.[0] ?? ''}*` : part,
+  );
 }

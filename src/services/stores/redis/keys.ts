@@ -3,9 +3,8 @@ import { isUtf8 } from 'node:buffer';
 import { sameValue } from '../../../history/canonical.ts';
 import type { Row, RowChange } from '../../atomicity/checker/trial.ts';
 import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
-import { patternOf } from './key-pattern.ts';
+import { patternOf } from './command.ts';
 import { openSession, type Send } from './session.ts';
-import { streamCommands, type StreamEntry } from './stream-commands.ts';
 
 /**
  * Keys that expire within this time are treated as already gone. Otherwise an experiment's result would depend on how
@@ -16,6 +15,8 @@ const SHORT_TTL_MILLIS = 5_000;
 const MIN_RESTORED_TTL_MILLIS = 30_000;
 /** TTL changes smaller than this are ignored, since they could just be elapsed time. */
 const TTL_TOLERANCE_MILLIS = 45_000;
+
+const MAX_PENDING = 1_000_000;
 
 type Words = readonly string[];
 
@@ -84,6 +85,8 @@ const TYPES: Readonly<Record<string, DataType>> = {
     column: '(id)',
   },
 };
+
+type StreamEntry = readonly [id: string, fields: Words];
 
 /**
  * Converts a hash to rows. Fields with fixed names become the columns of a single row. Fields whose names contain an id
@@ -199,4 +202,23 @@ function undo(key: string, old: Entry | undefined, now: Entry | undefined): read
 
 function restoredTtlOf({ ttlMillis }: Entry): number {
   return Math.max(ttlMillis, MIN_RESTORED_TTL_MILLIS);
+}
+
+/** The commands that create a stream with its groups and their pending entries. Idle times and delivery counts begin again. */
+async function streamCommands(send: Send, key: string, entries: readonly StreamEntry[]): Promise<readonly Words[]> {
+  const commands = entries.map(([id, fields]) => ['XADD', key, id, ...fields]);
+  if (entries.length === 0) commands.push(['XADD', key, 'MAXLEN', '0', '0-1', '', '']);
+  const previous = new Map(entries.map(([id], i) => [id, entries[i - 1]?.[0] ?? '0']));
+  for (const info of await send<Words[]>('XINFO', 'GROUPS', key)) {
+    const group = info[1]!;
+    commands.push(['XGROUP', 'CREATE', key, group, '0']);
+    for (const [id, consumer] of await send<[string, string][]>('XPENDING', key, group, '-', '+', MAX_PENDING))
+      if (previous.has(id))
+        commands.push(
+          ['XGROUP', 'SETID', key, group, previous.get(id)!],
+          ['XREADGROUP', 'GROUP', group, consumer, 'COUNT', '1', 'STREAMS', key, '>'],
+        );
+    commands.push(['XGROUP', 'SETID', key, group, info[info.indexOf('last-delivered-id') + 1]!]);
+  }
+  return commands;
 }

@@ -1,9 +1,8 @@
 import type { CallKind } from '../../definition/calls/call.ts';
 import type { Request } from '../../definition/calls/protocol.ts';
-import { assignedColumns } from './assignments.ts';
 import { functionsOf, HIDDEN_CODE, isBuiltIn } from './functions.ts';
-import { isVerbAt, tablesOf } from './tables.ts';
-import { type Dialect, keywords, statementsOf, type Token, tokenize } from './tokens.ts';
+import { identifierOf, isVerbAt, tablesOf } from './tables.ts';
+import { closingOf, type Dialect, keywords, statementsOf, type Token, tokenize } from './tokens.ts';
 import { nameOf, templateOf, withShortColumnLists } from './wording.ts';
 
 /** The cache needs a limit, since some drivers put the values into the SQL, which makes each text different. */
@@ -17,6 +16,8 @@ const WITHOUT_DATA = keywords(`
   analyze vacuum checkpoint flush kill xa`);
 const LOCK_FUNCTION = /^(?:pg_(?:try_)?advisory_(?:xact_)?lock(?:_shared)?|get_lock)$/i;
 const SOURCE_TAG = /\b(?:file|source_location|line)[=:]'?([^',*\s]+)/;
+
+const LIST_ENDS = keywords('where from returning order limit when ) ;');
 
 interface Analysis {
   readonly facts: Omit<Request, 'text'>;
@@ -185,4 +186,36 @@ function sourceIn(comments: readonly string[]): string | undefined {
   // Drivers with %s placeholders double the percent signs.
   const decoded = tag && new URLSearchParams(`=${tag.replaceAll('%%', '%')}`).get('');
   return /^.+?\.\w+(?::\d+|$)/.exec(decoded ?? '')?.[0];
+}
+
+/** The columns that the updates and upserts among some statements set. */
+function assignedColumns(tokens: readonly Token[], dialect: Dialect): string[] {
+  const columns: Token[] = [];
+  let awaitsSet = false;
+  for (const [i, { key }] of tokens.entries()) {
+    if ((key === 'SET' && awaitsSet) || (key === 'UPDATE' && tokens[i - 2]?.key === 'DUPLICATE')) {
+      columns.push(...targetsFrom(tokens, i + 1, dialect));
+      awaitsSet = false;
+    } else if (key === 'UPDATE') awaitsSet = true;
+  }
+  return columns.map((token) => identifierOf(token, dialect));
+}
+
+function* targetsFrom(tokens: readonly Token[], start: number, dialect: Dialect): Generator<Token> {
+  let openCases = 0;
+  for (let i = start; i < tokens.length; i++) {
+    if (i === start || tokens[i - 1]!.key === ',') {
+      // `a.b` means table.column in MySQL, but column.field in PostgreSQL.
+      if (dialect === 'mysql') while (tokens[i + 1]?.key === '.' && i + 2 < tokens.length) i += 2;
+      const end = tokens[i]!.key === '(' ? closingOf(tokens, i) : i;
+      yield* tokens.slice(i, end + 1).filter(({ type }) => type !== 'symbol');
+      i = end;
+      continue;
+    }
+    const { key } = tokens[i]!;
+    if (key === '(' || key === '[') i = closingOf(tokens, i);
+    else if (key === 'CASE') openCases++;
+    else if (key === 'END' && openCases > 0) openCases--;
+    else if (openCases === 0 && LIST_ENDS.has(key) && tokens[i - 1]!.key !== 'DISTINCT') return;
+  }
 }

@@ -6,7 +6,7 @@ import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { importPackage } from '../../support/machine.ts';
 import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
 import { findHost } from '../requests.ts';
-import { PORT, ZooKeeperSession } from './session.ts';
+import { PORT, ZooKeeperSession } from './client.ts';
 
 /** Debian installs zkServer.sh outside the PATH. */
 const DEBIAN_PROGRAM = '/usr/share/zookeeper/bin/zkServer.sh';

@@ -5,9 +5,8 @@ import { dirname, join } from 'node:path';
 import type * as TypeScript from 'typescript';
 import { memoized } from '../../../support/memoized.ts';
 import { hashOf } from '../disk-cache.ts';
-import { nearestFile } from '../nearest-file.ts';
 import { keepLines } from './keep-lines.ts';
-import { isInstalled, isModuleFile, isTypeScript, type Tsconfig, tsconfigOf } from './project.ts';
+import { isInstalled, isModuleFile, isTypeScript, nearestFile, type Tsconfig, tsconfigOf } from './project.ts';
 import { resolveAsTypeScript } from './resolve.ts';
 
 export interface Transpiled {

@@ -1,10 +1,9 @@
 // Reads the package.json and tsconfig.json that apply to a file.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import type * as GetTsconfig from 'get-tsconfig';
 import { memoized } from '../../../support/memoized.ts';
-import { nearestFile } from '../nearest-file.ts';
 
 export interface Tsconfig {
   /** Includes the options inherited through `extends`. */
@@ -60,3 +59,11 @@ const readTsconfig = memoized((path: string): Tsconfig => {
     throw new Error(`cannot read ${path}: ${(cause as Error).message}`, { cause });
   }
 });
+
+/** The path of the file or folder with this name in a folder, or else in the nearest of its ancestors. */
+export const nearestFile: (folder: string, name: string) => string | undefined = memoized(
+  (folder: string, name: string) => {
+    if (existsSync(join(folder, name))) return join(folder, name);
+    return folder === dirname(folder) ? undefined : nearestFile(dirname(folder), name);
+  },
+);

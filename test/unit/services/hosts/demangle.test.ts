@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { demangle } from '../../../../src/services/hosts/linux/demangle.ts';
+import { demangle } from '../../../../src/services/hosts/linux/symbols.ts';
 
 test.each([
   ['append_entry', 'append_entry'],

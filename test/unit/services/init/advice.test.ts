@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { adviseOn } from '../../../../src/services/init/advice.ts';
-import type { Start } from '../../../../src/services/init/service.ts';
-import { parseStores } from '../../../../src/services/init/stores.ts';
+import { parseStores, type Start } from '../../../../src/services/init/service.ts';
 
 test.for<[NodeJS.Platform, Start['factory'], string, RegExp]>([
   ['linux', 'node', 'postgres', /capcheck run/],

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { countErrors } from '../../../../src/services/live/client-error-counts.ts';
-import { measureFaultEffects } from '../../../../src/services/live/fault-effects.ts';
+import { countErrors, measureFaultEffects } from '../../../../src/services/live/fault-effects.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 import { madeUpHistory, type MadeUpLoad, type Reply } from '../../../helpers/live/made-up-run.ts';
 

@@ -2,7 +2,7 @@ import { readFileSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { damageFolder } from '../../../../src/services/live/driver/file-damage.ts';
-import { writeFiles } from '../../../../src/services/support/write-files.ts';
+import { writeFiles } from '../../../../src/services/support/folder-image.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 

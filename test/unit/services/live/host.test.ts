@@ -3,11 +3,10 @@ import type { StartContext } from '../../../../src/services/definition/nodes/liv
 import { node } from '../../../../src/services/definition/nodes/node.ts';
 import { implementationOf } from '../../../../src/services/definition/nodes/node-definition.ts';
 import type { Cluster } from '../../../../src/services/live/driver/cluster.ts';
-import { beginFault } from '../../../../src/services/live/driver/faults.ts';
+import { beginFault, type Injection } from '../../../../src/services/live/driver/faults.ts';
 import { Host } from '../../../../src/services/live/driver/host.ts';
 import type { Journal } from '../../../../src/services/live/driver/journal.ts';
 import { THIS_MACHINE } from '../../../../src/services/live/driver/machine.ts';
-import type { Injection } from '../../../../src/services/live/driver/service-faults.ts';
 
 test('a crash ends only when the machine has started the server again', async () => {
   const events: string[] = [];

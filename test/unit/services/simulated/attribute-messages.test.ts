@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { attributeMessages, type Exchange } from '../../../../src/services/simulated/attribute-messages.ts';
+import { attributeMessages, type Exchange } from '../../../../src/services/simulated/describe-traffic.ts';
 import type { TracedCall } from '../../../../src/simulation/trace.ts';
 
 /** The time of sending, the sender, the receiver, the call, and the kernel's operation. A call's second message is its reply. */

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readDataFiles } from '../../../../src/services/simulated/commands/data-files.ts';
+import { readDataFiles } from '../../../../src/services/simulated/commands/host-disk.ts';
 import { readImage } from '../../../../src/services/support/folder-image.ts';
 import { writeProject } from '../../../helpers/project.ts';
 

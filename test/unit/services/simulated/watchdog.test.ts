@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { waitForReply } from '../../../../src/services/simulated/run-thread.ts';
 import { PROGRESS, REPLIES, SUPERVISED } from '../../../../src/services/simulated/thread-protocol.ts';
-import { waitForReply } from '../../../../src/services/simulated/watchdog.ts';
 
 /** Watches a fake thread that replies after an hour. Returns the seconds after which it is given up, if it is. */
 function giveUpSeconds(cpuShare: number, secondsPerEvent: number, isSupervised = false): number | undefined {

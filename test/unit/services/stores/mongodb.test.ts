@@ -4,7 +4,7 @@ import type { Call } from '../../../../src/services/definition/calls/call.ts';
 import { CallLayer } from '../../../../src/services/definition/calls/call-layer.ts';
 import { implementationOf } from '../../../../src/services/definition/nodes/node-definition.ts';
 import { mongodb } from '../../../../src/services/stores/mongodb/mongodb.ts';
-import { replyOf } from '../../../../src/services/stores/mongodb/reply.ts';
+import { replyOf } from '../../../../src/services/stores/mongodb/protocol.ts';
 
 const BODY_OFFSET = 21;
 

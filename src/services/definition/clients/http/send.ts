@@ -1,9 +1,14 @@
+import { channel, type Channel } from 'node:diagnostics_channel';
+import { clipped } from '../../../../history/text/plain-text.ts';
 import type { Exchange } from '../../calls/exchange.ts';
 import { Refused } from '../client-errors.ts';
 import { CookieJar } from './cookie-jar.ts';
-import { EXCHANGES } from './exchanges.ts';
-import { HttpError } from './http-error.ts';
 import { encodeBody, headerOf, type HttpHeaders, mergeHeaders, withoutHeaders } from './request-body.ts';
+
+/** Publishes an `Exchange` for each `http` request. A channel works even across copies of this package. */
+export const EXCHANGES: Channel = channel('capcheck:http');
+
+const MAX_BODY_CHARACTERS = 160;
 
 /** Options for a single request. */
 export interface RequestOptions {
@@ -98,4 +103,30 @@ function withCookies(headers: HttpHeaders, stored: readonly string[]): HttpHeade
 function parseBody(text: string, { headers }: Response): unknown {
   if (text === '') return undefined;
   return /\bjson\b/i.test(headers.get('content-type') ?? '') ? JSON.parse(text) : text;
+}
+
+/**
+ * Thrown when a response's status is neither 2xx nor listed in `refusals`.
+ *
+ * @example
+ * ```ts
+ * import { http, HttpError } from 'capcheck';
+ *
+ * const value = await http.get('http://api:3000/keys/x').catch((error) => {
+ *   if (error instanceof HttpError && error.status === 404) return null;
+ *   throw error;
+ * });
+ * ```
+ */
+export class HttpError extends Error {
+  override readonly name = 'HttpError';
+  readonly status: number;
+
+  /** @param body the response body. Its start is quoted for statuses below 500, which usually mean a bad request. */
+  constructor(method: string, url: string, status: number, body = '') {
+    const reason =
+      status >= 500 || body.startsWith('<') ? '' : clipped(body.replaceAll(/\s+/g, ' ').trim(), MAX_BODY_CHARACTERS);
+    super(`${method} ${new URL(url).pathname} returned ${status}${reason && `: ${reason}`}`);
+    this.status = status;
+  }
 }

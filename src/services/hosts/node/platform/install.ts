@@ -1,8 +1,11 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
-import { EventEmitter } from 'node:events';
 import realProcess from 'node:process';
 import util, { type ParseArgsConfig } from 'node:util';
-import type { ProcessContext } from '../process/context.ts';
+import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook } from 'node:async_hooks';
+import { EventEmitter } from 'node:events';
+import { clearImmediate, clearInterval } from 'node:timers';
+import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
+import { applicationFrames, sources } from '../process/call-stack.ts';
+import { currentProcess, type ProcessContext } from '../process/context.ts';
 import { JOB_STEPS, step, STEP_FUNCTION } from '../process/steps.ts';
 import { randomFraction } from './crypto.ts';
 import { diagnosticsChannelPatches } from './diagnostics-channel.ts';
@@ -12,7 +15,6 @@ import { HTTP_PATCHES } from './http.ts';
 import { NET_PATCHES } from './net/sockets.ts';
 import { checkType } from './node-errors.ts';
 import { type Patch, patchMethod } from './patch.ts';
-import { realResourceHook } from './real-resources.ts';
 import { snapshotDefaults, WATCHED } from './shared-objects.ts';
 import { threadPoolPatches } from './thread-pool.ts';
 import { TIME_PATCHES } from './time.ts';
@@ -34,6 +36,47 @@ const OFTEN_CHANGED: readonly object[] = [
   Set,
   ...WATCHED,
 ];
+
+interface RealImmediate extends NodeJS.Immediate {
+  readonly _argv: unknown[] | undefined;
+}
+
+/** Resources that never wait for the real event loop. */
+const SYNCHRONOUS = new Set([
+  'PROMISE',
+  'TickObject',
+  'Microtask',
+  'HTTPINCOMINGMESSAGE',
+  'HTTPCLIENTREQUEST',
+  'ZLIB',
+  'BLOBREADER',
+]);
+
+/**
+ * Fails the run when a process starts real asynchronous work. The event loop doesn't turn during a run, so the work would
+ * never complete, and the stalled service would look like a bug.
+ */
+const realResourceHook: AsyncHook = createHook({
+  init(_id, type, _trigger, resource) {
+    const process = currentProcess();
+    if (process === undefined) return;
+    const { machine } = process;
+    if (machine.findsSources()) sources.record(resource);
+    if (SYNCHRONOUS.has(type) || resource instanceof AsyncResource) return;
+    if (type === 'Immediate') return queueMicrotask(() => runNow(resource as RealImmediate));
+    // Cancel the real timer, which would keep the whole run in memory. Node hasn't registered it yet, so defer the
+    // cancellation.
+    if (type === 'Timeout') queueMicrotask(() => clearInterval(resource as NodeJS.Timeout));
+    if (isConnectionCheck(resource)) return;
+    // Fail the run rather than throwing, since an error in an async hook would kill the real process.
+    machine.fail(
+      new NotSimulatedError(
+        `${machine.host.name}: real asynchronous work (${type}) cannot complete in a simulation. ` +
+          `docs/reference/service-platform.md lists what is simulated.${applicationFrames()}`,
+      ),
+    );
+  },
+});
 
 function jobOf(process: ProcessContext, callback: unknown, args?: readonly unknown[]): () => void {
   checkType('callback', callback, 'function');
@@ -138,4 +181,19 @@ function snapshot(owner: object): () => void {
         Reflect.defineProperty(owner, key, before);
     }
   };
+}
+
+/**
+ * Runs a real immediate within the current event. Some Node versions use `setImmediate` internally (to read a `Blob`,
+ * say), and runs must have the same events on every version.
+ */
+function runNow(immediate: RealImmediate): void {
+  const callback = immediate._onImmediate as ((...args: unknown[]) => void) | null;
+  clearImmediate(immediate);
+  callback?.(...(immediate._argv ?? []));
+}
+
+/** Whether this is the interval of an HTTP server that `RequestTimeouts` replaces. */
+function isConnectionCheck(resource: object): boolean {
+  return (resource as { _onTimeout?: () => void })._onTimeout?.name.endsWith('checkConnections') === true;
 }

@@ -1,14 +1,18 @@
 import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { existsSync, readFileSync } from 'node:fs';
+import { PURE_REPLACEMENTS, USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { isModuleFile, isTypeScript } from '../../../support/modules/project.ts';
 import { type Loader, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';
-import { addOnAdvice } from './add-ons.ts';
 import { createModuleClass, type Module, type ModuleClass, notFound, placeholderOf, requireOf } from './commonjs.ts';
 import { BOUND_GLOBALS, compileModule, MODULE_WORK_MICROS } from './compile.ts';
 import { outside, type ProcessContext } from './context.ts';
 import { EsmLoader, needsJiti } from './esm/esm-loader.ts';
 import type { SourceModule } from './esm/source-module.ts';
+
+/** The folder and the name of the installed package that contains a file. */
+const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
 
 type Exports = Record<string, unknown>;
 
@@ -225,4 +229,29 @@ function namespaceOfCommonJs(exports: unknown): Exports {
         has(_, key) ? { value: get(_, key), enumerable: true, configurable: true } : undefined,
     },
   );
+}
+
+/** Whether a package has the files or fields that node-gyp, node-pre-gyp, prebuildify or napi-rs need. */
+function hasAddOn(folder: string): boolean {
+  const manifest = join(folder, 'package.json');
+  if (['binding.gyp', 'prebuilds'].some((name) => existsSync(join(folder, name)))) return true;
+  const fields = existsSync(manifest) ? (JSON.parse(readFileSync(manifest, 'utf8')) as object) : {};
+  return ['gypfile', 'binary', 'napi'].some((field) => field in fields);
+}
+
+/**
+ * Returns advice for a load failure if any of `files` belongs to a native add-on. The original error is often
+ * misleading, because the add-on's loader tends to fail before it reaches the binary.
+ */
+function addOnAdvice(files: readonly string[]): string | undefined {
+  for (const file of files) {
+    const [folder, name = file] = PACKAGE.exec(file) ?? [];
+    if (!file.endsWith('.node') && (folder === undefined || !hasAddOn(folder))) continue;
+    const key = name.replaceAll('\\', '/');
+    return (
+      `${key} is a native add-on, which node() cannot load. Replace it with a JavaScript or WebAssembly module: ` +
+      `node(…, { replace: { '${key}': '${PURE_REPLACEMENTS[key] ?? './substitute.js'}' } }), or ${USE_COMMAND}.`
+    );
+  }
+  return undefined;
 }

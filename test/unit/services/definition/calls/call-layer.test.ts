@@ -3,7 +3,7 @@ import { shareData } from '../../../../../src/services/atomicity/experiments/con
 import { httpProtocol } from '../../../../../src/services/definition/calls/http-protocol.ts';
 import type { HeldCall, HeldMessage } from '../../../../../src/services/definition/calls/interceptor.ts';
 import { postgresProtocol } from '../../../../../src/services/stores/postgres/protocol.ts';
-import { patternOf } from '../../../../../src/services/stores/redis/key-pattern.ts';
+import { patternOf } from '../../../../../src/services/stores/redis/command.ts';
 import { redisProtocol } from '../../../../../src/services/stores/redis/protocol.ts';
 import { expectSameInPieces, RecordedCalls, replay, type Traffic } from '../../../../helpers/recorded-calls.ts';
 

@@ -6,9 +6,8 @@ import type { ProcessContext } from '../../process/context.ts';
 import { stepForWrite } from '../../process/steps.ts';
 import { Errno } from './errors.ts';
 import { canonicalPath, inodeAt } from './lookup.ts';
-import { type Mount, mountOf } from './mount.ts';
+import { Device, type Mount, mountOf } from './mount.ts';
 import type { NameCalls } from './name-calls.ts';
-import { Device } from './real-files.ts';
 import { AfterSync } from './steps.ts';
 
 const { O_APPEND, O_CREAT, O_DIRECT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME, O_NOFOLLOW } = constants;

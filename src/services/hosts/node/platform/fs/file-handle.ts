@@ -1,14 +1,24 @@
-import { EventEmitter } from 'node:events';
 import type * as Fs from 'node:fs';
+import { EventEmitter } from 'node:events';
 import { createInterface, type Interface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { callbackify } from 'node:util';
 import { codedError } from '../node-errors.ts';
-import { optionsOf } from './arguments.ts';
-import { TRANSFERS, withBufferFirst } from './transfers.ts';
+import { type Options, optionsOf } from './arguments.ts';
 
-/** Calls a function of `fs` by its name. */
-type Perform = (name: string, ...args: readonly unknown[]) => Promise<unknown>;
+const DEFAULT_READ_BYTES = 16_384;
+
+/**
+ * The property names for the count and the buffer in each function's result.
+ *
+ * The asynchronous forms of `read` and `write` also return their buffer.
+ */
+export const TRANSFERS: Readonly<Record<string, readonly [count: string, buffer: string]>> = {
+  read: ['bytesRead', 'buffer'],
+  readv: ['bytesRead', 'buffers'],
+  write: ['bytesWritten', 'buffer'],
+  writev: ['bytesWritten', 'buffers'],
+};
 
 /** Maps each `FileHandle` method to the `fs` function that it calls. */
 const METHODS = {
@@ -18,6 +28,19 @@ const METHODS = {
   ...Object.fromEntries(['readFile', 'writeFile', ...Object.keys(TRANSFERS)].map((name) => [name, name])),
   appendFile: 'writeFile',
 };
+
+/** Calls a function of `fs` by its name. */
+type Perform = (name: string, ...args: readonly unknown[]) => Promise<unknown>;
+
+/**
+ * Normalizes the arguments after the descriptor so that the buffer comes first. `read` also accepts the buffer as an
+ * option, or no buffer at all.
+ */
+export function withBufferFirst(name: string, args: readonly unknown[]): readonly unknown[] {
+  const [first] = args;
+  if (name !== 'read' || ArrayBuffer.isView(first) || (first !== undefined && typeof first !== 'object')) return args;
+  return [(first as Options | undefined)?.['buffer'] ?? Buffer.alloc(DEFAULT_READ_BYTES), first];
+}
 
 /** The result of `fs.promises.open`. */
 export class FileHandle extends EventEmitter {

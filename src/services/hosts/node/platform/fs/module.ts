@@ -6,7 +6,7 @@ import type { ProcessContext } from '../../process/context.ts';
 import { checkType } from '../node-errors.ts';
 import { copyModule, refusals } from '../patch.ts';
 import { optionsOf, pathOf } from './arguments.ts';
-import { FileHandle } from './file-handle.ts';
+import { FileHandle, TRANSFERS, withBufferFirst } from './file-handle.ts';
 import { FileSystem } from './file-system.ts';
 import { attributeOperations } from './operations/attributes.ts';
 import { contentOperations, type Form } from './operations/contents.ts';
@@ -14,7 +14,6 @@ import { copyOperations } from './operations/copying.ts';
 import { Dir, listingOperations } from './operations/listing.ts';
 import { nameOperations } from './operations/names.ts';
 import type { Operations } from './steps.ts';
-import { TRANSFERS, withBufferFirst } from './transfers.ts';
 
 const ADVICE = 'Turn the feature off, or swap out its module with the "replace" option of node()';
 /** The exports that never touch a disk. */

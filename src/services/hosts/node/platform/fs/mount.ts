@@ -1,13 +1,22 @@
-import { dirname } from 'node:path';
+import realFs from 'node:fs';
+import { basename, dirname, resolve, sep } from 'node:path';
+import { EPOCH_MICROS } from '../../../../../simulation/clock.ts';
 import { HOME } from '../../../../definition/nodes/node-implementation.ts';
-import { File, type Inode, type InodeId } from '../../../files/inode.ts';
-import type { Volume } from '../../../files/volume.ts';
+import { Directory, File, Inode, type InodeId, SymbolicLink } from '../../../files/inode.ts';
+import type { Volume, VolumeBase } from '../../../files/volume.ts';
 import { currentProcess, type Hardware, type ProcessContext } from '../../process/context.ts';
 import { findInode } from './lookup.ts';
 import { NodeDisk } from './node-disk.ts';
-import { DAY_MICROS, realFiles } from './real-files.ts';
 
 const mounts = new WeakMap<Hardware['disk'], Mount>();
+
+const DAY_MICROS = 86_400_000_000;
+const INSTALLED_MICROS = EPOCH_MICROS - DAY_MICROS;
+
+/** Real folders that describe the real machine. */
+const HIDDEN = /^\/(proc|sys|dev)(\/|$)/;
+const FOLDERS = ['/dev', '/tmp', dirname(HOME), HOME];
+const DEVICES = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr'].map((name) => `/dev/${name}`);
 
 export function mountOf({ machine, options }: ProcessContext): Mount {
   if (!mounts.has(machine.disk)) mounts.set(machine.disk, new Mount(machine, options.cwd));
@@ -100,4 +109,46 @@ export class Mount {
     this.#wasStampSeen = false;
     return this.#lastStamp;
   }
+}
+
+/** A character device. Its id says which. */
+export class Device extends Inode {
+  constructor(path: string) {
+    super(path, 0o666, INSTALLED_MICROS);
+  }
+}
+
+function ifReadable<T>(path: string, read: () => T): T | undefined {
+  try {
+    return HIDDEN.test(path) ? undefined : read();
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * A host's initial files: the real files, minus any details that differ between checkouts.
+ *
+ * @param onHidden called when a program looks for a path that only a real machine has
+ */
+function realFiles(onHidden: () => void): VolumeBase {
+  return {
+    // The separator makes the name of a drive on Windows absolute.
+    join: (directory, name) => resolve(directory, name + sep),
+    find(path) {
+      if (DEVICES.includes(path)) return new Device(path);
+      // On macOS, /home is a link.
+      const stats = ifReadable(path, () => (path === dirname(HOME) ? undefined : realFs.lstatSync(path)));
+      if (stats?.isSymbolicLink() === true) return new SymbolicLink(path, INSTALLED_MICROS, realFs.readlinkSync(path));
+      if (stats?.isDirectory() ?? FOLDERS.includes(path)) return new Directory(path, 0o755, INSTALLED_MICROS);
+      if (HIDDEN.test(path)) onHidden();
+      if (stats?.isFile() !== true) return undefined;
+      const contents = { size: stats.size, read: () => realFs.readFileSync(path) };
+      return new File(path, stats.mode & 0o100 ? 0o755 : 0o644, INSTALLED_MICROS, contents);
+    },
+    list: (directory) => [
+      ...(ifReadable(directory, () => realFs.readdirSync(directory)) ?? []),
+      ...[...FOLDERS, ...DEVICES].filter((path) => dirname(path) === directory).map((path) => basename(path)),
+    ],
+  };
 }

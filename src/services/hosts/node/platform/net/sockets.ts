@@ -1,17 +1,33 @@
 // Gives the sockets and servers of `net` simulated handles; see internals.ts.
 import net from 'node:net';
+import { Socket } from 'node:net';
+import { versions } from 'node:process';
 import { ANY_IPV6 } from '../../../tcp/addresses.ts';
 import type { ProcessContext } from '../../process/context.ts';
+import { stepForWrite } from '../../process/steps.ts';
 import { type Patch, patchMethod } from '../patch.ts';
 import { ConnectionHandle } from './connection-handle.ts';
 import { IDLE_TIMER_PATCHES } from './idle-timer.ts';
-import { hiddenField } from './internals.ts';
+import { hiddenField, hiddenKey, statusOf } from './internals.ts';
 import { ListenerHandle } from './listener-handle.ts';
-import { WRITE_PATCHES } from './writes.ts';
+
+/** Node 20 reports success for a write that `destroy` has cut short. */
+const HIDES_CANCELLATION = versions.node.startsWith('20.');
 
 /** Flags of `uv_tcp_bind`. */
 const IPV6_ONLY = 1;
 const REUSE_PORT = 2;
+
+interface Chunk {
+  readonly chunk: Buffer | string;
+  readonly encoding: BufferEncoding;
+}
+
+interface WriteInternals extends Socket {
+  _handle: object | null;
+  _pendingData: unknown;
+  _unrefTimer(): void;
+}
 
 interface SocketInternals extends net.Socket {
   _handle: object | null;
@@ -19,6 +35,54 @@ interface SocketInternals extends net.Socket {
 }
 
 type ConnectArguments = [options: net.TcpNetConnectOpts & { path?: string }, listener: (() => void) | null];
+
+function bytesOf({ chunk, encoding }: Chunk): Buffer {
+  return typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk;
+}
+
+/** Tells Node the size of a pending write. Node postpones a socket's idle timeout while the write makes progress. */
+function setPendingBytes(socket: Socket, count: number): void {
+  Reflect.set(socket, hiddenKey(socket, 'lastWriteQueueSize')!, count);
+}
+
+/**
+ * Forwards socket writes to the simulated handle. This bypasses Node's write path, which changes even between minor
+ * versions.
+ */
+const WRITE_PATCHES: readonly Patch[] = [
+  // Count steps here to detect endless write loops. Their data stays buffered in the stream and never reaches the
+  // handle.
+  patchMethod(Socket.prototype, 'write', function (_process, real, args) {
+    stepForWrite((args[0] as Partial<Buffer> | undefined)?.length ?? 0);
+    return real.apply(this, args);
+  }),
+  patchMethod(Socket.prototype as WriteInternals, '_writeGeneric', function (_process, real, args) {
+    const handle = this._handle;
+    if (this.connecting || !(handle instanceof ConnectionHandle)) return void real.apply(this, args);
+    const [, data, encoding, done] = args as [
+      boolean,
+      Chunk[] | Chunk['chunk'],
+      BufferEncoding,
+      (error?: Error) => void,
+    ];
+    const bytes = Array.isArray(data) ? Buffer.concat(data.map(bytesOf)) : bytesOf({ chunk: data, encoding });
+    this._pendingData = null;
+    this._unrefTimer();
+    // An empty writev never reaches the socket, so it cannot fail.
+    if (Array.isArray(data) && bytes.length === 0) return done();
+    let hasWaited = false;
+    handle.write(bytes, (code) => {
+      if (hasWaited) {
+        setPendingBytes(this, 0);
+        this._unrefTimer();
+      }
+      if (code === undefined || (this.destroyed && HIDES_CANCELLATION)) done();
+      else done(Object.assign(new Error(`write ${code}`), { errno: statusOf(code), code, syscall: 'write' }));
+    });
+    hasWaited = handle.writeQueueSize > 0;
+    if (hasWaited) setPendingBytes(this, bytes.length);
+  }),
+];
 
 /** The options and the listener in the arguments of `connect`. */
 export const normalizeArguments = Reflect.get(net, '_normalizeArgs') as (args: unknown[]) => ConnectArguments;

@@ -9,8 +9,7 @@ import { mountOf } from '../../platform/fs/mount.ts';
 import { sourceOf } from '../commonjs.ts';
 import { BOUND_GLOBALS, type CompiledModule, compileModule, MODULE_WORK_MICROS } from '../compile.ts';
 import { outside, type ProcessContext } from '../context.ts';
-import { commonJsNames } from './commonjs-names.ts';
-import { CommonJsModule, UncheckedModule, ValueModule } from './foreign-modules.ts';
+import { CommonJsModule, commonJsNames, UncheckedModule, ValueModule } from './foreign-modules.ts';
 import type { ModuleRecord } from './module-record.ts';
 import {
   checkImport,
