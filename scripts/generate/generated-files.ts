@@ -12,7 +12,7 @@ import type { FaultModel } from '../../src/nemesis/fault-model.ts';
 import { FAULTS } from '../../src/nemesis/faults/catalogue.ts';
 import { PARTITION_SHAPES } from '../../src/nemesis/partition-shapes.ts';
 import { SCOPES } from '../../src/nemesis/targets.ts';
-import { LIMITS } from '../../src/services/definition/limits/limits.ts';
+import { LIMITS } from '../../src/services/definition/limits.ts';
 import { groupBy } from '../../src/support/group-by.ts';
 
 interface GeneratedFile {

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { describeLimit, LINUX_LIMITS } from '../../src/services/definition/limits/limits.ts';
+import { describeLimit, LINUX_LIMITS } from '../../src/services/definition/limits.ts';
 import { openSupervisorEngine } from '../../src/services/maelstrom/engines/supervisor-engine.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { SteppedProcess } from '../helpers/stepped-process.ts';

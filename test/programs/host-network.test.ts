@@ -1,7 +1,7 @@
 // TCP as supervised programs see it. The expected results are those of Linux.
 import { existsSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
-import { describeLimit } from '../../src/services/definition/limits/limits.ts';
+import { describeLimit } from '../../src/services/definition/limits.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { python, runHosts } from '../helpers/supervised-hosts.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

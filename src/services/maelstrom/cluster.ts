@@ -15,7 +15,7 @@ import type { PlannedServer } from '../../simulation/topology.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { addClients, type Client } from '../../workloads/client-program.ts';
-import { describeLimit } from '../definition/limits/limits.ts';
+import { describeLimit } from '../definition/limits.ts';
 import type { Engine } from '../hosts/engine.ts';
 import { SimulatedProbes } from '../runs/simulated-probes.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';

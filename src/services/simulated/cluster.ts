@@ -8,7 +8,7 @@ import type { CallLayer } from '../definition/calls/call-layer.ts';
 import { httpProtocol } from '../definition/calls/http-protocol.ts';
 import type { Protocol } from '../definition/calls/protocol.ts';
 import { Transcript } from '../definition/calls/transcript.ts';
-import { describeLimit } from '../definition/limits/limits.ts';
+import { describeLimit } from '../definition/limits.ts';
 import type { BootedStore, Machine, PreparedNode } from '../definition/nodes/node-implementation.ts';
 import type { LogWatcher } from '../definition/servers/log-watcher.ts';
 import { installPlatform } from '../hosts/node/platform/install.ts';

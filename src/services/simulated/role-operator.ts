@@ -18,7 +18,7 @@ import {
   type NamedPorts,
   PortWait,
   WORKER_IDLE_MILLIS,
-} from '../definition/nodes/named-ports.ts';
+} from '../definition/nodes/readiness.ts';
 import {
   describeAbandoned,
   describeExits,

@@ -22,7 +22,7 @@ import {
   PortWait,
   possibleWorkersOf,
   WORKER_IDLE_MILLIS,
-} from '../../definition/nodes/named-ports.ts';
+} from '../../definition/nodes/readiness.ts';
 import {
   describeExits,
   describeReadyError,

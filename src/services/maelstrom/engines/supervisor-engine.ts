@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import { describeLimit, limitNamed } from '../../definition/limits/limits.ts';
+import { describeLimit, limitNamed } from '../../definition/limits.ts';
 import {
   type ClockReadings,
   type Engine,

@@ -5,7 +5,7 @@ import { EPOCH_MICROS } from '../../../simulation/clock.ts';
 import { mix } from '../../../simulation/hash.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import type { Machine } from '../../definition/nodes/node-implementation.ts';
-import { type EmbeddedPackage, requireFrom } from '../simulated/choose-engine.ts';
+import { type EmbeddedPackage, requireFrom } from '../simulated/engines.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { SharedSession } from './shared-session.ts';
 import { needsServer, refuseUnsupported } from './unsupported.ts';

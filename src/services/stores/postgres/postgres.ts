@@ -6,7 +6,7 @@ import { ServiceError } from '../../definition/tests/service-error.ts';
 import { handlerFor, type Peer } from '../../hosts/tcp/session.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { runningStore, type UrlOption } from '../gateway/node.ts';
-import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
+import { ENGINES, usesServer } from '../simulated/engines.ts';
 import { SessionTable } from '../simulated/session-table.ts';
 import { hashSqlFiles, readSqlFiles } from '../sql/files.ts';
 import { openDemotable } from './demotion.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
 import type * as Library from 'js-redis-server/core';
-import { type EmbeddedPackage, requireFrom } from '../simulated/choose-engine.ts';
+import { type EmbeddedPackage, requireFrom } from '../simulated/engines.ts';
 import { EventLoop, nowMillis } from './embedded/event-loop.ts';
 import { type LuaPackage, preloadLua } from './embedded/lua.ts';
 import type { RedisEngine } from './engine.ts';

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { expect, it, vi } from 'vitest';
 import { postgres } from '../../../../src/services/stores/postgres/postgres.ts';
 import { redis } from '../../../../src/services/stores/redis/redis.ts';
-import { requireFrom, usesServer } from '../../../../src/services/stores/simulated/choose-engine.ts';
+import { requireFrom, usesServer } from '../../../../src/services/stores/simulated/engines.ts';
 import { readSqlFiles } from '../../../../src/services/stores/sql/files.ts';
 import { writeProject } from '../../../helpers/project.ts';
 import { prepare } from '../../../helpers/stores/run-client.ts';

@@ -65,7 +65,8 @@ void check_output_size(size_t length) {
          MAX_OUTPUT_MIB);
 }
 
-// Adds a note to the result of the run. The name is a string literal, and a key of the table in src/services/definition/limits.
+// Adds a note to the result of the run. The name is a string literal, and a key of the table in
+// src/services/definition/limits.ts.
 void report_limit(const char *name) {
   enum { MAX_LIMITS = 128 };
   static const char *reported[MAX_LIMITS];

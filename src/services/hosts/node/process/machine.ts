@@ -7,7 +7,7 @@ import type { Host } from '../../../../simulation/host.ts';
 import type { Kernel } from '../../../../simulation/kernel.ts';
 import type { Node } from '../../../../simulation/node.ts';
 import type { Threads } from '../../../../simulation/operating-system.ts';
-import { describeLimit, limitNamed } from '../../../definition/limits/limits.ts';
+import { describeLimit, limitNamed } from '../../../definition/limits.ts';
 import type {
   Connection,
   ConnectionHandler,

@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { describeLimit, NODE_LIMITS } from '../../../../../src/services/definition/limits/limits.ts';
+import { describeLimit, NODE_LIMITS } from '../../../../../src/services/definition/limits.ts';
 import { on, type RunOptions, runPrograms } from '../../../../helpers/service-run.ts';
 
 const KEY = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ format: 'jwk' });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { httpProtocol } from '../../../../../src/services/definition/calls/http-protocol.ts';
-import { describeLimit } from '../../../../../src/services/definition/limits/limits.ts';
+import { describeLimit } from '../../../../../src/services/definition/limits.ts';
 import { describeTraffic } from '../../../../../src/services/simulated/describe-traffic.ts';
 import type { Disturbance } from '../../../../../src/simulation/disturbance.ts';
 import type { Simulation } from '../../../../../src/simulation/simulation.ts';

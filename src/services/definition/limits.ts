@@ -1,4 +1,4 @@
-import { usageNote } from '../../../checkers/core/claims/usage-notes.ts';
+import { usageNote } from '../../checkers/core/claims/usage-notes.ts';
 
 /** A known difference between the simulation and the software that it imitates, which can change a verdict. */
 interface Limit {
