@@ -239,10 +239,10 @@ function ifFew<T>(items: readonly T[]): readonly T[] {
 }
 
 /**
+ * Finds the items that make a check fail by rerunning it on sublists. This works even if it only returns `false`.
+ *
  * Narrows each list that the check read down to a few items that make it fail. A list is skipped if the check also
  * fails when that list is empty, since the check is then looking for a missing item.
- *
- * Finds the items that make a check fail by rerunning it on sublists. This works even if it only returns `false`.
  */
 export function findCounterexamples(
   sources: ReadonlyMap<string, Source>,

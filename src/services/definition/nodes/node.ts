@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
-import { join, resolve } from 'node:path';
 import { isBuiltin } from 'node:module';
+import { join, resolve } from 'node:path';
 import { entryFile } from '../../../support/package-files.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { checkOptions } from '../../../support/unknown-name-error.ts';

@@ -102,9 +102,9 @@ function stringAt(bytes: Buffer, offset: number): string {
 }
 
 /**
- * Names that are not mangled are kept.
- *
  * Turns the symbols of C++ and Rust into paths such as `store::Log::append`. Types and parameters are left out.
+ *
+ * Names that are not mangled are kept.
  */
 export function demangle(symbol: string): string {
   const name = symbol.replace(CLONE_SUFFIX, '');

@@ -1,7 +1,7 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Patience } from '../../runs/patience.ts';
 import { treeOf, unlessExited } from '../../support/processes.ts';
 import type { Cluster } from './cluster.ts';

@@ -1,5 +1,5 @@
-import { constants } from 'node:os';
 import { chmodSync, closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import type { DiskFile } from '../../../simulation/disk-files.ts';
 import type { DataFile } from '../../hosts/files/damage.ts';

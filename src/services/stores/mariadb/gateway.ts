@@ -101,10 +101,10 @@ async function readAnswer(server: Link): Promise<Packet & { readonly raw: Buffer
 }
 
 /**
- * Logs in with the credentials and the database of an address. Returns the database that the client has asked for, if any.
- *
  * Relays a MySQL login, replacing only the credentials, so that the client and server still negotiate capabilities with
  * each other.
+ *
+ * Logs in with the credentials and the database of an address. Returns the database that the client has asked for, if any.
  */
 async function logIn(
   server: Link,

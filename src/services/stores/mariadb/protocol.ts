@@ -48,10 +48,10 @@ interface Statement {
 }
 
 /**
- * Yields `upload` if the client must send a file. Returns the server's status flags, if any.
- *
  * Readers for server responses. Each reader is a generator that is fed one response's packets. An error packet can end
  * a response at any point, so the caller handles errors and readers never see them.
+ *
+ * Yields `upload` if the client must send a file. Returns the server's status flags, if any.
  */
 type Response<T = number | undefined> = Generator<'upload' | undefined, T, Packet>;
 

@@ -1,8 +1,8 @@
-import realProcess from 'node:process';
-import util, { type ParseArgsConfig } from 'node:util';
 import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
+import realProcess from 'node:process';
 import { clearImmediate, clearInterval } from 'node:timers';
+import util, { type ParseArgsConfig } from 'node:util';
 import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
 import { applicationFrames, sources } from '../process/call-stack.ts';
 import { currentProcess, type ProcessContext } from '../process/context.ts';

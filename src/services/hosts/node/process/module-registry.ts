@@ -1,7 +1,7 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { existsSync, readFileSync } from 'node:fs';
 import { PURE_REPLACEMENTS, USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { isModuleFile, isTypeScript } from '../../../support/modules/project.ts';
 import { type Loader, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';

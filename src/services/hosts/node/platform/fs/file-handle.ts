@@ -1,5 +1,5 @@
-import type * as Fs from 'node:fs';
 import { EventEmitter } from 'node:events';
+import type * as Fs from 'node:fs';
 import { createInterface, type Interface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { callbackify } from 'node:util';
@@ -9,9 +9,9 @@ import { type Options, optionsOf } from './arguments.ts';
 const DEFAULT_READ_BYTES = 16_384;
 
 /**
- * The property names for the count and the buffer in each function's result.
- *
  * The asynchronous forms of `read` and `write` also return their buffer.
+ *
+ * The property names for the count and the buffer in each function's result.
  */
 export const TRANSFERS: Readonly<Record<string, readonly [count: string, buffer: string]>> = {
   read: ['bytesRead', 'buffer'],
