@@ -13,12 +13,7 @@ import { zonePlace } from '../../simulation/topology.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { describeFailedMigration, describeMigration, MIGRATION_MILLIS } from '../definition/nodes/migrations.ts';
-import {
-  describeNotListening,
-  type NamedPorts,
-  PortWait,
-  WORKER_IDLE_MILLIS,
-} from '../definition/nodes/readiness.ts';
+import { describeNotListening, type NamedPorts, PortWait, WORKER_IDLE_MILLIS } from '../definition/nodes/readiness.ts';
 import {
   describeAbandoned,
   describeExits,
