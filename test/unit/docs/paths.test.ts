@@ -2,9 +2,11 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import manifest from '../../../package.json' with { type: 'json' };
+import { filesBelow } from '../../../src/support/files-below.ts';
 import { DOCS_PAGES } from '../../helpers/docs-pages.ts';
 
-const PAGES = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...DOCS_PAGES];
+const OVERVIEWS = filesBelow('src').flatMap((path) => (path.endsWith('README.md') ? [`src/${path}`] : []));
+const PAGES = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...DOCS_PAGES, ...OVERVIEWS];
 
 /** Paths in the docs are relative to one of these directories. */
 const BASES = ['.', 'src', 'src/models'];
