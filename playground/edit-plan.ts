@@ -7,9 +7,9 @@ import type { Fault } from '../src/nemesis/faults/catalogue.ts';
 import { partitionOff } from '../src/nemesis/follow-script.ts';
 import { STARTUP_MICROS } from '../src/nemesis/schedules/schedule.ts';
 import { drawPlan } from '../src/search/plans/draw-plan.ts';
+import { UsageError } from '../src/support/errors.ts';
 import { MICROS_PER_MILLI } from '../src/support/units.ts';
 import { parseName } from '../src/support/unknown-name-error.ts';
-import { UsageError } from '../src/support/usage-error.ts';
 import type { AddedPartition, RunRequest } from './link.ts';
 
 /**

@@ -3,8 +3,8 @@ import { parseCount, parseSeed } from '../src/cli/options/arguments.ts';
 import { DEFAULT_OPERATIONS, type PlanRequest } from '../src/definition/plan.ts';
 import { show } from '../src/history/history-error.ts';
 import type { Targets } from '../src/nemesis/targets.ts';
+import { UsageError } from '../src/support/errors.ts';
 import { parseName } from '../src/support/unknown-name-error.ts';
-import { UsageError } from '../src/support/usage-error.ts';
 
 /** A partition between some servers and all others. Times are milliseconds from the start of the run. */
 export interface AddedPartition {

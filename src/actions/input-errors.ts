@@ -4,9 +4,8 @@ import { ResultsFileError } from '../search/campaign/results-lock.ts';
 import { CaseError } from '../search/cases/case-file.ts';
 import { EngineError } from '../search/engine/bullmq/redis.ts';
 import { ScenarioError } from '../search/plans/scenario-file.ts';
-import { ModuleError } from '../support/module-error.ts';
+import { ModuleError, UsageError } from '../support/errors.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
-import { UsageError } from '../support/usage-error.ts';
 import { causeOfFailure, WriteError } from '../support/write-atomically.ts';
 
 /** Whether an error was caused by the user's input rather than by a bug. */

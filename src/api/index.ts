@@ -14,8 +14,7 @@ export {
   type HttpMethods,
 } from '../services/definition/clients/http/http.ts';
 export { HttpError } from '../services/definition/clients/http/send.ts';
-export type { FormFields, HttpHeaders } from '../services/definition/clients/http/request-body.ts';
-export type { RequestOptions } from '../services/definition/clients/http/send.ts';
+export type { FormFields, HttpHeaders, RequestOptions } from '../services/definition/clients/http/send.ts';
 export type {
   Argv,
   DefinedFault,

@@ -1,12 +1,11 @@
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import { fileNameOf } from '../history/text/plain-text.ts';
-import { ModuleError, requireFields } from '../support/module-error.ts';
+import { ModuleError, requireFields } from '../support/errors.ts';
 import { importFile } from '../support/user-code.ts';
 import { variantName } from './export-names.ts';
 import type { RecordedOptions } from './plan.ts';
-import type { CodeSource, HasSource } from './systems/code-source.ts';
 import { systemNamed } from './systems/look-up.ts';
-import type { System } from './systems/system.ts';
+import type { CodeSource, HasSource, System } from './systems/system.ts';
 import { refuseUnusedGuarantees, watchDefinitions } from './unused-guarantees.ts';
 
 /** A module, with the way in which the user named it. Plain data, to which a `TestLoader` may add its own fields. */

@@ -1,5 +1,5 @@
 import type { OutputLine } from '../history/text/output.ts';
-import { InvalidTestError } from '../support/module-error.ts';
+import { InvalidTestError } from '../support/errors.ts';
 
 /** A test error that carries the hosts' output, so that the CLI can save it. Only the CLI knows the output folder. */
 export class ErrorWithLogs extends InvalidTestError {

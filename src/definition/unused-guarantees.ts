@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import { RECOVERY } from '../checkers/recovery/recovery.ts';
-import { ModuleError } from '../support/module-error.ts';
+import { ModuleError } from '../support/errors.ts';
 
 /** A channel works even if the test file imports a different copy of this package. */
 const DEFINITIONS = channel('capcheck:guarantee');

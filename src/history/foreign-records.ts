@@ -6,7 +6,6 @@ import { EtcdTransactions, isEtcdOperation } from './etcd.ts';
 import type { RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
 import { stringifyJson } from './json/exact-json.ts';
-import { interpretKeyValue, PORCUPINE_FIELDS } from './porcupine.ts';
 
 /** Maps the names used in a file to Jepsen's names. */
 export interface Names {
@@ -41,6 +40,28 @@ const NEVER = 2n ** 62n;
 
 const COMPLETIONS: readonly unknown[] = ['ok', 'fail', 'info'];
 
+/** Fields of Porcupine's struct `Operation`, as Go writes it. */
+const PORCUPINE_FIELDS: ReadonlyMap<string, string> = new Map([
+  ['ClientId', 'process'],
+  ['Input.op', 'f'],
+  ['Input.Op', 'f'],
+  ['Input.key', 'key'],
+  ['Input.Key', 'key'],
+  ['Input.value', 'value'],
+  ['Input.Value', 'value'],
+  ['Call', 'call'],
+  ['Return', 'return'],
+  ['Output', 'result'],
+]);
+
+const VERSIONED_OPERATIONS: ReadonlyMap<string, string> = new Map([
+  ...['0', 'get', 'read'].map((name) => [name, 'get'] as const),
+  ...['1', 'put', 'write'].map((name) => [name, 'put-if-version'] as const),
+]);
+
+const NO_ERROR: readonly unknown[] = [undefined, null, '', 'OK'];
+const DEFINITE_ERRORS: readonly unknown[] = ['ErrVersion', 'ErrNoKey'];
+
 /** How to convert the records of a file. */
 export interface Conversion {
   /** Maps the file's field, type and operation names to Jepsen's. */
@@ -57,6 +78,8 @@ export interface Conversion {
   /** Errors that prove that a call had no effect, for records that have an error but no `fail` or `info`. */
   readonly definiteErrors?: readonly string[];
 }
+
+type Fields = Readonly<Record<string, unknown>>;
 
 /** An invocation or a completion whose place in the history follows from its time. */
 interface TimedEvent {
@@ -265,6 +288,39 @@ function withoutRenamed(field: unknown, path: string, fields: ReadonlyMap<string
     .map(([name, inner]) => [name, withoutRenamed(inner, `${path}.${name}`, fields)] as const)
     .filter(([, inner]) => inner !== undefined);
   return rest.length === 0 ? undefined : Object.fromEntries(rest);
+}
+
+/**
+ * Interprets the `Version` and `Err` fields of MIT 6.5840's key-value models. A record whose input has a version
+ * becomes a `versioned-key-value` operation. Its put is renamed to `put-if-version`, so that no spec can mistake it for
+ * an unconditional put. Errors other than `ErrVersion` and `ErrNoKey`, such as `ErrMaybe`, mean that the outcome is
+ * unknown.
+ * @param record a Porcupine operation whose fields are already renamed
+ */
+function interpretKeyValue(record: Fields): Fields {
+  const { Input: input, result: output, f } = record;
+  const expected = fieldOf(input, 'Version');
+  const error = fieldOf(output, 'Err');
+  const value = fieldOf(output, 'Value') ?? null;
+  const name = VERSIONED_OPERATIONS.get(String(f).toLowerCase());
+  const failure = NO_ERROR.includes(error) ? {} : { error, type: DEFINITE_ERRORS.includes(error) ? 'fail' : 'info' };
+  if (expected === undefined || name === undefined) {
+    const isValueAndError = error !== undefined && Object.keys(Object(output) as object).length === 2;
+    return isValueAndError && value !== null ? { ...record, ...failure, result: value } : { ...record, ...failure };
+  }
+  const call = { ...record, f: name, Input: Object.keys(input as Fields).length === 1 ? null : input };
+  if (name !== 'get') return { ...call, ...failure, value: [expected, record['value']], result: null };
+  const get = { ...call, value: null };
+  if (error === 'ErrNoKey') return { ...get, result: [0, null] };
+  if (!NO_ERROR.includes(error) || !isPlainObject(output)) return { ...get, ...failure, type: 'info', result: null };
+  const version = fieldOf(output, 'Version');
+  // Go strings can't be null, so a missing key is reported as an empty string at version 0.
+  return { ...get, result: [version, version === 0 && value === '' ? null : value] };
+}
+
+/** Looks up a struct field by its Go name, or by its lower-case JSON tag. */
+function fieldOf(struct: unknown, name: string): unknown {
+  return isPlainObject(struct) ? (struct[name] ?? struct[name.toLowerCase()]) : undefined;
 }
 
 /** Unwraps a result such as `{ value: 3 }`. */

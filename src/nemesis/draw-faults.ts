@@ -1,4 +1,4 @@
-import { UsageError } from '../support/usage-error.ts';
+import { UsageError } from '../support/errors.ts';
 import type { Random } from '../workloads/random.ts';
 import { aimAtFiles } from './aim-at-files.ts';
 import { type FaultField, withPossibleFaults } from './draw-fault.ts';

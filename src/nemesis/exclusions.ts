@@ -1,5 +1,5 @@
 // Leaves kinds of faults out of a preset or a list, as in `default,-power-loss`.
-import { UsageError } from '../support/usage-error.ts';
+import { UsageError } from '../support/errors.ts';
 import { type FaultKind, FAULTS } from './faults/catalogue.ts';
 import { nameOfKind } from './faults/custom.ts';
 import type { Preset } from './preset.ts';

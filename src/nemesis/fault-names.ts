@@ -1,8 +1,7 @@
 // The vocabulary of `--faults` and of a test's `faults`: one preset, or a list of kinds, partition shapes and aliases,
 // and optionally exclusions and a schedule.
-import { ModuleError } from '../support/module-error.ts';
+import { ModuleError, UsageError } from '../support/errors.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
-import { UsageError } from '../support/usage-error.ts';
 import { exclude, excludedBy, isExclusion } from './exclusions.ts';
 import { FAULT_SEPARATOR } from './fault-separator.ts';
 import { type FaultKind, FAULTS, kindNamed } from './faults/catalogue.ts';
@@ -10,7 +9,7 @@ import { nameOfKind } from './faults/custom.ts';
 import { PARTITION_SHAPES, type PartitionShape } from './partition-shapes.ts';
 import { ALL_SHAPES, type Preset, type PresetName, PRESETS } from './preset.ts';
 import { requireEffect, SCHEDULE_NAMES } from './schedules/catalogue.ts';
-import type { ScheduleName } from './schedules/schedule-name.ts';
+import type { ScheduleName } from './schedules/schedule.ts';
 
 /** How to generate faults that are selected by kind. `shapes` and `cuts` apply to `partition`. */
 export type FaultStyle = Pick<Preset, 'scopes' | 'shapes' | 'cuts' | 'rotation' | 'gapMicros' | 'durationMicros'>;

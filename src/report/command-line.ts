@@ -1,5 +1,5 @@
 import type { RecordedOptions } from '../definition/plan.ts';
-import type { HasSource } from '../definition/systems/code-source.ts';
+import type { HasSource } from '../definition/systems/system.ts';
 import { flagOf } from '../history/text/plain-text.ts';
 import { quoted, shellWord } from '../support/shell-words.ts';
 

@@ -10,7 +10,7 @@ import {
 import { variantName } from '../definition/export-names.ts';
 import type { System } from '../definition/systems/system.ts';
 import { flagOf } from '../history/text/plain-text.ts';
-import { ModuleError } from '../support/module-error.ts';
+import { ModuleError } from '../support/errors.ts';
 import { contentOf, type DefinedTest, defineTest, isDefinedTest } from './definition/tests/define-test.ts';
 import { hasPrograms, isAtomic, type TestContent, type TestOverrides } from './definition/tests/test.ts';
 import { testArraysOf, withArrayMembers } from './definition/tests/test-arrays.ts';

@@ -1,6 +1,6 @@
 import { hashData, mix } from './hash.ts';
 
-export const EVENTS_PER_CHECKPOINT = 1024;
+const EVENTS_PER_CHECKPOINT = 1024;
 
 /** A rolling 64-bit digest of all events of a run, with a checkpoint every 1,024 events. */
 export class Digest {
@@ -29,6 +29,31 @@ export class Digest {
 
 function hex(bits: number): string {
   return (bits >>> 0).toString(16).padStart(8, '0');
+}
+
+/** The digests that identify a run. */
+export interface Trail {
+  readonly digest: string;
+  readonly checkpoints: readonly string[];
+  readonly events: number;
+}
+
+/** The range of events, numbered from 0, which contains the first difference between two runs. */
+export interface Divergence {
+  readonly firstEvent: number;
+  readonly lastEvent: number;
+}
+
+/** Compares two runs of one plan; undefined if they are equal. */
+export function findDivergence(expected: Trail, found: Trail): Divergence | undefined {
+  const shared = Math.min(expected.checkpoints.length, found.checkpoints.length);
+  let same = 0;
+  while (same < shared && expected.checkpoints[same] === found.checkpoints[same]) same++;
+  const agree = same === expected.checkpoints.length && same === found.checkpoints.length;
+  if (agree && expected.digest === found.digest && expected.events === found.events) return undefined;
+  const firstEvent = same * EVENTS_PER_CHECKPOINT;
+  const end = Math.max(expected.events, found.events);
+  return { firstEvent, lastEvent: Math.max(firstEvent, Math.min(firstEvent + EVENTS_PER_CHECKPOINT, end) - 1) };
 }
 
 /** An event, or a line that it added to the history, as text. */

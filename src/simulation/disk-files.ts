@@ -1,5 +1,5 @@
 // The files of a service's host, as the simulation and its faults see them. docs/reference/disk.md has the model.
-import { InternalError } from '../support/internal-error.ts';
+import { InternalError } from '../support/errors.ts';
 
 export const SECTOR_BYTES = 512;
 export const PAGE_BYTES = 4096;

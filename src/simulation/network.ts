@@ -1,4 +1,3 @@
-import type { ActionObserver } from './action-observer.ts';
 import { Call } from './call.ts';
 import { type Disturbance, disturbedArrivals } from './disturbance.ts';
 import { mix } from './hash.ts';
@@ -8,7 +7,7 @@ import type { Node } from './node.ts';
 import type { Packet } from './operating-system.ts';
 import { EventKind, QueuedEvent } from './queued-event.ts';
 import { Incoming, type Message } from './request.ts';
-import type { Trace } from './trace.ts';
+import type { ActionObserver, Trace } from './trace.ts';
 
 /** The part of the kernel that the network uses. */
 interface NetworkKernel {

@@ -1,7 +1,7 @@
 import { accessSync, chmodSync, constants, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { ModuleError } from './module-error.ts';
+import { ModuleError } from './errors.ts';
 
 const PRIVATE_MODE = 0o700;
 

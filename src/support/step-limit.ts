@@ -1,4 +1,4 @@
-import { ModuleError } from './module-error.ts';
+import { ModuleError } from './errors.ts';
 
 const DEFAULT_SECONDS = 300;
 const MAX_SECONDS = 1_000_000;

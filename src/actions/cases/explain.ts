@@ -11,7 +11,7 @@ import { chooseProber } from '../../search/engine/choose-engine.ts';
 import { explainPlan } from '../../search/explain/explain-plan.ts';
 import { explanationPath } from '../../search/explain/explanation.ts';
 import { loadReference } from '../../search/explain/load-reference.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { keepingViolation } from '../keep-violation.ts';
 import { loadFailureCase } from '../run/load-failure.ts';

@@ -12,13 +12,13 @@ import { CaseError, hasRecording } from '../../search/cases/case-file.ts';
 import { compareWith, confirmFailure, needsConfirmation } from '../../search/cases/confirm-failure.ts';
 import { compareHistories, explainMismatch } from '../../search/cases/explain-mismatch.ts';
 import { type OpenedCase, runCase } from '../../search/cases/recorded-case.ts';
-import { findDivergence, type Trail } from '../../search/cases/replay.ts';
 import { fileBeside, runAndSave } from '../../search/cases/saved-run.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { runPlan } from '../../search/plans/run-plan.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { withSkippedFaults } from '../../search/plans/skipped-faults.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { findDivergence, type Trail } from '../../simulation/digest.ts';
+import { UsageError } from '../../support/errors.ts';
 import { ATTEMPTS_FOLDER } from '../folders.ts';
 import { keepCase } from '../run/keep-failures.ts';
 

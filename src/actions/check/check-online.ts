@@ -10,7 +10,7 @@ import { readOperations } from '../../history/read.ts';
 import { openSource, STANDARD_INPUT } from '../../history/source.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import type { Terminal } from '../../report/terminal.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import type { Check, Finding } from './check-types.ts';
 import { Interruption, type LiveInput } from './live-input.ts';
 import { RecentEntries } from './recent-entries.ts';

@@ -3,8 +3,8 @@ import type { Catalog } from '../../definition/catalog.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { findResults, readResultsFile, resultsPath } from '../../search/campaign/earlier-results.ts';
 import { mergeResults } from '../../search/campaign/results-file.ts';
+import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import { finish } from './finish.ts';
 
 interface MergeOptions {

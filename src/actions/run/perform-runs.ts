@@ -16,9 +16,9 @@ import {
 } from '../../search/engine/choose-engine.ts';
 import { inPlaceEngine, tuneV8, tuneV8ForFewRuns } from '../../search/engine/engine.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
+import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import type { Shard } from '../../support/shard.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import { DEFAULT_DIRECTORY, RUNS_FOLDER } from '../folders.ts';
 import { type Finished, refuseForeignReport } from './finish.ts';
 import { type Limits, runWithProgress } from './run-with-progress.ts';

@@ -55,9 +55,13 @@ export {
   disruptionsDuring,
   isUndisturbed,
 } from '../../checkers/core/cluster/fault-spans.ts';
-export { type FaultState, statesDuring } from '../../checkers/core/cluster/fault-states.ts';
+export {
+  type FaultState,
+  type Impairment,
+  isTolerable,
+  statesDuring,
+} from '../../checkers/core/cluster/fault-states.ts';
 export { finalInvocations, finalPhaseStart, firstDisruption } from '../../checkers/core/cluster/phases.ts';
-export { type Impairment, isTolerable } from '../../checkers/core/cluster/impairment.ts';
 export { reachesCore } from '../../checkers/core/cluster/in-core.ts';
 export { clientOf, plannedSetting, readTopology } from '../../checkers/core/cluster/topology.ts';
 export { type CommitNames, noLostCommit } from '../../checkers/commits/no-lost-commit.ts';

@@ -8,8 +8,7 @@ import type { Guarantee } from '../core/guarantee.ts';
 import { fieldsOf } from '../core/operations/values.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { longestLeaseMicros } from '../leases/lease-disjointness.ts';
-import { ALL_SERVERS_HINT, looksUnanimous } from './all-servers-hint.ts';
-import { hasOnlyReads, isServedWell, requestsOf } from './answers.ts';
+import { ALL_SERVERS_HINT, hasOnlyReads, isServedWell, looksUnanimous, requestsOf } from './answers.ts';
 
 export interface MinorityRefusesOptions {
   /**

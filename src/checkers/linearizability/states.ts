@@ -1,6 +1,6 @@
 // All searches use this file to step and merge a spec's states.
 import { show } from '../../history/history-error.ts';
-import { InvalidTestError } from '../../support/module-error.ts';
+import { InvalidTestError } from '../../support/errors.ts';
 import type { Call, Spec } from './spec.ts';
 import { areEqual, Fingerprint, IncomparableError } from './state-equality.ts';
 

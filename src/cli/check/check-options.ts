@@ -3,8 +3,8 @@ import { FIELDS } from '../../history/foreign-records.ts';
 import { FORMATS } from '../../history/format.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
+import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
 import { CHECK_OPTIONS, type CheckFlags } from '../options/check-options.ts';
 

@@ -10,7 +10,7 @@ import { stringifyJson } from '../../history/json/exact-json.ts';
 import { readHistory } from '../../history/read.ts';
 import { isEtcdReport, JEPSEN_FILES, SAVED_HISTORY } from '../../history/run-folder.ts';
 import { openSource } from '../../history/source.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
 import type { CommandInput } from '../command.ts';
 import type { CheckOptions } from './check-options.ts';

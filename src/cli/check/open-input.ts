@@ -3,7 +3,7 @@ import { LiveInput } from '../../actions/check/live-input.ts';
 import type { ProgressStatus } from '../../actions/check/still-working.ts';
 import { followFile } from '../../history/follow-file.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { parseCount, parseDuration } from '../options/arguments.ts';
 import type { CheckOptions } from './check-options.ts';
 

@@ -3,18 +3,21 @@ import type { LiveInput } from '../../actions/check/live-input.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { convertingErrors } from '../../checkers/linearizability/spec-hints/by-key.ts';
+import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
+import type { ProgressOptions } from '../../checkers/progress/fault-windows.ts';
 import { progressOf } from '../../checkers/progress/measure-progress.ts';
 import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
 import type { Terminal } from '../../report/terminal.ts';
-import { requireFields } from '../../support/module-error.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { requireFields, UsageError } from '../../support/errors.ts';
+import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../support/units.ts';
+import { parseName } from '../../support/unknown-name-error.ts';
+import { parseDuration } from '../options/arguments.ts';
 import type { LoadCatalog } from '../options/load-systems.ts';
 import type { CheckOptions } from './check-options.ts';
 import { chooseCheck } from './choose-check.ts';
 import { inferCheck } from './infer-check.ts';
-import { outageOption, progressGuarantees } from './progress-check.ts';
 
 const UNIT_NAMES: Readonly<Record<TimeUnit, string>> = {
   ns: 'nanoseconds',
@@ -99,4 +102,37 @@ async function loadSpec(path: string): Promise<Spec> {
   return convertingErrors(exported as Spec, (error) =>
     error instanceof TypeError ? new UsageError(error.message + placeInUserCode(error)) : error,
   );
+}
+
+/**
+ * The guarantees about progress that the options require.
+ *
+ * @param isAlone whether nothing else is checked; `--progress` then needs a verdict of its own
+ */
+async function progressGuarantees(
+  { requireSuccess, maxRecovery }: CheckOptions,
+  options: ProgressOptions,
+  isAlone: boolean,
+): Promise<readonly ProgressGuarantee[]> {
+  const scope = requireSuccess ?? (isAlone && maxRecovery === undefined ? 'overall' : undefined);
+  if (scope === undefined && maxRecovery === undefined) return [];
+  const { operationsSucceed, SUCCESS_SCOPES } = await import('../../checkers/progress/check-progress.ts');
+  const { timelyRecovery } = await import('../../checkers/recovery/timely-recovery.ts');
+  const guarantees: ProgressGuarantee[] = [];
+  if (scope !== undefined)
+    guarantees.push(
+      operationsSucceed({ ...options, scope: parseName('scope of --require-success', scope, SUCCESS_SCOPES) }),
+    );
+  if (maxRecovery !== undefined) {
+    const maxRecoveryMicros = parseDuration('--max-recovery', maxRecovery) * MICROS_PER_MILLI;
+    guarantees.push(timelyRecovery({ ...options, maxRecoveryMicros }));
+  }
+  return guarantees;
+}
+
+/** The option with which a history must be read for `--max-recovery`. */
+function outageOption({ maxRecovery }: CheckOptions): { readonly outageNanos?: number } {
+  return maxRecovery === undefined
+    ? {}
+    : { outageNanos: parseDuration('--max-recovery', maxRecovery) * NANOS_PER_MILLI };
 }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { Catalog } from '../../definition/catalog.ts';
 import type { Run } from '../../definition/run.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import type { CommandInput } from '../command.ts';
 import { openCase } from '../options/open-case.ts';
 

@@ -1,7 +1,7 @@
 import { compareProcesses } from '../../actions/run/compare-processes.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import { chooseSettings, sufficientSeeds, systemsOf } from '../../search/campaign/choose-settings.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { chooseSeeds } from '../options/campaign-options.ts';
 import { optionNames } from '../options/option.ts';

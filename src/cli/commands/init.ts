@@ -5,7 +5,7 @@ import { whyNoHosts } from '../../services/hosts/linux/availability.ts';
 import { adviseOn } from '../../services/init/advice.ts';
 import { isSql, parseStart, parseStores, type Service, STORE_NAMES, toArgv } from '../../services/init/service.ts';
 import { formatTest } from '../../services/init/template.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { TOOL_OPTIONS } from '../options/tool-options.ts';
 

@@ -2,7 +2,7 @@ import { finish } from '../../actions/run/finish.ts';
 import { mergeCampaign } from '../../actions/run/merge-campaign.ts';
 import { mergeShards, readShards } from '../../services/atomicity/actions/shards.ts';
 import { updateBaseline } from '../../services/atomicity/actions/update-baseline.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { optionNames } from '../options/option.ts';
 import { chooseReporters } from '../options/reporter-options.ts';

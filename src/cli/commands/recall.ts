@@ -7,7 +7,7 @@ import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
 import { EXIT_INTERRUPTED } from '../../report/terminal.ts';
 import { chooseWorkers } from '../../search/engine/choose-engine.ts';
 import { tuneV8 } from '../../search/engine/engine.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 

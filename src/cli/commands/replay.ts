@@ -8,7 +8,7 @@ import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
 import { chooseSettings } from '../../search/campaign/choose-settings.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { isSourceFile } from '../options/find-modules.ts';
 import { openCase } from '../options/open-case.ts';

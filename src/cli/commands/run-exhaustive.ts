@@ -2,7 +2,7 @@ import { exploreSchedules } from '../../actions/run/explore-schedules.ts';
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { NotSmallError, type SmallScope } from '../../search/campaign/exhaustive.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import type { CommandInput } from '../command.ts';
 import { parseCount } from '../options/arguments.ts';
 import { type Flags, type OptionName, refuseFlags } from '../options/table.ts';

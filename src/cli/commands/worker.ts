@@ -3,7 +3,7 @@ import { describeRedisUrl } from '../../search/engine/bullmq/redis.ts';
 import { serve } from '../../search/engine/bullmq/serve.ts';
 import { chooseQueue, chooseWorkers } from '../../search/engine/choose-engine.ts';
 import { threadEngine, tuneV8 } from '../../search/engine/engine.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { TEST_NAMES } from '../options/table.ts';
 import { AS_IN_THE_CAMPAIGN } from '../options/unlisted.ts';

@@ -1,8 +1,8 @@
 import { parseJson as parseExactly } from '../../history/json/exact-json.ts';
-import type { Shard } from '../../support/shard.ts';
 import { MAX_SEEDS, type SeedRange } from '../../search/plans/setting.ts';
+import { UsageError } from '../../support/errors.ts';
+import type { Shard } from '../../support/shard.ts';
 import { MAX_DURATION_MILLIS } from '../../support/units.ts';
-import { UsageError } from '../../support/usage-error.ts';
 
 const MAX_SHARDS = 10_000;
 const MILLIS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };

@@ -6,8 +6,8 @@ import { MemoryResults, type Results } from '../../search/campaign/memory-result
 import { ResultsFile } from '../../search/campaign/results-file.ts';
 import type { ResultsHead } from '../../search/campaign/results-line.ts';
 import type { SeedRange } from '../../search/plans/setting.ts';
+import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import type { CommandInput } from '../command.ts';
 import { optionNames } from './option.ts';
 import { PLAN_OPTIONS, SEED_OPTIONS } from './run-options.ts';

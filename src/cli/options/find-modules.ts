@@ -1,7 +1,7 @@
 import type { TestModule } from '../../services/load-catalog.ts';
 import { SIMULATED_STORES, STORE_NAMES, storeFile } from '../../services/stores/catalogue.ts';
+import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
-import { UsageError } from '../../support/usage-error.ts';
 
 /** Whether an argument is the path of a JavaScript or TypeScript file. Names of systems contain no dots. */
 export function isSourceFile(argument: string): boolean {

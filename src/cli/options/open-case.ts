@@ -4,7 +4,7 @@ import { systemNamed } from '../../definition/systems/look-up.ts';
 import { readCaseFile, validateCase } from '../../search/cases/case-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { changedVariables } from '../../support/variables.ts';
 import type { CommandInput } from '../command.ts';
 import { type OptionName, refuseFlags, type TypedFlags } from './table.ts';

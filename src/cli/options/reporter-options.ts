@@ -1,9 +1,9 @@
 import { lstatSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ChosenReporter, ReporterName } from '../../report/reporters/run-reporters.ts';
+import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import type { Flags } from './table.ts';
 
 const NAMES: readonly ReporterName[] = ['console', 'json', 'junit', 'github'];

@@ -1,11 +1,11 @@
 // The flags that choose plans, execute them, and report their results.
 import { MAX_OPERATIONS } from '../../definition/plan.ts';
 import { faultListName } from '../../nemesis/fault-separator.ts';
-import type { Shard } from '../../support/shard.ts';
 import type { PlanOptions } from '../../search/campaign/choose-settings.ts';
 import { MAX_SEEDS, type SeedRange } from '../../search/plans/setting.ts';
+import { UsageError } from '../../support/errors.ts';
+import type { Shard } from '../../support/shard.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import { parseDuration, parseSeed, parseSeeds, parseShard } from './arguments.ts';
 import { count, inGroup, optional, repeated, type Table, text, toggle, value } from './option.ts';
 

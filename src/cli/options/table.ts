@@ -1,5 +1,5 @@
 import { flagOf } from '../../history/text/plain-text.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { CHECK_OPTIONS, type CheckFlags } from './check-options.ts';
 import { optionNames, type Table, type Typed } from './option.ts';
 import {

@@ -1,6 +1,6 @@
 // The flags that choose a test, and those that change or define it.
 import type { MaelstromSettings } from '../../services/definition/tests/test-definition.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { parseDuration } from './arguments.ts';
 import { count, inGroup, optionNames, repeated, type Table, text, toggle, value } from './option.ts';
 

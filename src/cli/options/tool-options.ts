@@ -1,5 +1,5 @@
 // The flags that only one or two of the smaller commands have.
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { parseCount } from './arguments.ts';
 import { count, inGroup, repeated, type Table, text, toggle, value } from './option.ts';
 

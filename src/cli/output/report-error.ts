@@ -2,9 +2,9 @@ import { type Command, CommanderError } from 'commander';
 import { isAboutInput } from '../../actions/input-errors.ts';
 import { EXIT_INTERNAL, EXIT_USAGE, type Terminal } from '../../report/terminal.ts';
 import { redactPasswords } from '../../search/engine/bullmq/redis.ts';
+import { UsageError } from '../../support/errors.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import { UsageError } from '../../support/usage-error.ts';
 
 /**
  * Prints an error to standard error and returns the exit code. A separate, lazily loaded module, because it imports

@@ -10,7 +10,7 @@ import type { TimeWindow } from '../../simulation/deviations.ts';
 import type { Phases } from '../../simulation/phases.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Topology } from '../../simulation/topology.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import type { Plan, RecordedOptions, Settings } from '../plan.ts';
@@ -18,7 +18,6 @@ import type { RunOptions, RunOutput } from '../run.ts';
 import type { Secrets } from '../secrets/secrets.ts';
 import type { Capabilities } from './capabilities.ts';
 import type { Claim } from './claim.ts';
-import type { CodeSource } from './code-source.ts';
 import type { Experiments } from './experiments.ts';
 import type { Override } from './overrides.ts';
 
@@ -121,6 +120,26 @@ export interface Timing {
   readonly isLong?: boolean;
   /** Set if faults are injected one after another. */
   readonly turns?: Turns;
+}
+
+/**
+ * How the user specified the code under test. Used to print commands that load the same code, and to compute the code
+ * version.
+ */
+export interface CodeSource {
+  /** The path of the user's module, as it was typed. */
+  readonly module?: string;
+  /** `--bin` and the arguments after `--`, as they were typed. */
+  readonly bin?: { readonly path: string; readonly args: readonly string[] };
+  /** The flags that change or define the test. */
+  readonly options: RecordedOptions;
+  /** The `codeHash` of all loaded systems that have one. */
+  readonly codeHashes: readonly string[];
+}
+
+/** A system, catalog or result. If `source` is undefined, all code is bundled or was passed as an object. */
+export interface HasSource {
+  readonly source?: CodeSource | undefined;
 }
 
 /** A system under test: its claim, how to generate its plans, and how to build it in a simulation. */

@@ -1,7 +1,7 @@
-import { faultsName } from '../../checkers/core/claims/faults-name.ts';
 import { crc32 } from '../../history/bytes.ts';
 import { fileNameOf } from '../../history/text/plain-text.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
+import { faultsName } from '../../search/plans/setting.ts';
 
 const SAFE = /^[a-z0-9][a-z0-9+-]*$/;
 const LONGEST = 48;

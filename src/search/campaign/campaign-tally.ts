@@ -1,11 +1,10 @@
-import { faultsName } from '../../checkers/core/claims/faults-name.ts';
 import { type Score, ScoreTally } from '../../checkers/core/claims/scorecard.ts';
 import { requestOf } from '../../definition/plan.ts';
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { BrokenRun, RunOutcome, SeedResult } from '../engine/run-batch.ts';
 import { type RunResult, violationsOf } from '../plans/run-result.ts';
-import { type SeedRange, type Setting, settingKey, settingOf } from '../plans/setting.ts';
+import { faultsName, type SeedRange, type Setting, settingKey, settingOf } from '../plans/setting.ts';
 import type { Campaign } from './campaign.ts';
 import { type FailureGroup, FailureGroups } from './failure-groups.ts';
 import { type MarkCount, MarkTally } from './mark-counts.ts';

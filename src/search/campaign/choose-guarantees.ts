@@ -1,8 +1,8 @@
 import { narrowResult } from '../../checkers/core/claims/claim-result.ts';
 import type { Catalog } from '../../definition/catalog.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
+import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import type { RunOutcome } from '../engine/run-batch.ts';
 import type { Setting } from '../plans/setting.ts';
 

@@ -1,7 +1,7 @@
 import type { Catalog } from '../../definition/catalog.ts';
+import { UsageError } from '../../support/errors.ts';
 import type { Shard } from '../../support/shard.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import { codeVersion } from '../cases/code-version.ts';
 import { type SeedRange, type Setting, settingKey } from '../plans/setting.ts';
 import type { ResultsHead } from './results-line.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Catalog } from '../../definition/catalog.ts';
 import { requestOf } from '../../definition/plan.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { codeVersion, withoutTestIdentity } from '../cases/code-version.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
 import { execute } from '../plans/run-plan.ts';

@@ -1,11 +1,21 @@
 import { createHash } from 'node:crypto';
-import { fileURLToPath } from 'node:url';
-import type { CodeSource, HasSource } from '../../definition/systems/code-source.ts';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { Jiti } from 'jiti';
+import type { CodeSource, HasSource } from '../../definition/systems/system.ts';
 import { hashPackage } from '../../support/hash-package.ts';
+import { createJiti } from '../../support/jiti.ts';
 import { CODE_ROOT, readManifest } from '../../support/package-files.ts';
-import { sourcesOf } from './module-sources.ts';
 
 const HASH_LENGTH = 16;
+
+const CODE = /\.[cm]?[jt]s$/;
+const SOURCE = /\.([cm]?[jt]s|sql)$/;
+const IMPORT = /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/g;
+const PATH = /['"`]([\w./-]*[./]\w[\w-]*)\/?['"`]/g;
+/** The folder of the installed package that contains a file. */
+const PACKAGE = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/;
 
 /** Files are read once for each loaded module, since later changes do not affect the running code. */
 const hashes = new Map<CodeSource | undefined, string>();
@@ -33,4 +43,56 @@ export function withoutTestIdentity(version: string): string {
 /** Hashes all code below `root`, and `module` with its sources. */
 export function hashCode(root: string, module?: string): string {
   return hashPackage(root, module ? [...sourcesOf(module)] : []).slice(0, HASH_LENGTH);
+}
+
+/**
+ * Lists a module and the files that it depends on, by scanning its source text for imports and for paths to programs,
+ * SQL files and migration folders. An installed package is represented by its package.json alone.
+ */
+export function sourcesOf(module: string): readonly string[] {
+  const files = new Set([resolve(module)]);
+  const resolveImport = importResolver();
+  for (const file of files) {
+    if (!CODE.test(file)) continue;
+    const text = readFileSync(file, 'utf8');
+    const imported = [...text.matchAll(IMPORT)].flatMap(([, specifier = '']) => resolveImport(specifier, file) ?? []);
+    const named = [...text.matchAll(PATH)].flatMap(([, path = '']) => filesAt(path, dirname(file)));
+    for (const found of [...imported, ...named]) {
+      const [folder] = PACKAGE.exec(found) ?? [];
+      const source = folder === undefined ? found : join(folder, 'package.json');
+      if (statOf(source)?.isFile() === true) files.add(source);
+    }
+  }
+  return [...files];
+}
+
+function importResolver(): (specifier: string, from: string) => string | undefined {
+  const byFolder = new Map<string, Jiti>();
+  return (specifier, from) => {
+    if (/^capcheck(\/|$)/.test(specifier)) return undefined;
+    const folder = dirname(from);
+    if (!byFolder.has(folder)) byFolder.set(folder, createJiti(from, { tsconfigPaths: from.endsWith('ts') }));
+    const url = byFolder.get(folder)!.esmResolve(specifier, { parentURL: pathToFileURL(from), try: true });
+    return url?.startsWith('file:') === true ? fileURLToPath(url) : undefined;
+  };
+}
+
+/**
+ * Returns the source files that a path-like string refers to. Absolute paths are ignored, because most of them are HTTP
+ * routes.
+ */
+function filesAt(path: string, folder: string): readonly string[] {
+  const target = resolve(folder, path);
+  if (path.startsWith('/') || PACKAGE.test(path)) return [];
+  if (statOf(target)?.isDirectory() !== true) return SOURCE.test(target) ? [target] : [];
+  const names = readdirSync(target, { recursive: true, encoding: 'utf8' });
+  return names.flatMap((name) => (name.endsWith('.sql') ? [join(target, name)] : [])).sort();
+}
+
+function statOf(path: string): ReturnType<typeof statSync> {
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
+  }
 }

@@ -8,9 +8,9 @@ import { History } from '../../history/history.ts';
 import { formatOperation, parseJson, stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { clipped } from '../../history/text/plain-text.ts';
+import { findDivergence } from '../../simulation/digest.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';
 import { completeRun, runPlan } from '../plans/run-plan.ts';
-import { findDivergence } from './replay.ts';
 
 const MAX_ENTRY_LENGTH = 200;
 

@@ -2,10 +2,9 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import type { Run } from '../../definition/run.ts';
-import type { CodeSource, HasSource } from '../../definition/systems/code-source.ts';
+import type { CodeSource, HasSource } from '../../definition/systems/system.ts';
 import { isReadableFile, labelOfFile, LOADED_FILE } from '../../support/content-label.ts';
-import { codeVersion } from './code-version.ts';
-import { sourcesOf } from './module-sources.ts';
+import { codeVersion, sourcesOf } from './code-version.ts';
 
 type Environment = NonNullable<Run['environment']>;
 

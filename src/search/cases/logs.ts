@@ -9,8 +9,8 @@ import {
   type OutputLine,
 } from '../../history/text/output.ts';
 import { hostAskedIn } from '../../history/text/request-errors.ts';
+import { InvalidTestError } from '../../support/errors.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { InvalidTestError } from '../../support/module-error.ts';
 import { writeOwnFile } from '../../support/own-files.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
 

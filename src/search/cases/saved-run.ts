@@ -15,7 +15,7 @@ import { SAVED_RUN_NAME } from '../../history/run-folder.ts';
 import { outputOf } from '../../history/text/output.ts';
 import { countOf, fileNameOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
-import { InvalidTestError } from '../../support/module-error.ts';
+import { InvalidTestError } from '../../support/errors.ts';
 import { refuseForeignFile, writeOwnFile } from '../../support/own-files.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';

@@ -1,9 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import type { PlanRequest } from '../../definition/plan.ts';
-import type { LoggedEvent } from '../../simulation/digest.ts';
+import { type Divergence, findDivergence, type LoggedEvent } from '../../simulation/digest.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { runProcess } from '../../support/run-process.ts';
-import { type Divergence, findDivergence } from '../cases/replay.ts';
 import {
   FIRST_ENVIRONMENT,
   type Job,

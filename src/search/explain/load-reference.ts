@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, join, resolve, sep } from 'node:path';
 import type { System } from '../../definition/systems/system.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { UsageError } from '../../support/errors.ts';
 import { importFile } from '../../support/user-code.ts';
 import type { Reference } from './compare-code.ts';
 

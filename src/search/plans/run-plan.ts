@@ -8,8 +8,7 @@ import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import { formatOperation } from '../../history/json/exact-json.ts';
 import { whyInvalid } from '../../nemesis/invalid-faults.ts';
-import { InvalidTestError } from '../../support/module-error.ts';
-import { UsageError } from '../../support/usage-error.ts';
+import { InvalidTestError, UsageError } from '../../support/errors.ts';
 import { type CheckedRun, checkRun } from './check-run.ts';
 
 const ENDINGS: readonly Ending['type'][] = ['stopped', 'not-recovered', 'damaged', 'failed'];

@@ -8,7 +8,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { faultEventOf } from '../../history/fault-intervals.ts';
 import { type LostChanges, lostChangesOf } from '../../history/lost-changes.ts';
 import { indexWrites, scalarsOf } from '../../history/mentions.ts';
-import { InvalidTestError } from '../../support/module-error.ts';
+import { InvalidTestError } from '../../support/errors.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { claimFor } from '../plans/check-run.ts';
 import { execute } from '../plans/run-plan.ts';

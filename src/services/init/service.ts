@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
-import { UsageError } from '../../support/usage-error.ts';
 import { OTHER_ADD_ONS, PURE_REPLACEMENTS } from '../definition/nodes/known-packages.ts';
 import type { NodeDefinition } from '../definition/nodes/node-definition.ts';
 import { kafkaCluster } from '../stores/kafka/kafka.ts';

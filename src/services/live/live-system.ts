@@ -4,7 +4,7 @@ import { type FaultKind, isNetworkFault } from '../../nemesis/faults/catalogue.t
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { phasesOf } from '../../simulation/phases.ts';
-import { ModuleError } from '../../support/module-error.ts';
+import { ModuleError } from '../../support/errors.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { atomicSystem } from '../atomicity/atomic-system.ts';
 import { leadingRoleOf } from '../definition/nodes/role-life.ts';

@@ -2,11 +2,20 @@ import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { appendFileSync, mkdirSync } from 'node:fs';
 import type { Plan } from '../../definition/plan.ts';
 import type { Ending, RunOutput } from '../../definition/run.ts';
+import { Redactor } from '../../definition/secrets/redactor.ts';
+import type { Secrets } from '../../definition/secrets/secrets.ts';
 import type { RunContext } from '../../definition/systems/system.ts';
+import { History } from '../../history/history.ts';
+import { formatOperation } from '../../history/json/exact-json.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { formatLogLine, formatOutput, type OutputLine } from '../../history/text/output.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { entryFile } from '../../support/package-files.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
 import type { GatewayReport } from '../definition/nodes/live-role.ts';
 import { type ServiceTest, supervisedRolesOf, type Test } from '../definition/tests/test.ts';
 import { inNamespaces, SEARCH_PATH } from '../support/machine.ts';
@@ -15,8 +24,7 @@ import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
-import { monotonicNanos, type Report, type Request } from './driver/messages.ts';
-import { Evidence } from './evidence.ts';
+import { monotonicNanos, type Report, type Request, type StampedLine } from './driver/messages.ts';
 import { withClientView } from './fault-effects.ts';
 
 /** How long the driver gets to stop or exit on request. A client may be blocking it. */
@@ -179,4 +187,80 @@ class Gateways {
 
 function describeRisk(role: string): string {
   return `The user in the "url" of ${role} may change the whole server. capcheck refuses the requests that it recognizes, but others, such as code built at run time, can reach other databases. Use a restricted user; see docs/how-to/running-database.md.`;
+}
+
+/** A run's history and logs, kept in memory and appended to files. After a write fails, they stay in memory only. */
+class Evidence {
+  readonly #directory: string;
+  readonly #operations: Operation[] = [];
+  readonly #lines: StampedLine[] = [];
+  /**
+   * Unlike the log redactor, this redactor never learns new secrets. A value must look the same in every history entry,
+   * including those already written.
+   */
+  readonly #historyRedactor: Redactor | undefined;
+  readonly #logRedactor: Redactor | undefined;
+  /** Time 0 of the history. Until it is known, lines cannot be written with their times. */
+  #originNanos: number | undefined;
+  #canWrite = true;
+
+  /** @throws WriteError if the disk is full */
+  constructor(directory: string, secrets: Secrets | undefined) {
+    this.#historyRedactor = secrets && new Redactor(secrets);
+    this.#logRedactor = secrets && new Redactor(secrets);
+    this.#directory = directory;
+    writingTo(directory, () => mkdirSync(join(directory, 'logs'), { recursive: true }));
+    writeAtomically(join(directory, 'history.jsonl'), '');
+  }
+
+  /** @throws WriteError at the first write that fails, as do `addOperation` and `addLine` */
+  setOrigin(nanos: number): void {
+    this.#originNanos = nanos;
+    for (const line of this.#lines) this.#writeLine(line);
+  }
+
+  addOperation(operation: Operation): void {
+    this.#operations.push(operation);
+    this.#append('history.jsonl', formatOperation(this.#historyRedactor?.redact(operation) ?? operation));
+  }
+
+  addLine(line: StampedLine): void {
+    this.#lines.push(line);
+    if (this.#originNanos !== undefined) this.#writeLine(line);
+  }
+
+  lastOutputOf(node: string): string {
+    return formatOutput(
+      this.#lines.flatMap((line) => (line.node === node ? [{ ...line, micros: 0 }] : [])),
+      false,
+    );
+  }
+
+  run(ending: Ending | undefined): RunOutput {
+    try {
+      if (this.#originNanos === undefined) this.setOrigin(monotonicNanos());
+    } catch {
+      // Ignore the write error. The clients never started, and the reason for that matters more than the missing log
+      // files.
+    }
+    const output = this.#lines.map((line) => this.#timed(line)).sort((a, b) => a.micros - b.micros);
+    return { history: new History([...this.#operations]), output, ...(ending && { ending }) };
+  }
+
+  #timed({ nanos, ...line }: StampedLine): OutputLine {
+    return { micros: Math.round((nanos - this.#originNanos!) / NANOS_PER_MICRO), ...line, operation: -1 };
+  }
+
+  #writeLine(line: StampedLine): void {
+    const text = this.#logRedactor?.learn(line.text).redact(line.text) ?? line.text;
+    this.#append(join('logs', `${line.node}.log`), formatLogLine(this.#timed({ ...line, text })));
+  }
+
+  #append(name: string, line: string): void {
+    if (!this.#canWrite) return;
+    const path = join(this.#directory, name);
+    this.#canWrite = false;
+    writingTo(path, () => appendFileSync(path, `${line}\n`));
+    this.#canWrite = true;
+  }
 }

@@ -12,7 +12,7 @@ import type { NetworkModel } from '../../simulation/network.ts';
 import type { Phases } from '../../simulation/phases.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { PlannedServer } from '../../simulation/topology.ts';
-import { ModuleError } from '../../support/module-error.ts';
+import { ModuleError } from '../../support/errors.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { addClients, type Client } from '../../workloads/client-program.ts';
 import { describeLimit } from '../definition/limits.ts';

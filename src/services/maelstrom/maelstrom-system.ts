@@ -8,7 +8,7 @@ import type { RunContext, Runner, System } from '../../definition/systems/system
 import type { FaultStyle } from '../../nemesis/fault-names.ts';
 import { definitionOf, type FaultKind, supportsForRealCode } from '../../nemesis/faults/catalogue.ts';
 import { phasesOf } from '../../simulation/phases.ts';
-import { ModuleError } from '../../support/module-error.ts';
+import { ModuleError } from '../../support/errors.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';

@@ -1,5 +1,5 @@
 import { MAX_OPERATIONS } from '../../definition/plan.ts';
-import { ModuleError } from '../../support/module-error.ts';
+import { ModuleError } from '../../support/errors.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { allHosts, type Test } from '../definition/tests/test.ts';
 import type { MaelstromSettings } from '../definition/tests/test-definition.ts';

@@ -6,7 +6,7 @@ import type { Kernel } from '../../simulation/kernel.ts';
 import type { Node, Program } from '../../simulation/node.ts';
 import type { Message, Request } from '../../simulation/request.ts';
 import type { Timer } from '../../simulation/timer.ts';
-import { ModuleError } from '../../support/module-error.ts';
+import { ModuleError } from '../../support/errors.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import { type Engine, type ProgramDisk, ProgramFailure, type ProgramProcess, type Step } from '../hosts/engine.ts';
 import type { Misbehavior } from './misbehavior.ts';

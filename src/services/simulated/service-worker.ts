@@ -1,14 +1,12 @@
 // Entry point of the thread that runs a test. See `RunThread`.
 import { workerData } from 'node:worker_threads';
 import { EventLog } from '../../simulation/digest.ts';
-import { InternalError } from '../../support/internal-error.ts';
-import { InvalidTestError } from '../../support/module-error.ts';
+import { InternalError, InvalidTestError } from '../../support/errors.ts';
 import { NotSimulatedError, ServiceError } from '../definition/tests/service-error.ts';
 import { showWaitsIn } from '../hosts/linux/channel.ts';
 import { installPlatform } from '../hosts/node/platform/install.ts';
 import { onLongComputation } from '../hosts/node/process/steps.ts';
-import type { Deployment } from './deployment.ts';
-import { deploy } from './deployment.ts';
+import { deploy, type Deployment } from './deployment.ts';
 import { liveCommandOf } from './live-command.ts';
 import { PreparedTest } from './prepared-test.ts';
 import {

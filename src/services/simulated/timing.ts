@@ -6,7 +6,7 @@ import { isExclusion } from '../../nemesis/exclusions.ts';
 import { maxStartupMicros } from '../../nemesis/schedules/episodes.ts';
 import { turnsMicros } from '../../nemesis/schedules/in-turn.ts';
 import { type Phases, phasesOf } from '../../simulation/phases.ts';
-import { ModuleError } from '../../support/module-error.ts';
+import { ModuleError } from '../../support/errors.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { SETUP_TIMEOUT_MILLIS } from '../definition/clients/client-functions.ts';
 import { migratingRolesOf } from '../definition/nodes/migrations.ts';

@@ -1,7 +1,6 @@
 import type { History, Invocation } from '../../../history/history.ts';
-import { type FaultState, readFaultStates, statesDuring } from './fault-states.ts';
+import { CLIENT_TOLERANCE, type FaultState, isTolerable, readFaultStates, statesDuring } from './fault-states.ts';
 import { type Demand, lacksQuorum, type Requirement, requirementOf } from './groups.ts';
-import { CLIENT_TOLERANCE, isTolerable } from './impairment.ts';
 import { clientOf, readTopology, readVoters, type RecordedTopology, type RecordedVoters } from './topology.ts';
 
 /** The connectivity of a cluster over time, as a history records it. */

@@ -3,10 +3,9 @@ import { buildGraph, type Graph } from '../../core/graph/graph.ts';
 import { IncrementalOrder } from '../../core/graph/incremental-order.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import { type Candidate, Literals, Store } from './candidate.ts';
-import { CausalReads } from './causal-reads.ts';
+import { CausalReads, checkOverlap, checkSnapshotReads } from './check-reads.ts';
 import { type EventGraph, reversed, sortTopologically } from './event-graph.ts';
 import type { Pruning } from './pruning.ts';
-import { checkOverlap, checkSnapshotReads } from './snapshot-reads.ts';
 import type { Clause, Solver, Theory } from './solver.ts';
 
 /**

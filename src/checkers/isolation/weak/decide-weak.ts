@@ -11,12 +11,15 @@ import type { BaseLevel } from '../level.ts';
 import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import { type ExplainDependency, type Link, linkOf } from '../links.ts';
 import { lastWriteOf, READ } from '../transactions.ts';
-import { clockBytes, emitCausalOrders, emitCausalOrdersWithoutSessions, numberSessions } from './causal-orders.ts';
 import {
+  clockBytes,
+  emitCausalOrders,
+  emitCausalOrdersWithoutSessions,
   emitMonotonicViewOrders,
   type EmitOrder,
   emitReadAtomicOrders,
   type ForcedOrder,
+  numberSessions,
   type Observations,
   observe,
 } from './views.ts';

@@ -1,11 +1,11 @@
 import type { VNode } from 'preact';
 import { type ClaimResult, describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
-import { faultsName } from '../../../checkers/core/claims/faults-name.ts';
 import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import { combinedVerdict } from '../../../checkers/core/verdict.ts';
 import { sourceLabel } from '../../../history/text/part.ts';
 import { asSentence, countOf, durationText, listText, printable, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
+import { faultsName } from '../../../search/plans/setting.ts';
 import { caseCommand } from '../../command-line.ts';
 import { CapMark, Terms, VerdictMark } from '../document.tsx';
 import { NeededExaggerations } from '../exaggerations.tsx';

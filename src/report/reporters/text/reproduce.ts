@@ -1,8 +1,8 @@
-import { faultsName } from '../../../checkers/core/claims/faults-name.ts';
 import type { PlanRequest } from '../../../definition/plan.ts';
-import type { HasSource } from '../../../definition/systems/code-source.ts';
+import type { HasSource } from '../../../definition/systems/system.ts';
 import { fileNameOf } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
+import { faultsName } from '../../../search/plans/setting.ts';
 import { quoted } from '../../../support/shell-words.ts';
 import { commandLine } from '../../command-line.ts';
 

@@ -17,8 +17,8 @@ import { readJson } from '../../../search/cases/case-file.ts';
 import { codeVersion } from '../../../search/cases/code-version.ts';
 import { type PackedRun, packRun, parseRun } from '../../../search/cases/confirm-failure.ts';
 import { settingOf } from '../../../search/plans/setting.ts';
+import { UsageError } from '../../../support/errors.ts';
 import { writeOwnFile } from '../../../support/own-files.ts';
-import { UsageError } from '../../../support/usage-error.ts';
 import { atomicityAmong } from '../checker/atomicity.ts';
 import { joinRuns } from '../experiments/copies.ts';
 

@@ -6,7 +6,7 @@ import { writeCasePage } from '../../../report/html/write-report.ts';
 import { type Terminal, exitCodeOf } from '../../../report/terminal.ts';
 import { causeFile } from '../../../search/cases/cause-file.ts';
 import type { OpenedCase } from '../../../search/cases/recorded-case.ts';
-import { UsageError } from '../../../support/usage-error.ts';
+import { UsageError } from '../../../support/errors.ts';
 import { analysisOf } from '../checker/atomicity.ts';
 import { findingAsMarkdown } from '../page/markdown.ts';
 

@@ -1,7 +1,6 @@
 // Experiment results as recorded in the history. All of this is plain data.
 import type { Shard } from '../../../support/shard.ts';
-import type { Call, CallReply } from '../../definition/calls/call.ts';
-import type { Exchange } from '../../definition/calls/exchange.ts';
+import type { Call, CallReply, Exchange } from '../../definition/calls/call.ts';
 import { type CallPoint, type Experiment, isRequest, type Job, type Request } from './experiment.ts';
 
 export type Row = Readonly<Record<string, unknown>>;

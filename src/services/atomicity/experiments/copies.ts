@@ -6,7 +6,7 @@ import type { RunOutput } from '../../../definition/run.ts';
 import type { RunContext } from '../../../definition/systems/system.ts';
 import { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import { InvalidTestError } from '../../../support/module-error.ts';
+import { InvalidTestError } from '../../../support/errors.ts';
 import { subdivide, WHOLE } from '../../../support/shard.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import { combinationsOf } from '../checker/combinations.ts';

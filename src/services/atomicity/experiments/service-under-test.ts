@@ -1,8 +1,7 @@
 import { inspect } from 'node:util';
 import { isPlainObject } from '../../../history/canonical.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
-import type { Call } from '../../definition/calls/call.ts';
-import type { Exchange } from '../../definition/calls/exchange.ts';
+import type { Call, Exchange } from '../../definition/calls/call.ts';
 import { describeError, isClientBug } from '../../definition/clients/client-errors.ts';
 import { ClientContract, textOf } from '../../definition/clients/client-functions.ts';
 import { EXCHANGES } from '../../definition/clients/http/send.ts';

@@ -1,4 +1,4 @@
-import type { Exchange } from '../../definition/calls/exchange.ts';
+import type { Exchange } from '../../definition/calls/call.ts';
 import type { HeldCall, HeldMessage } from '../../definition/calls/interceptor.ts';
 import { type Actor, type CallPoint, isPoll, kindOf } from '../checker/experiment.ts';
 import type { Reply, TrialCall } from '../checker/trial.ts';

@@ -8,9 +8,8 @@ import type { RowChange } from '../checker/trial.ts';
 import type { ServiceUnderTest } from '../experiments/service-under-test.ts';
 import { PAUSE_MILLIS } from '../experiments/timing.ts';
 import { ActiveActor, type ActiveCall, type Event, type Origin } from './active-actor.ts';
-import { callerOfQueued, senderOf } from './attribution.ts';
+import { callerOfQueued, type Poller, senderOf } from './attribution.ts';
 import { Behaviours } from './behaviour.ts';
-import type { Poller } from './poller.ts';
 import { type Sending, Traffic } from './traffic.ts';
 
 /** Tracks the current actors. Releases events one at a time, and attributes whatever follows to the right actor. */

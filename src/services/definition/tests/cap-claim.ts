@@ -12,7 +12,7 @@ import { isMarkedFinal } from '../../../checkers/core/operations/final-reads.ts'
 import { required, vacuousIf } from '../../../checkers/core/untested.ts';
 import { withHints } from '../../../checkers/core/verdict.ts';
 import type { History, Invocation } from '../../../history/history.ts';
-import { ModuleError } from '../../../support/module-error.ts';
+import { ModuleError } from '../../../support/errors.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../../support/units.ts';
 import { failoverMillisOf } from './cap-options.ts';
 import type { ServiceTest } from './test.ts';

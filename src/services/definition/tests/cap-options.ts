@@ -1,5 +1,5 @@
 // What a test needs so that its `cap` can be judged: known roles, a client at each server, and faults that last.
-import { ModuleError } from '../../../support/module-error.ts';
+import { ModuleError } from '../../../support/errors.ts';
 import { allHosts, hostsOf, isCluster, isDependency, type Test } from './test.ts';
 import type { CapRoles } from './test-definition.ts';
 

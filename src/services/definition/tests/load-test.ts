@@ -1,6 +1,6 @@
 import { basename, extname, resolve } from 'node:path';
 import { toWords, variantName } from '../../../definition/export-names.ts';
-import { ModuleError } from '../../../support/module-error.ts';
+import { ModuleError } from '../../../support/errors.ts';
 import { importFile } from '../../../support/user-code.ts';
 import { workloadNamed } from '../../../workloads/catalogue/catalogue.ts';
 import { readBaseline } from '../../atomicity/baseline-file.ts';

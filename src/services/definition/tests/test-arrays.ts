@@ -1,5 +1,5 @@
 import { variantName } from '../../../definition/export-names.ts';
-import { ModuleError } from '../../../support/module-error.ts';
+import { ModuleError } from '../../../support/errors.ts';
 import { isDefinedTest } from './define-test.ts';
 
 type Exports = Readonly<Record<string, unknown>>;

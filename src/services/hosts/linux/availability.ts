@@ -1,5 +1,5 @@
 import { realpathSync } from 'node:fs';
-import { InternalError } from '../../../support/internal-error.ts';
+import { InternalError } from '../../../support/errors.ts';
 import { packageFile } from '../../../support/package-files.ts';
 import { maxStepMillis } from '../../../support/step-limit.ts';
 import { temporaryEntries } from './real-paths.ts';

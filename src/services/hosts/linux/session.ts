@@ -1,6 +1,6 @@
 import { copyFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
-import { InternalError } from '../../../support/internal-error.ts';
+import { InternalError } from '../../../support/errors.ts';
 import { maxStepMillis } from '../../../support/step-limit.ts';
 import type { PathListener } from '../../definition/nodes/node-implementation.ts';
 import { buildPreload } from './build-supervisor.ts';

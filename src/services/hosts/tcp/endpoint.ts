@@ -1,7 +1,6 @@
 import type { Route, Segment, SocketAddress } from '../../../simulation/operating-system.ts';
 import type { Timer } from '../../../simulation/timer.ts';
 import type { Connection, ConnectionErrorCode, ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
-import { ByteQueue } from './byte-queue.ts';
 import { DEFAULT_OPTIONS, type TcpOptions } from './options.ts';
 import { EndpointTimers, type ProbeAnswer, RETRANSMIT_MICROS } from './timers.ts';
 
@@ -362,5 +361,28 @@ export class Endpoint implements Connection {
       if (answer === 'alive') this.#owner.reachablePeerOf(this)?.acknowledge();
       return answer;
     });
+  }
+}
+
+/** A FIFO byte queue that can be read in chunks of any size. */
+export class ByteQueue {
+  length = 0;
+  readonly #chunks: Buffer[] = [];
+
+  /** Does not copy the bytes. */
+  push(bytes: Buffer): void {
+    this.#chunks.push(bytes);
+    this.length += bytes.length;
+  }
+
+  take(maxBytes: number): Buffer {
+    const wanted = Math.min(maxBytes, this.length);
+    let count = 0;
+    let length = 0;
+    while (length < wanted) length += this.#chunks[count++]!.length;
+    const chunks = this.#chunks.splice(0, count);
+    if (length > wanted) this.#chunks.unshift(chunks.at(-1)!.subarray(wanted - length));
+    this.length -= wanted;
+    return count === 1 ? chunks[0]!.subarray(0, wanted) : Buffer.concat(chunks, wanted);
   }
 }

@@ -1,24 +1,29 @@
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { REPLICA } from '../../../checkers/convergence/replicas-agree.ts';
 import { declarationsFor } from '../../../checkers/core/claims/history-claim.ts';
+import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../../checkers/recovery/recovery.ts';
 import type { Plan } from '../../../definition/plan.ts';
 import type { Ending } from '../../../definition/run.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { hostAskedIn } from '../../../history/text/request-errors.ts';
-import { MICROS_PER_SECOND } from '../../../support/units.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../../support/units.ts';
+import { codecOf } from '../../../workloads/padding.ts';
 import type { Environment } from '../../atomicity/experiments/environment.ts';
 import { runExperiments } from '../../atomicity/experiments/run-experiments.ts';
 import { ServiceUnderTest } from '../../atomicity/experiments/service-under-test.ts';
+import type { QueryResult } from '../../definition/nodes/node-implementation.ts';
 import { describeAbandoned } from '../../definition/nodes/role-life.ts';
 import { capClaimOf } from '../../definition/tests/cap-claim.ts';
+import { FINAL_QUERY, finalQueriesOf, performQuery } from '../../definition/tests/final-queries.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
-import { hostsOf, isDependency, type ServiceTest } from '../../definition/tests/test.ts';
+import { hostsOf, isDependency, replicaHostsOf, type ServiceTest } from '../../definition/tests/test.ts';
+import { compareReplicas, readReplicas } from '../../runs/replica-comparison.ts';
 import { runSetup } from '../../runs/run-setup.ts';
 import { hasSqliteFile } from '../../support/sqlite-files.ts';
 import { substituteHost } from '../proxies/redirect.ts';
 import { Clients } from './clients.ts';
 import { type Cluster, NotReadyError } from './cluster.ts';
-import { performQueries, recordReplicas } from './final-checks.ts';
 import type { Journal } from './journal.ts';
 import { injectFaults, withoutFixedClocks } from './nemesis.ts';
 import { Quiescence } from './quiescence.ts';
@@ -27,6 +32,9 @@ import { Quiescence } from './quiescence.ts';
 const LOAD_AFTER_HEAL_MILLIS = 500;
 /** Effects are recorded for this long after the final operations, as in the simulation. */
 const SETTLE_MILLIS = 250;
+
+/** In live runs, tables may be large and the machine may be busy. */
+const MIN_TIMEOUT_MILLIS = 10_000;
 
 /**
  * Runs a plan on a started cluster: setup, warm-up, faults, heal, recovery, final operations, probes.
@@ -165,4 +173,45 @@ async function awaitRecovery(cluster: Cluster, journal: Journal): Promise<Ending
     journal.caveat(describeAbandoned(name));
   }
   return undefined;
+}
+
+/** Performs the queries of a test's invariants, and records their results. */
+async function performQueries(test: ServiceTest, journal: Journal): Promise<void> {
+  for (const planned of finalQueriesOf(test)) {
+    const attempt = (): Promise<QueryResult> => performQuery(planned, Math.max(MIN_TIMEOUT_MILLIS, test.timeoutMillis));
+    let result = await attempt();
+    for (let attempts = 1; 'failure' in result && attempts < FINAL_ATTEMPTS; attempts++)
+      result = await sleep(RETRY_MICROS / MICROS_PER_MILLI).then(attempt);
+    journal.observe(planned.host, FINAL_QUERY, { ...planned.query, ...result });
+  }
+}
+
+/** Reads the test's `replicas` until they agree, and records their reports. */
+async function recordReplicas(
+  cluster: Cluster,
+  { settings }: Plan,
+  clients: Clients,
+  journal: Journal,
+  setup: unknown,
+): Promise<void> {
+  const { test } = cluster;
+  if (test.replicas === undefined) return;
+  journal.progress('comparing the replicas');
+  const reading = {
+    test,
+    setup,
+    replicas: test.replicas,
+    hosts: replicaHostsOf(test).filter((host) => cluster.hostContextOf(host).hosts.some(({ name }) => name === host)),
+    codec: codecOf(test.workload.padding, settings),
+    timeoutMillis: Math.max(MIN_TIMEOUT_MILLIS, test.timeoutMillis),
+  };
+  const steps = compareReplicas(test, () => journal.finalPhase);
+  let next = steps.next();
+  while (next.done !== true) {
+    const step = next.value;
+    if ('pauseMillis' in step) await sleep(step.pauseMillis);
+    if ('perform' in step) await clients.repeat(step.perform);
+    next = steps.next('read' in step ? await readReplicas(reading, step.read) : undefined);
+  }
+  for (const [host, report] of next.value) journal.observe(host, REPLICA, report);
 }

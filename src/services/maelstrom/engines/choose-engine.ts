@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, extname, isAbsolute, join, resolve } from 'node:path';
-import { ModuleError } from '../../../support/module-error.ts';
+import { ModuleError } from '../../../support/errors.ts';
 import { type Engine, type EngineName, ProgramFailure, type ProgramSpec } from '../../hosts/engine.ts';
 import { whyNoSupervisor } from '../../hosts/linux/availability.ts';
 import { buildGoPackage } from '../../hosts/wasi/build-go-package.ts';

@@ -1,12 +1,13 @@
 import CRC32 from 'crc-32';
+import type { StallWindow, Threads, ThreadStall } from '../../../simulation/operating-system.ts';
 import type { OutputStream, ProcessExit, StopReason } from '../../definition/nodes/node-implementation.ts';
-import type { Message, Report } from '../../hosts/linux/messages.ts';
+import { describeCallers, nameOfCall } from '../../hosts/linux/call-sites.ts';
+import { encodeNumber, type Message, type Report } from '../../hosts/linux/messages.ts';
 import type { Launch, Session, StepListener } from '../../hosts/linux/session.ts';
 import type { Cancellable } from '../../hosts/node/process/context.ts';
 import type { BootedMachine } from '../../hosts/node/process/machine.ts';
 import type { ManagedProcess } from '../../hosts/node/process/process-manager.ts';
 import type { HostDisk } from './host-disk.ts';
-import { HostStalls } from './host-stalls.ts';
 import { withAdvice } from './open-host.ts';
 import { SocketBridge } from './socket-bridge.ts';
 
@@ -22,6 +23,9 @@ const SIGNALED = 128;
  * four times as much.
  */
 const STOP_WORK_MICROS = 200;
+
+/** As in `c/stalls.c`. */
+const STALL_FLAGS = ['stallsOnce', 'watchesClock', 'sparesHousekeeping'] as const;
 
 interface Command extends ManagedProcess {
   end(code?: number): void;
@@ -161,5 +165,65 @@ export class BootedHost implements StepListener {
     withAdvice(this.#machine.host.name, () =>
       this.#session.flush((report) => ['limit', 'hold', 'write'].includes(report.type) && this.onReport(report)),
     );
+  }
+}
+
+/** The stalled threads of one boot of a supervised host. */
+class HostStalls implements Threads {
+  readonly #machine: BootedMachine;
+  readonly #session: Session;
+  readonly #deliver: (message: Message) => void;
+  /** By window. */
+  readonly #listeners: ((stall: ThreadStall) => void)[] = [];
+  /** By thread. */
+  readonly #stalls = new Map<number, ThreadStall>();
+  #isStopped = false;
+
+  /** @param deliver sends a message, and runs the host */
+  constructor(machine: BootedMachine, session: Session, deliver: (message: Message) => void) {
+    this.#machine = machine;
+    this.#session = session;
+    this.#deliver = deliver;
+    machine.exposeThreads(this);
+    machine.onStop(() => {
+      this.#isStopped = true;
+      for (const thread of this.#stalls.keys()) this.#end(thread);
+    });
+  }
+
+  // These messages wait for the host's next step. A step of their own would change the run even if no thread stalls.
+  openWindow(window: StallWindow, onStall: (stall: ThreadStall) => void): () => void {
+    const id = this.#listeners.push(onStall) - 1;
+    const bytes = encodeNumber(this.#machine.monotonicMicros());
+    const flags = STALL_FLAGS.reduce((bits, flag, i) => (window[flag] === true ? bits | (1 << i) : bits), 0);
+    this.#session.send({ type: 'open-window', id, values: [flags, window.site, window.paceMicros ?? 0], bytes });
+    return () => {
+      if (!this.#isStopped) this.#session.send({ type: 'close-window', id });
+    };
+  }
+
+  /** For the reports `stall` and `stall-ended`. */
+  handle({ type, id, values: [thread, call, site], bytes }: Report): void {
+    if (type === 'stall-ended') return this.#end(id);
+    const [threadName, ...callers] = bytes.toString().split('\0').slice(0, -1);
+    const stall: ThreadStall = {
+      thread,
+      threadName: threadName!,
+      site: site >>> 0,
+      call: nameOfCall(call),
+      ...describeCallers(this.#session.root, callers),
+      release: () => {
+        if (this.#stalls.get(thread) !== stall) return;
+        this.#end(thread);
+        this.#deliver({ type: 'release-thread', id: thread });
+      },
+    };
+    this.#stalls.set(thread, stall);
+    this.#listeners[id]!(stall);
+  }
+
+  #end(thread: number): void {
+    this.#stalls.get(thread)?.onEnd?.();
+    this.#stalls.delete(thread);
   }
 }

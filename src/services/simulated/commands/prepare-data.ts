@@ -12,10 +12,9 @@ import { hostsOf, type Test } from '../../definition/tests/test.ts';
 import { HOST_FOLDER, type Session, type StepListener } from '../../hosts/linux/session.ts';
 import { type Image, readImage } from '../../support/folder-image.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
-import { inheritedEnvironment } from './launches.ts';
+import { inheritedEnvironment, storePreparation } from './launches.ts';
 import { openHost, withAdvice } from './open-host.ts';
 import { describeHost } from './role-context.ts';
-import { storePreparation } from './store-launch.ts';
 
 const LOAD_MICROS = MICROS_PER_SECOND;
 const ENVIRONMENT_FILE = `${HOST_FOLDER}/environment.json`;

@@ -1,11 +1,11 @@
 // Transpiles with the project's own TypeScript, for settings that do more than strip types.
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, join } from 'node:path';
 import type * as TypeScript from 'typescript';
+import type * as Acorn from 'acorn';
 import { memoized } from '../../../support/memoized.ts';
 import { hashOf } from '../disk-cache.ts';
-import { keepLines } from './keep-lines.ts';
 import { isInstalled, isModuleFile, isTypeScript, nearestFile, type Tsconfig, tsconfigOf } from './project.ts';
 import { resolveAsTypeScript } from './resolve.ts';
 
@@ -165,4 +165,32 @@ function emit(
   const output: [string, string] = ['', '{"version":3,"sources":[],"names":[],"mappings":""}'];
   program.emit(root, (name, text) => void (output[name.endsWith('.map') ? 1 : 0] = text));
   return output;
+}
+
+/**
+ * Moves the lines of generated code to the lines of its source, so that stacks and pages need no source map. The code
+ * must have all its semicolons.
+ *
+ * @throws SyntaxError if the code is not of this type
+ */
+function keepLines(code: string, sourceMap: string, sourceType: 'script' | 'module'): string {
+  const { Parser } = createRequire(import.meta.url)('acorn') as typeof Acorn;
+  const map = new SourceMap(JSON.parse(sourceMap) as SourceMapPayload);
+  let result = '';
+  let line = 0;
+  let previous = { end: 0, line: 1 };
+  const onToken = ({ start, end, loc }: Acorn.Token): void => {
+    if (loc!.start.line === previous.line && previous.end > 0) result += code.slice(previous.end, start);
+    else {
+      const { originalLine = 0 } = map.findEntry(loc!.start.line - 1, loc!.start.column) as { originalLine?: number };
+      if (originalLine > line) result += '\n'.repeat(originalLine - line) + ' '.repeat(loc!.start.column);
+      else result += ' ';
+      line = Math.max(line, originalLine);
+    }
+    result += code.slice(start, end);
+    line += loc!.end.line - loc!.start.line;
+    previous = { end, line: loc!.end.line };
+  };
+  Parser.parse(code, { ecmaVersion: 'latest', sourceType, locations: true, allowReturnOutsideFunction: true, onToken });
+  return result;
 }

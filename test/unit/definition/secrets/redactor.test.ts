@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { placeholderOf } from '../../../../src/definition/secrets/known-secrets.ts';
-import { Redactor } from '../../../../src/definition/secrets/redactor.ts';
+import { placeholderOf, Redactor } from '../../../../src/definition/secrets/redactor.ts';
 import { checkSecrets, type Secrets } from '../../../../src/definition/secrets/secrets.ts';
 
 const redact = <T>(data: T, secrets: Secrets = {}): T => new Redactor(secrets).learn(data).redact(data);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { placeLabels } from '../../../../src/report/html/overview/cap-chart.tsx';
+import { placeLabels } from '../../../../src/report/html/overview/availability-cost.tsx';
 
 const FRAME = { left: 0, right: 330, top: 0, bottom: 370 };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findDivergence, type Trail } from '../../../../src/search/cases/replay.ts';
+import { findDivergence, type Trail } from '../../../../src/simulation/digest.ts';
 
 const TRAIL: Trail = { digest: 'd', checkpoints: ['a', 'b'], events: 2500 };
 

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { checkClaim } from '../../../../src/checkers/core/claims/check-claim.ts';
 import type { Guarantee } from '../../../../src/checkers/core/guarantee.ts';
 import { RECOVERY } from '../../../../src/checkers/recovery/recovery.ts';
-import { sentence } from '../../../../src/history/text/sentence.ts';
 import type { Run } from '../../../../src/definition/run.ts';
 import { History } from '../../../../src/history/history.ts';
-import { checkAndRedact } from '../../../../src/search/plans/redact-run.ts';
+import { sentence } from '../../../../src/history/text/sentence.ts';
+import { checkAndRedact } from '../../../../src/search/plans/check-run.ts';
 
 const value = { token: 'v2.abcdef123', password: 'hunter2-hunter2' };
 const history = new History([

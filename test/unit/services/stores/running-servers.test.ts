@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineTest, mariadb, postgres, redis, workloads } from '../../../../src/api/index.ts';
 import { implementationOf } from '../../../../src/services/definition/nodes/node-definition.ts';
-import { confine } from '../../../../src/services/stores/mariadb/confine.ts';
+import { confine } from '../../../../src/services/stores/mariadb/gateway.ts';
 import { isServerWideScript } from '../../../../src/services/stores/redis/gateway.ts';
 import { isServerWide, nestedStatements } from '../../../../src/services/stores/sql/server-wide.ts';
 

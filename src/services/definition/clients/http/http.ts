@@ -1,7 +1,14 @@
 import { checkOptionNames } from '../../../../support/unknown-name-error.ts';
 import { CookieJar } from './cookie-jar.ts';
-import { encodeForm, type FormFields, mergeHeaders } from './request-body.ts';
-import { type HttpRequest, REQUEST_OPTIONS, type RequestOptions, send } from './send.ts';
+import {
+  encodeForm,
+  type FormFields,
+  type HttpRequest,
+  mergeHeaders,
+  REQUEST_OPTIONS,
+  type RequestOptions,
+  send,
+} from './send.ts';
 
 /** One request function per HTTP method. */
 export interface HttpMethods {

@@ -26,7 +26,7 @@ enum { HOUSEKEEPING_SHARE = 4 };
 // Stands for the number of a system call. Sites of clock readings are odd, and all others even.
 enum { CLOCK_READING = -1 };
 
-// As in host-stalls.ts.
+// As in booted-host.ts.
 enum { STALLS_ONCE = 1, WATCHES_CLOCK = 2, SPARES_HOUSEKEEPING = 4 };
 
 typedef struct Window {

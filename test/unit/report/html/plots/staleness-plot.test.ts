@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { measureReadAges } from '../../../../../src/report/html/plots/staleness-plot.tsx';
+import { measureReadAges } from '../../../../../src/report/html/plots/plots.tsx';
 import { HistoryBuilder } from '../../../../helpers/report/history-builder.ts';
 
 type Outcome = 'ok' | 'fail' | 'info';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Verdict, Violated } from '../../../../../src/checkers/core/verdict.ts';
 import { invariant } from '../../../../../src/services/definition/invariants/invariant.ts';
 import type { InvariantContext } from '../../../../../src/services/definition/invariants/invariant-context.ts';
-import { InvalidTestError } from '../../../../../src/support/module-error.ts';
+import { InvalidTestError } from '../../../../../src/support/errors.ts';
 import { defineWorkload } from '../../../../../src/workloads/define-workload.ts';
 import {
   finalRead,

@@ -4,8 +4,7 @@ import type { SocketAddress } from '../../../../../simulation/operating-system.t
 import { MICROS_PER_SECOND } from '../../../../../support/units.ts';
 import type { ConnectionErrorCode } from '../../../../definition/nodes/node-implementation.ts';
 import { ANY_IPV4, isIpv6 } from '../../../tcp/addresses.ts';
-import { ByteQueue } from '../../../tcp/byte-queue.ts';
-import type { Endpoint, EndpointHandler } from '../../../tcp/endpoint.ts';
+import { ByteQueue, type Endpoint, type EndpointHandler } from '../../../tcp/endpoint.ts';
 import { DEFAULT_OPTIONS, SEND_BUFFER_BYTES } from '../../../tcp/options.ts';
 import { sources } from '../../process/call-stack.ts';
 import { IMMEDIATE_MICROS } from '../timers.ts';

@@ -1,25 +1,19 @@
 import { createRequire, isBuiltin } from 'node:module';
-import { dirname } from 'node:path';
+import { dirname, extname } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { moduleResolve } from 'import-meta-resolve';
 import { memoized } from '../../../../../support/memoized.ts';
 import { isTypeScript } from '../../../../support/modules/project.ts';
 import { usesProjectCompiler } from '../../../../support/modules/project-compiler.ts';
-import { TYPESCRIPT_HOOK } from '../../../../support/modules/resolve.ts';
+import { resolveAsTypeScript, TYPESCRIPT_HOOK } from '../../../../support/modules/resolve.ts';
 import { File } from '../../../files/inode.ts';
 import { mountOf } from '../../platform/fs/mount.ts';
+import { codedError } from '../../platform/node-errors.ts';
 import { sourceOf } from '../commonjs.ts';
 import { BOUND_GLOBALS, type CompiledModule, compileModule, MODULE_WORK_MICROS } from '../compile.ts';
 import { outside, type ProcessContext } from '../context.ts';
 import { CommonJsModule, commonJsNames, UncheckedModule, ValueModule } from './foreign-modules.ts';
 import type { ModuleRecord } from './module-record.ts';
-import {
-  checkImport,
-  fileTarget,
-  isJson,
-  resolveImport,
-  type Target,
-  targetOf,
-  unknownExtension,
-} from './resolve-import.ts';
 import { SourceModule } from './source-module.ts';
 import type { ModuleRequest } from './translate.ts';
 
@@ -35,7 +29,18 @@ interface Registry {
   whileLoading<T>(file: string, run: () => T): T;
 }
 
+interface Target {
+  /** Identifies a module instance. A different query or fragment creates a separate instance. */
+  readonly url: string;
+  /** The file path, or the URL itself if it isn't a file URL. */
+  readonly file: string;
+}
+
 const NODE_LOADS_TYPESCRIPT = Boolean(Reflect.get(process.features, 'typescript'));
+
+const CONDITIONS = new Set(['node', 'import', 'module-sync', 'node-addons']);
+/** Node 20 still calls attributes assertions. */
+const IS_OLD = Number.parseInt(process.versions.node) < 22;
 
 /**
  * Returns a built-in module's export names. The names for `domain` are hard-coded, because loading it would alter every
@@ -192,4 +197,52 @@ export class EsmLoader {
 function textOfDataUrl(url: string): string {
   const [, type = '', data = ''] = /^([^,]*),(.*)/s.exec(url) ?? [];
   return Buffer.from(decodeURIComponent(data), type.endsWith(';base64') ? 'base64' : 'utf8').toString();
+}
+
+function targetOf(url: URL): Target {
+  return { url: url.href, file: url.protocol === 'file:' ? fileURLToPath(url) : url.href };
+}
+
+function fileTarget(file: string): Target {
+  return { url: isBuiltin(file) ? file : pathToFileURL(file).href, file };
+}
+
+/**
+ * Resolves an import against the real file system.
+ * @throws the same error as Node. For a missing file, the error has a `url` field.
+ */
+const resolveImport: (specifier: string, from: string) => Target = memoized((specifier: string, from: string) => {
+  const source = resolveAsTypeScript(specifier, from);
+  return source === undefined
+    ? targetOf(moduleResolve(specifier, pathToFileURL(from), CONDITIONS, false))
+    : fileTarget(source);
+});
+
+function isJson({ file }: Target): boolean {
+  return file.startsWith('data:') ? file.startsWith('data:application/json') : file.endsWith('.json');
+}
+
+function unknownExtension(file: string): Error {
+  return codedError('ERR_UNKNOWN_FILE_EXTENSION', `Unknown file extension "${extname(file)}" for ${file}`, TypeError);
+}
+
+/** @throws Node's error for an unknown kind of module, or for attributes that don't fit it */
+function checkImport(target: Target, attributes: ModuleRequest['attributes']): void {
+  const { url, file } = target;
+  if (url.startsWith('file:')) {
+    if (!/^(\.[cm]?[jt]s|\.json)?$/.test(extname(file))) throw unknownExtension(file);
+  } else if (url.startsWith('node:')) {
+    if (!isBuiltin(url)) throw codedError('ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${url}`);
+  } else if (!url.startsWith('data:'))
+    throw codedError('ERR_UNSUPPORTED_ESM_URL_SCHEME', `Cannot import ${url}: the scheme must be file, data or node`);
+  const refuse = (oldCode: string, code: string, problem: string): never => {
+    throw codedError(`ERR_IMPORT_${IS_OLD ? oldCode : `ATTRIBUTE_${code}`}`, `Module "${url}" ${problem}`, TypeError);
+  };
+  const { type, ...others } = attributes;
+  for (const key of Object.keys(others))
+    refuse('ATTRIBUTE_UNSUPPORTED', 'UNSUPPORTED', `cannot have the import attribute "${key}"`);
+  if (type === (isJson(target) ? 'json' : undefined)) return;
+  if (type === undefined) refuse('ASSERTION_TYPE_MISSING', 'MISSING', 'needs an import attribute of "type: json"');
+  if (type === 'json') refuse('ASSERTION_TYPE_FAILED', 'TYPE_INCOMPATIBLE', 'is not of type "json"');
+  refuse('ASSERTION_TYPE_UNSUPPORTED', 'UNSUPPORTED', `cannot have the type ${JSON.stringify(type)}`);
 }

@@ -1,10 +1,114 @@
 import { INITIAL } from '../dependencies.ts';
 import { agrees } from '../key-value/values.ts';
 import { OPEN } from './accesses.ts';
-import type { Candidate } from './candidate.ts';
+import type { Candidate, SourceChoice } from './candidate.ts';
 import { changeCounter } from './counters.ts';
-import { chosenSource } from './snapshot-reads.ts';
 import { type Clause, FALSE, TRUE } from './solver.ts';
+
+/** Checks reads that must return the current version: at serializable, snapshot isolation and prefix. */
+export function checkSnapshotReads(candidate: Candidate, member: number): Clause | undefined {
+  const { graph, pruning, store, literals } = candidate;
+  const { readStart, readKey, values } = graph.accesses;
+  for (let read = readStart[member]!; read < readStart[member + 1]!; read++) {
+    const key = readKey[read]!;
+    const source = pruning.source[read]!;
+    const version = store.current[key]!;
+    if (source !== OPEN && source !== version) return { read, literals: uncover(candidate, read, source) };
+    const isCounter = values?.isCounter[key] === 1;
+    if ((source !== OPEN && !isCounter) || agrees(values!.results[read], store.valueOf(version, key))) continue;
+    const repairs = isCounter
+      ? changeCounter(candidate, read, graph.begin(member), version)
+      : repairOpenRead(candidate, read);
+    return { read, literals: [...repairs, literals.tookEffect(member) ^ 1] };
+  }
+  return undefined;
+}
+
+/** Checks that no other writer of a member's keys has committed since its begin. */
+export function checkOverlap(candidate: Candidate, member: number): Clause | undefined {
+  const { graph, store, rank, literals } = candidate;
+  const { writeStart, writeKey, writer } = graph.accesses;
+  const begin = graph.begin(member);
+  const commit = graph.commit(member);
+  for (let write = writeStart[member]!; write < writeStart[member + 1]!; write++) {
+    const version = store.current[writeKey[write]!]!;
+    if (version === INITIAL || rank[graph.commit(writer[version]!)]! < rank[begin]!) continue;
+    const other = writer[version]!;
+    const orders = either(candidate, [graph.commit(other), begin], [commit, graph.begin(other)]);
+    return { literals: [...orders, literals.tookEffect(member) ^ 1, literals.tookEffect(other) ^ 1] };
+  }
+  return undefined;
+}
+
+/**
+ * Lists the ways to fix a read whose source has been overwritten. The overwriting transaction must move before the
+ * source, move after the reader, or not take effect.
+ */
+function uncover(candidate: Candidate, read: number, source: number): number[] {
+  const { graph, store, literals } = candidate;
+  const { readKey, reader, writer } = graph.accesses;
+  const other = writer[store.current[readKey[read]!]!]!;
+  const begin = graph.begin(reader[read]!);
+  const commit = graph.commit(other);
+  const orders =
+    source === INITIAL
+      ? [literals.precedes(begin, commit)]
+      : either(candidate, [commit, graph.entry(writer[source]!)], [begin, commit]);
+  return [...orders, literals.tookEffect(other) ^ 1];
+}
+
+type Edge = readonly [from: number, to: number];
+
+/** Orders two alternative edges. Prefers the previously chosen edge, and then the one closer to the initial order. */
+function either({ literals, solver, firstRank }: Candidate, [a, b]: Edge, [c, d]: Edge): number[] {
+  const first = literals.precedes(a, b);
+  const second = literals.precedes(c, d);
+  const wasFirst = solver.wasTrue(first) || solver.wasTrue(second ^ 1);
+  const wasSecond = solver.wasTrue(second) || solver.wasTrue(first ^ 1);
+  const isCloser = firstRank[a]! - firstRank[b]! <= firstRank[c]! - firstRank[d]!;
+  return (wasFirst === wasSecond ? isCloser : wasFirst) ? [first, second] : [second, first];
+}
+
+function repairOpenRead(candidate: Candidate, read: number): number[] {
+  const choice = chosenSource(candidate, read);
+  return Array.isArray(choice) ? choice : [...uncover(candidate, read, choice.write), choice.literal ^ 1];
+}
+
+/**
+ * The source that the solver chose for an open read. If no source was chosen, or it hasn't taken effect, returns the
+ * literals of a clause that requires one.
+ */
+function chosenSource(candidate: Candidate, read: number): SourceChoice | number[] {
+  const { graph, literals, solver, budget } = candidate;
+  const choices = literals.sourcesOf(read);
+  const chosen = choices.find(({ literal }) => solver.isTrue(literal));
+  if (chosen === undefined) {
+    budget.stepsLeft -= 8 * choices.length;
+    return choices
+      .map((choice) => ({ literal: choice.literal, cost: costOf(candidate, read, choice) }))
+      .sort((a, b) => a.cost - b.cost)
+      .map(({ literal }) => literal);
+  }
+  const effect = chosen.write === INITIAL ? TRUE : literals.tookEffect(graph.accesses.writer[chosen.write]!);
+  return solver.isTrue(effect) ? chosen : [effect, chosen.literal ^ 1];
+}
+
+/** Estimates how far events must move for a read to see a write. Writes that have not taken effect come last. */
+function costOf(
+  { graph, store, rank, isActive, solver }: Candidate,
+  read: number,
+  { write, literal }: SourceChoice,
+): number {
+  const { readKey, reader, writer } = graph.accesses;
+  const rankOf = (version: number): number => (version === INITIAL ? -1 : rank[graph.commit(writer[version]!)]!);
+  if (solver.wasTrue(literal)) return -1;
+  if (write !== INITIAL && isActive[writer[write]!] === 0) return 2 * graph.nodeCount - writer[write]!;
+  const source = rankOf(write);
+  const current = rankOf(store.current[readKey[read]!]!);
+  const begin = rank[graph.begin(reader[read]!)]!;
+  if (source > begin) return source - begin;
+  return Math.min(current - source, 2 * (begin - current) + (current - source) / graph.nodeCount);
+}
 
 /** How a search of a member's causal past reached another member: from `child`, via a ww edge or a chosen source. */
 interface Sighting {

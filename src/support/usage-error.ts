@@ -1,4 +1,0 @@
-/** Invalid user input. The message states the input and the allowed values. */
-export class UsageError extends Error {
-  override readonly name = 'UsageError';
-}
