@@ -25,7 +25,7 @@ import { MemoryResults } from '../search/campaign/memory-results.ts';
 import type { CampaignSummary } from '../search/campaign/summary.ts';
 import { caseOf, writeCase } from '../search/cases/case-file.ts';
 import { codeVersion } from '../search/cases/code-version.ts';
-import { chooseWorkers, localEngine } from '../search/engine/choose-engine.ts';
+import { chooseWorkers, localExecutor } from '../search/engine/choose-engine.ts';
 import { tuneV8ForFewRuns } from '../search/engine/engine.ts';
 import { simulatePlan } from '../search/plans/run-plan.ts';
 import type { Setting } from '../search/plans/setting.ts';
@@ -79,14 +79,14 @@ export async function tour(catalog: Catalog, options: TourOptions, terminal: Ter
   tuneV8ForFewRuns();
   // Both parts of the tour share the same threads, since recompiling the systems would take as long as running one
   // part.
-  const engine = localEngine(catalog, workers, Infinity);
+  const executor = localExecutor(catalog, workers, Infinity);
   terminal.out(
     `capcheck tests distributed systems. This tour simulates small models of ${countOf(catalog.defaults.length, 'system')}, injects faults such as crashes and network partitions, and checks what the clients see for ${CHECKS}.\n\n` +
       'Part 1: do the checks catch bugs?\nEach "variant" below is a model with one deliberate bug. capcheck tries random runs until a check fails, and then shrinks the failing run to a small example. Every run is generated from a seed, so you can reproduce it exactly. To make rare bugs easier to hit, the models exaggerate settings such as delays and clock errors.\n',
   );
-  const injected = await findInjectedBugs(catalog.defaults, directory, { engine, workers }, terminal);
+  const injected = await findInjectedBugs(catalog.defaults, directory, { executor, workers }, terminal);
   if (terminal.signal.aborted) {
-    await engine.close();
+    await executor.close();
     terminal.err('capcheck: interrupted.\n');
     return EXIT_INTERRUPTED;
   }
@@ -94,7 +94,7 @@ export async function tour(catalog: Catalog, options: TourOptions, terminal: Ter
     '\nPart 2: do the systems pass without those bugs?\nThe correct models now face a long network partition, and a random mix of all the faults that they claim to tolerate.\n\n',
   );
   const results = new MemoryResults(composeHead(catalog, settings, seeds));
-  const ended = await runWithProgress(results, engine, {}, terminal);
+  const ended = await runWithProgress(results, executor, {}, terminal);
   const reported = { systems: catalog.systems, results, ended, directory, isReportWanted: true, injected };
   const summary = await summarize(reported, terminal);
   terminal.out(describeSystems(catalog, summary));
@@ -105,7 +105,7 @@ export async function tour(catalog: Catalog, options: TourOptions, terminal: Ter
 async function findInjectedBugs(
   systems: readonly System[],
   directory: string,
-  threads: Pick<RecallOptions, 'engine' | 'workers'>,
+  threads: Pick<RecallOptions, 'executor' | 'workers'>,
   terminal: Terminal,
 ): Promise<readonly FailureCase[]> {
   const found: FailureCase[] = [];

@@ -1,4 +1,4 @@
-import { type FaultName, isEndOf, isNemesis, readFaultNames } from './fault-names.ts';
+import { type FaultEntryName, isEndOf, isNemesis, readFaultNames } from './fault-names.ts';
 import type { History } from './history.ts';
 import type { Operation } from './operation.generated.ts';
 
@@ -39,7 +39,7 @@ interface OpenFault {
   readonly kind: string;
   readonly start: Operation;
   /** Undefined for planned faults, whose stop entries are matched by id instead. */
-  readonly name: FaultName | undefined;
+  readonly name: FaultEntryName | undefined;
   value: unknown;
   stop?: Operation;
   isWiped?: true;

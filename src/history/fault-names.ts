@@ -1,7 +1,7 @@
 // Interprets the `f` of a nemesis entry. Jepsen has conventions for these names, but each test may choose its own.
 
 /** The meaning of a name: it starts a fault, or ends the faults that it matches. */
-export interface FaultName {
+export interface FaultEntryName {
   readonly isStart: boolean;
   /** The name without a verb such as `start-`: `partition`, `kill-pd`. */
   readonly kind: string;
@@ -48,7 +48,7 @@ export function isMarker(f: string): boolean {
  * Interprets all names of a nemesis together, because `start` may begin a partition or end a `kill`. Markers and
  * unknown names are left out.
  */
-export function readFaultNames(names: Iterable<string>): ReadonlyMap<string, FaultName> {
+export function readFaultNames(names: Iterable<string>): ReadonlyMap<string, FaultEntryName> {
   const all = [...new Set(names)].filter((f) => !isMarker(f));
   const killed = all.map(wordsOf).flatMap(([verb, ...rest]) => (verb === 'kill' || verb === 'crash' ? [rest] : []));
   const isRestart = (rest: readonly string[]): boolean =>
@@ -62,7 +62,7 @@ export function readFaultNames(names: Iterable<string>): ReadonlyMap<string, Fau
     }),
   );
   const meanings = [...read.values()];
-  const isPlausible = ([f, name]: readonly [string, FaultName]): boolean => {
+  const isPlausible = ([f, name]: readonly [string, FaultEntryName]): boolean => {
     const [first = ''] = wordsOf(f);
     // If there is no fault for it to end, a restart counts as a fault itself.
     if (first === 'restart') return meanings.some(({ isStart, family }) => isStart && family === 'kill');
@@ -74,7 +74,10 @@ export function readFaultNames(names: Iterable<string>): ReadonlyMap<string, Fau
   return new Map([...read].filter(isPlausible));
 }
 
-function readName(words: readonly string[], isRestart: (rest: readonly string[]) => boolean): FaultName | undefined {
+function readName(
+  words: readonly string[],
+  isRestart: (rest: readonly string[]) => boolean,
+): FaultEntryName | undefined {
   const [first = '', ...rest] = words;
   if ((first === 'start' || (first === 'stop' && rest.length > 0)) && isRestart(rest))
     return { isStart: first === 'stop', kind: words.join('-'), family: 'kill', subject: subjectOf(rest) };
@@ -98,8 +101,8 @@ function readName(words: readonly string[], isRestart: (rest: readonly string[])
 }
 
 /** Whether `end` ends a fault that began with `start`, given all names of the nemesis. */
-export function isEndOf(start: FaultName, end: FaultName, all: readonly FaultName[]): boolean {
-  const matches = ({ isStart, family, subject, kind }: FaultName): boolean =>
+export function isEndOf(start: FaultEntryName, end: FaultEntryName, all: readonly FaultEntryName[]): boolean {
+  const matches = ({ isStart, family, subject, kind }: FaultEntryName): boolean =>
     !isStart &&
     family !== undefined &&
     (kind === start.kind || (family === start.family && (subject === '' || [subject, ''].includes(start.subject))));

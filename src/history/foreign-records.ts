@@ -8,7 +8,7 @@ import { HistoryError, show } from './history-error.ts';
 import { stringifyJson } from './json/exact-json.ts';
 
 /** Maps the names used in a file to Jepsen's names. */
-export interface Names {
+export interface ForeignNames {
   /** Names of fields. A dot selects a field of an object: `Input.op` → `f`. */
   readonly fields?: ReadonlyMap<string, string>;
   /** Values of `type` and `f`: `call` → `invoke`, `put` → `write`. */
@@ -65,7 +65,7 @@ const DEFINITE_ERRORS: readonly unknown[] = ['ErrVersion', 'ErrNoKey'];
 /** How to convert the records of a file. */
 export interface Conversion {
   /** Maps the file's field, type and operation names to Jepsen's. */
-  readonly names?: Names;
+  readonly names?: ForeignNames;
   /** The unit of numeric times. Default: inferred from the first times of the file. */
   readonly timeUnit?: TimeUnit;
   /** Sorts the operations by time, as several concatenated logs require. Default: false. */
@@ -104,7 +104,7 @@ export class ForeignRecords {
    */
   hasRealTime = true;
   readonly #sink: RecordSink;
-  readonly #names: Names;
+  readonly #names: ForeignNames;
   readonly #sorted: boolean;
   readonly #definiteErrors: readonly string[];
   readonly #isClientIrrelevant: boolean;
@@ -260,7 +260,7 @@ function isCompleteCall(record: object): boolean {
   return 'call' in record && ('return' in record || !('type' in record));
 }
 
-function fieldNamesOf(record: object, { fields }: Names): ReadonlyMap<string, string> | undefined {
+function fieldNamesOf(record: object, { fields }: ForeignNames): ReadonlyMap<string, string> | undefined {
   return fields ?? ('ClientId' in record && 'Call' in record ? PORCUPINE_FIELDS : undefined);
 }
 
@@ -340,7 +340,7 @@ function isTime(field: unknown): boolean {
 }
 
 /** The unparsed times in a record. */
-export function timesOf(record: unknown, names: Names = {}): readonly unknown[] {
+export function timesOf(record: unknown, names: ForeignNames = {}): readonly unknown[] {
   if (!isPlainObject(record)) return [];
   const fields = fieldNamesOf(record, names);
   const renamed = fields === undefined ? record : renameFields(record, fields);

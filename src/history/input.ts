@@ -38,7 +38,7 @@ export interface ReadOptions extends Conversion {
 /** Readers are loaded on demand, since loading all of them takes longer than reading most files. */
 const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
   jsonl: async () => (await import('./json/read-jsonl.ts')).readJsonl,
-  json: async () => (await import('./json/read-json.ts')).readJson,
+  json: async () => (await import('./json/read-json.ts')).readJsonArray,
   edn: async () => (await import('./edn/read-edn.ts')).readEdn,
   'jepsen-text': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenText,
   'jepsen-log': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenLog,

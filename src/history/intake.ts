@@ -31,7 +31,7 @@ function isExtraField(name: string): boolean {
 export class Intake {
   readonly independent: boolean;
   readonly renumber: boolean;
-  readonly sequence: Sequence;
+  readonly sequence: EntrySequence;
   readonly #renumbering = new Renumbering();
   readonly #onOtherField: IntakeOptions['onOtherField'];
   #anonymous: number | undefined;
@@ -41,7 +41,7 @@ export class Intake {
     this.#onOtherField = onOtherField;
     this.renumber = renumber;
     this.independent = independent;
-    this.sequence = new Sequence(renumber, onIncomplete);
+    this.sequence = new EntrySequence(renumber, onIncomplete);
   }
 
   /** @throws HistoryError without file and line, for a field that violates the schema or the order of the history */
@@ -156,7 +156,7 @@ const MIN_LOG_LENGTH = 8;
  * In exact mode, indices count from 0 without gaps, and time never goes backwards. In approximate mode, indices only
  * have to increase, and time may go backwards as long as it doesn't appear to start over.
  */
-export class Sequence {
+export class EntrySequence {
   readonly #approximate: boolean;
   #index = -1;
   #time = 0;

@@ -9,7 +9,7 @@ import type { Operation } from './operation.generated.ts';
  * A summary of a client operation, without its values. Phases are the stretches of history between nemesis entries,
  * numbered from 0.
  */
-export interface Attempt {
+export interface LoggedAttempt {
   readonly f: string;
   /** Index and process of the invocation. */
   readonly index: number;
@@ -45,8 +45,8 @@ interface Pending {
 interface PhaseTally {
   firstOkNanos: number;
   /** The attempts that later operations are merged into: one for `ok`, and one per other outcome and error. */
-  ok?: Attempt;
-  readonly others: Map<string, Attempt>;
+  ok?: LoggedAttempt;
+  readonly others: Map<string, LoggedAttempt>;
 }
 
 /**
@@ -63,13 +63,13 @@ export class OutcomeLog {
   /** See `History.hasTimes`. */
   hasTimes = false;
   endNanos = 0;
-  readonly #attempts: Attempt[] = [];
+  readonly #attempts: LoggedAttempt[] = [];
   /** Each process's pending operation, keyed by process number. The numbers may be sparse. */
   readonly #pending: Record<number, Pending> = {};
   readonly #tallies = new Map<string, PhaseTally>();
   readonly #outageNanos: number | undefined;
   /** With `outageNanos`: the latest `ok` attempt of this phase, by operation and node, or by operation and client. */
-  readonly #streaks = new Map<string, Attempt>();
+  readonly #streaks = new Map<string, LoggedAttempt>();
 
   /**
    * @param outageNanos keeps enough detail to find every outage longer than this. After the first nemesis entry, all
@@ -134,7 +134,7 @@ export class OutcomeLog {
   }
 
   /** All attempts so far; those without a completion have the outcome `info`. */
-  attempts(): readonly Attempt[] {
+  attempts(): readonly LoggedAttempt[] {
     const open = Object.entries(this.#pending).flatMap(([process, pending]) =>
       pending.f === undefined
         ? []
@@ -174,7 +174,7 @@ export class OutcomeLog {
     else if (isCounted) tally.others.set(key, attempt);
   }
 
-  #keep(attempt: Attempt): void {
+  #keep(attempt: LoggedAttempt): void {
     const { f, node, client, outcome, from, to, toNanos } = attempt;
     if (outcome === 'ok' && from === to) {
       const key = `${f} ${node ?? client}`;
@@ -189,7 +189,13 @@ export class OutcomeLog {
     this.#attempts.push(attempt);
   }
 
-  #attemptOf(pending: Pending, process: number, type: number, toNanos: number, errors: readonly string[]): Attempt {
+  #attemptOf(
+    pending: Pending,
+    process: number,
+    type: number,
+    toNanos: number,
+    errors: readonly string[],
+  ): LoggedAttempt {
     const { f, node, client, index, from, fromNanos } = pending;
     const outcome = type === OK ? 'ok' : type === FAIL ? 'fail' : 'info';
     return {

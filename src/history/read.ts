@@ -9,7 +9,7 @@ import type { Operation } from './operation.generated.ts';
 import { OutcomeLog } from './outcome-log.ts';
 import { type LineFormat, LineSkipper, RowReader } from './rows.ts';
 import { locateInReport } from './run-folder.ts';
-import { nameOf, openSource, type Source } from './source.ts';
+import { openSource, type Source, sourceName } from './source.ts';
 
 /**
  * Reads a history from a file, a stream, or the folder of an etcd robustness report.
@@ -179,6 +179,6 @@ async function within<Result>(source: Source, read: () => Promise<Result>): Prom
   try {
     return await read();
   } catch (error) {
-    throw locate(typeof source === 'string' ? locateInReport(error, source) : error, { file: nameOf(source) });
+    throw locate(typeof source === 'string' ? locateInReport(error, source) : error, { file: sourceName(source) });
   }
 }

@@ -2,7 +2,7 @@ import { allBytes, viewOf } from './bytes.ts';
 import { isPlainObject } from './canonical.ts';
 import { DBCOP_PARAMETERS, type RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
-import { readJson } from './json/read-json.ts';
+import { readJsonArray } from './json/read-json.ts';
 import { forEachLine } from './lines.ts';
 import { type RegisterStep, SessionLog } from './session-log.ts';
 
@@ -38,7 +38,7 @@ export async function readAwdit(chunks: AsyncIterable<Uint8Array>, sink: RecordS
 export async function readDbcop(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const log = new SessionLog();
   let session = 0;
-  await readJson(chunks, (value, line) => {
+  await readJsonArray(chunks, (value, line) => {
     const sessions = isPlainObject(value) ? value['data'] : [value];
     if (!Array.isArray(sessions)) throw new HistoryError(`${show(value)} has no list of sessions`, { line });
     for (const all of sessions) {

@@ -28,7 +28,7 @@ export function isRegularFile(path: string): boolean {
 }
 
 /** The name of a source for messages. */
-export function nameOf(source: Source): string {
+export function sourceName(source: Source): string {
   return typeof source === 'string' ? source : '<stream>';
 }
 

@@ -8,7 +8,7 @@ import { followScript } from './follow-script.ts';
 import { withLastingFault } from './lasting.ts';
 import type { Preset } from './preset.ts';
 import { chooseSchedule } from './schedules/catalogue.ts';
-import type { Draw, FaultGenerator, Timeline } from './schedules/schedule.ts';
+import type { FaultGenerator, PlanTimeline, ScheduleDraw } from './schedules/schedule.ts';
 import { narrowTargets, withoutOverlap } from './test-limits.ts';
 
 /** The probability that each rare kind is enabled in a run. */
@@ -16,7 +16,7 @@ const RARE_PERCENT = 8;
 /** The probability of a rolling upgrade, if the system has a second version. Storms never include upgrades. */
 const UPGRADE_PERCENT = 80;
 
-export interface DrawnFaults extends Timeline {
+export interface DrawnFaults extends PlanTimeline {
   /** The schedule's name. Undefined for scripts and fault-free runs. */
   readonly schedule?: string;
 }
@@ -43,7 +43,7 @@ export function drawFaults(random: Random, preset: Preset, cluster: FaultField, 
   return { schedule: name, ...draw(random, possible, { ...field, repetition }) };
 }
 
-function withinLimits(generator: FaultGenerator): Draw<Timeline> {
+function withinLimits(generator: FaultGenerator): ScheduleDraw<PlanTimeline> {
   return (random, preset, field) => {
     const kinds = [...preset.kinds, ...preset.rareKinds.filter((kind) => isEnabled(random, kind, field))];
     const drawn = generator.draw(random, withPossibleFaults({ ...preset, kinds }, field), field);

@@ -31,12 +31,14 @@ export type FaultFields = Readonly<Record<string, keyof FieldTypes>>;
 export type OnTargets = { readonly targets: 'targets' };
 
 /** The values of a fault's fields. */
-export type Values<F extends FaultFields> = {
+export type FieldValues<F extends FaultFields> = {
   readonly [Name in keyof F as F[Name] extends `optional${string}` ? never : Name]: FieldTypes[F[Name]];
 } & { readonly [Name in keyof F as F[Name] extends `optional${string}` ? Name : never]?: FieldTypes[F[Name]] };
 
 /** A fault in a plan. Plain data. */
-export type PlannedFault<Kind extends string, F extends FaultFields> = Interval & { readonly kind: Kind } & Values<F>;
+export type PlannedFault<Kind extends string, F extends FaultFields> = Interval & {
+  readonly kind: Kind;
+} & FieldValues<F>;
 
 /** The limits of the faults that a claim must survive. */
 export interface FaultLimits {
@@ -58,7 +60,7 @@ export interface FaultLimits {
 }
 
 /** The input for generating a fault: the cluster, the fault model's bounds, and the preset's scopes and shapes. */
-export interface Draw {
+export interface DrawContext {
   readonly random: Random;
   readonly faultModel: FaultLimits;
   readonly topology: Topology;
@@ -122,7 +124,7 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly fixed?: Readonly<Record<string, number>>;
   /** For a repeating fault: the name of the field that holds its period, and the maximum number of repetitions. */
   readonly repeats?: { readonly period: string; readonly maxRounds: number };
-  draw(draw: Draw): Values<F>;
+  draw(draw: DrawContext): FieldValues<F>;
   begin(simulation: Simulation, fault: PlannedFault<Kind, F>): Effect;
   /** One sentence for reports, without the time. */
   describe(fault: RecordedFault): string;

@@ -55,7 +55,7 @@ type InStep = (field: string, problem: string) => StepError;
 
 function readDuration(text: string, name: string, inStep: InStep): number {
   try {
-    return parseDuration(text);
+    return parseDurationMicros(text);
   } catch (error) {
     throw error instanceof RangeError ? inStep(name, `${error.message}.`) : error;
   }
@@ -208,7 +208,7 @@ const MAX_MICROS = 1_000_000_000_000;
  *
  * @throws RangeError for any other text, and for fractions of a microsecond.
  */
-export function parseDuration(text: string): number {
+export function parseDurationMicros(text: string): number {
   const [, whole, fraction = '', unit = ''] = DURATION.exec(text) ?? [];
   const perUnit = MICROS[unit];
   if (whole === undefined || perUnit === undefined)

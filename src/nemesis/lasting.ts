@@ -16,7 +16,7 @@ import type { Fault } from './faults/catalogue.ts';
 import { drawGrudge, separate } from './faults/partition.ts';
 import type { Grudge, PartitionShape } from './partition-shapes.ts';
 import type { Lasting, OutageName } from './preset.ts';
-import type { Draw, Timeline } from './schedules/schedule.ts';
+import type { PlanTimeline, ScheduleDraw } from './schedules/schedule.ts';
 import type { Targets } from './targets.ts';
 
 /** The servers from which an outage is built. */
@@ -89,7 +89,11 @@ export function lastingRunMicros({ failoverMicros = 0 }: Pick<FaultField, 'failo
 }
 
 /** Generates ordinary faults for the prelude, and adds the lasting fault of a seed. */
-export function withLastingFault(ordinary: Draw<Timeline>, lasting: Lasting, seed: number): Draw<Timeline> {
+export function withLastingFault(
+  ordinary: ScheduleDraw<PlanTimeline>,
+  lasting: Lasting,
+  seed: number,
+): ScheduleDraw<PlanTimeline> {
   return (shared, preset, field) => {
     // The presets have the same ordinary faults, and would otherwise repeat each other's preludes.
     const random = shared.stream(preset.name);

@@ -13,7 +13,7 @@ import { count } from './reporters/text/words.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Reports the progress of a campaign on standard error. */
-export interface Progress {
+export interface CampaignProgress {
   /** Adds numbers of finished and of failed runs. */
   advance(runs: number, failed: number): void;
   stop(): void;
@@ -34,11 +34,11 @@ export function startProgress(
   terminal: Pick<Terminal, 'err' | 'isInteractive'>,
   total: number,
   before: number,
-): Progress {
+): CampaignProgress {
   return terminal.isInteractive ? new Bar(total, before) : new Lines(terminal, total, before);
 }
 
-class Bar implements Progress {
+class Bar implements CampaignProgress {
   readonly #bar: cliProgress.SingleBar;
   readonly #pace: Pace;
   #failed = 0;
@@ -62,7 +62,7 @@ class Bar implements Progress {
 }
 
 /** Progress as lines, for logs. `now` returns milliseconds. */
-export class Lines implements Progress {
+export class Lines implements CampaignProgress {
   readonly #terminal: Pick<Terminal, 'err'>;
   readonly #total: number;
   readonly #now: () => number;

@@ -1,9 +1,9 @@
 import { Future } from './future.ts';
 import type { Node } from './node.ts';
-import type { Scheduler } from './task.ts';
+import type { TaskScheduler } from './task.ts';
 
 /** A request to another node and its future reply. A crash of the caller drops it. */
-export class Call extends Future<unknown> {
+export class PendingCall extends Future<unknown> {
   readonly caller: Node;
   readonly callee: Node;
   readonly epoch: number;
@@ -15,7 +15,7 @@ export class Call extends Future<unknown> {
   /** See `Host.assertNextWriteDurable`. */
   checksNextWrite = false;
 
-  constructor(kernel: Scheduler, caller: Node, callee: Node) {
+  constructor(kernel: TaskScheduler, caller: Node, callee: Node) {
     super(kernel);
     this.caller = caller;
     this.callee = callee;

@@ -3,10 +3,10 @@ import type { RandomInt, DiskFiles, FileSystemName } from './disk-files.ts';
 import { Future } from './future.ts';
 import { mix } from './hash.ts';
 import { type KeyedRandom, purposeOf } from './keyed-random.ts';
-import type { Scheduler } from './task.ts';
+import type { TaskScheduler } from './task.ts';
 
 /** The part of the kernel that a disk uses. */
-interface DiskKernel extends Scheduler {
+interface DiskKernel extends TaskScheduler {
   readonly random: KeyedRandom;
   share<T>(value: T): T;
   readonly nowMicros: number;

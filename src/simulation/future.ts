@@ -1,4 +1,4 @@
-import { type Need, type Scheduler, type TaskRunner, Wait } from './task.ts';
+import { type TaskRunner, type TaskScheduler, Wait, type WaitNeed } from './task.ts';
 
 /** Listener of a future. `isLast` is true if the current event does nothing after the call. */
 type Listener<T> = (value: T, isLast: boolean) => void;
@@ -12,11 +12,11 @@ interface Waiter {
 export class Future<T> {
   isDone = false;
   value: T | undefined = undefined;
-  readonly #kernel: Scheduler;
+  readonly #kernel: TaskScheduler;
   #waiters: Waiter[] | undefined = undefined;
   #listener: Listener<T> | undefined = undefined;
 
-  constructor(kernel: Scheduler) {
+  constructor(kernel: TaskScheduler) {
     this.#kernel = kernel;
   }
 
@@ -70,12 +70,12 @@ export class Future<T> {
 
 /** A wait for a future. Its result is the value, or undefined after the timeout. */
 export class FutureWait<T> extends Wait<T | undefined> {
-  readonly #kernel: Scheduler;
+  readonly #kernel: TaskScheduler;
   readonly #future: Future<T>;
   readonly #timeoutMicros: number;
   readonly #description: string;
 
-  constructor(kernel: Scheduler, future: Future<T>, timeoutMicros: number, description: string) {
+  constructor(kernel: TaskScheduler, future: Future<T>, timeoutMicros: number, description: string) {
     super(kernel.tally);
     this.#kernel = kernel;
     this.#future = future;
@@ -97,17 +97,17 @@ export class FutureWait<T> extends Wait<T | undefined> {
     return this.#description;
   }
 
-  need(): Need {
+  need(): WaitNeed {
     return { from: [this.#future], count: 1, timeoutMicros: this.#timeoutMicros };
   }
 }
 
 /** Waits for a duration, as measured by the node's own clock. */
 export class SleepWait extends Wait<void> {
-  readonly #kernel: Scheduler;
+  readonly #kernel: TaskScheduler;
   readonly #micros: number;
 
-  constructor(kernel: Scheduler, micros: number) {
+  constructor(kernel: TaskScheduler, micros: number) {
     super(kernel.tally);
     this.#kernel = kernel;
     this.#micros = micros;
@@ -122,7 +122,7 @@ export class SleepWait extends Wait<void> {
     return `${this.#micros} µs to pass`;
   }
 
-  need(): Need {
+  need(): WaitNeed {
     return { from: [], count: 0, timeoutMicros: this.#micros };
   }
 }

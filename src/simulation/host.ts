@@ -1,19 +1,19 @@
 import { BROKEN_INVARIANT, type BrokenInvariant } from '../history/observations.ts';
-import { Call } from './call.ts';
+import { PendingCall } from './call.ts';
 import { CLOCK_START_MICROS } from './clock.ts';
 import { Future, FutureWait, SleepWait } from './future.ts';
 import { hashText, mix } from './hash.ts';
 import type { Kernel } from './kernel.ts';
 import type { Node, Program } from './node.ts';
 import { type QuorumResult, QuorumWait } from './quorum.ts';
-import type { Recorder } from './recorder.ts';
+import type { RunRecorder } from './recorder.ts';
 import type { Message, MessageOf, ReplyTo, Responder } from './request.ts';
 import type { Task, Wait } from './task.ts';
 
 /** The part of a `Simulation` that a host uses. */
 interface World {
   readonly kernel: Kernel;
-  readonly recorder: Recorder;
+  readonly recorder: RunRecorder;
   readonly electionListeners: ReadonlySet<(group: string, leader: string) => void>;
   readonly leaders: Map<string, string>;
   readonly committed: Map<string, unknown[]>;
@@ -96,7 +96,7 @@ export class Host<in P extends Message = never> {
   ask<K extends P['kind']>(to: string, message: MessageOf<P, K>): Future<ReplyTo<P, K>> {
     const { kernel } = this.#simulation;
     const callee = this.#simulation.nodeNamed(to);
-    const call = new Call(kernel, this.#node, callee);
+    const call = new PendingCall(kernel, this.#node, callee);
     call.kind = message.kind;
     kernel.network.send(this.#node, callee, message, call);
     return call as Future<unknown> as Future<ReplyTo<P, K>>;
@@ -255,10 +255,10 @@ export class Host<in P extends Message = never> {
     return this.#node.disk.readReplaced<T>(log);
   }
 
-  get #servedCall(): Call | undefined {
+  get #servedCall(): PendingCall | undefined {
     const call = this.#simulation.kernel.serving;
     // A program that starts between two events is not serving the previous event's call.
-    return call instanceof Call && call.callee === this.#node && call.deliveries > 0 ? call : undefined;
+    return call instanceof PendingCall && call.callee === this.#node && call.deliveries > 0 ? call : undefined;
   }
 
   #checkWrite(log: string): void {

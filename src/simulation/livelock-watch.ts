@@ -1,6 +1,6 @@
 import { type Livelock, LIVELOCK, type Repetition } from '../history/observations.ts';
 import { StuckError } from '../support/endless-loops/stuck-error.ts';
-import type { Call } from './call.ts';
+import type { PendingCall } from './call.ts';
 import type { Node } from './node.ts';
 import { EventKind, type QueuedEvent } from './queued-event.ts';
 import type { Message } from './request.ts';
@@ -60,7 +60,7 @@ export class LivelockWatch implements StepWatch {
     window.hasRested = window.rested.delete(event) || hasSlept;
     if (!window.hasRested) window.restlessSteps++;
     if (kind === EventKind.Deliver) window.count(node!.name, (subject as Message).kind, from!.name);
-    else if (kind === EventKind.Reply) window.count(node!.name, `reply to ${(value as Call).kind}`, from!.name);
+    else if (kind === EventKind.Reply) window.count(node!.name, `reply to ${(value as PendingCall).kind}`, from!.name);
   }
 
   waited({ node, name }: TaskRunner): void {

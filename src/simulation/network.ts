@@ -1,4 +1,4 @@
-import { Call } from './call.ts';
+import { PendingCall } from './call.ts';
 import { type Disturbance, disturbedArrivals } from './disturbance.ts';
 import { mix } from './hash.ts';
 import { type KeyedRandom, purposeOf } from './keyed-random.ts';
@@ -124,14 +124,14 @@ export class Network {
   }
 
   /** Sends a message. If a call is given, the receiver can reply to it. */
-  send(from: Node, to: Node, message: Message, call?: Call): void {
+  send(from: Node, to: Node, message: Message, call?: PendingCall): void {
     this.#kernel.share(message);
     this.#kernel.observer?.act(this.#kernel.nowMicros, from.name, `sends ${message.kind} to ${to.name}`, message);
     this.#transmit(EventKind.Deliver, from, to, message, call);
   }
 
   /** Sends the reply to a call. */
-  #reply(from: Node, call: Call, value: unknown): void {
+  #reply(from: Node, call: PendingCall, value: unknown): void {
     this.#kernel.share(value);
     this.#kernel.observer?.act(this.#kernel.nowMicros, from.name, `answers ${call.caller.name}'s ${call.kind}`, value);
     // Skip the durability checks for a duplicated request, since we can't tell which copy wrote the record.
@@ -139,13 +139,20 @@ export class Network {
     this.#transmit(EventKind.Reply, from, call.caller, value, call);
   }
 
-  #transmit(kind: EventKind, from: Node, to: Node, content: unknown, call: Call | undefined): void {
+  #transmit(kind: EventKind, from: Node, to: Node, content: unknown, call: PendingCall | undefined): void {
     if (from.isFailing) return;
     this.#carry(kind, from, to, content, call, mix(this.#kernel.nextLabel(), to.label));
   }
 
   /** Schedules the arrival of each copy. `identity` keys the random decisions about the message. */
-  #carry(kind: EventKind, from: Node, to: Node, content: unknown, call: Call | undefined, identity: number): void {
+  #carry(
+    kind: EventKind,
+    from: Node,
+    to: Node,
+    content: unknown,
+    call: PendingCall | undefined,
+    identity: number,
+  ): void {
     const kernel = this.#kernel;
     const packet = to.os === undefined ? undefined : (content as Packet);
     const isReply = packet === undefined ? kind === EventKind.Reply : packet.kind === 'data' && packet.isFromServer;
@@ -191,7 +198,7 @@ export class Network {
     if (this.priorities !== undefined) delay += this.priorities.delayMicros(from, to, nowMicros);
     if (link.disturbances.length > 0) {
       const { serving } = this.#kernel;
-      const isEcho = serving instanceof Call && serving.deliveries > 1;
+      const isEcho = serving instanceof PendingCall && serving.deliveries > 1;
       const message = { link: link.name, label, kind, isReply, isEcho, nowMicros, undisturbedMicros: delay };
       return this.#inOrder(link, nowMicros, disturbedArrivals(random, link.disturbances, message), delay);
     }
@@ -233,7 +240,7 @@ export class Network {
     if (to === undefined || from === undefined) return;
     const kernel = this.#kernel;
     const { program } = to;
-    const call = event.value as Call | undefined;
+    const call = event.value as PendingCall | undefined;
     const isLostInFlight = event.receivedBy < 0 && this.#isLostInFlight(event, from, to);
     const isLost = isLostInFlight || (program ?? to.os) === undefined || !isForIncarnation(event, from, to);
     kernel.trace?.arrived(kernel.nowMicros, event, isLost);
@@ -316,7 +323,7 @@ export class Network {
     this.#clogged = [];
     for (const { kind, from, node, subject, value, label } of clogged)
       if (from !== undefined && node !== undefined)
-        this.#carry(kind, from, node, subject, value as Call | undefined, label);
+        this.#carry(kind, from, node, subject, value as PendingCall | undefined, label);
   }
 
   beginDisturbance(disturbance: Disturbance): void {
@@ -370,7 +377,7 @@ function healthyLink(from: string, to: string): LinkState {
  */
 function isForIncarnation(event: QueuedEvent, from: Node, to: Node): boolean {
   if (event.receivedBy >= 0 && event.receivedBy !== to.epoch) return false;
-  if (event.kind === EventKind.Reply) return (event.value as Call).epoch === to.epoch;
+  if (event.kind === EventKind.Reply) return (event.value as PendingCall).epoch === to.epoch;
   return from !== to || event.waitNumber === to.epoch;
 }
 

@@ -1,5 +1,5 @@
 import type { Future } from './future.ts';
-import { type Need, type Scheduler, type TaskRunner, Wait } from './task.ts';
+import { type TaskRunner, type TaskScheduler, Wait, type WaitNeed } from './task.ts';
 
 /** A reply to a quorum request. */
 export interface QuorumReply<R> {
@@ -17,7 +17,7 @@ export interface QuorumResult<R> {
 
 /** Waits for `need` accepted replies. Gives up at the timeout, or as soon as too many replies have been rejected. */
 export class QuorumWait<R> extends Wait<QuorumResult<R>> {
-  readonly #kernel: Scheduler;
+  readonly #kernel: TaskScheduler;
   readonly #requests: readonly (readonly [string, Future<R>])[];
   readonly #need: number;
   readonly #timeoutMicros: number;
@@ -30,7 +30,7 @@ export class QuorumWait<R> extends Wait<QuorumResult<R>> {
   #isOver = false;
 
   constructor(
-    kernel: Scheduler,
+    kernel: TaskScheduler,
     requests: readonly (readonly [string, Future<R>])[],
     need: number,
     timeoutMicros: number,
@@ -59,7 +59,7 @@ export class QuorumWait<R> extends Wait<QuorumResult<R>> {
     return `${this.#need} of ${this.#requests.length} to answer ${this.#what}`;
   }
 
-  need(): Need {
+  need(): WaitNeed {
     const from = this.#requests.flatMap(([, answer]) => (answer.isDone ? [] : [answer as Future<unknown>]));
     return { from, count: this.#need - this.#accepted.length, timeoutMicros: this.#timeoutMicros };
   }

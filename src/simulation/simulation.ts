@@ -7,7 +7,7 @@ import { Kernel } from './kernel.ts';
 import { Node, type Place, type Role } from './node.ts';
 import type { Operator } from './operating-system.ts';
 import type { Phases } from './phases.ts';
-import { Recorder } from './recorder.ts';
+import { RunRecorder } from './recorder.ts';
 import type { Message } from './request.ts';
 import { Trace } from './trace.ts';
 
@@ -38,7 +38,7 @@ export type CallListener = (message: CallMessage) => boolean;
  */
 export class Simulation {
   readonly kernel: Kernel;
-  readonly recorder: Recorder;
+  readonly recorder: RunRecorder;
   /** The run's phases. The runner supplies them, since a plan may change their times. */
   readonly phases: Phases | undefined;
   /** Set if servers run under the supervisor. */
@@ -67,7 +67,7 @@ export class Simulation {
     options: { readonly trace?: boolean; readonly log?: EventLog; readonly phases?: Phases } = {},
   ) {
     this.kernel = new Kernel(seed, options.trace === true ? new Trace() : undefined, options.log);
-    this.recorder = new Recorder(this.kernel);
+    this.recorder = new RunRecorder(this.kernel);
     this.phases = options.phases;
   }
 

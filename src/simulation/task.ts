@@ -12,7 +12,7 @@ interface Owner {
 }
 
 /** The part of the kernel that waits use. Each method ignores a task that is no longer in the given wait. */
-export interface Scheduler {
+export interface TaskScheduler {
   readonly tally: Tally;
   scheduleResume(runner: TaskRunner, waitNumber: number, value: unknown): void;
   scheduleTimeout(runner: TaskRunner, waitNumber: number, micros: number): void;
@@ -20,7 +20,7 @@ export interface Scheduler {
 }
 
 /** The replies or results that a wait still needs, for the report of blocked tasks. */
-export interface Need {
+export interface WaitNeed {
   /** The replies and task results that can end the wait. */
   readonly from: readonly Pending[];
   /** How many of `from` must arrive. */
@@ -73,7 +73,7 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   abstract describe(): string;
 
   /** The nodes and tasks that can end the wait, and its timeout. */
-  abstract need(): Need;
+  abstract need(): WaitNeed;
 
   /** The result of the wait, from the value that the kernel passed. */
   resultOf(value: unknown): T {

@@ -1,5 +1,5 @@
 import type { WaitingTask } from '../history/observations.ts';
-import { Call } from './call.ts';
+import { PendingCall } from './call.ts';
 import type { Node } from './node.ts';
 import type { Simulation } from './simulation.ts';
 import type { Pending, TaskRunner } from './task.ts';
@@ -31,7 +31,7 @@ export function waitGraph({ nodes, recorder }: Simulation): readonly WaitingTask
   for (let at = 0; at < open.length; at++) {
     const runner = open[at]!;
     const need = runner.waiting?.need() ?? { from: [], count: 0, timeoutMicros: Infinity };
-    const calls = need.from.filter((future) => future instanceof Call);
+    const calls = need.from.filter((future) => future instanceof PendingCall);
     graph.push({
       task: at,
       node: runner.node.name,

@@ -9,7 +9,7 @@ export interface EndedProcess {
   readonly err: string;
 }
 
-export interface ProcessOptions {
+export interface RunProcessOptions {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Content of its standard input. */
   readonly input?: string;
@@ -27,7 +27,7 @@ export interface ProcessOptions {
 export function runProcess(
   program: string,
   args: readonly string[],
-  { environment, input, onLine, signal }: ProcessOptions = {},
+  { environment, input, onLine, signal }: RunProcessOptions = {},
 ): Promise<EndedProcess> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { env: { ...process.env, ...environment } });

@@ -42,7 +42,7 @@ export function fields(shapes: Readonly<Record<string, Shape>>): object {
   return { type: 'object', required: Object.keys(shapes), properties };
 }
 
-export function listOf(item: Shape): object {
+export function listSchema(item: Shape): object {
   return { type: 'array', items: schemaOf(item) };
 }
 

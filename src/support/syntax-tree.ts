@@ -14,7 +14,7 @@ export function parseFunction(code: (...args: never[]) => unknown): FunctionNode
   const source = Function.prototype.toString.call(code);
   for (const expression of [`(${source})`, `({${source}})`])
     try {
-      return nodesOf(parse(expression, { ecmaVersion: 'latest' })).find(isFunction);
+      return walkTree(parse(expression, { ecmaVersion: 'latest' })).find(isFunction);
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
     }
@@ -26,7 +26,7 @@ export function isFunction(node: AnyNode): node is FunctionNode {
 }
 
 /** The nodes of a tree, parents first. A node that `includes` rejects is left out with its children. */
-export function nodesOf(root: AnyNode, includes: (node: AnyNode) => boolean = () => true): AnyNode[] {
+export function walkTree(root: AnyNode, includes: (node: AnyNode) => boolean = () => true): AnyNode[] {
   const nodes: AnyNode[] = [root];
   const add = (value: unknown): void => {
     if (Array.isArray(value)) value.forEach(add);

@@ -13,7 +13,7 @@ import { MICROS_PER_MILLI } from '../support/units.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import type { Completion } from './planned-operation.ts';
 import { Random } from './random.ts';
-import type { Call, Caller, Inputs, Step, Workload } from './workload.ts';
+import type { Caller, Inputs, InputStep, PlannedCall, Workload } from './workload.ts';
 
 /** The context passed to an operation's `input` function. */
 export interface InputContext<Name extends string = string> {
@@ -74,7 +74,7 @@ export type OperationKind = Required<Omit<OperationDefinition, 'until'>> & {
 };
 
 /** The placeholder stored in a plan, from which the operation's input is computed. */
-export interface Draw {
+export interface InputPlaceholder {
   readonly seed: number;
   /** Operations with the same salt pick the same earlier result. */
   readonly salt: number;
@@ -121,7 +121,7 @@ export class ComputedInputs implements Inputs {
     this.#successes = new Attempts([...kinds.keys()]);
   }
 
-  completed({ id, f, value: input }: Call, client: number, { type, value }: Completion): void {
+  completed({ id, f, value: input }: PlannedCall, client: number, { type, value }: Completion): void {
     const output = type === 'ok' ? value : undefined;
     const outcome = type === 'info' ? 'unknown' : type;
     const attempt = freezePlainData<Attempt>(structuredClone({ input, output, outcome, client }));
@@ -131,8 +131,8 @@ export class ComputedInputs implements Inputs {
     if (round !== undefined && isAnswer(type, this.#kinds.get(f)!)) round.answer = JSON.stringify(attempt);
   }
 
-  resolve({ id, f, value }: Call, client: number, setup: unknown): { readonly value: unknown } | undefined {
-    const { seed, salt } = value as Draw;
+  resolve({ id, f, value }: PlannedCall, client: number, setup: unknown): { readonly value: unknown } | undefined {
+    const { seed, salt } = value as InputPlaceholder;
     const pick = (among: Attempts, name: string, where: (attempt: Attempt) => boolean): Attempt => {
       const attempt = among.pick(name, salt, (one) => synchronous(where(one)));
       if (attempt === undefined) throw NO_RESULT;
@@ -168,13 +168,13 @@ export class ComputedInputs implements Inputs {
     }
   }
 
-  *steps(drawn: Call, isFinal: boolean, caller: Caller): Iterable<Step> {
+  *steps(drawn: PlannedCall, isFinal: boolean, caller: Caller): Iterable<InputStep> {
     if (isFinal && this.#kinds.get(drawn.f)!.until !== undefined) return yield* this.#loop(drawn, caller);
     const input = this.resolve(drawn, caller.client, caller.setup());
     if (input !== undefined) yield input;
   }
 
-  *#loop({ f, value }: Call, caller: Caller): Iterable<Step> {
+  *#loop({ f, value }: PlannedCall, caller: Caller): Iterable<InputStep> {
     const { client, nowMicros } = caller;
     const limitMicros = this.#kinds.get(f)!.deadlineMillis * MICROS_PER_MILLI;
     const deadline = nowMicros() + limitMicros;
@@ -182,10 +182,10 @@ export class ComputedInputs implements Inputs {
     let changedAt = nowMicros();
     let unansweredAt = changedAt;
     let isMet = false;
-    for (let { seed } = value as Draw; ; seed++) {
+    for (let { seed } = value as InputPlaceholder; ; seed++) {
       const id = this.#nextRoundId++;
       this.#rounds.set(client, { id });
-      yield* this.steps({ id, f, value: { seed, salt: seed } satisfies Draw }, false, caller);
+      yield* this.steps({ id, f, value: { seed, salt: seed } satisfies InputPlaceholder }, false, caller);
       const { answer } = this.#rounds.get(client)!;
       this.#rounds.delete(client);
       // Stop one iteration after the condition is met. Another client's result may have met it, and this client's last

@@ -3,8 +3,8 @@ import { checkOptionNames } from '../support/unknown-name-error.ts';
 import { mix } from './combinators.ts';
 import {
   ComputedInputs,
-  type Draw,
   type InputContext,
+  type InputPlaceholder,
   type OperationDefinition,
   type OperationKind,
 } from './computed-inputs.ts';
@@ -73,7 +73,7 @@ export function defineWorkload<Names extends string, Operations>(
     generator(random) {
       const draw = (f: string, sharedSalt?: number): DrawnOperation => {
         const seed = random.below(2 ** 31);
-        return [f, { seed, salt: sharedSalt ?? seed } satisfies Draw];
+        return [f, { seed, salt: sharedSalt ?? seed } satisfies InputPlaceholder];
       };
       const shares = [...kinds].map(([f, { weight }]) => [weight, () => f] as const);
       return {

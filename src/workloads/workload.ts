@@ -40,14 +40,14 @@ export interface Inputs {
    * @param setup the result of the test's `setup`
    * @throws InvalidTestError if the user's function fails
    */
-  resolve(drawn: Call, client: number, setup: unknown): { readonly value: unknown } | undefined;
+  resolve(drawn: PlannedCall, client: number, setup: unknown): { readonly value: unknown } | undefined;
   /** Expands a planned operation to nothing, one invocation, or a loop. Finish each step before taking the next. */
-  steps(drawn: Call, isFinal: boolean, caller: Caller): Iterable<Step>;
-  completed(call: Call, client: number, completion: Completion): void;
+  steps(drawn: PlannedCall, isFinal: boolean, caller: Caller): Iterable<InputStep>;
+  completed(call: PlannedCall, client: number, completion: Completion): void;
 }
 
-export type Call = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
-export type Step = { readonly value: unknown } | { readonly pauseMicros: number };
+export type PlannedCall = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
+export type InputStep = { readonly value: unknown } | { readonly pauseMicros: number };
 
 /** A runner's client, as `Inputs` sees it. */
 export interface Caller {

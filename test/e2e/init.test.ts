@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCli } from '../../src/cli/run-cli.ts';
 import { loadTests } from '../../src/services/definition/tests/load-test.ts';
-import { STORE_NAMES } from '../../src/services/init/service.ts';
+import { INIT_STORE_NAMES } from '../../src/services/init/service.ts';
 import { entryFile } from '../../src/support/package-files.ts';
 import { writeProject } from '../helpers/project.ts';
 import { runCliIn } from '../helpers/run-cli-here.ts';
@@ -20,9 +20,9 @@ async function init(flags: Record<string, string>, files: Record<string, string>
 }
 
 test('the test loads with every store, and with quotes and line breaks in a value', async () => {
-  const { file, text } = await init({ stores: STORE_NAMES.join(), env: 'KEY=\'"`${x}\\\n' });
+  const { file, text } = await init({ stores: INIT_STORE_NAMES.join(), env: 'KEY=\'"`${x}\\\n' });
   const roles = [...(await loadTests(file)).values()].map(({ nodes }) => new Set(Object.keys(nodes)));
-  const expected = new Set([...STORE_NAMES, 'api']);
+  const expected = new Set([...INIT_STORE_NAMES, 'api']);
   expect(roles).toEqual([expected, expected]);
   expect(text).toMatch(/DATABASE_URL: 'postgresql:.*\n +MARIADB_URL: 'mysql:/);
 });

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { command } from '../../src/services/definition/nodes/command.ts';
-import { Cluster } from '../../src/services/simulated/cluster.ts';
+import { SimulatedCluster } from '../../src/services/simulated/cluster.ts';
 import { inheritedEnvironment } from '../../src/services/simulated/commands/launches.ts';
 import { prepareSupervised } from '../../src/services/simulated/commands/supervised-role.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
@@ -72,7 +72,7 @@ function simulate({ argv, folder }: Program): Ending {
   const simulation = new Simulation(1);
   const { kernel } = simulation;
   const state: { output: string; outputMicros: number; end?: string } = { output: '', outputMicros: 0 };
-  const cluster = new Cluster(simulation, {
+  const cluster = new SimulatedCluster(simulation, {
     onOutput(_, stream, text) {
       state.outputMicros = kernel.nowMicros;
       if (stream === 'stdout') state.output += text;

@@ -7,15 +7,15 @@ import {
   EXPERIMENTER,
   FIRST_TRIAL,
   LAST_TRIAL,
-  type Limits,
   repliesOf,
   type Reply,
   type Row,
   type RowChange,
-  type Scope,
+  type TestScope,
   TRIAL,
   type Trial,
   type TrialCall,
+  type TrialLimits,
 } from '../../src/services/atomicity/checker/trial.ts';
 import { sqlRequest } from '../../src/services/stores/sql/statement.ts';
 import { operationsOf } from './operations.ts';
@@ -123,8 +123,8 @@ export function statement(actor: number, sql: string, fields: Partial<TrialCall>
 }
 
 interface Options extends Partial<Accepted> {
-  readonly scope?: Partial<Scope>;
-  readonly limits?: Partial<Limits>;
+  readonly scope?: Partial<TestScope>;
+  readonly limits?: Partial<TrialLimits>;
   readonly isCutOff?: boolean;
 }
 

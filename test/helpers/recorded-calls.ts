@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import type { Call, CallReply } from '../../src/services/definition/calls/call.ts';
+import type { CallReply, ServiceCall } from '../../src/services/definition/calls/call.ts';
 import { CallLayer } from '../../src/services/definition/calls/call-layer.ts';
 import type { HeldCall } from '../../src/services/definition/calls/interceptor.ts';
 import type { Protocol } from '../../src/services/definition/calls/protocol.ts';
@@ -11,10 +11,10 @@ export type Decision = 'forward' | 'loseReply' | 'lose' | 'hold';
 export class RecordedCalls {
   readonly layer: CallLayer;
   /** `reply` is null if the call has ended without one. */
-  readonly calls: (Call & { reply?: CallReply | null })[] = [];
+  readonly calls: (ServiceCall & { reply?: CallReply | null })[] = [];
   readonly #held: (() => void)[] = [];
 
-  constructor(protocol: Protocol, decide: (call: Call) => Decision = () => 'forward') {
+  constructor(protocol: Protocol, decide: (call: ServiceCall) => Decision = () => 'forward') {
     this.layer = new CallLayer({ nodes: { app: { count: 1 }, db: { count: 1, protocol } } });
     this.layer.intercept((held: HeldCall) => {
       const record = this.calls[this.calls.push({ ...held.call }) - 1]!;

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import type { TestContext } from 'vitest';
 import { whyNoHosts } from '../../src/services/hosts/linux/availability.ts';
-import { pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { programPath } from '../../src/services/stores/postgres/programs.ts';
 import { hasProgram } from '../../src/services/support/machine.ts';
 import { runBuiltCli } from './run-built-cli.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -18,7 +18,7 @@ export interface VariantOptions {
 /** The program of each store, by the first word of a variant. */
 export function serverOf(variant: string): string {
   return variant.startsWith('postgres')
-    ? pathOf('postgres')
+    ? programPath('postgres')
     : variant.startsWith('redis')
       ? 'redis-server'
       : 'mariadbd';

@@ -4,7 +4,7 @@ import {
   type Experiment,
   inOrder,
   isJob,
-  type Step,
+  type ScheduleStep,
 } from '../../src/services/atomicity/checker/experiment.ts';
 import type { FinishedActor, RowChange, Trial, TrialCall } from '../../src/services/atomicity/checker/trial.ts';
 import { serial, statement } from './made-up-trials.ts';
@@ -46,7 +46,7 @@ function experimentOf(actors: readonly Actor[], calls: readonly TrialCall[]): Ex
   const disturbed = calls.find(({ fate }) => fate);
   if (disturbed === undefined) return order;
   const { actor, name, occurrence, fate } = disturbed;
-  const step: Step = {
+  const step: ScheduleStep = {
     actor,
     until: { name, occurrence },
     ...(fate === 'lost' && { loses: 'call' }),

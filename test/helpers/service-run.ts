@@ -6,7 +6,7 @@ import { Nemesis } from '../../src/nemesis/nemesis.ts';
 import type { CallLayer } from '../../src/services/definition/calls/call-layer.ts';
 import type { Protocol } from '../../src/services/definition/calls/protocol.ts';
 import type { PreparedNode, ProcessOptions } from '../../src/services/definition/nodes/node-implementation.ts';
-import { Cluster } from '../../src/services/simulated/cluster.ts';
+import { SimulatedCluster } from '../../src/services/simulated/cluster.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import { zonePlace } from '../../src/simulation/topology.ts';
 
@@ -73,7 +73,7 @@ export function runHosts(
   const simulation = new Simulation(seed, { trace });
   const { kernel } = simulation;
   const output = Object.fromEntries(Object.keys(hosts).map((name): [string, string[]] => [name, []]));
-  const cluster = new Cluster(simulation, {
+  const cluster = new SimulatedCluster(simulation, {
     calls,
     recordsCalls: true,
     onOutput: (host, _, text) => {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
-import type { Engine, ProgramDisk, ProgramProcess, Step } from '../../src/services/hosts/engine.ts';
+import type { Engine, ProgramDisk, ProgramProcess, StepResult } from '../../src/services/hosts/engine.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const START_MICROS = 1e9;
@@ -13,7 +13,7 @@ export class SteppedProcess {
   readonly process: ProgramProcess;
   stdout = '';
   stderr = '';
-  exit: Step['exit'];
+  exit: StepResult['exit'];
   elapsedMicros = 0;
   #wakeMicros = START_MICROS;
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { command } from '../../src/services/definition/nodes/command.ts';
 import type { NodeDefinition } from '../../src/services/definition/nodes/node-definition.ts';
-import { Cluster } from '../../src/services/simulated/cluster.ts';
+import { SimulatedCluster } from '../../src/services/simulated/cluster.ts';
 import { prepareSupervised } from '../../src/services/simulated/commands/supervised-role.ts';
 import { EventLog } from '../../src/simulation/digest.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
@@ -47,7 +47,7 @@ export function runHosts(nodes: Record<string, NodeDefinition>, options: HostsOp
     const output: Record<string, string[]> = {};
     const simulation = new Simulation(seed, { log });
     const { kernel } = simulation;
-    const cluster = new Cluster(simulation, {
+    const cluster = new SimulatedCluster(simulation, {
       isInterrupted,
       onOutput: (host, _, text) => (output[host] ??= []).push(...text.trimEnd().split('\n')),
     });

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
-import { Clocks, whyClockIsFixed, writeGoOverlay } from '../../src/services/live/clocks.ts';
+import { ClockOffsets, whyClockIsFixed, writeGoOverlay } from '../../src/services/live/clocks.ts';
 import { hasProgram } from '../../src/services/support/machine.ts';
 import { treeOf } from '../../src/services/support/processes.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -13,7 +13,7 @@ const HOUR = 3_600_000;
 
 test('the time of day changes for one node while its program runs', async ({ skip, onTestFinished }) => {
   skip(!hasProgram('cc'), 'there is no C compiler');
-  const clocks = new Clocks(temporaryFolder(onTestFinished), ['n1', 'n2']);
+  const clocks = new ClockOffsets(temporaryFolder(onTestFinished), ['n1', 'n2']);
   const telling =
     'require("node:readline").createInterface({ input: process.stdin }).on("line", () => console.log(Date.now()))';
   const env = { ...process.env, ...clocks.environmentOf('n1') };
@@ -61,7 +61,7 @@ test(
     const folder = temporaryFolder(onTestFinished);
     const [source, program] = [join(folder, 'main.go'), join(folder, 'main')];
     writeFileSync(source, GO_PROGRAM);
-    const clocks = new Clocks(folder, ['n1']);
+    const clocks = new ClockOffsets(folder, ['n1']);
     clocks.set('n1', -HOUR * 1_000);
     const hoursAhead = async (...flags: readonly string[]): Promise<readonly [number, string | undefined]> => {
       execFileSync('go', ['build', ...flags, '-o', program, source], { env: { ...process.env, CGO_ENABLED: '0' } });

@@ -5,9 +5,9 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { initdb, pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { initdb, programPath } from '../../src/services/stores/postgres/programs.ts';
 import { findPackage, hasProgram, spawnAsNobody } from '../../src/services/support/machine.ts';
-import { forEachLine } from '../../src/services/support/processes.ts';
+import { onEachLine } from '../../src/services/support/processes.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -20,7 +20,7 @@ async function withServer(command: readonly string[], action: () => void, user: 
   const exit = once(server, 'exit');
   try {
     await new Promise<void>((resolve) =>
-      forEachLine(server.stderr, (line) => /ready .* connections/.test(line) && resolve()),
+      onEachLine(server.stderr, (line) => /ready .* connections/.test(line) && resolve()),
     );
     action();
   } finally {
@@ -51,7 +51,7 @@ function damage(file: string, from: string, to: string): string {
   return `bad.sql:${text.slice(0, text.indexOf(from)).split('\n').length}: `;
 }
 
-describe.skipIf(!hasProgram(pathOf('pg_dump')))('pg_dump', () => {
+describe.skipIf(!hasProgram(programPath('pg_dump')))('pg_dump', () => {
   const SCHEMA = String.raw`
     create role "Shop Owner"; create role reader login; create extension citext;
     create table notes (body text, id serial primary key, data bytea); create table empty (name citext);
@@ -73,13 +73,13 @@ $$; return 1; end $f$;
   beforeAll(async () => {
     chmodSync(folder, 0o777);
     initdb(join(folder, 'pg'));
-    const { argv, ...user } = spawnAsNobody([pathOf('postgres'), '-D', 'pg', '-k', folder, '-h', '', '-F']);
+    const { argv, ...user } = spawnAsNobody([programPath('postgres'), '-D', 'pg', '-k', folder, '-h', '', '-F']);
     const to = ['-h', folder, '-d', 'postgres', '-U', 'postgres'];
     const dump = (): void => {
-      run(pathOf('psql'), [...to, '-c', SCHEMA]);
-      expected = run(pathOf('psql'), [...to, '-U', 'reader', '-Atc', QUERY]);
+      run(programPath('psql'), [...to, '-c', SCHEMA]);
+      expected = run(programPath('psql'), [...to, '-U', 'reader', '-Atc', QUERY]);
       const flags = { 'pg.sql': '-Fp', 'pg.sql.gz': '-Z1', custom: '-Fc', tar: '-Ft', directory: '-Fd', create: '-C' };
-      for (const [file, flag] of Object.entries(flags)) run(pathOf('pg_dump'), [...to, flag, '-f', file]);
+      for (const [file, flag] of Object.entries(flags)) run(programPath('pg_dump'), [...to, flag, '-f', file]);
     };
     await withServer(argv, dump, user);
   });

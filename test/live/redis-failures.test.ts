@@ -54,11 +54,11 @@ describe.skipIf(NO_REDIS !== undefined)('Redis failures (needs redis-server)', (
 
   test('a worker rejects jobs that no campaign would send, and continues', async () => {
     const end = new AbortController();
-    const engine = { width: 1, batchRuns: 1, perform: () => Promise.resolve([]), close: () => Promise.resolve() };
+    const executor = { width: 1, batchRuns: 1, perform: () => Promise.resolve([]), close: () => Promise.resolve() };
     const serving = serve({
       codeVersion: codeVersion({}),
       url: new URL(redis.url),
-      engine,
+      executor,
       signal: end.signal,
       onReady: () => undefined,
       onProblem: () => undefined,

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test, type TestContext } from 'vitest';
-import { pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { programPath } from '../../src/services/stores/postgres/programs.ts';
 import { hasProgram } from '../../src/services/support/machine.ts';
 import { type RunningServer, startMysql, startPostgres, startRedis } from '../helpers/live/running-servers.ts';
 import { runVariant } from '../helpers/run-variant.ts';
@@ -24,7 +24,7 @@ const hasMysql = /Ver [89]\./.test(String(spawnSync('mysqld', ['--version']).std
 describe.for([
   {
     name: 'PostgreSQL',
-    isInstalled: hasProgram(pathOf('postgres')),
+    isInstalled: hasProgram(programPath('postgres')),
     start: startPostgres,
     correct: 'update counters set n = n + 1',
     harmful: 'drop database shop with (force)',

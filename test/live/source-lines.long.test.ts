@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { lineOf } from '../../src/services/definition/calls/source-line.ts';
-import { pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { programPath } from '../../src/services/stores/postgres/programs.ts';
 import { sqlRequest } from '../../src/services/stores/sql/statement.ts';
 import { findProgram, hasProgram } from '../../src/services/support/machine.ts';
 import { type RunningServer, startPostgres } from '../helpers/live/running-servers.ts';
@@ -57,7 +57,7 @@ puts Counter.where(id: 1).pick(Arel.sql("current_query()"))`,
   },
 ];
 
-describe.skipIf(!hasProgram(pathOf('postgres')))('source lines', () => {
+describe.skipIf(!hasProgram(programPath('postgres')))('source lines', () => {
   let server: RunningServer;
   const data = temporaryFolder(afterAll);
   beforeAll(async () => void (server = await startPostgres(data)));

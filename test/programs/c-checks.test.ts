@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { buildPreload } from '../../src/services/hosts/linux/build-supervisor.ts';
-import { Session } from '../../src/services/hosts/linux/session.ts';
-import { Clocks } from '../../src/services/live/clocks.ts';
+import { SupervisorSession } from '../../src/services/hosts/linux/session.ts';
+import { ClockOffsets } from '../../src/services/live/clocks.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -14,8 +14,8 @@ const OVERFLOWING_MICROS = 2 ** 62;
 beforeEach(requireSupervisor);
 afterEach(() => void vi.unstubAllEnvs());
 
-function openSession(): Session {
-  const session = new Session();
+function openSession(): SupervisorSession {
+  const session = new SupervisorSession();
   onTestFinished(() => session.close());
   return session;
 }
@@ -39,7 +39,7 @@ test('UBSan stops a program at undefined behavior in a preloaded library, and is
   const signalWith = (flags: string | undefined): string | null => {
     vi.stubEnv('CAPCHECK_CFLAGS', flags);
     const cwd = temporaryFolder();
-    const clocks = new Clocks(cwd, ['n1']);
+    const clocks = new ClockOffsets(cwd, ['n1']);
     clocks.set('n1', OVERFLOWING_MICROS);
     return spawnSync('date', { cwd, env: clocks.environmentOf('n1') }).signal;
   };

@@ -1,12 +1,12 @@
 // The clients and options that no bundled test simulates.
 import { resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { programPath } from '../../src/services/stores/postgres/programs.ts';
 import { requireProgram, runScript } from '../helpers/run-script.ts';
 
 describe.each([
   ['own-command', 'redis-server'],
-  ['postgres-registers', pathOf('postgres')],
+  ['postgres-registers', programPath('postgres')],
   ['mysql-registers', 'mariadbd'],
 ])('%s', (variant, program) => {
   requireProgram(program);

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { programPath } from '../../src/services/stores/postgres/programs.ts';
 import { requireProgram, runScript } from '../helpers/run-script.ts';
 
-requireProgram(pathOf('postgres'));
+requireProgram(programPath('postgres'));
 
 test('PostgreSQL with settings has the faults of sessions, and the writes that they hit have no effect', async () => {
   const { code, text, history, results } = await runScript(

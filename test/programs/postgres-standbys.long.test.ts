@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Step } from '../../src/nemesis/scenario.generated.ts';
-import { pathOf } from '../../src/services/stores/postgres/programs.ts';
+import { programPath } from '../../src/services/stores/postgres/programs.ts';
 import { requireProgram, runScript } from '../helpers/run-script.ts';
 
 describe('PostgreSQL with standbys', () => {
-  requireProgram(pathOf('postgres'));
+  requireProgram(programPath('postgres'));
   const failOver: Step = { at: '2s', for: '1s', fault: 'fail-over', target: 'primaries' };
 
   test("keeps synchronous commits in a failover, with a user's schema and URL", async () => {

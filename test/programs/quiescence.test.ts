@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test, type TestContext } from 'v
 import { whyNoHosts } from '../../src/services/hosts/linux/availability.ts';
 import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
 import { hasProgram } from '../../src/services/support/machine.ts';
-import { execute } from '../../src/services/support/processes.ts';
+import { runProgram } from '../../src/services/support/processes.ts';
 import { buildProbe } from '../helpers/quiescence/build-probe.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -24,7 +24,7 @@ async function probe(
   skip(!hasRealPostgres() || !hasProgram('redis-server'), 'requires postgres and redis-server on Linux');
   skip(runner === 'simulated' && whyNoHosts() !== undefined, whyNoHosts());
   return JSON.parse(
-    await execute([process.execPath, join(folder, `dist/probe/${runner}.js`), FILE, variant, ...routes]),
+    await runProgram([process.execPath, join(folder, `dist/probe/${runner}.js`), FILE, variant, ...routes]),
   );
 }
 

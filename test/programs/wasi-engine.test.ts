@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type Engine, type ProgramDisk, ProgramFailure, type Step } from '../../src/services/hosts/engine.ts';
+import { type Engine, type ProgramDisk, ProgramFailure, type StepResult } from '../../src/services/hosts/engine.ts';
 import { buildGoPackage } from '../../src/services/hosts/wasi/build-go-package.ts';
 import { patchGoModule } from '../../src/services/hosts/wasi/patch-go-module.ts';
 import { openWasiEngine, type WasiLimits } from '../../src/services/hosts/wasi/wasi-engine.ts';
@@ -70,11 +70,15 @@ class TestDisk implements ProgramDisk {
 }
 
 /** Starts a process. The result sends it a command, and steps it for five virtual seconds or until it exits. */
-function start(engine: Engine, seed = 1, disk = new TestDisk()): (command: string) => Step & { steps: Step[] } {
+function start(
+  engine: Engine,
+  seed = 1,
+  disk = new TestDisk(),
+): (command: string) => StepResult & { steps: StepResult[] } {
   const process = engine.start({ seed, disk, folder: temporaryFolder });
   onTestFinished(() => process.kill());
   let now = 0;
-  const step = (input: string): Step =>
+  const step = (input: string): StepResult =>
     process.step({ monotonicMicros: now, wallMicros: WALL_SECONDS * SECOND + now }, input);
   return (command) => {
     const end = now + 5 * SECOND;

@@ -5,7 +5,7 @@ import {
   type Refutation,
   withCountedCrashes,
 } from '../../src/checkers/linearizability/engine/decision.ts';
-import { Search } from '../../src/checkers/linearizability/engine/search.ts';
+import { LinearizationSearch } from '../../src/checkers/linearizability/engine/search.ts';
 import type { Problem } from '../../src/checkers/linearizability/engine/timeline.ts';
 import { proveViolation } from '../../src/checkers/linearizability/explain/counterexample.ts';
 import { problemOf } from '../../src/checkers/linearizability/explain/subhistory.ts';
@@ -28,8 +28,8 @@ const PLENTY = 2 ** 26;
 
 const overwritable = subjects.filter(({ spec, name }) => specOf(spec).overwriting && !name.includes('unique'));
 
-function searched(problem: Problem): Search {
-  const search = new Search(problem);
+function searched(problem: Problem): LinearizationSearch {
+  const search = new LinearizationSearch(problem);
   search.run(problem.limit?.kind === 'relaxed' ? 'wide' : 'deep', Infinity, Infinity);
   return search;
 }

@@ -1,9 +1,9 @@
 // Searches for a seed with which the model leaves the files that ext4 has left. It drives the disk of a Node host without a
 // process, since a rare state takes thousands of attempts.
-import type { Range } from '../../../src/services/hosts/files/file-changes.ts';
+import type { ByteRange } from '../../../src/services/hosts/files/file-changes.ts';
 import { Directory, type File, type Inode } from '../../../src/services/hosts/files/inode.ts';
 import type { Volume, VolumeBase } from '../../../src/services/hosts/files/volume.ts';
-import { locate, type Location } from '../../../src/services/hosts/node/platform/fs/lookup.ts';
+import { locatePath, type Location } from '../../../src/services/hosts/node/platform/fs/lookup.ts';
 import { NodeDisk } from '../../../src/services/hosts/node/platform/fs/node-disk.ts';
 import { type FileSystemName, SECTOR_BYTES } from '../../../src/simulation/disk-files.ts';
 import { Host } from '../../../src/simulation/host.ts';
@@ -55,10 +55,10 @@ export function canLeave({ steps, ending, state }: Observed, fileSystem: FileSys
 function perform(files: NodeDisk, { call, result, size }: Observed['steps'][number]): void {
   const { volume } = files;
   const [name, path = '', first = '', second = ''] = call.split(' ');
-  const place = locate(volume, '/', path, false);
+  const place = locatePath(volume, '/', path, false);
   const file = (place.inode ?? create(files, place, name === 'mkdir' ? 'directory' : 'file')) as File;
   const [from, length] = [SECTOR_BYTES * Number(first), SECTOR_BYTES * Number(second)];
-  const sync = (range?: Range): void => void files.finishSync(files.sync(path, file, DESCRIPTOR, range));
+  const sync = (range?: ByteRange): void => void files.finishSync(files.sync(path, file, DESCRIPTOR, range));
   if (name === 'sync') sync();
   else if (name === 'truncate' || name === 'allocate') files.truncate(path, file, size);
   else if (name === 'punch' && from < file.size)
@@ -74,7 +74,7 @@ function perform(files: NodeDisk, { call, result, size }: Observed['steps'][numb
     volume.remove(place);
     files.recordMove(file, place, undefined);
   } else if (name === 'rename' || name === 'link') {
-    const target = locate(volume, '/', first, false);
+    const target = locatePath(volume, '/', first, false);
     if (target.inode === file) return;
     if (name === 'link') volume.link(target, file);
     else volume.rename(place, target);

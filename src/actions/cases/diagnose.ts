@@ -4,7 +4,7 @@ import { type CaseView, caseViewOf } from '../../report/html/case/case-view.ts';
 import { unrelatedFaults, unrelatedOperations } from '../../report/html/case/relevant.ts';
 import type { FailureCase } from '../../report/html/report-view.ts';
 import { compareCode, variantChanges } from '../../search/explain/compare-code.ts';
-import type { Need } from '../../search/explain/diagnosis.ts';
+import type { ReasonNeeded } from '../../search/explain/diagnosis.ts';
 import { withoutFault, withoutOperation } from '../../search/explain/explain-plan.ts';
 import { whyNeeded } from '../../search/explain/why-needed.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
@@ -32,12 +32,12 @@ export function diagnose<Failure extends FailureCase & CheckedRun>(system: Syste
   return { ...failure, diagnosis: { changes, comparison, needs } };
 }
 
-function findNeeds(system: System, { run }: CheckedRun, view: CaseView): readonly Need[] {
+function findNeeds(system: System, { run }: CheckedRun, view: CaseView): readonly ReasonNeeded[] {
   const { guarantee, anomaly } = view.witness!;
   const { plan } = run;
   const best = { plan, ...evidenceOf(system, run, anomaly) };
   const idAt = new Map([...run.invokedAt].map(([id, index]) => [index, id]));
-  const removals: (readonly [Omit<Need, 'reason'>, Plan])[] = [
+  const removals: (readonly [Omit<ReasonNeeded, 'reason'>, Plan])[] = [
     ...unrelatedOperations(view)
       .filter(({ invoke }) => idAt.has(invoke.index))
       .map(

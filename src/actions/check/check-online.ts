@@ -1,4 +1,4 @@
-import { checkGuarantees, resultOf } from '../../checkers/core/claims/check-claim.ts';
+import { checkGuarantees, guaranteeResultOf } from '../../checkers/core/claims/check-claim.ts';
 import { IMPLICIT_GUARANTEES } from '../../checkers/core/claims/history-claim.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { type Monitor, OperationMonitor } from '../../checkers/core/online/monitor.ts';
@@ -11,7 +11,7 @@ import { openSource, STANDARD_INPUT } from '../../history/source.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { UsageError } from '../../support/errors.ts';
-import type { Check, Finding } from './check-types.ts';
+import type { Check, CheckFinding } from './check-types.ts';
 import { Interruption, type LiveInput } from './live-input.ts';
 import { RecentEntries } from './recent-entries.ts';
 
@@ -26,7 +26,7 @@ const DROPPED_AT_ONCE = 4_096;
 export interface OnlineResult {
   readonly recent: RecentEntries;
   /** Undefined if `recent` is the complete history, which the offline check should decide. */
-  readonly findings: readonly Finding[] | undefined;
+  readonly findings: readonly CheckFinding[] | undefined;
   /** Why the rest of the input was not read. */
   readonly stopped?: Stop;
 }
@@ -171,8 +171,8 @@ class OnlineRun {
    * Rechecks a linearizability violation offline if no entries were dropped, so that the explanation can use the whole
    * history.
    */
-  #inFull(findings: readonly Finding[], history: History): readonly Finding[] {
-    const isViolated = ({ verdict }: Finding): boolean => verdict.verdict === 'violated';
+  #inFull(findings: readonly CheckFinding[], history: History): readonly CheckFinding[] {
+    const isViolated = ({ verdict }: CheckFinding): boolean => verdict.verdict === 'violated';
     if (this.#check.spec === undefined || this.#recent.dropped > 0 || !findings.some(isViolated)) return findings;
     const offline = checkGuarantees(history, this.#check.claim);
     return offline.some(isViolated) ? offline : findings;
@@ -202,13 +202,13 @@ class OnlineRun {
     return this.#findings((monitor) => monitor.check()).length > 0;
   }
 
-  #findings(verdictOf: (monitor: Monitor) => Verdict | undefined): readonly Finding[] {
+  #findings(verdictOf: (monitor: Monitor) => Verdict | undefined): readonly CheckFinding[] {
     try {
       return this.#monitors.flatMap(([guarantee, monitor]) => {
         const verdict = verdictOf(monitor);
         const isShown =
           verdict !== undefined && (!IMPLICIT_GUARANTEES.includes(guarantee) || verdict.verdict === 'violated');
-        return isShown ? [resultOf(guarantee, verdict)] : [];
+        return isShown ? [guaranteeResultOf(guarantee, verdict)] : [];
       });
     } catch (error) {
       this.#hasFailed = true;

@@ -4,7 +4,7 @@ import type { Claim } from '../../definition/systems/claim.ts';
 import type { ReadOptions } from '../../history/input.ts';
 
 /** The verdict on one guarantee. */
-export interface Finding {
+export interface CheckFinding {
   readonly name: string;
   readonly verdict: Verdict;
   /** See `Guarantee.isRequired`. */

@@ -11,7 +11,7 @@ import { countOf, instantText, listText } from '../../history/text/plain-text.ts
 import { Wording } from '../../history/text/wording.ts';
 import { violationSentence } from '../../report/html/case/headline.ts';
 import { faultText } from '../../report/html/faults.ts';
-import type { Check, Finding } from './check-types.ts';
+import type { Check, CheckFinding } from './check-types.ts';
 import type { RecentEntries } from './recent-entries.ts';
 
 /** The first two lines about a violation: the anomaly, then its time, clients and active faults. */
@@ -24,7 +24,7 @@ export interface Headline {
 
 /** The findings on one file, ready to be printed. */
 export interface ExplainedFindings {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly CheckFinding[];
   readonly headline?: Headline;
 }
 
@@ -43,7 +43,7 @@ const MAX_NAMED = 5;
 export async function explainFindings(
   file: string,
   read: ReadOptions,
-  unlabelled: readonly Finding[],
+  unlabelled: readonly CheckFinding[],
   claim: Check['claim'],
   recent?: RecentEntries,
 ): Promise<ExplainedFindings> {

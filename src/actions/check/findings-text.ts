@@ -4,7 +4,7 @@ import { progressNotes, progressTables } from '../../checkers/progress/progress-
 import { formatParts, withStepsOnLines } from '../../history/text/part.ts';
 import { formatTable } from '../../report/reporters/text/table.ts';
 import { describeExercised, paintVerdict } from '../../report/reporters/text/words.ts';
-import type { Finding } from './check-types.ts';
+import type { CheckFinding } from './check-types.ts';
 import type { Headline } from './circumstances.ts';
 
 const ANOMALIES_SHOWN = 5;
@@ -15,7 +15,7 @@ const STEPS_SHOWN = 12;
  *
  * @param headline the first two lines, about the earliest violation
  */
-export function formatFindings(file: string, findings: readonly Finding[], headline?: Headline): string {
+export function formatFindings(file: string, findings: readonly CheckFinding[], headline?: Headline): string {
   const first = headline === undefined ? [file] : [`${file}: ${headline.what}`, `  ${headline.circumstances}`];
   const lines = findings.flatMap(({ name, verdict }) => [
     `  ${name}: ${paintVerdict(verdict.verdict)}${inParentheses(describeExercised(verdict.exercised))}`,

@@ -66,7 +66,7 @@ export function formatRecallPage(document: RecallDocument): string {
   ].join('\n');
 }
 
-function variantRows({ variants, effort }: RecallDocument): Rows {
+function variantRows({ variants, effort }: RecallDocument): TableRows {
   return variants.map((entry) => [
     entry.system,
     entry.variant,
@@ -93,7 +93,7 @@ function shrunkText({ medianShrunkFaults: faults, medianShrunkOperations: operat
   return `${faults} ${faults === 1 ? 'fault' : 'faults'}, ${operations} ${operations === 1 ? 'operation' : 'operations'}`;
 }
 
-function cleanRows({ correct }: RecallDocument): Rows {
+function cleanRows({ correct }: RecallDocument): TableRows {
   return correct.map(({ system, preset, runs, violatedSeeds }) => [
     system,
     preset,
@@ -176,10 +176,10 @@ function seconds(millis: number): string {
 }
 
 /** Rows of cells. The first row has the headings. */
-export type Rows = readonly (readonly string[])[];
+export type TableRows = readonly (readonly string[])[];
 
 /** Lines of a Markdown table. */
-function markdownTable([heading = [], ...rows]: Rows): readonly string[] {
+function markdownTable([heading = [], ...rows]: TableRows): readonly string[] {
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   return [line(heading), line(heading.map(() => '---')), ...rows.map(line)];
 }

@@ -9,7 +9,12 @@ import {
   type KeptViolation,
 } from '../../report/reporters/text/exhaustive-text.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../../report/terminal.ts';
-import { ExhaustiveTally, runEverySchedule, type Schedule, type SmallScope } from '../../search/campaign/exhaustive.ts';
+import {
+  type CheckedSchedule,
+  ExhaustiveTally,
+  runEverySchedule,
+  type SmallScope,
+} from '../../search/campaign/exhaustive.ts';
 import { caseOf, writeCase } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { simulatePlan } from '../../search/plans/run-plan.ts';
@@ -67,7 +72,7 @@ async function explore(
   return false;
 }
 
-function keepViolation(system: System, { plan, deviations }: Schedule, directory: string): KeptViolation {
+function keepViolation(system: System, { plan, deviations }: CheckedSchedule, directory: string): KeptViolation {
   const name = [plan.system, ...(plan.variant === null ? [] : [plan.variant]), 'exhaustive', `${deviations}-faults`];
   const caseFile = join(directory, 'cases', `${name.join('-')}.json`);
   const checked = simulatePlan(system, plan);

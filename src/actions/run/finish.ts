@@ -35,10 +35,10 @@ import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
 import { groupByNeeds } from './group-by-needs.ts';
 import { keepFailures, type KeepOptions, keepOthers } from './keep-failures.ts';
-import type { Limits } from './run-with-progress.ts';
+import type { StopConditions } from './run-with-progress.ts';
 
 /** A finished campaign, with options for its summary. */
-export interface Finished extends KeepOptions, Pick<Limits, 'guarantee'> {
+export interface Finished extends KeepOptions, Pick<StopConditions, 'guarantee'> {
   /**
    * An HTML report is written only for in-memory results. A results file may hold millions of runs, so it is left to
    * `capcheck report`.

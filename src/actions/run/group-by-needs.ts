@@ -22,13 +22,13 @@ import { groupBy } from '../../support/group-by.ts';
 import { quoted } from '../../support/shell-words.ts';
 import { isAboutInput } from '../input-errors.ts';
 import type { KeepOptions } from './keep-failures.ts';
-import type { Limits } from './run-with-progress.ts';
+import type { StopConditions } from './run-with-progress.ts';
 import { costOf, MAX_MILLIS } from './shrink-budget.ts';
 
 /** The number of extra runs for each system. A failure usually takes one for each kind that it needs. */
 const MAX_RUNS = { model: 40, slow: 12, other: 20 };
 
-interface Options extends KeepOptions, Pick<Limits, 'guarantee'> {
+interface Options extends KeepOptions, Pick<StopConditions, 'guarantee'> {
   /** The seeds of the search, including those that it did not reach. */
   readonly seeds: SeedRange;
 }

@@ -173,7 +173,7 @@ function describeCase(
 }
 
 /**
- * Finds or writes the case for a group's fastest run. Engines don't return traces, so a deterministic run is repeated
+ * Finds or writes the case for a group's fastest run. Executors don't return traces, so a deterministic run is repeated
  * to get a trace for the report and to confirm the digest. Other runs were already saved when they ran, unless saving
  * failed.
  */

@@ -6,29 +6,29 @@ import { narrateRuns } from '../../report/progress.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { systemsOf } from '../../search/campaign/choose-settings.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
-import { bullmqEngine } from '../../search/engine/bullmq/bullmq-engine.ts';
+import { bullmqExecutor } from '../../search/engine/bullmq/bullmq-engine.ts';
 import {
   chooseQueue,
   chooseWorkers,
-  engineAfterPreflight,
-  type EngineOptions,
-  localEngine,
+  executorAfterPreflight,
+  type ExecutorOptions,
+  localExecutor,
 } from '../../search/engine/choose-engine.ts';
-import { inPlaceEngine, tuneV8, tuneV8ForFewRuns } from '../../search/engine/engine.ts';
+import { inPlaceExecutor, tuneV8, tuneV8ForFewRuns } from '../../search/engine/engine.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import type { Shard } from '../../support/shard.ts';
 import { DEFAULT_DIRECTORY, RUNS_FOLDER } from '../folders.ts';
 import { type Finished, refuseForeignReport } from './finish.ts';
-import { type Limits, runWithProgress } from './run-with-progress.ts';
+import { runWithProgress, type StopConditions } from './run-with-progress.ts';
 
 /** The default numbers of seeds: in general, and for slow runners. */
 export const DEFAULT_SEEDS = 30;
 export const DEFAULT_SLOW_SEEDS = 10;
 
 /** Options of `performRuns`. */
-export interface PerformOptions extends EngineOptions, Omit<Limits, 'stopsIfBroken' | 'isPerSystem'> {
+export interface PerformOptions extends ExecutorOptions, Omit<StopConditions, 'stopsIfBroken' | 'isPerSystem'> {
   /** Whether to save every run to disk. Real-time runs are always saved. */
   readonly save?: boolean;
   /** Whether failures are shrunk. Default: true. */
@@ -77,16 +77,16 @@ export async function performRuns(
     const url = chooseQueue(options);
     const runs = numbers.countInShard(head.shard) - results.count;
     const note = (text: string): void => terminal.err(`capcheck: ${text}\n`);
-    const engine =
+    const executor =
       url === undefined
-        ? (capabilitiesOf(systems[0]!).triesFirstPlan ? engineAfterPreflight : localEngine)(
+        ? (capabilitiesOf(systems[0]!).triesFirstPlan ? executorAfterPreflight : localExecutor)(
             catalog,
             chooseWorkers(options),
             runs,
             deadline,
           )
-        : await bullmqEngine(url, head.codeVersion, note);
-    return { ...finished, ended: await runWithProgress(results, engine, limits, terminal) };
+        : await bullmqExecutor(url, head.codeVersion, note);
+    return { ...finished, ended: await runWithProgress(results, executor, limits, terminal) };
   }
   if (queue !== 'local') throw new UsageError('--queue cannot be used for saved or real-time runs.');
   if (isRealTime && !isAtomic && workers !== 1)
@@ -102,7 +102,7 @@ export async function performRuns(
   const timeLimit =
     isAtomic && deadline < Infinity ? [AbortSignal.timeout(Math.max(0, Math.ceil(deadline - Date.now())))] : [];
   const shard = options.experimentShard;
-  const engine = inPlaceEngine(catalog.systems, {
+  const executor = inPlaceExecutor(catalog.systems, {
     directory: join(directory, RUNS_FOLDER),
     signal: AbortSignal.any([signal, ...timeLimit]),
     ...(isNarrated && narration),
@@ -114,7 +114,7 @@ export async function performRuns(
   // A progress bar would overwrite the lines about each run.
   const ended = await runWithProgress(
     results,
-    engine,
+    executor,
     limits,
     isNarrated ? { ...terminal, isInteractive: false } : terminal,
   );

@@ -12,7 +12,7 @@ import { CASE_FILE, fileBeside } from '../../search/cases/saved-run.ts';
 import { explanationBeside, explanationPath } from '../../search/explain/explanation.ts';
 import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
-import { compileSchema, COUNTS, fields, listOf } from '../../support/schemas.ts';
+import { compileSchema, COUNTS, fields, listSchema } from '../../support/schemas.ts';
 import { diagnose } from '../cases/diagnose.ts';
 import { RUNS_FOLDER } from '../folders.ts';
 import { isAboutInput } from '../input-errors.ts';
@@ -167,7 +167,7 @@ function expectRecall(path: string, found: unknown): NonNullable<Measured['recal
     format: { const: 'capcheck-recall/1' },
     codeVersion: 'string',
     effort: fields({ ranges: 'integer', seeds: 'integer' }),
-    variants: listOf(
+    variants: listSchema(
       fields({
         system: 'string',
         variant: 'string',
@@ -179,7 +179,7 @@ function expectRecall(path: string, found: unknown): NonNullable<Measured['recal
         medianShrunkOperations: 'number|null',
       }),
     ),
-    correct: listOf(fields({ system: 'string', runs: 'integer', violatedSeeds: listOf('integer') })),
+    correct: listSchema(fields({ system: 'string', runs: 'integer', violatedSeeds: listSchema('integer') })),
   });
   return validateFile(path, found, compileSchema(schema), 'the output of `capcheck recall --json`');
 }
@@ -193,5 +193,5 @@ function expectBoundary(path: string, found: unknown): NonNullable<Measured['bou
     runs: 'integer',
     violated: COUNTS,
   });
-  return validateFile(path, found, compileSchema(listOf(row)), 'the output of `capcheck boundary --json`');
+  return validateFile(path, found, compileSchema(listSchema(row)), 'the output of `capcheck boundary --json`');
 }

@@ -7,7 +7,7 @@ import { ResultsFile } from '../../search/campaign/results-file.ts';
 import type { ResultsHead } from '../../search/campaign/results-line.ts';
 import { runCampaign } from '../../search/campaign/run-campaign.ts';
 import type { StopReason } from '../../search/campaign/summary.ts';
-import type { Engine } from '../../search/engine/engine.ts';
+import type { Executor } from '../../search/engine/engine.ts';
 import { requestOfOutcome, type RunOutcome } from '../../search/engine/run-batch.ts';
 import { settingKey, settingOf } from '../../search/plans/setting.ts';
 import { hasPassed } from '../../support/deadline.ts';
@@ -17,7 +17,7 @@ const RESERVED_RUNS = 20;
 const MAX_RESERVED_SHARE = 0.25;
 
 /** The conditions under which a campaign ends early. */
-export interface Limits {
+export interface StopConditions {
   /** The `Date.now()` value after which no more runs start. The first run always starts. */
   readonly deadline?: number;
   /** Stop after this many failing runs. */
@@ -32,12 +32,12 @@ export interface Limits {
 
 /**
  * Performs the runs that have no result yet, with progress on standard error, until they are finished or a limit is
- * reached. Closes the engine.
+ * reached. Closes the executor.
  */
 export async function runWithProgress(
   results: Results,
-  engine: Engine,
-  limits: Limits,
+  executor: Executor,
+  limits: StopConditions,
   terminal: Terminal,
 ): Promise<StopReason> {
   const { deadline = Infinity, bail = Infinity } = limits;
@@ -47,7 +47,7 @@ export async function runWithProgress(
   const signals = [terminal.signal, bailing.signal, timeLimit.signal];
   const startedAt = Date.now();
   const countAtStart = results.count;
-  // `onOutcome` checks the deadline too, but is never called if the engine is stuck, as with a queue that has no
+  // `onOutcome` checks the deadline too, but is never called if the executor is stuck, as with a queue that has no
   // workers.
   const timer =
     deadline === Infinity ? undefined : setTimeout(() => timeLimit.abort(), Math.max(0, deadline - startedAt));
@@ -71,16 +71,16 @@ export async function runWithProgress(
     const isStuck = 'broken' in outcome && outcome.broken.isStuck === true;
     if (failuresBySystem.get(system)! >= bail || isFatal) stopped.add(system);
     if (isStuck || (limits.isPerSystem !== true && (failures >= bail || isFatal))) bailing.abort();
-    const runMillis = ((Date.now() - startedAt) * engine.width) / (results.count - countAtStart);
+    const runMillis = ((Date.now() - startedAt) * executor.width) / (results.count - countAtStart);
     const reserveMillis = Math.min(failures * RESERVED_RUNS * runMillis, MAX_RESERVED_SHARE * (deadline - startedAt));
     if (hasPassed(deadline - Math.max(0, reserveMillis))) timeLimit.abort();
   };
   try {
-    await runCampaign(missingRequests(results, stopped), { engine, signal: AbortSignal.any(signals), onOutcome });
+    await runCampaign(missingRequests(results, stopped), { executor, signal: AbortSignal.any(signals), onOutcome });
   } finally {
     clearTimeout(timer);
     progress.stop();
-    await engine.close();
+    await executor.close();
   }
   if (results.count === total && !isCutShort) return 'complete';
   if (terminal.signal.aborted) return 'interrupted';

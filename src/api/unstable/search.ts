@@ -12,7 +12,7 @@ export type { Catalog } from '../../definition/catalog.ts';
 export { loadCatalog } from '../../services/load-catalog.ts';
 export type { CheckedRun } from '../../search/plans/check-run.ts';
 export { type DrawOptions, drawPlan } from '../../search/plans/draw-plan.ts';
-export { type Engine, inPlaceEngine, threadEngine } from '../../search/engine/engine.ts';
+export { type Executor, inPlaceExecutor, threadExecutor } from '../../search/engine/engine.ts';
 export { type ExplainOptions, explainPlan } from '../../search/explain/explain-plan.ts';
 export type { Comparison, Diagnosis } from '../../search/explain/diagnosis.ts';
 export type { Explanation } from '../../search/explain/explanation.ts';

@@ -5,7 +5,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import type { Cluster } from '../core/cluster/cluster.ts';
 import { disruptionsBetween } from '../core/cluster/fault-spans.ts';
 import { type FaultState, isStopping } from '../core/cluster/fault-states.ts';
-import { type Requirement, suffices } from '../core/cluster/groups.ts';
+import { type RequestNeeds, suffices } from '../core/cluster/groups.ts';
 
 /** A time in which no fault began or ended, and each server and link either worked normally or not at all. */
 export interface StablePeriod {
@@ -72,7 +72,7 @@ function isSecluded({ topology: { servers } }: Cluster, { live, links }: FaultSt
  * A server at the end of a broken link doesn't count as connected. Few real clients route around such a link, and a
  * leader at its other end is right to stay, since it still has a majority.
  */
-export function isConnected({ state, members }: StablePeriod, home: number, requirement: Requirement): boolean {
+export function isConnected({ state, members }: StablePeriod, home: number, requirement: RequestNeeds): boolean {
   const isLinked = (a: number, b: number): boolean => areLinked(state, a, b);
   const neighbours = members.filter((server) => isLinked(home, server));
   const all = [...state.live.keys()];

@@ -21,7 +21,7 @@ const BALANCES: Shape = {
  * A transfer between two accounts. `invokedAt` and `completedAt` are positions in the history; `Infinity` if it has no
  * known end.
  */
-export interface Transfer {
+export interface RecordedTransfer {
   readonly from: string;
   readonly to: string;
   readonly amount: Integer;
@@ -41,7 +41,7 @@ export interface BalanceRead {
 
 export interface BankHistory {
   /** In invocation order, excluding failed transfers. */
-  readonly transfers: readonly Transfer[];
+  readonly transfers: readonly RecordedTransfer[];
   /** In completion order. */
   readonly reads: readonly BalanceRead[];
   /** For each read that contains a null, the first such row. These reads have no total, and are not in `reads`. */
@@ -56,7 +56,7 @@ export interface BankHistory {
  * @throws HistoryError for values of another shape, or a transfer that uses an account outside `accounts`
  */
 export function readBank({ operations, pairs }: History, accounts?: ReadonlySet<string>): BankHistory {
-  const transfers: Transfer[] = [];
+  const transfers: RecordedTransfer[] = [];
   const reads: BalanceRead[] = [];
   const nullRows = new Map<Operation, Row>();
   operations.forEach((invoke, invokedAt) => {
@@ -124,7 +124,7 @@ export function isAccountName(name: unknown): name is string | Integer {
 function transferOf(
   { value, index }: Operation,
   accounts?: ReadonlySet<string>,
-): Pick<Transfer, 'from' | 'to' | 'amount'> {
+): Pick<RecordedTransfer, 'from' | 'to' | 'amount'> {
   const { from, to, amount } = (value ?? {}) as Readonly<Record<string, unknown>>;
   const invalid = (problem: string): HistoryError =>
     new HistoryError(`invalid transfer ${show(value)}; ${problem}`, { operation: index, field: 'value' });

@@ -8,12 +8,19 @@ import { add, type Integer } from '../core/operations/integer.ts';
 import { type Verdict, withAssumptions } from '../core/verdict.ts';
 import {
   type IsolationLevel,
-  orderOf,
   parseWorkloadLevel,
+  respectedOrderOf,
   type WorkloadLevels,
   workloadVerdict,
 } from '../isolation/level.ts';
-import { type BalanceRead, type Balances, type BankHistory, readBank, totalOf, type Transfer } from './bank-history.ts';
+import {
+  type BalanceRead,
+  type Balances,
+  type BankHistory,
+  readBank,
+  type RecordedTransfer,
+  totalOf,
+} from './bank-history.ts';
 
 /** How many equally frequent totals to consider. Each costs a scan of all transfers. */
 const MAX_TIED = 100;
@@ -96,7 +103,7 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
   const witnesses = stated === undefined ? credibleReads(bank) : [];
   const total = stated ?? witnesses[0]?.total;
   const balanced = bank.reads.filter((read) => read.total === total);
-  const isReplayed = orderOf(requested) === 'realtime';
+  const isReplayed = respectedOrderOf(requested) === 'realtime';
   const openingRead = isReplayed && !options.opening ? balanced.find((read) => isOpening(read, bank)) : undefined;
   const opening = options.opening ?? openingRead?.balances;
   const replay = isReplayed && opening ? replayTransfers(bank, opening) : undefined;
@@ -264,7 +271,7 @@ export function replayTransfers(
   const unexplained: Unexplained[] = [];
   let replayed = 0;
   let undecided = 0;
-  let open: Transfer[] = [];
+  let open: RecordedTransfer[] = [];
   let next = 0;
   const budget = { stepsLeft: maxSteps };
   for (const read of reads.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
@@ -287,12 +294,12 @@ export function replayTransfers(
   return { unexplained, replayed, undecided };
 }
 
-function settle(balances: Map<string, Integer>, transfer: Transfer): void {
+function settle(balances: Map<string, Integer>, transfer: RecordedTransfer): void {
   for (const account of new Set([transfer.from, transfer.to]))
     balances.set(account, add(balances.get(account) ?? 0, effectOn(account, transfer)));
 }
 
-function effectOn(account: string, { from, to, amount }: Transfer): Integer {
+function effectOn(account: string, { from, to, amount }: RecordedTransfer): Integer {
   return add(to === account ? amount : 0, from === account ? -amount : 0);
 }
 

@@ -4,7 +4,7 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { Findings } from '../core/findings.ts';
-import { listOf } from '../core/operations/values.ts';
+import { returnedList } from '../core/operations/values.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { parseWorkloadLevel, type WorkloadLevels, workloadVerdict } from '../isolation/level.ts';
 
@@ -137,7 +137,7 @@ function collectRows({ operations, pairs }: History): readonly Rows[] {
     const outcome = completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
     const table = tableOf(tables, invoke['key']);
     if (invoke.f === 'read' && outcome === 'ok')
-      table.reads.push({ completion: completion!, values: listOf(completion!) });
+      table.reads.push({ completion: completion!, values: returnedList(completion!) });
     if (invoke.f !== 'write') return;
     const identity = identityOf(invoke.value);
     if (table.written.has(identity))

@@ -16,9 +16,9 @@ import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/
 import { isEmpty } from '../core/operations/signatures.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { type Verdict, verdictOf, withAssumptions, withHints } from '../core/verdict.ts';
-import { compareCopies, type Comparison, type Copy, finalObservations } from './copies.ts';
+import { compareCopies, type Copy, type CopyComparison, finalObservations } from './copies.ts';
 
-export interface ConvergenceOptions extends Comparison {
+export interface ConvergenceOptions extends CopyComparison {
   /**
    * The client operations used to compare final reads, or `false` to compare only replicas. Default: `read`, `get`,
    * `write`, `put`, `cas` and `delete`, each with a plain value or `[key, value]`.

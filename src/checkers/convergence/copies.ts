@@ -20,7 +20,7 @@ export interface Copy {
 }
 
 /** How to compare copies, and how to report those that differ. */
-export interface Comparison {
+export interface CopyComparison {
   /** Maps a value to what is compared, such as {@link unordered}. By default, values must be deeply equal. */
   readonly normalize?: (value: unknown) => unknown;
   /** The kind of anomaly. Default: `diverged-replicas` for observations, `diverged-reads` for reads. */
@@ -29,7 +29,7 @@ export interface Comparison {
   readonly describe?: (first: Copy, other: Copy) => Sentence;
 }
 
-export interface Compared {
+export interface ComparedCopies {
   readonly anomalies: readonly Anomaly[];
   readonly keys: number;
   /** The number of copies that were compared with another one. If 0, nothing was tested. */
@@ -49,7 +49,7 @@ export function unordered(value: unknown): unknown {
  * Compares each copy with the first one of its key, so put authoritative copies first. Reports each kind of anomaly once
  * per key. O(copies).
  */
-export function compareCopies(copies: Iterable<Copy>, comparison: Comparison = {}): Compared {
+export function compareCopies(copies: Iterable<Copy>, comparison: CopyComparison = {}): ComparedCopies {
   const { normalize, kind = defaultKind, describe = describeDivergence } = comparison;
   const textOf = ({ value }: Copy): string | undefined =>
     value === undefined ? undefined : canonicalText(normalize === undefined ? value : normalize(value));

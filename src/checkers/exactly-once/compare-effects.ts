@@ -12,7 +12,7 @@ import {
   endOf,
   groupRequests,
   hasContent,
-  type Request,
+  type LogicalRequest,
   type Sighting,
   startOf,
 } from './effects.ts';
@@ -37,7 +37,7 @@ export type EffectCounts = {
   unchecked: number;
   /**
    * The number of effects whose order could be checked, because an earlier effect was seen in the same lane (see
-   * `Request.lane`).
+   * `LogicalRequest.lane`).
    */
   ordered: number;
 };
@@ -56,8 +56,8 @@ type Latest = Map<unknown, Seen>;
 class Comparison {
   readonly #effects: Effects;
   readonly #findings: Findings;
-  readonly #requests: ReadonlyMap<unknown, Request>;
-  readonly #byScope: ReadonlyMap<unknown, readonly Request[]>;
+  readonly #requests: ReadonlyMap<unknown, LogicalRequest>;
+  readonly #byScope: ReadonlyMap<unknown, readonly LogicalRequest[]>;
   readonly #counts = { effects: 0, duplicates: 0, expected: 0, ordered: 0 };
 
   constructor(effects: Effects, findings: Findings) {
@@ -90,8 +90,8 @@ class Comparison {
    * Determines the scope of each retried request that was never acknowledged. Any of its attempts may have taken
    * effect, so the first read that lists the effect decides.
    */
-  #listedScopes(): ReadonlyMap<Request, unknown> {
-    const scopes = new Map<Request, unknown>();
+  #listedScopes(): ReadonlyMap<LogicalRequest, unknown> {
+    const scopes = new Map<LogicalRequest, unknown>();
     if (![...this.#requests.values()].some(isUndecided)) return scopes;
     for (const { scope, ids } of (this.#effects.reads ?? []).toSorted((a, b) => endOf(a.by) - endOf(b.by)))
       for (const id of ids) {
@@ -122,7 +122,7 @@ class Comparison {
   #checkDeliveries(deliveries: readonly Sighting[]): void {
     const { due = 'end', inDoubt = 0, words } = this.#effects;
     const text = new EffectSentences('deliveries', words);
-    const missing: (readonly [Request, () => Sentence])[] = [];
+    const missing: (readonly [LogicalRequest, () => Sentence])[] = [];
     for (const [scope, stream] of this.#streamsOf(deliveries)) {
       const latest = this.#scan(stream, text);
       if (this.#effects.isPrefix === true) continue;
@@ -159,7 +159,7 @@ class Comparison {
     ];
   }
 
-  #requestsIn(scope: unknown): Iterable<Request> {
+  #requestsIn(scope: unknown): Iterable<LogicalRequest> {
     if (scope === undefined) return this.#requests.values();
     return [...(this.#byScope.get(identityOf(scope)) ?? []), ...(this.#byScope.get(undefined) ?? [])];
   }
@@ -295,7 +295,7 @@ class Comparison {
       this.#add('reordered', () => text.reordered(overtaking, seen, this.#effects.order === 'real-time'));
   }
 
-  #addLost(request: Request, describe: () => Sentence): void {
+  #addLost(request: LogicalRequest, describe: () => Sentence): void {
     request.isLost = true;
     this.#add('lost', describe);
   }
@@ -307,12 +307,12 @@ class Comparison {
 }
 
 /** Whether a request was retried but never acknowledged, so that it is unknown which attempt took effect. */
-function isUndecided({ acknowledged, attempts }: Request): boolean {
+function isUndecided({ acknowledged, attempts }: LogicalRequest): boolean {
   return acknowledged === undefined && attempts.length > 1;
 }
 
 /** The scope in which the effect of a request is expected. */
-function scopeOf({ acknowledged, first }: Request): unknown {
+function scopeOf({ acknowledged, first }: LogicalRequest): unknown {
   return (acknowledged?.attempt ?? first).scope;
 }
 
@@ -322,7 +322,7 @@ function keepLatest(latest: Latest, seen: Seen): void {
 }
 
 /** Returns an effect that was already seen although it must come after this request, if there is one. */
-function successorOf({ lane, until }: Request, latest: ReadonlyMap<unknown, Seen>): Seen | undefined {
+function successorOf({ lane, until }: LogicalRequest, latest: ReadonlyMap<unknown, Seen>): Seen | undefined {
   const seen = latest.get(lane);
   return seen !== undefined && seen.request.from > until ? seen : undefined;
 }

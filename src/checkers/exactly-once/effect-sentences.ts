@@ -2,11 +2,19 @@ import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { isInvocation, withEvidence } from '../core/findings.ts';
 import { resultOf } from '../core/operations/values.ts';
 import type { Anomaly } from '../core/verdict.ts';
-import { type Attempt, belongsIn, type EffectWords, endOf, type Request, type Sighting, startOf } from './effects.ts';
+import {
+  type Attempt,
+  belongsIn,
+  type EffectWords,
+  endOf,
+  type LogicalRequest,
+  type Sighting,
+  startOf,
+} from './effects.ts';
 
 /** A request's effect, and the read or delivery in which it was seen. */
 export interface Seen {
-  readonly request: Request;
+  readonly request: LogicalRequest;
   readonly sighting: Sighting;
 }
 
@@ -25,7 +33,7 @@ export class EffectSentences {
     return this.#verb !== undefined;
   }
 
-  phantom(id: unknown, sighting: Sighting, request: Request | undefined): Sentence {
+  phantom(id: unknown, sighting: Sighting, request: LogicalRequest | undefined): Sentence {
     const seen = this.#seen(id, [sighting]);
     return request === undefined
       ? sentence`${seen}, but no client requested it.`
@@ -84,7 +92,7 @@ export class EffectSentences {
   }
 
   /** @param sightings one for each copy */
-  duplicate(id: unknown, sightings: readonly Sighting[], request: Request | undefined): Omit<Anomaly, 'kind'> {
+  duplicate(id: unknown, sightings: readonly Sighting[], request: LogicalRequest | undefined): Omit<Anomaly, 'kind'> {
     const times = sightings.length === 2 ? sentence` twice` : sentence` ${cite.count(sightings.length, 'time')}`;
     const seen = this.#seen(id, [...new Set(sightings)], times);
     if (request === undefined) return sentence`${seen}.`;
@@ -112,13 +120,13 @@ export class EffectSentences {
   }
 
   /** A complete read lacks a request that was acknowledged, or that `earlier` had listed. */
-  unlisted(request: Request, read: Sighting, earlier: Sighting | undefined): Sentence {
+  unlisted(request: LogicalRequest, read: Sighting, earlier: Sighting | undefined): Sentence {
     const promise = earlier === undefined ? acknowledged(request) : this.#seen(request.id, [earlier]);
     return sentence`${promise}, but ${sourceOf(read)}, which began later, does not list ${this.#name(request.id)}.`;
   }
 
   /** A request was never delivered, although a later one was, or although its scope was drained. */
-  undelivered(request: Request, scope: unknown, later: Seen | undefined, drain: Sighting | undefined): Sentence {
+  undelivered(request: LogicalRequest, scope: unknown, later: Seen | undefined, drain: Sighting | undefined): Sentence {
     const never = sentence`${acknowledged(request)}, but ${this.#name(request.id)} was never ${this.#verb!}${to(scope)}`;
     if (later !== undefined)
       return sentence`${never}, although the later ${this.#name(later.request.id)} was${entriesOf([later.sighting])}.`;
@@ -153,7 +161,7 @@ export class EffectSentences {
  * candidate matches the effect but began too late to cause it, we cite the earlier attempts instead.
  */
 function causesOf(
-  { candidates, attempts }: Request,
+  { candidates, attempts }: LogicalRequest,
   { by }: Sighting,
   matches: (attempt: Attempt) => boolean,
 ): readonly Attempt[] {
@@ -161,7 +169,7 @@ function causesOf(
   return attempts.filter(({ operation }) => operation.outcome !== 'fail' && startOf(operation) < endOf(by));
 }
 
-function acknowledged(request: Request): Sentence {
+function acknowledged(request: LogicalRequest): Sentence {
   const { attempt, entry } = request.acknowledged!;
   return sentence`${attempt.operation} was acknowledged${cite.entries(entry)}`;
 }
@@ -178,6 +186,6 @@ function to(scope: unknown): Sentence {
   return scope === undefined ? sentence`` : sentence` to ${cite.key(scope)}`;
 }
 
-function withAttempts(text: Sentence, { attempts }: Request): Sentence {
+function withAttempts(text: Sentence, { attempts }: LogicalRequest): Sentence {
   return withEvidence(text, ...attempts.map(({ operation }) => operation));
 }

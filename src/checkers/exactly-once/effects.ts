@@ -99,7 +99,7 @@ export function endOf(by: Invocation | Operation): number {
 }
 
 /** A logical request, made up of all the attempts that share an id. */
-export interface Request {
+export interface LogicalRequest {
   readonly id: unknown;
   readonly attempts: readonly Attempt[];
   /** The first attempt that did not fail; the first one, if all failed. */
@@ -133,9 +133,9 @@ export interface Request {
 }
 
 /** The requests by the identity of their ids. O(attempts). */
-export function groupRequests({ attempts, order }: Effects): ReadonlyMap<unknown, Request> {
+export function groupRequests({ attempts, order }: Effects): ReadonlyMap<unknown, LogicalRequest> {
   const positions = new Map(order === 'per-sender' ? attempts.map((attempt, i) => [attempt, i]) : []);
-  const requests = new Map<unknown, Request>();
+  const requests = new Map<unknown, LogicalRequest>();
   for (const [identity, retries] of groupBy(attempts, ({ id }) => identityOf(id))) {
     const first = retries.find(isPossible) ?? retries[0]!;
     const acknowledged = firstAcknowledgement(retries);
@@ -169,8 +169,8 @@ function candidatesOf(retries: readonly Attempt[]): readonly Attempt[] {
   return [succeeded, retries.filter(isPossible)].find(({ length }) => length > 0) ?? retries;
 }
 
-function firstAcknowledgement(attempts: readonly Attempt[]): Request['acknowledged'] {
-  let earliest: Request['acknowledged'];
+function firstAcknowledgement(attempts: readonly Attempt[]): LogicalRequest['acknowledged'] {
+  let earliest: LogicalRequest['acknowledged'];
   for (const attempt of attempts) {
     const { operation, acknowledged: entry = operation.outcome === 'ok' ? operation.completion : null } = attempt;
     if (entry && entry.index < (earliest?.entry.index ?? Infinity)) earliest = { attempt, entry };

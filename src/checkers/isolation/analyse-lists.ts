@@ -8,8 +8,8 @@ import { type Dependencies, RW, UNUSABLE, WR } from './dependencies.ts';
 import { describeStep, describeWrite, ownerOf } from './describe.ts';
 import { explainCycle } from './explain-cycle.ts';
 import { KnownOrderLevels } from './known-order-levels.ts';
-import { baseOf, type IsolationLevel, orderOf } from './level.ts';
-import type { Analysis, LevelBudget, LevelDecision } from './level-placement.ts';
+import { baseOf, type IsolationLevel, respectedOrderOf } from './level.ts';
+import type { IsolationAnalysis, LevelBudget, LevelDecision } from './level-placement.ts';
 import type { ExplainDependency } from './links.ts';
 import { checkListReads, checkListWrites } from './list-anomalies.ts';
 import { listDependencies, type ListVersions, orderListVersions, UNREAD } from './list-versions.ts';
@@ -27,7 +27,7 @@ import { decideByView, isWeak } from './weak/decide-weak.ts';
  *
  * @param readsAreDirty excludes transactions of unknown outcome, even if they were read
  */
-export function analyseListAppend(transactions: Transactions, readsAreDirty = false): Analysis {
+export function analyseListAppend(transactions: Transactions, readsAreDirty = false): IsolationAnalysis {
   const findings = new Findings();
   const versions = orderListVersions(transactions);
   const lost = new LostAppends(transactions, versions);
@@ -42,8 +42,8 @@ export function analyseListAppend(transactions: Transactions, readsAreDirty = fa
   const inPart = markNodes(dependencies.nodeCount, part?.nodeOf);
   const search = part && new CycleSearch(part, transactions.count);
   const levels = search && new KnownOrderLevels(search);
-  let dirty: Analysis | undefined;
-  const withDirtyReads = (): Analysis => (dirty ??= analyseListAppend(transactions, true));
+  let dirty: IsolationAnalysis | undefined;
+  const withDirtyReads = (): IsolationAnalysis => (dirty ??= analyseListAppend(transactions, true));
   const analysis = {
     findings,
     lost,
@@ -58,7 +58,7 @@ export function analyseListAppend(transactions: Transactions, readsAreDirty = fa
 
   function decide(level: IsolationLevel, budget: LevelBudget): LevelDecision {
     const base = baseOf(level);
-    const order = orderOf(level);
+    const order = respectedOrderOf(level);
     const isPlain = levels === undefined && findings.counts.size === 0;
     if (base === 'per-key-linearizable' && !isPlain) {
       const byKey = groupByKey(transactions);

@@ -6,8 +6,8 @@ import { findCyclicPart } from './cyclic-part.ts';
 import type { Dependencies } from './dependencies.ts';
 import { explainCycle } from './explain-cycle.ts';
 import { type GraphLevel, KnownOrderLevels } from './known-order-levels.ts';
-import { type BaseLevel, baseOf, type IsolationLevel, orderOf, strongerLevels } from './level.ts';
-import type { Analysis, LevelBudget, LevelDecision } from './level-placement.ts';
+import { type BaseLevel, baseOf, type IsolationLevel, respectedOrderOf, strongerLevels } from './level.ts';
+import type { IsolationAnalysis, LevelBudget, LevelDecision } from './level-placement.ts';
 import { decidePerKey, groupByKey } from './per-key.ts';
 import {
   explainRegisterDependency,
@@ -23,7 +23,7 @@ import type { Transactions } from './transactions.ts';
 import { decideByView, isWeak } from './weak/decide-weak.ts';
 
 /** Analyses a register history. Values are unique, so each read identifies the write that it saw. */
-export function analyseRwRegister(transactions: Transactions, assumptions: readonly Assumption[]): Analysis {
+export function analyseRwRegister(transactions: Transactions, assumptions: readonly Assumption[]): IsolationAnalysis {
   const findings = new Findings();
   const reads = matchRegisterReads(transactions, findings);
   const assumed = assumedVersions(transactions, reads, assumptions);
@@ -40,7 +40,7 @@ interface MatchedReads {
   readonly findings: Findings;
 }
 
-export interface RegisterAnalysis extends Analysis {
+export interface RegisterAnalysis extends IsolationAnalysis {
   /** Looks for a cycle of known dependencies that violates the level. */
   refute(base: GraphLevel, order: RespectedOrder, budget: LevelBudget): LevelDecision | undefined;
 }
@@ -110,7 +110,7 @@ export function analyseReads(
 
   function decide(level: IsolationLevel, budget: LevelBudget): LevelDecision {
     const base = baseOf(level);
-    const order = orderOf(level);
+    const order = respectedOrderOf(level);
     if (base === 'per-key-linearizable') return decideKeys(budget);
     if (isWeak(base)) return decideByView(observed, base, order, budget, explainDependency);
     if (!isSearched(base)) return refute(base, order, budget) ?? { verdict: 'holds' };

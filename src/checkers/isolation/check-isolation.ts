@@ -10,9 +10,15 @@ import { type Assumption, nameAssumption } from './assumptions.ts';
 import { citedIndex } from './describe.ts';
 import { analyseKeyValues } from './key-value/analyse-key-values.ts';
 import { readKeyValues } from './key-value/read-key-values.ts';
-import { ABSENT, ANY_INTEGER, Condition, Increment } from './key-value/values.ts';
-import { IsolationError, type IsolationLevel, orderOf, parseLevel } from './level.ts';
-import { type Analysis, collectAnomalies, type LevelBudget, LevelPlacement, withinSteps } from './level-placement.ts';
+import { ABSENT, ANY_INTEGER, Increment, ReadCondition } from './key-value/values.ts';
+import { IsolationError, type IsolationLevel, parseLevel, respectedOrderOf } from './level.ts';
+import {
+  collectAnomalies,
+  type IsolationAnalysis,
+  type LevelBudget,
+  LevelPlacement,
+  withinSteps,
+} from './level-placement.ts';
 import { describeMissingAtEnd, hasEffectiveWrite } from './lost-writes.ts';
 import { readTransactions } from './read-transactions.ts';
 import { READ, type TransactionKind, type Transactions } from './transactions.ts';
@@ -102,7 +108,7 @@ export function checkIsolation(history: History, options: IsolationOptions): Ver
 /** `checkIsolation` for transactions that were streamed into columns, for histories too large to store. */
 export function checkTransactions(transactions: Transactions, options: IsolationOptions): Verdict {
   const level = parseLevel(options.level);
-  if (!transactions.hasRealTime && orderOf(level) === 'realtime')
+  if (!transactions.hasRealTime && respectedOrderOf(level) === 'realtime')
     throw new IsolationError(`${level} needs the real-time order, which this history does not record`);
   if (transactions.workload === 'list-append' && options.initial !== undefined)
     throw new IsolationError('list-append does not support initial values: every list starts empty');
@@ -182,7 +188,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
 /** Suggests the change that would shrink the search most, as a sentence fragment. */
 function adviseOnSearch({ workload, hasRealTime }: Transactions, level: IsolationLevel): string {
   if (!hasRealTime) return 'or record invocations, whose order guides the search';
-  if (orderOf(level) === 'none')
+  if (respectedOrderOf(level) === 'none')
     return 'or check a level with session or real-time order, which leaves fewer orders to try';
   return workload === 'key-value'
     ? 'or write unique values, which identify the source of each read'
@@ -190,7 +196,7 @@ function adviseOnSearch({ workload, hasRealTime }: Transactions, level: Isolatio
 }
 
 /** Loss of acknowledged data is always reported, even if the level allows it. */
-function warnOfLoss({ lost }: Analysis, verdict: 'holds' | 'violated'): Sentence | undefined {
+function warnOfLoss({ lost }: IsolationAnalysis, verdict: 'holds' | 'violated'): Sentence | undefined {
   const appends = lost?.all() ?? [];
   if (lost === undefined || appends.length === 0) return undefined;
   const total =
@@ -209,7 +215,7 @@ function namesOf(assumptions: readonly Assumption[] = []): readonly string[] {
   return [...new Set(['initial-state', ...assumptions.map(nameAssumption)])];
 }
 
-function analyse(transactions: Transactions, options: IsolationOptions): Analysis {
+function analyse(transactions: Transactions, options: IsolationOptions): IsolationAnalysis {
   if (transactions.workload === 'rw-register') return analyseRwRegister(transactions, options.assume ?? []);
   if (options.assume !== undefined && options.assume.length > 0)
     throw new IsolationError(`${transactions.workload} does not support assumptions on the version order`);
@@ -294,7 +300,7 @@ function hintOnInitial(transactions: Transactions): string | undefined {
   const { value } = values[0]!;
   // Don't suggest a single value for all keys if that would change what queries must return, or if it is an object,
   // which would be read as a map of keys.
-  const canBeShared = !value.startsWith('{') && !opValue.some((one) => one instanceof Condition && one !== ABSENT);
+  const canBeShared = !value.startsWith('{') && !opValue.some((one) => one instanceof ReadCondition && one !== ABSENT);
   if (canBeShared && firsts.every((first) => first.value === value))
     return `${value} was read before any transaction wrote it; if all keys start with this value, pass --initial ${quoted(value)} (option \`initial\`)`;
   if (values.length > MAX_LISTED_KEYS || !values.every(({ isEarly }) => isEarly)) return undefined;
@@ -322,7 +328,7 @@ function collectFacts(transactions: Transactions): readonly KeyFacts[] | undefin
     const key = facts[opKey[op]!]!;
     const t = opTransaction[op]!;
     const value = opValue[op] === ABSENT ? null : opValue[op];
-    if (opKind[op] !== READ || outcome[t] !== 'ok' || value instanceof Condition) continue;
+    if (opKind[op] !== READ || outcome[t] !== 'ok' || value instanceof ReadCondition) continue;
     const writtenAt = key.writtenAt.get(identityOf(value));
     if (writtenAt !== undefined && (!hasRealTime || writtenAt < completedAt[t]!)) continue;
     if (writtenAt === undefined && key.writtenAt.has(identityOf(withOtherType(value)))) return undefined;

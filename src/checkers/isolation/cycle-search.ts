@@ -257,7 +257,7 @@ function walkAlong({ graph, nodeOf }: CyclicPart, edges: readonly number[], tran
 }
 
 function cycleAlong({ transactions, labels }: Walk): Cycle {
-  return { kind: kindOf(labels), transactions, labels };
+  return { kind: cycleKindOf(labels), transactions, labels };
 }
 
 function strongestWitness(walk: Walk): Cycle {
@@ -294,7 +294,7 @@ function firstLabel({ labels }: Graph, edge: number): number {
 }
 
 /** Adya's class of a cycle, by its anti-dependencies (rw), with a suffix if it needs session or real-time order. */
-export function kindOf(labels: readonly number[]): CycleKind {
+export function cycleKindOf(labels: readonly number[]): CycleKind {
   const base = baseKindOf(labels);
   if (labels.includes(REALTIME)) return `${base}-realtime`;
   if (labels.includes(PROCESS)) return `${base}-process`;

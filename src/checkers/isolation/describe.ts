@@ -1,6 +1,6 @@
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { Condition, Increment } from './key-value/values.ts';
-import { listOf, READ, type Transactions } from './transactions.ts';
+import { Increment, ReadCondition } from './key-value/values.ts';
+import { listReadBy, READ, type Transactions } from './transactions.ts';
 
 /**
  * The history index by which messages refer to a transaction. This is the index of its completion, or of its invocation
@@ -34,10 +34,10 @@ export function citeKey({ keys }: Transactions, key: number): Sentence {
 }
 
 /** The value that a micro-operation read or wrote; undefined for a condition or an increment, which have none. */
-export function valueOf(transactions: Transactions, op: number): unknown {
+export function stepValueOf(transactions: Transactions, op: number): unknown {
   const { workload, opKind, opValue } = transactions;
-  if (workload === 'list-append' && opKind[op] === READ) return listOf(transactions, op);
-  return opValue[op] instanceof Condition || opValue[op] instanceof Increment ? undefined : opValue[op];
+  if (workload === 'list-append' && opKind[op] === READ) return listReadBy(transactions, op);
+  return opValue[op] instanceof ReadCondition || opValue[op] instanceof Increment ? undefined : opValue[op];
 }
 
 /**
@@ -49,12 +49,12 @@ export function describeStep(transactions: Transactions, op: number, focus?: num
   const { workload, opKind, opKey, opValue, lists } = transactions;
   const key = citeKey(transactions, opKey[op]!);
   const value = opValue[op];
-  if (value instanceof Condition) return value.describe(key);
+  if (value instanceof ReadCondition) return value.describe(key);
   if (value instanceof Increment) return sentence`added ${cite.literal(value.amount)} to ${key}`;
   if (opKind[op] === READ)
     return workload === 'list-append' && lists.length[op] === 0
       ? sentence`read ${key} as empty`
-      : sentence`read ${key} as ${cite.literal(valueOf(transactions, op), focus)}`;
+      : sentence`read ${key} as ${cite.literal(stepValueOf(transactions, op), focus)}`;
   if (workload === 'list-append') return sentence`appended ${cite.literal(value)} to ${key}`;
   return value === null ? sentence`deleted ${key}` : sentence`wrote ${cite.literal(value)} to ${key}`;
 }

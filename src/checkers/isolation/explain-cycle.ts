@@ -2,8 +2,8 @@ import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import type { Anomaly } from '../core/verdict.ts';
 import type { Cycle, CyclesOfKind } from './cycle-search.ts';
 import { citedIndex, describeWrite, nameOf } from './describe.ts';
-import { headlineOf, lossIn } from './headlines.ts';
-import { edgeOf, type ExplainDependency, type Link, linkOf } from './links.ts';
+import { cycleHeadline, lossIn } from './headlines.ts';
+import { type DependencyLink, edgeOf, type ExplainDependency, linkOf } from './links.ts';
 import type { Transactions } from './transactions.ts';
 
 /** For longer cycles, the message shows only the first and last steps. `steps` has the whole cycle. */
@@ -34,9 +34,14 @@ export function explainCycle(
  *
  * @param count number of cycles of the kind that were found
  */
-export function describeCycle(transactions: Transactions, kind: string, links: readonly Link[], count = 1): Anomaly {
+export function describeCycle(
+  transactions: Transactions,
+  kind: string,
+  links: readonly DependencyLink[],
+  count = 1,
+): Anomaly {
   const name = (t: number): Sentence => nameOf(transactions, t);
-  const claim = ({ from, to, because }: Link): Sentence =>
+  const claim = ({ from, to, because }: DependencyLink): Sentence =>
     sentence`${name(from)} must come before ${name(to)}, because ${because}`;
   const omitted = links.length - SHOWN_STEPS.first - SHOWN_STEPS.last;
   const claims =
@@ -59,7 +64,7 @@ export function describeCycle(transactions: Transactions, kind: string, links: r
   return {
     kind,
     ...sentence`${cause}${cite.join([...claims, last], '; ')}${others}`,
-    headline: headlineOf(transactions, links),
+    headline: cycleHeadline(transactions, links),
     operations: links.map(({ from }) => citedIndex(transactions, from)),
     steps: links.map(({ from, to, because }) => sentence`${name(from)} < ${name(to)}: ${because}`),
     count,

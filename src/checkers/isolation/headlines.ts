@@ -2,7 +2,7 @@ import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { PROCESS, REALTIME, RW, WR, WW } from './dependencies.ts';
 import { citedIndex, citeKey, describeStep, describeWrite, nameOf } from './describe.ts';
 import { isOfAbsentRow } from './key-value/values.ts';
-import type { Link } from './links.ts';
+import type { DependencyLink } from './links.ts';
 import { isNeverRead } from './lost-writes.ts';
 import { firstDifference, laterWrite, READ, type Transactions } from './transactions.ts';
 
@@ -12,7 +12,7 @@ const MAX_NAMED = 4;
  * Says in one sentence what a cycle means. Adya's class can't do that: a G-single cycle may be a lost update, a stale
  * read or read skew, and only its edges show which.
  */
-export function headlineOf(transactions: Transactions, cycle: readonly Link[]): Sentence {
+export function cycleHeadline(transactions: Transactions, cycle: readonly DependencyLink[]): Sentence {
   const misses = cycle.filter(({ label }) => label === RW);
   const loss = lossIn(cycle)?.loss;
   if (loss !== undefined) return loss;
@@ -26,7 +26,7 @@ export function headlineOf(transactions: Transactions, cycle: readonly Link[]): 
 }
 
 /** The link to a lost write that explains a cycle. One loss can't explain a cycle with several missed writes. */
-export function lossIn(cycle: readonly Link[]): Link | undefined {
+export function lossIn(cycle: readonly DependencyLink[]): DependencyLink | undefined {
   return cycle.filter(({ label }) => label === RW).length > 1
     ? undefined
     : cycle.find(({ loss }) => loss !== undefined);
@@ -36,19 +36,19 @@ export function lossIn(cycle: readonly Link[]): Link | undefined {
  * The headline for a lost update: all transactions in the cycle update the same key, and one of them missed another's
  * update.
  */
-function asLostUpdate(transactions: Transactions, links: readonly Link[]): Sentence | undefined {
+function asLostUpdate(transactions: Transactions, links: readonly DependencyLink[]): Sentence | undefined {
   const { opKey } = transactions;
   const miss = links[0]!;
-  const isUpdate = ({ label, first }: Link): boolean =>
+  const isUpdate = ({ label, first }: DependencyLink): boolean =>
     opKey[first] === opKey[miss.first] && (label === WW || (label === RW && laterWrite(transactions, first) !== -1));
   if (miss.label !== RW || !links.every(isUpdate)) return undefined;
   return sentence`Transaction ${nameOf(transactions, miss.from)} updated ${citeKey(transactions, opKey[miss.first]!)} based on a read that missed ${describeWrite(transactions, miss.second)} (lost update).`;
 }
 
 /** The headline for a cycle without anti-dependencies. `links` must start with a data dependency. */
-function asWrongOrder(transactions: Transactions, links: readonly Link[]): Sentence | undefined {
+function asWrongOrder(transactions: Transactions, links: readonly DependencyLink[]): Sentence | undefined {
   if (links.some(({ isForced }) => isForced === true)) return undefined;
-  const [link, ...rest] = links as readonly [Link, ...Link[]];
+  const [link, ...rest] = links as readonly [DependencyLink, ...DependencyLink[]];
   const from = nameOf(transactions, link.from);
   const to = nameOf(transactions, link.to);
   const write = describeWrite(transactions, link.first);
@@ -69,8 +69,8 @@ function asWrongOrder(transactions: Transactions, links: readonly Link[]): Sente
  * The headline for a cycle with exactly one anti-dependency, which must come first in `links`. The remaining links lead
  * from the missed writer back to the reader.
  */
-function asMissedWrite(transactions: Transactions, links: readonly Link[]): Sentence {
-  const [miss, ...path] = links as readonly [Link, Link, ...Link[]];
+function asMissedWrite(transactions: Transactions, links: readonly DependencyLink[]): Sentence {
+  const [miss, ...path] = links as readonly [DependencyLink, DependencyLink, ...DependencyLink[]];
   const reader = nameOf(transactions, miss.from);
   const writer = nameOf(transactions, miss.to);
   const missed = describeWrite(transactions, miss.second);
@@ -108,13 +108,13 @@ export function asUnrepeatableRead(transactions: Transactions, first: number, se
 }
 
 /** The headline for a cycle with several anti-dependencies. `links` must start with one of them. */
-function asSkew(transactions: Transactions, links: readonly Link[]): Sentence | undefined {
+function asSkew(transactions: Transactions, links: readonly DependencyLink[]): Sentence | undefined {
   const shape = links.map(({ label }) => (label === RW ? 'rw' : label === WR ? 'wr' : '-')).join(' ');
   const name = (t: number): Sentence => nameOf(transactions, t);
-  const missed = (link: Link): Sentence => describeWrite(transactions, link.second);
-  const saw = (read: Link, miss: Link): Sentence =>
+  const missed = (link: DependencyLink): Sentence => describeWrite(transactions, link.second);
+  const saw = (read: DependencyLink, miss: DependencyLink): Sentence =>
     sentence`${name(read.to)} saw ${describeWrite(transactions, read.first)} but missed ${missed(miss)}`;
-  const [a, b, c, d] = links as readonly [Link, Link, Link, Link];
+  const [a, b, c, d] = links as readonly [DependencyLink, DependencyLink, DependencyLink, DependencyLink];
   if (shape === 'rw rw') {
     const isPhantom = links.some(({ first }) => isOfAbsentRow(transactions.opValue[first]));
     return sentence`Transaction ${name(a.from)} missed ${missed(a)}, and ${name(b.from)} missed ${missed(b)} (write skew${isPhantom ? sentence` with a phantom` : sentence``}).`;
@@ -127,7 +127,7 @@ function asSkew(transactions: Transactions, links: readonly Link[]): Sentence | 
 }
 
 /** The fallback, which applies to any cycle. */
-function asContradiction(transactions: Transactions, links: readonly Link[]): Sentence {
+function asContradiction(transactions: Transactions, links: readonly DependencyLink[]): Sentence {
   const has = (label: number): boolean => links.some((link) => link.label === label);
   const order = has(REALTIME) ? sentence` and real time` : has(PROCESS) ? sentence` and their sessions` : sentence``;
   const misses = links
@@ -137,12 +137,12 @@ function asContradiction(transactions: Transactions, links: readonly Link[]): Se
   return sentence`No serial order of transactions ${membersOf(transactions, links)} agrees with what was read${order}${detail}.`;
 }
 
-function membersOf(transactions: Transactions, links: readonly Link[]): Sentence {
+function membersOf(transactions: Transactions, links: readonly DependencyLink[]): Sentence {
   const indices = new Set(links.map(({ from }) => citedIndex(transactions, from)));
   return cite.list([...indices].sort((a, b) => a - b).map(cite.transaction), MAX_NAMED);
 }
 
-function isOrder({ label }: Link): boolean {
+function isOrder({ label }: DependencyLink): boolean {
   return label === PROCESS || label === REALTIME;
 }
 

@@ -1,5 +1,5 @@
 import type { Graph } from '../core/graph/graph.ts';
-import { PathFinder, sourceOf, type StepBudget } from '../core/graph/path.ts';
+import { edgeSource, PathFinder, type StepBudget } from '../core/graph/path.ts';
 import {
   buildStarGraph,
   type Cycle,
@@ -82,7 +82,7 @@ export class KnownOrderLevels {
   #anyCycle(mask: number, component: Int32Array): Cycle {
     const { targets, labels } = this.#graph;
     for (let edge = 0; edge < targets.length; edge++) {
-      const from = sourceOf(this.#graph, edge);
+      const from = edgeSource(this.#graph, edge);
       const to = targets[edge]!;
       if ((labels[edge]! & mask) === 0 || component[from] !== component[to]) continue;
       const path = this.#finder.find(to, from, mask, { stepsLeft: Infinity }, { within: component });
@@ -96,7 +96,7 @@ export class KnownOrderLevels {
     if (components.cyclicCount === 0) return HOLDS;
     const finder = new PathFinder(graph);
     for (let edge = 0; edge < graph.targets.length; edge++) {
-      const from = sourceOf(graph, edge);
+      const from = edgeSource(graph, edge);
       const to = graph.targets[edge]!;
       if (components.of[from] !== components.of[to]) continue;
       const path = finder.find(to, from, 0xff, { stepsLeft: Infinity }, { within: components.of });
@@ -116,7 +116,7 @@ export class KnownOrderLevels {
     const { of: order } = this.#search.components(mask | FAN);
     for (let edge = 0; edge < targets.length; edge++) {
       if (labels[edge] !== RW) continue;
-      const from = sourceOf(this.#graph, edge);
+      const from = edgeSource(this.#graph, edge);
       const to = targets[edge]!;
       if (within[from] !== within[to]) continue;
       const path = this.#finder.find(to, from, mask | FAN, budget, { within, order });

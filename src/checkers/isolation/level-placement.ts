@@ -9,7 +9,7 @@ import {
   impliedLevels,
   type IsolationLevel,
   isolationLevels,
-  orderOf,
+  respectedOrderOf,
 } from './level.ts';
 import type { LostAppends } from './lost-writes.ts';
 
@@ -44,7 +44,7 @@ export function withinSteps<T>(budget: LevelBudget, limit: number, work: (part: 
 }
 
 /** The analysis of a history for one workload: anomalies, dependencies, and a decision procedure for each level. */
-export interface Analysis {
+export interface IsolationAnalysis {
   /** Anomalies that are not cycles. */
   readonly findings: Findings;
   /** Finds lost appends. Set only for list-append histories. */
@@ -62,7 +62,7 @@ export interface Analysis {
    * The analysis for read uncommitted, if it differs. That level allows dirty reads, so a read does not prove that a
    * transaction of unknown outcome committed.
    */
-  withDirtyReads?(): Analysis;
+  withDirtyReads?(): IsolationAnalysis;
 }
 
 const MIN_STEPS = 500_000;
@@ -72,7 +72,7 @@ const MIN_STEPS = 500_000;
  * possible, so that few levels need a check of their own.
  */
 export class LevelPlacement {
-  readonly #analysis: Analysis;
+  readonly #analysis: IsolationAnalysis;
   readonly #levels: readonly IsolationLevel[];
   readonly #verdicts = new Map<IsolationLevel, LevelDecision['verdict']>();
   /**
@@ -82,9 +82,11 @@ export class LevelPlacement {
   readonly #decisions = new Map<IsolationLevel, LevelDecision>();
 
   /** @param hasRealTime false excludes the levels that respect real time, for histories that do not record it */
-  constructor(analysis: Analysis, hasRealTime = true) {
+  constructor(analysis: IsolationAnalysis, hasRealTime = true) {
     this.#analysis = analysis;
-    this.#levels = hasRealTime ? isolationLevels : isolationLevels.filter((level) => orderOf(level) !== 'realtime');
+    this.#levels = hasRealTime
+      ? isolationLevels
+      : isolationLevels.filter((level) => respectedOrderOf(level) !== 'realtime');
   }
 
   /**
@@ -169,7 +171,7 @@ export class LevelPlacement {
     return undefined;
   }
 
-  analysisOf(level: IsolationLevel): Analysis {
+  analysisOf(level: IsolationLevel): IsolationAnalysis {
     return (baseOf(level) === 'read-uncommitted' ? this.#analysis.withDirtyReads?.() : undefined) ?? this.#analysis;
   }
 

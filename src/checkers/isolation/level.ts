@@ -183,7 +183,7 @@ export function baseOf(name: IsolationLevel): BaseLevel {
   return RULES[name].base;
 }
 
-export function orderOf(name: IsolationLevel): RespectedOrder {
+export function respectedOrderOf(name: IsolationLevel): RespectedOrder {
   return RULES[name].order;
 }
 
@@ -265,7 +265,7 @@ export function forbids(level: IsolationLevel, kind: string): boolean {
 /** The kinds of cycles that a level forbids, fewest anti-dependencies first. */
 export function forbiddenCycles(level: IsolationLevel): readonly string[] {
   const bases = CYCLES_FORBIDDEN_BY[baseOf(level)];
-  return SUFFIXES[orderOf(level)].flatMap((suffix) => bases.map((base) => `${base}${suffix}`));
+  return SUFFIXES[respectedOrderOf(level)].flatMap((suffix) => bases.map((base) => `${base}${suffix}`));
 }
 
 /**

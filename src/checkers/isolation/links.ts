@@ -1,7 +1,7 @@
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import type { CycleEdge } from '../core/verdict.ts';
 import { PROCESS, REALTIME, RW, WR, WW } from './dependencies.ts';
-import { citedIndex, describeGap, nameOf, valueOf } from './describe.ts';
+import { citedIndex, describeGap, nameOf, stepValueOf } from './describe.ts';
 import type { Transactions } from './transactions.ts';
 
 /** The evidence for a ww, wr or rw edge. */
@@ -24,7 +24,7 @@ export type ExplainDependency = (from: number, to: number, label: number, key: n
 /**
  * An edge between two transactions, with its evidence. For session and real-time edges, `first` and `second` are -1.
  */
-export interface Link extends Reason {
+export interface DependencyLink extends Reason {
   readonly from: number;
   readonly to: number;
   readonly label: number;
@@ -32,10 +32,10 @@ export interface Link extends Reason {
 
 export function linkOf(
   transactions: Transactions,
-  { from, to, label }: Pick<Link, 'from' | 'to' | 'label'>,
+  { from, to, label }: Pick<DependencyLink, 'from' | 'to' | 'label'>,
   explain: ExplainDependency,
   key = -1,
-): Link {
+): DependencyLink {
   if (label !== PROCESS && label !== REALTIME) return { from, to, label, ...explain(from, to, label, key) };
   const because = label === PROCESS ? describeSession(transactions, from, to) : describeTime(transactions, from, to);
   return { from, to, label, first: -1, second: -1, because };
@@ -66,10 +66,13 @@ const TYPES: Readonly<Record<number, CycleEdge['type']>> = {
  * Converts a link to a `CycleEdge`, which uses history indices and the original keys and values. A label without an
  * entry in `TYPES` means an order that the isolation level requires.
  */
-export function edgeOf(transactions: Transactions, { from, to, label, first, second, because }: Link): CycleEdge {
+export function edgeOf(
+  transactions: Transactions,
+  { from, to, label, first, second, because }: DependencyLink,
+): CycleEdge {
   const type = TYPES[label] ?? 'order';
   const edge = { from: citedIndex(transactions, from), to: citedIndex(transactions, to), type, because };
   if (first === -1) return edge;
   const key = transactions.keys[transactions.opKey[first]!];
-  return { ...edge, key, value: valueOf(transactions, first), nextValue: valueOf(transactions, second) };
+  return { ...edge, key, value: stepValueOf(transactions, first), nextValue: stepValueOf(transactions, second) };
 }

@@ -25,7 +25,7 @@ import {
   isPrefix,
   lastElement,
   laterWrite,
-  listOf,
+  listReadBy,
   READ,
   shows,
   type Transactions,
@@ -129,7 +129,7 @@ class ListReads {
 
   #incompatible(op: number): void {
     const transactions = this.#transactions;
-    const list = listOf(transactions, op);
+    const list = listReadBy(transactions, op);
     const longest = this.#versions.longestRead[transactions.opKey[op]!]!;
     const at = firstDifference(transactions, op, longest);
     this.#findings.add('incompatible-order', () => {
@@ -198,7 +198,7 @@ class ListReads {
     for (let at = op + 1; at < opStart[t + 1]!; at++) {
       if (opKey[at] !== opKey[op] || opKind[at] !== WRITE || this.#versions.position[at] === UNREAD) continue;
       if (!shows(lists, op, opValue[at])) continue;
-      const focus = (): number => listOf(transactions, op).map(identityOf).indexOf(identityOf(opValue[at]));
+      const focus = (): number => listReadBy(transactions, op).map(identityOf).indexOf(identityOf(opValue[at]));
       this.#findings.add('future-read', () => describeFuture(transactions, op, at, focus()));
     }
   }

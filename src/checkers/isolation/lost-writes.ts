@@ -1,9 +1,9 @@
 import { sameValue } from '../../history/canonical.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { describeStep, describeWrite, ownerOf, valueOf } from './describe.ts';
+import { describeStep, describeWrite, ownerOf, stepValueOf } from './describe.ts';
 import { agrees } from './key-value/values.ts';
 import { type ListVersions, UNREAD } from './list-versions.ts';
-import { elementOf, isPrefix, listOf, READ, shows, type Transactions, WRITE } from './transactions.ts';
+import { elementOf, isPrefix, listReadBy, READ, shows, type Transactions, WRITE } from './transactions.ts';
 
 /**
  * A key's final list: the read that returned it, and the most recently invoked append that it contains. Either field is
@@ -43,7 +43,9 @@ export class LostAppends {
     const transactions = this.#transactions;
     const { invokedAt, completedAt, opTransaction, opKey, outcome } = transactions;
     const { read } = this.#finalOf(opKey[append]!);
-    const appends = listOf(transactions, read).map((element) => this.#versions.appends.find(opKey[append]!, element));
+    const appends = listReadBy(transactions, read).map((element) =>
+      this.#versions.appends.find(opKey[append]!, element),
+    );
     // When the list is shortened, focus on the first later append, since that is where the gap shows.
     const position = appends.findIndex((op) => {
       const t = opTransaction[op];
@@ -94,7 +96,7 @@ function findLastReads({ opKind, opKey, keys }: Transactions): Int32Array {
 /** Whether the missed write is absent from the stale read and all later reads, and so may be lost. */
 export function isNeverRead(transactions: Transactions, write: number, staleRead: number): boolean {
   const { workload, opKind, opKey, opValue, lists } = transactions;
-  const written = valueOf(transactions, write);
+  const written = stepValueOf(transactions, write);
   for (let op = staleRead + 1; op < opKind.length; op++) {
     if (opKind[op] !== READ || opKey[op] !== opKey[write]) continue;
     if (workload === 'list-append' ? shows(lists, op, written) : written === undefined || agrees(opValue[op], written))
@@ -130,16 +132,16 @@ export function describeMissingAtEnd(transactions: Transactions): Sentence | und
     if (opKind[op] === READ || read === -1 || outcome[t] === 'fail') continue;
     if (outcome[t] === 'ok' && completedAt[t]! < invokedAt[opTransaction[read]!]!) latestWrite[key] = op;
     if (isList) continue;
-    const written = valueOf(transactions, op);
+    const written = stepValueOf(transactions, op);
     // An increment may lead to any value.
     if (written === undefined) sourceEnd[key] = Infinity;
-    else if (sameValue(written, valueOf(transactions, read)))
+    else if (sameValue(written, stepValueOf(transactions, read)))
       sourceEnd[key] = Math.max(sourceEnd[key]!, outcome[t] === 'ok' ? completedAt[t]! : Infinity);
   }
   const key = latestWrite.findIndex((write, k) => {
     if (write === -1) return false;
-    if (isList) return !shows(transactions.lists, lastRead[k]!, valueOf(transactions, write));
-    const value = valueOf(transactions, lastRead[k]!);
+    if (isList) return !shows(transactions.lists, lastRead[k]!, stepValueOf(transactions, write));
+    const value = stepValueOf(transactions, lastRead[k]!);
     if (value === undefined) return false;
     if (sourceEnd[k] === -1) return sameValue(value, transactions.initial[k]);
     return sourceEnd[k]! < invokedAt[opTransaction[write]!]!;
@@ -156,7 +158,7 @@ export function hasEffectiveWrite(transactions: Transactions): boolean {
   return opKind.some((kind, op) => {
     if (kind !== READ) return outcome[opTransaction[op]!] === 'ok';
     if (workload === 'list-append') return lists.length[op]! > 0;
-    const value = valueOf(transactions, op);
+    const value = stepValueOf(transactions, op);
     return value !== undefined && !sameValue(value, initial[opKey[op]!]);
   });
 }

@@ -1,7 +1,7 @@
 import type { Dependencies } from './dependencies.ts';
 import {
-  type Analysis,
   collectAnomalies,
+  type IsolationAnalysis,
   type LevelBudget,
   type LevelDecision,
   LevelPlacement,
@@ -26,7 +26,7 @@ export function decidePerKey(
   byKey: ByKey,
   settled: Uint8Array | undefined,
   budget: LevelBudget,
-  analyse: (ofKey: Transactions) => Analysis,
+  analyse: (ofKey: Transactions) => IsolationAnalysis,
 ): LevelDecision {
   let verdict: 'holds' | 'unknown' = 'holds';
   for (const ofKey of splitByKey(transactions, byKey, settled)) {

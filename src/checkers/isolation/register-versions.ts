@@ -15,7 +15,7 @@ import {
   writersByKey,
   WW,
 } from './dependencies.ts';
-import { citeKey, describeStep, describeWrite, ownerOf, valueOf } from './describe.ts';
+import { citeKey, describeStep, describeWrite, ownerOf, stepValueOf } from './describe.ts';
 import type { ExplainDependency } from './links.ts';
 import {
   describeAborted,
@@ -267,7 +267,8 @@ export function explainRegisterDependency(dependencies: Dependencies): ExplainDe
     const { first, second } = best;
     const step = (op: number): Sentence => sentence`${ownerOf(transactions, op)} ${describeStep(transactions, op)}`;
     if (label === WR) {
-      const isLiteral = (valueOf(transactions, first) ?? null) !== null && valueOf(transactions, second) !== undefined;
+      const isLiteral =
+        (stepValueOf(transactions, first) ?? null) !== null && stepValueOf(transactions, second) !== undefined;
       const because = isLiteral
         ? sentence`${step(second)}, which ${ownerOf(transactions, first)} wrote`
         : sentence`${step(second)} after ${describeWrite(transactions, first)}`;

@@ -130,7 +130,7 @@ export function elementOf({ others }: ReadLists, code: number): unknown {
 }
 
 /** The list that a micro-operation read, as values. Allocates; meant for messages. */
-export function listOf({ lists }: { readonly lists: ReadLists }, read: number): readonly unknown[] {
+export function listReadBy({ lists }: { readonly lists: ReadLists }, read: number): readonly unknown[] {
   const start = lists.start[read]!;
   return Array.from(lists.codes.subarray(start, start + lists.length[read]!), (code) => elementOf(lists, code));
 }

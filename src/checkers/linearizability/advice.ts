@@ -17,7 +17,7 @@ export function namesIn(columns: Columns): readonly string[] {
 }
 
 /** The error for an operation that the spec does not have. */
-export function unknownOperation(columns: Columns, position: number, spec: Spec): HistoryError {
+export function notInSpec(columns: Columns, position: number, spec: Spec): HistoryError {
   const name = columns.fNames[columns.f[position]!]!;
   const isVersioned = versionedWrite(columns) !== undefined;
   const others = specsWith(namesIn(columns)).filter((other) => !isVersioned || other === 'versioned-register');

@@ -12,12 +12,12 @@ export interface BudgetOptions {
 }
 
 /** The fractions of the budgets that one part of a history may use. */
-export interface Share {
+export interface BudgetShare {
   readonly steps: number;
   readonly bytes: number;
 }
 
-export const WHOLE: Share = { steps: 1, bytes: 1 };
+export const WHOLE_BUDGET: BudgetShare = { steps: 1, bytes: 1 };
 
 const DEFAULT_STEPS = 40_000_000;
 /** Scales the budget so that a long but easy history can't exhaust it. Each operation has two events. */

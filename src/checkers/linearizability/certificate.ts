@@ -39,7 +39,7 @@ export interface Core {
    */
   readonly begin: number;
   /** The possible configurations at `begin`. */
-  readonly configurations: readonly Configuration[];
+  readonly configurations: readonly ObjectConfiguration[];
   /**
    * The values that were kept, if others were removed before `begin` was chosen. `configurations` then refers to the
    * history without the removed values.
@@ -60,7 +60,7 @@ export interface Rejections {
 }
 
 /** A state that an object may have been in, and the pending calls that had taken effect. */
-export interface Configuration {
+export interface ObjectConfiguration {
   /** A state of the spec. */
   readonly state: unknown;
   /** Indices of the invocations that had not returned but had taken effect. */

@@ -6,7 +6,7 @@ import { sentence } from '../../history/text/sentence.ts';
 import { describeUncheckedResult } from '../core/operations/signatures.ts';
 import type { Exercised, Verdict } from '../core/verdict.ts';
 import { namesIn } from './advice.ts';
-import { type BudgetOptions, budgetsOf, type Share, WHOLE } from './budgets.ts';
+import { type BudgetOptions, type BudgetShare, budgetsOf, WHOLE_BUDGET } from './budgets.ts';
 import { NEVER } from './call-table.ts';
 import type { Core, ObjectOrder } from './certificate.ts';
 import { checkObjects } from './check-objects.ts';
@@ -92,7 +92,7 @@ export interface LinearizabilityOptions extends RejectionOptions, BudgetOptions 
 export function checkColumns(
   columns: Columns,
   options: LinearizabilityOptions,
-  share: Share = WHOLE,
+  share: BudgetShare = WHOLE_BUDGET,
 ): LinearizabilityResult {
   const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
   const apart = withoutDrains(columns, spec);
@@ -109,7 +109,7 @@ function checkWithRejections(
   given: Columns,
   spec: Spec,
   options: LinearizabilityOptions,
-  share: Share,
+  share: BudgetShare,
 ): LinearizabilityResult {
   const columns = withDefaults(given, spec);
   const rejections = rejectionsOf(spec, initialOf(spec, options.initial), options);
@@ -156,7 +156,7 @@ function checkCalls(
   columns: Columns,
   spec: Spec,
   options: LinearizabilityOptions,
-  share: Share,
+  share: BudgetShare,
 ): LinearizabilityResult {
   const { partitions, ok, fail, info, unchecked } = partitionCalls(columns, spec, options.fs);
   const initial = initialOf(spec, options.initial);

@@ -1,8 +1,8 @@
 import type { Columns } from '../../history/columns.ts';
 import { showKey } from '../core/describe.ts';
-import type { BudgetOptions, Share } from './budgets.ts';
+import type { BudgetOptions, BudgetShare } from './budgets.ts';
 import { type CallTable, NEVER, ValueNumbers } from './call-table.ts';
-import { type Component, componentsOf, mergeOrders } from './components.ts';
+import { type CallComponent, componentsOf, mergeOrders } from './components.ts';
 import { Decision, type Refutation } from './engine/decision.ts';
 import { MemoizedModel } from './engine/memoized-model.ts';
 import { hasReorderedStates, ignoringOrder, suggestDeclarations } from './engine/missing-declarations.ts';
@@ -14,7 +14,7 @@ import type { Spec } from './spec.ts';
 import { specNames, specOf } from './specs/catalog.ts';
 import { IncomparableError } from './state-equality.ts';
 import { SpecError } from './states.ts';
-import { chosenStates, verifyOrder, type Linearization } from './verify-order.ts';
+import { chosenStates, type ProposedOrder, verifyOrder } from './verify-order.ts';
 
 /** How to check the objects of a history. */
 export interface ObjectCheckOptions extends Required<BudgetOptions> {
@@ -28,7 +28,7 @@ export interface ObjectCheckOptions extends Required<BudgetOptions> {
    * through `step`.
    */
   readonly trustsHints: boolean;
-  readonly share: Share;
+  readonly share: BudgetShare;
 }
 
 /** A violation and its extent: the calls on object `key` up to history position `end` are not linearizable. */
@@ -65,7 +65,7 @@ export function checkObjects(
   options: ObjectCheckOptions,
 ): ObjectVerdicts {
   const values = new ValueNumbers(columns.values);
-  const components = partitions.map((partition): readonly Component[] =>
+  const components = partitions.map((partition): readonly CallComponent[] =>
     spec.footprint === undefined ? [{ partition }] : componentsOf(partition, spec, values),
   );
   const parts = components.flatMap((all) => all.map(({ partition }) => partition));
@@ -212,7 +212,7 @@ class ObjectChecker {
   }
 
   /** An object's linearization, merged from its components' linearizations. Undefined if any is missing. */
-  orderOf(object: Partition, components: readonly Component[]): ArrayLike<number> | undefined {
+  orderOf(object: Partition, components: readonly CallComponent[]): ArrayLike<number> | undefined {
     const orders = components.flatMap((component) => {
       const order = this.#orders.get(component.partition);
       return order === undefined ? [] : [{ component, order }];
@@ -222,7 +222,7 @@ class ObjectChecker {
     const rows = mergeOrders(object.calls, orders);
     // Repeat the search's choices by index. The chosen states belong to a component, so they can't be compared with the
     // whole object's states.
-    const choose: Linearization['choose'] = (row, states) => {
+    const choose: ProposedOrder['choose'] = (row, states) => {
       const index = this.#choices.get(object.calls.call[row]!) ?? 0;
       return states.slice(index, index + 1);
     };
@@ -231,7 +231,7 @@ class ObjectChecker {
   }
 
   /** Verifies and records a linearization. This is the only way for an object to pass. */
-  #accept(partition: Partition, found: Linearization): void {
+  #accept(partition: Partition, found: ProposedOrder): void {
     verifyOrder(this.#spec, this.#options.initial, partition.calls, this.#columns.values, found);
     this.#orders.set(partition, found.rows);
   }
@@ -278,7 +278,7 @@ class ObjectChecker {
     object.bytes = decision.bytes;
     if (state === 'linearizable') {
       const choices = decision.choices();
-      const choose: Linearization['choose'] = (row, states) => {
+      const choose: ProposedOrder['choose'] = (row, states) => {
         const chosen = chosenStates(this.#spec, choices, row, states);
         this.#choices.set(object.partition.calls.call[row]!, states.indexOf(chosen[0]));
         return chosen;

@@ -4,7 +4,7 @@ import type { Partition } from './partition.ts';
 import type { Spec } from './spec.ts';
 
 /** A subset of the calls on an object, connected through the parts of the state that they read or write. */
-export interface Component {
+export interface CallComponent {
   readonly partition: Partition;
   /** The object's row for each row of the component. Undefined if the component is the whole object. */
   readonly rows?: Int32Array;
@@ -14,7 +14,7 @@ export interface Component {
  * Splits an object's calls into components that touch disjoint parts of the state, according to the spec's `footprint`.
  * Each component can then be checked as a separate object.
  */
-export function componentsOf(partition: Partition, spec: Spec, values: ValueNumbers): readonly Component[] {
+export function componentsOf(partition: Partition, spec: Spec, values: ValueNumbers): readonly CallComponent[] {
   const { key, calls } = partition;
   const groups = new Groups(calls.length);
   const firstOf = new Map<string, number>();
@@ -44,7 +44,7 @@ export function componentsOf(partition: Partition, spec: Spec, values: ValueNumb
  */
 export function mergeOrders(
   calls: CallTable,
-  orders: readonly { readonly component: Component; readonly order: ArrayLike<number> }[],
+  orders: readonly { readonly component: CallComponent; readonly order: ArrayLike<number> }[],
 ): Int32Array {
   const rows: number[] = [];
   const times: number[] = [];

@@ -2,12 +2,12 @@ import { type Columns, ColumnsBuilder } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { FAIL, INFO, INVOKE, OK } from '../../history/operation.ts';
 import { findInvalidValue, hasUncheckedResult, missingKey } from '../core/operations/signatures.ts';
-import { INDEPENDENT_HINT, looksIndependent, refuseVersions, unknownOperation } from './advice.ts';
+import { INDEPENDENT_HINT, looksIndependent, notInSpec, refuseVersions } from './advice.ts';
 import { type CallTable, NEVER, sliceCalls, UNKNOWN } from './call-table.ts';
 import type { Spec } from './spec.ts';
 
 /** A subset of a history's objects, as a separate history for one thread. */
-export interface Part {
+export interface HistoryPart {
   readonly columns: Columns;
   /** Maps each position in the part to its position in the whole history. */
   readonly rows: Int32Array;
@@ -51,7 +51,7 @@ export function partitionCalls(columns: Columns, spec: Spec, only: readonly stri
     const code = codes[columns.f[position]!]!;
     if (code < 0) {
       if (only?.includes(columns.fNames[columns.f[position]!]!) === false) continue;
-      throw unknownOperation(columns, position, spec);
+      throw notInSpec(columns, position, spec);
     }
     const completion = columns.pair[position]!;
     const outcome = completion < 0 ? INFO : columns.type[completion]!;
@@ -141,7 +141,7 @@ function invalidAt(columns: Columns, position: number, problem: string, { name }
  * @returns undefined if the history has no repeating operation
  * @throws HistoryError if a repeating operation has an argument, or its result is not a list
  */
-export function withoutDrains(columns: Columns, spec: Spec): Part | undefined {
+export function withoutDrains(columns: Columns, spec: Spec): HistoryPart | undefined {
   const { repeating } = spec;
   const names = Object.keys(repeating ?? {}).filter((name) => columns.fNames.includes(name));
   if (names.length === 0) return undefined;

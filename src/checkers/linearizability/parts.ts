@@ -1,14 +1,14 @@
 import type { Core } from './certificate.ts';
 import type { Columns } from '../../history/columns.ts';
 import { FAIL } from '../../history/operation.ts';
-import type { Part } from './partition.ts';
+import type { HistoryPart } from './partition.ts';
 import type { LinearizabilityResult } from './result.ts';
 
 /**
  * Splits a history by objects into at most `count` parts with similar numbers of operations. Deterministic on every
  * machine.
  */
-export function partsOf(columns: Columns, count: number): readonly Part[] {
+export function partsOf(columns: Columns, count: number): readonly HistoryPart[] {
   const sizes = new Int32Array(columns.keys.length + 1);
   for (let row = 0; row < columns.length; row++) sizes[columns.key[row]! + 1]!++;
   const loads = new Float64Array(count);
@@ -33,7 +33,7 @@ export function partsOf(columns: Columns, count: number): readonly Part[] {
 }
 
 /** @param moved position in the part of each position in the whole history */
-function partAt(columns: Columns, rows: Int32Array, moved: Int32Array): Part {
+function partAt(columns: Columns, rows: Int32Array, moved: Int32Array): HistoryPart {
   const { length } = rows;
   const values = new Renumbering(columns.values);
   const keys = new Renumbering(columns.keys);
@@ -87,7 +87,10 @@ class Renumbering {
 }
 
 /** Merges the findings on the parts of a history. */
-export function joinFindings(parts: readonly Part[], found: readonly LinearizabilityResult[]): LinearizabilityResult {
+export function joinFindings(
+  parts: readonly HistoryPart[],
+  found: readonly LinearizabilityResult[],
+): LinearizabilityResult {
   const exercised: Record<string, number> = {};
   const fallbacks = new Map<string, number>();
   for (const findings of found) {

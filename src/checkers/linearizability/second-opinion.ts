@@ -147,7 +147,7 @@ function opinionOn(
     return {
       verdict: 'unknown',
       exercised,
-      reason: `Porcupine's step budget was exhausted on ${undecided} of ${objects.length} objects. Raise --steps (\`stepBudget\`), or use the built-in engine`,
+      reason: `Porcupine's step budget was exhausted on ${undecided} of ${objects.length} objects. Raise --steps (\`stepBudget\`), or use the built-in checker`,
     };
   if (vacuous !== undefined) return { verdict: 'vacuous', exercised, reason: vacuous };
   const orders = objects.map((object) => orderOf(object, spec, initial, columns.values));

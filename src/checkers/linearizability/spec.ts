@@ -173,7 +173,7 @@ export interface SeparateValues {
 }
 
 /** A pair: a list with exactly two elements. */
-export function pairOf(expected: string): Shape {
+export function asPair(expected: string): Shape {
   return { expected, fits: (value) => Array.isArray(value) && value.length === 2 };
 }
 

@@ -3,11 +3,11 @@
 // spec hints.
 import { type CallTable, NEVER, UNKNOWN } from './call-table.ts';
 import type { Call, Spec } from './spec.ts';
-import { isBuiltIn } from './specs/catalog.ts';
+import { isBuiltInSpec } from './specs/catalog.ts';
 import { HintError, isSameState, keyed } from './states.ts';
 
 /** An order that a checker proposes. */
-export interface Linearization {
+export interface ProposedOrder {
   /** The rows of the calls that took effect. */
   readonly rows: ArrayLike<number>;
   /** Selects the states to continue with, where `step` returns several for a row. Default: the first. */
@@ -27,7 +27,7 @@ export function verifyOrder(
   initial: unknown,
   calls: CallTable,
   values: readonly unknown[],
-  { rows, choose = (_, states) => states.slice(0, 1), replay }: Linearization,
+  { rows, choose = (_, states) => states.slice(0, 1), replay }: ProposedOrder,
 ): void {
   const callAt = (row: number): Call => {
     const known = calls.result[row] !== UNKNOWN;
@@ -46,7 +46,7 @@ export function verifyOrder(
   const isPossible = replay?.(order()) ?? step;
   const invalid = (problem: string): Error => {
     const finding = `the order that the checker found ${problem}`;
-    return isBuiltIn(spec) ? new Error(`spec ${spec.name}: ${finding}`) : HintError.contradiction(spec, finding);
+    return isBuiltInSpec(spec) ? new Error(`spec ${spec.name}: ${finding}`) : HintError.contradiction(spec, finding);
   };
 
   const isPlaced = new Uint8Array(calls.length);

@@ -1,4 +1,4 @@
-import { type Attempt, OutcomeLog } from '../../history/outcome-log.ts';
+import { type LoggedAttempt, OutcomeLog } from '../../history/outcome-log.ts';
 import { words } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import type { Guarantee } from '../core/guarantee.ts';
@@ -68,7 +68,7 @@ function checkSuccess(windows: Windows, { scope = 'overall' }: SuccessOptions): 
   const lasts = underFaults({ ...windows, faults });
   const anomalies: Anomaly[] = [];
   const untested: string[] = [];
-  const report = (kind: string, text: Sentence, attempts: readonly Attempt[], counts: OutcomeCounts): void => {
+  const report = (kind: string, text: Sentence, attempts: readonly LoggedAttempt[], counts: OutcomeCounts): void => {
     const first = attempts.reduce((a, b) => (b.index < a.index ? b : a));
     anomalies.push({ kind, ...sentence`${text} (${describeFailures(counts)}); the first was ${citeAttempt(first)}` });
   };
@@ -109,7 +109,7 @@ export function whyNoFault({ faults, unrecognized }: Windows): string | undefine
     : `the history records no known fault; rename ${unrecognized.join(', ')} to start-KIND or stop-KIND with --rename`;
 }
 
-export function citeAttempt(attempt: Attempt): Sentence {
+export function citeAttempt(attempt: LoggedAttempt): Sentence {
   return cite.operation(attempt, attempt.f);
 }
 

@@ -2,7 +2,7 @@ import { declarationsIn, type OperationClass } from '../../history/declarations.
 import { errorName } from '../../history/error-names.ts';
 import { faultEventOf, type FaultInterval, pairFaults } from '../../history/fault-intervals.ts';
 import { isMarker, readFaultNames } from '../../history/fault-names.ts';
-import type { Attempt, OutcomeLog } from '../../history/outcome-log.ts';
+import type { LoggedAttempt, OutcomeLog } from '../../history/outcome-log.ts';
 import { groupBy } from '../../support/group-by.ts';
 
 /** Selects which operations count as progress, and which failures count as valid answers. */
@@ -15,9 +15,9 @@ export interface ProgressOptions {
   readonly operations?: Readonly<Record<string, Pick<OperationClass, 'access' | 'rejections'>>>;
 }
 
-/** The operations that were invoked in some consecutive phases (see `Attempt`). */
-export interface Window {
-  readonly attempts: readonly Attempt[];
+/** The operations that were invoked in some consecutive phases (see `LoggedAttempt`). */
+export interface FaultWindow {
+  readonly attempts: readonly LoggedAttempt[];
   /**
    * The window's last phase. An operation that completes after this phase does not count as a success in the window.
    */
@@ -29,22 +29,22 @@ export interface Window {
 /** A fault with the operations during and after it. */
 export interface FaultWindows {
   readonly fault: FaultInterval;
-  readonly during: Window;
+  readonly during: FaultWindow;
   /**
    * The window from the fault's end to the next nemesis action. Undefined if the fault never ends, or ends while
    * another fault is active.
    */
-  readonly after: Window | undefined;
+  readonly after: FaultWindow | undefined;
 }
 
 /** The operations of a history, arranged by its faults. */
 export interface Windows {
-  readonly attempts: readonly Attempt[];
+  readonly attempts: readonly LoggedAttempt[];
   readonly faults: readonly FaultWindows[];
   /** Names of nemesis entries whose effect is unknown. */
   readonly unrecognized: readonly string[];
   /** Whether an operation succeeded, or failed with an expected error. */
-  readonly isAnswered: (attempt: Attempt) => boolean;
+  readonly isAnswered: (attempt: LoggedAttempt) => boolean;
   /** Whether an operation declares rejections, meaning that it can fail even in a healthy system. */
   readonly hasRejections: (f: string) => boolean;
 }
@@ -58,7 +58,7 @@ export function windowsOf(log: OutcomeLog, options: ProgressOptions): Windows {
     .filter(({ f }) => options.fs?.includes(f) !== false && declared.get(f)?.access !== 'local');
   const byPhase = groupBy(attempts, ({ from }) => from);
   /** The window between two entries, by their positions. */
-  const between = (first: number, last: number, fromNanos: number): Window => ({
+  const between = (first: number, last: number, fromNanos: number): FaultWindow => ({
     attempts: Array.from({ length: Math.max(0, last - first) }, (_, i) => byPhase.get(first + 1 + i) ?? []).flat(),
     last,
     fromNanos,
@@ -100,12 +100,14 @@ export function windowsOf(log: OutcomeLog, options: ProgressOptions): Windows {
 }
 
 /** The attempts by operation, sorted by name. */
-export function byOperation(attempts: readonly Attempt[]): readonly (readonly [f: string, readonly Attempt[]])[] {
+export function byOperation(
+  attempts: readonly LoggedAttempt[],
+): readonly (readonly [f: string, readonly LoggedAttempt[]])[] {
   return [...groupBy(attempts, ({ f }) => f)].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 /** The time of the first answer in a window; undefined if there is none. */
-export function firstAnswerNanos({ attempts, last }: Window, { isAnswered }: Windows): number | undefined {
+export function firstAnswerNanos({ attempts, last }: FaultWindow, { isAnswered }: Windows): number | undefined {
   const first = attempts.reduce(
     (min, attempt) => (attempt.to <= last && isAnswered(attempt) ? Math.min(min, attempt.toNanos) : min),
     Infinity,
@@ -117,8 +119,8 @@ export function firstAnswerNanos({ attempts, last }: Window, { isAnswered }: Win
  * Maps each operation that was invoked during a fault to that fault's last phase. If several faults were active, the
  * latest-ending fault counts.
  */
-export function underFaults({ faults }: Windows): ReadonlyMap<Attempt, number> {
-  const lasts = new Map<Attempt, number>();
+export function underFaults({ faults }: Windows): ReadonlyMap<LoggedAttempt, number> {
+  const lasts = new Map<LoggedAttempt, number>();
   for (const { during } of faults)
     for (const attempt of during.attempts) lasts.set(attempt, Math.max(lasts.get(attempt) ?? 0, during.last));
   return lasts;

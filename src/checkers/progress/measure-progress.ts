@@ -1,12 +1,12 @@
 import type { History } from '../../history/history.ts';
-import { type Attempt, OutcomeLog } from '../../history/outcome-log.ts';
+import { type LoggedAttempt, OutcomeLog } from '../../history/outcome-log.ts';
 import {
   byOperation,
+  type FaultWindow,
   type FaultWindows,
   firstAnswerNanos,
   type ProgressOptions,
   underFaults,
-  type Window,
   type Windows,
   windowsOf,
 } from './fault-windows.ts';
@@ -91,7 +91,10 @@ export function progressOf(log: OutcomeLog, options: ProgressOptions): Progress 
 }
 
 /** @param lastOf the last phase in which an operation counts as `ok` */
-export function countOutcomes(attempts: readonly Attempt[], lastOf: (attempt: Attempt) => number): OutcomeCounts {
+export function countOutcomes(
+  attempts: readonly LoggedAttempt[],
+  lastOf: (attempt: LoggedAttempt) => number,
+): OutcomeCounts {
   const counts = { invoked: 0, ok: 0, fail: 0, info: 0, late: 0 };
   for (const attempt of attempts) {
     counts.invoked += attempt.count;
@@ -101,7 +104,7 @@ export function countOutcomes(attempts: readonly Attempt[], lastOf: (attempt: At
 }
 
 function faultProgress({ fault, during, after }: FaultWindows, windows: Windows, hasTimes: boolean): FaultProgress {
-  const recoveryIn = (window: Window): Recovery => {
+  const recoveryIn = (window: FaultWindow): Recovery => {
     const first = firstAnswerNanos(window, windows);
     return {
       invoked: window.attempts.reduce((sum, { count }) => sum + count, 0),

@@ -1,5 +1,5 @@
 import { HistoryError } from '../../history/history-error.ts';
-import { type Attempt, OutcomeLog } from '../../history/outcome-log.ts';
+import { type LoggedAttempt, OutcomeLog } from '../../history/outcome-log.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
@@ -7,10 +7,10 @@ import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { citeAttempt, citeFault, type ProgressGuarantee, whyNoFault } from '../progress/check-progress.ts';
 import {
   byOperation,
+  type FaultWindow,
   type FaultWindows,
   firstAnswerNanos,
   type ProgressOptions,
-  type Window,
   type Windows,
   windowsOf,
 } from '../progress/fault-windows.ts';
@@ -24,9 +24,9 @@ export interface RecoveryOptions extends ProgressOptions {
 /** A period in which requests got no answer. */
 interface Outage {
   /** The first unanswered request of the outage. */
-  readonly first: Attempt;
+  readonly first: LoggedAttempt;
   /** A request that failed or was still waiting after the limit. */
-  readonly witness: Attempt;
+  readonly witness: LoggedAttempt;
   /** From the first request to the last moment at which a request is known to have been unanswered. */
   readonly nanos: number;
 }
@@ -112,11 +112,15 @@ function checkRecovery(windows: Windows, maxMicros: number): Verdict {
  */
 function findLateness(
   fault: FaultWindows['fault'],
-  after: Window,
+  after: FaultWindow,
   windows: Windows,
   maxMicros: number,
 ): { readonly proven: readonly Anomaly[]; readonly doubtful: readonly Anomaly[] } {
-  const reportOutage = (what: Sentence, attempts: readonly Attempt[], isEverything = false): readonly Anomaly[] => {
+  const reportOutage = (
+    what: Sentence,
+    attempts: readonly LoggedAttempt[],
+    isEverything = false,
+  ): readonly Anomaly[] => {
     const outage = findOutage({ ...after, attempts }, windows, maxMicros * NANOS_PER_MICRO, isEverything);
     if (outage === undefined) return [];
     const { first, witness, nanos } = outage;
@@ -124,11 +128,11 @@ function findLateness(
     const text = sentence`no ${what} succeeded for ${length} from ${cite.time(first.fromNanos)}, although ${citeFault(fault)} had ended; ${citeWitness(witness, maxMicros)}`;
     return [{ kind: 'outage', ...text }];
   };
-  const checkKind = (f: string, attempts: readonly Attempt[], isEverything = false): readonly Anomaly[] => {
+  const checkKind = (f: string, attempts: readonly LoggedAttempt[], isEverything = false): readonly Anomaly[] => {
     const late = reportLateRecovery(f, fault, { ...after, attempts }, windows, maxMicros);
     return late.length > 0 ? late : reportOutage(sentence`${f}`, attempts, isEverything);
   };
-  const checkParts = (attempts: readonly Attempt[]): readonly Anomaly[] => {
+  const checkParts = (attempts: readonly LoggedAttempt[]): readonly Anomaly[] => {
     const late = byOperation(attempts).flatMap(([f, some]) => checkKind(f, some));
     if (late.length > 0) return late;
     return [...groupBy(attempts, ({ node, client }) => node ?? client).values()].flatMap((some) => {
@@ -141,7 +145,7 @@ function findLateness(
   };
   const overall = checkKind('operation', after.attempts, true);
   if (overall.length > 0) return { proven: overall, doubtful: [] };
-  const isExplained = ({ outcome, errors }: Attempt): boolean => outcome !== 'fail' || errors.length > 0;
+  const isExplained = ({ outcome, errors }: LoggedAttempt): boolean => outcome !== 'fail' || errors.length > 0;
   const proven = checkParts(after.attempts.filter(isExplained));
   if (proven.length > 0) return { proven, doubtful: [] };
   return {
@@ -154,7 +158,7 @@ function findLateness(
 function reportLateRecovery(
   f: string,
   fault: FaultWindows['fault'],
-  window: Window,
+  window: FaultWindow,
   windows: Windows,
   maxMicros: number,
 ): readonly Anomaly[] {
@@ -178,7 +182,7 @@ function reportLateRecovery(
   return [{ kind: 'slow-recovery', ...sentence`the first ${f} succeeded ${elapsed} ${ended}` }];
 }
 
-function citeWitness(witness: Attempt, maxMicros: number): Sentence {
+function citeWitness(witness: LoggedAttempt, maxMicros: number): Sentence {
   return sentence`${citeAttempt(witness)} was unsuccessful or pending after the limit of ${cite.duration(maxMicros)}`;
 }
 
@@ -189,7 +193,7 @@ function citeWitness(witness: Attempt, maxMicros: number): Sentence {
  *   outage, since the system answered other requests in the meantime.
  */
 function findOutage(
-  { attempts, toNanos }: Window,
+  { attempts, toNanos }: FaultWindow,
   { isAnswered }: Windows,
   maxNanos: number,
   isEverything: boolean,
@@ -202,14 +206,14 @@ function findOutage(
   let next = 0;
   for (const answer of [...answers, undefined]) {
     const until = answer?.toNanos ?? toNanos;
-    const unanswered: Attempt[] = [];
+    const unanswered: LoggedAttempt[] = [];
     for (; next < requests.length && requests[next]!.fromNanos < until; next++)
       if (requests[next]!.fromNanos >= answeredUntil) unanswered.push(requests[next]!);
     answeredUntil = Math.max(answeredUntil, answer?.lastNanos ?? toNanos);
     const [first] = unanswered;
     if (first === undefined || (unanswered.length === 1 && !isEverything)) continue;
     const deadline = first.fromNanos + maxNanos;
-    const endOf = (attempt: Attempt): number => Math.min(attempt.toNanos, until);
+    const endOf = (attempt: LoggedAttempt): number => Math.min(attempt.toNanos, until);
     // Ignore requests that began after the deadline and were answered. They don't show that the system was down at the
     // deadline.
     const late = unanswered.filter((one) => endOf(one) > deadline && (!isAnswered(one) || one.fromNanos <= deadline));

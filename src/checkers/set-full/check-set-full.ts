@@ -9,7 +9,7 @@ import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
 import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
-import { listOf, resultOf, withOtherType } from '../core/operations/values.ts';
+import { resultOf, returnedList, withOtherType } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf, type Violated } from '../core/verdict.ts';
 
 const MAX_LISTED = 5;
@@ -191,7 +191,7 @@ class SetCheck implements IncrementalCheck {
   /** Checks one read for duplicate, unexpected and aborted elements, and marks the elements it returned as seen. */
   #scan(read: Invocation): void {
     const unexpected = new Set<unknown>();
-    for (const value of listOf(resultOf(read))) {
+    for (const value of returnedList(resultOf(read))) {
       const identity = identityOf(value);
       const element = this.#elements.get(identity);
       if (element === undefined) {
@@ -292,12 +292,12 @@ export function stableLatencies(history: History): readonly number[] {
     if (add.outcome === 'ok') know(identityOf(add.invoke.value), resultOf(add).time);
   const reads = history.of('read').filter(({ outcome }) => outcome === 'ok');
   for (const read of reads)
-    for (const element of listOf(resultOf(read))) know(identityOf(element), resultOf(read).time);
+    for (const element of returnedList(resultOf(read))) know(identityOf(element), resultOf(read).time);
 
   const latencies: number[] = [];
   let stable: readonly unknown[] | undefined;
   for (const read of reads.toReversed()) {
-    const found = new Set(listOf(resultOf(read)).map(identityOf));
+    const found = new Set(returnedList(resultOf(read)).map(identityOf));
     stable = (stable ?? [...found]).filter((element) => {
       if (found.has(element)) return true;
       latencies.push(Math.max(0, Math.floor((read.invoke.time - knownNanos.get(element)!) / NANOS_PER_MILLI)));

@@ -1,13 +1,13 @@
 import { sameValue } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { listOf, resultOf } from '../core/operations/values.ts';
+import { resultOf, returnedList } from '../core/operations/values.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
-import { type Item, precedes, type Reader, START } from './readers.ts';
+import { type Item, precedes, START, type StreamReader } from './readers.ts';
 
 /** The first delivery of an item to a reader. */
 interface Delivery {
-  readonly reader: Reader;
+  readonly reader: StreamReader;
   readonly by: Invocation;
   readonly item: Item;
   /** The index in the reader's steps. */
@@ -33,7 +33,7 @@ interface Conflict {
 }
 
 /** The readers whose position is the end of the log so far, each with the index of its next step. */
-type Cursors = Map<Reader, number>;
+type Cursors = Map<StreamReader, number>;
 
 /**
  * Reconstructs the log by finding an item order that agrees with real time and with every reader, or explains why no
@@ -51,11 +51,11 @@ export class ItemOrder {
   /** The number of acknowledged items that a reader had to receive at their position. */
   expected = 0;
   readonly #atLeastOnce: boolean;
-  readonly #readers: readonly Reader[];
+  readonly #readers: readonly StreamReader[];
   readonly #byPublish: readonly Item[];
   readonly #byProof: readonly Item[];
   /** The readers whose starting position is unknown, sorted by when their first fetch completed. */
-  readonly #floating: readonly Reader[];
+  readonly #floating: readonly StreamReader[];
   /**
    * The first `#proven` items of `#byProof` are already in the log, and the first `#started` readers of `#floating`
    * have started.
@@ -67,10 +67,10 @@ export class ItemOrder {
    * Readers that have already been reported in a conflict. They are ignored from then on, so that one bug is not
    * reported again for every later item.
    */
-  readonly #dropped = new Set<Reader>();
+  readonly #dropped = new Set<StreamReader>();
   #run: Placement[] = [];
 
-  constructor(items: readonly Item[], readers: readonly Reader[], atLeastOnce: boolean) {
+  constructor(items: readonly Item[], readers: readonly StreamReader[], atLeastOnce: boolean) {
     this.#atLeastOnce = atLeastOnce;
     this.#readers = readers;
     this.#byPublish = items.toSorted((a, b) => startOf(a.publish) - startOf(b.publish));
@@ -216,15 +216,15 @@ export class ItemOrder {
 }
 
 /** Whether an item is the first that a reader with an unknown position received. */
-function startsWith(reader: Reader, item: Item): boolean {
+function startsWith(reader: StreamReader, item: Item): boolean {
   return reader.after === undefined && previousOf(deliveryOf(item, reader)) === undefined;
 }
 
-function startedBefore({ publish }: Item): (reader: Reader) => boolean {
+function startedBefore({ publish }: Item): (reader: StreamReader) => boolean {
   return ({ first }) => endOf(first) < startOf(publish);
 }
 
-function deliveryOf(item: Item, reader: Reader): Delivery {
+function deliveryOf(item: Item, reader: StreamReader): Delivery {
   const step = reader.ranks.get(item)!;
   return { reader, item, step, by: reader.steps[step]!.by };
 }
@@ -237,7 +237,7 @@ function moreCredible(a: Delivery, b: Delivery): Delivery {
 }
 
 /** The item that the reader received before this one, or else its initial position. */
-function previousOf({ reader: { steps, after }, step }: Delivery): Reader['after'] {
+function previousOf({ reader: { steps, after }, step }: Delivery): StreamReader['after'] {
   for (let i = step - 1; i >= 0; i--) if (steps[i]!.item !== undefined) return steps[i]!.item;
   return after;
 }
@@ -336,7 +336,7 @@ function skipped(item: Item, { by, item: later }: Delivery): Conflict {
 function known(item: Item): Sentence {
   const { proof, value } = item;
   if (proof.invoke.f === 'publish') return sentence`${proof} was acknowledged`;
-  return listOf(resultOf(proof)).some((one) => sameValue(one, value))
+  return returnedList(resultOf(proof)).some((one) => sameValue(one, value))
     ? sentence`${proof} returned ${name(item)}`
     : sentence`${proof} resumed after ${name(item)}`;
 }

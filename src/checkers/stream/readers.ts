@@ -6,7 +6,7 @@ import { isFields } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
 import { finalReads } from '../core/operations/final-reads.ts';
-import { invalidValue, listOf, resultOf } from '../core/operations/values.ts';
+import { invalidValue, resultOf, returnedList } from '../core/operations/values.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
 
 /** An item that is in the stream. It was appended between the start of `publish` and the end of `proof`. */
@@ -18,28 +18,28 @@ export interface Item {
   /** The earliest completed proof of the item: a successful publish, or a fetch that returned or resumed after it. */
   proof: Invocation;
   /** `readers` received the item, and `resumers` resumed reading after it. */
-  readonly readers: Reader[];
-  readonly resumers: Reader[];
+  readonly readers: StreamReader[];
+  readonly resumers: StreamReader[];
 }
 
 /**
  * The first delivery of an item to a reader. A step without an item is a final fetch that reached the end of the
  * stream.
  */
-export interface Step {
+export interface FirstDelivery {
   readonly by: Invocation;
   readonly item: Item | undefined;
 }
 
 /** A subscription, with duplicate and never-published items filtered out. */
-export interface Reader {
+export interface StreamReader {
   /**
    * The position that the reader started from. Undefined if all that is known is that the position existed when `first`
    * completed.
    */
   readonly after: Item | typeof START | undefined;
   readonly first: Invocation;
-  readonly steps: readonly Step[];
+  readonly steps: readonly FirstDelivery[];
   /** The position of each received item in `steps`. */
   readonly ranks: ReadonlyMap<Item, number>;
 }
@@ -73,7 +73,7 @@ export function precedes(a: Item, b: Item): boolean {
 
 /** The items and readers of a stream. Reports the anomalies that do not depend on the order of items. */
 export class Readers {
-  readonly all: readonly Reader[];
+  readonly all: readonly StreamReader[];
   /** The number of fetched items, and how many of them the subscription had already received. */
   readonly counts: { delivered: number; duplicates: number } = { delivered: 0, duplicates: 0 };
   /** Whether a consumer resumed after something that was never published. */
@@ -98,16 +98,16 @@ export class Readers {
     return [...this.#items.values()];
   }
 
-  #read({ after: position, fetches }: Subscription, atLeastOnce: boolean): Reader {
+  #read({ after: position, fetches }: Subscription, atLeastOnce: boolean): StreamReader {
     const first = fetches[0]!.by;
     const resumed = position === START || position === undefined ? undefined : this.#prove(position, first);
     if (resumed === undefined && position !== START && position !== undefined) {
       this.hasUnknownPosition ||= !this.#publishes.has(identityOf(position));
       this.#reportAbsent(position, first, sentence`${first} resumed after ${cite.literal(position)}`);
     }
-    const steps: Step[] = [];
+    const steps: FirstDelivery[] = [];
     const ranks = new Map<Item, number>();
-    const reader: Reader = { after: position === START ? START : resumed, first, steps, ranks };
+    const reader: StreamReader = { after: position === START ? START : resumed, first, steps, ranks };
     resumed?.resumers.push(reader);
     for (const { by, items, isAtEnd } of fetches) {
       if (isAtEnd) steps.push({ by, item: undefined });
@@ -192,7 +192,7 @@ function subscriptionsOf(history: History): readonly Subscription[] {
       subscribe(invoke.process, outcome === 'ok' ? position : undefined);
     }
     if (outcome !== 'ok') continue;
-    const items = listOf(resultOf(by));
+    const items = returnedList(resultOf(by));
     current.get(invoke.process)!.push({ by, items, isAtEnd: items.length === 0 && finals.has(by) });
   }
   return subscriptions.filter(({ fetches }) => fetches.length > 0);

@@ -9,7 +9,14 @@ import { UnknownCommits } from './key-state.ts';
 import { externalLevel, parseTimestampLevel, type TimestampLevel } from './level.ts';
 import { isPlainlyConsistent, TimestampedBuilder, type TimestampedColumns } from './plain-order.ts';
 import { compareEvents, listEvents, Sweep, type TimestampEvent } from './sweep.ts';
-import { type Access, introduce, name, readTimestamped, type TimestampedOperation, Writers } from './timestamped.ts';
+import {
+  introduceTimestamped,
+  type KeyAccess,
+  name,
+  readTimestamped,
+  type TimestampedOperation,
+  Writers,
+} from './timestamped.ts';
 
 /**
  * Checks serializability or snapshot isolation, including their session and real-time forms, of transactions that
@@ -99,7 +106,7 @@ function buildVerdict(
 function findStaleReads(operations: readonly TimestampedOperation[]): readonly Anomaly[] {
   const findings = new Findings();
   const completed = operations.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.completedAt - b.completedAt);
-  const newest = new Map<unknown, { readonly by: TimestampedOperation; readonly write: Access }>();
+  const newest = new Map<unknown, { readonly by: TimestampedOperation; readonly write: KeyAccess }>();
   let next = 0;
   for (const reader of operations.filter(({ kind }) => kind === 'strong-read')) {
     while (completed[next]!.completedAt < reader.invokedAt) {
@@ -116,7 +123,7 @@ function findStaleReads(operations: readonly TimestampedOperation[]): readonly A
       const { by, write } = missed;
       findings.add(by.invoke.process === reader.invoke.process ? 'missed-own-write' : 'stale-read', () => {
         const verb = write[0] === 'append' ? sentence`appended` : sentence`wrote`;
-        return sentence`${introduce(by)} ${verb} ${cite.literal(write[2])} to key ${cite.key(key)}, and was acknowledged${describeGap(by.completion!, reader.invoke)} before ${introduce(reader)} began. Yet ${name(reader)} read key ${cite.key(key)} as ${cite.literal(value)}`;
+        return sentence`${introduceTimestamped(by)} ${verb} ${cite.literal(write[2])} to key ${cite.key(key)}, and was acknowledged${describeGap(by.completion!, reader.invoke)} before ${introduceTimestamped(reader)} began. Yet ${name(reader)} read key ${cite.key(key)} as ${cite.literal(value)}`;
       });
     }
   }
@@ -125,7 +132,7 @@ function findStaleReads(operations: readonly TimestampedOperation[]): readonly A
   return findings.all().toSorted((a, b) => Number(b.kind === 'stale-read') - Number(a.kind === 'stale-read'));
 }
 
-function shows(result: unknown, [f, , written]: Access): boolean {
+function shows(result: unknown, [f, , written]: KeyAccess): boolean {
   const values: readonly unknown[] = f === 'append' && Array.isArray(result) ? result : [result];
   return values.some((value) => identityOf(value) === identityOf(written));
 }

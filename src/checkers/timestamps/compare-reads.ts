@@ -2,7 +2,14 @@ import { identityOf } from '../../history/canonical.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import type { Findings } from '../core/findings.ts';
 import type { KeyState, UnknownCommits, Version } from './key-state.ts';
-import { type Access, indexOf, introduce, name, type TimestampedOperation, type Writers } from './timestamped.ts';
+import {
+  indexOf,
+  introduceTimestamped,
+  type KeyAccess,
+  name,
+  type TimestampedOperation,
+  type Writers,
+} from './timestamped.ts';
 
 export interface ReadContext {
   readonly writers: Writers;
@@ -18,7 +25,7 @@ interface TimestampedRead {
   readonly key: unknown;
   readonly value: unknown;
   readonly bound: number;
-  readonly own: readonly Access[];
+  readonly own: readonly KeyAccess[];
   readonly state: KeyState;
 }
 
@@ -36,7 +43,7 @@ function report(
   focus?: number,
 ): void {
   findings.add(kind, () => ({
-    ...sentence`${introduce(operation)} read key ${cite.key(key)} as ${cite.literal(value, focus)}, ${what()}`,
+    ...sentence`${introduceTimestamped(operation)} read key ${cite.key(key)} as ${cite.literal(value, focus)}, ${what()}`,
     operations:
       other === undefined || other === operation ? [indexOf(operation)] : [indexOf(other), indexOf(operation)],
   }));
@@ -44,12 +51,12 @@ function report(
 
 function reportMissing(context: ReadContext, read: TimestampedRead, { value, by }: Version, focus?: number): void {
   const what = (): Sentence =>
-    sentence`which is missing the value ${cite.literal(value)} that ${introduce(by)} committed before that read's timestamp`;
+    sentence`which is missing the value ${cite.literal(value)} that ${introduceTimestamped(by)} committed before that read's timestamp`;
   report(context, 'missing-commit', read, by, what, focus);
 }
 
 /** Compares reads of registers with the newest commit below their bound. */
-export class RegisterReads {
+export class RegisterReadCheck {
   readonly #context: ReadContext;
 
   constructor(context: ReadContext) {
@@ -89,7 +96,13 @@ export class RegisterReads {
     if (writer === undefined)
       return report(this.#context, 'thin-air', read, undefined, () => sentence`which nobody wrote`);
     if (writer.outcome === 'fail')
-      return report(this.#context, 'aborted-read', read, writer, () => sentence`which ${introduce(writer)} wrote`);
+      return report(
+        this.#context,
+        'aborted-read',
+        read,
+        writer,
+        () => sentence`which ${introduceTimestamped(writer)} wrote`,
+      );
     if (writer.outcome === 'ok') {
       if (newest !== undefined && writer !== operation && writer.timestamp < bound)
         return reportMissing(this.#context, read, newest);
@@ -98,7 +111,7 @@ export class RegisterReads {
         'future-commit',
         read,
         writer,
-        () => sentence`which ${introduce(writer)} had not committed at that read's timestamp`,
+        () => sentence`which ${introduceTimestamped(writer)} had not committed at that read's timestamp`,
       );
     }
     if (state.versions.some((version) => version.by === writer)) return reportMissing(this.#context, read, newest!);
@@ -122,7 +135,7 @@ export class RegisterReads {
       read,
       writer,
       () =>
-        sentence`which ${introduce(writer)} wrote; other reads and real time place that commit above ${writer.scale.cite(after)}, so either ${name(writer)} is too new for this read or a newer write is missing`,
+        sentence`which ${introduceTimestamped(writer)} wrote; other reads and real time place that commit above ${writer.scale.cite(after)}, so either ${name(writer)} is too new for this read or a newer write is missing`,
     );
   }
 
@@ -222,7 +235,7 @@ export class ListReads {
         'aborted-read',
         read,
         writer,
-        () => sentence`which includes ${cite.literal(element)} from ${introduce(writer)}`,
+        () => sentence`which includes ${cite.literal(element)} from ${introduceTimestamped(writer)}`,
         i,
       );
     if (writer.outcome === 'ok') {
@@ -233,7 +246,7 @@ export class ListReads {
           read,
           writer,
           () =>
-            sentence`which includes ${cite.literal(element)} from ${introduce(writer)}, not yet committed at that read's timestamp`,
+            sentence`which includes ${cite.literal(element)} from ${introduceTimestamped(writer)}, not yet committed at that read's timestamp`,
           i,
         );
       return this.#disordered(read, list, i, writer);
@@ -255,7 +268,8 @@ export class ListReads {
     const earlier = state.longestRead;
     state.insert(index, list[i], writer);
     this.#context.requireOthers(writer);
-    const includes = (): Sentence => sentence`which includes ${cite.literal(list[i])} from ${introduce(writer)}`;
+    const includes = (): Sentence =>
+      sentence`which includes ${cite.literal(list[i])} from ${introduceTimestamped(writer)}`;
     if (window.after >= window.before) {
       const what = (): Sentence =>
         sentence`${includes()}; the reads require a commit timestamp below ${writer.scale.cite(window.before)} for it, but other reads and real time require one above ${writer.scale.cite(window.after)}`;
@@ -267,7 +281,7 @@ export class ListReads {
         'missing-commit',
         read,
         earlier,
-        () => sentence`${includes()} at a position where ${introduce(earlier)} did not see it`,
+        () => sentence`${includes()} at a position where ${introduceTimestamped(earlier)} did not see it`,
         i,
       );
   }
@@ -280,7 +294,7 @@ export class ListReads {
 
   #disordered(read: TimestampedRead, list: readonly unknown[], i: number, by: TimestampedOperation): void {
     const what = (): Sentence =>
-      sentence`in which ${cite.literal(list[i])} from ${introduce(by)} is out of commit timestamp order`;
+      sentence`in which ${cite.literal(list[i])} from ${introduceTimestamped(by)} is out of commit timestamp order`;
     report(this.#context, 'commit-order', read, by, what, i);
   }
 }

@@ -3,7 +3,7 @@ import type { Findings } from '../core/findings.ts';
 import type { RespectedOrder } from '../isolation/cycle-search.ts';
 import { describeGap } from '../isolation/describe.ts';
 import type { TimestampEvent } from './sweep.ts';
-import { type Floor, indexOf, introduce, type TimestampedOperation } from './timestamped.ts';
+import { type Floor, indexOf, introduceTimestamped, type TimestampedOperation } from './timestamped.ts';
 
 /**
  * Tracks floors. An operation's floor is the highest commit timestamp among the operations that completed before it
@@ -78,7 +78,7 @@ export function checkFloor(
   if (timestamp < at || (isSnapshot && timestamp === at)) return;
   findings.add('stale-order', () => {
     const session = order === 'session' ? sentence` on the same client` : sentence``;
-    const sequence = sentence`${introduce(by)} completed${describeGap(by.completion!, operation.invoke)} before ${introduce(operation)} began${session}`;
+    const sequence = sentence`${introduceTimestamped(by)} completed${describeGap(by.completion!, operation.invoke)} before ${introduceTimestamped(operation)} began${session}`;
     const seen =
       by.kind === 'read-write' ? sentence`` : sentence`, and had seen a commit at ${by.scale.cite(timestamp)}`;
     const field = what === 'read' ? sentence`start timestamp` : sentence`timestamp`;

@@ -1,5 +1,5 @@
 import type { RespectedOrder } from '../isolation/cycle-search.ts';
-import { baseOf, IsolationError, type IsolationLevel, orderOf, parseLevel } from '../isolation/level.ts';
+import { baseOf, IsolationError, type IsolationLevel, parseLevel, respectedOrderOf } from '../isolation/level.ts';
 
 /** A consistency level that timestamps can decide. */
 export interface TimestampLevel {
@@ -23,7 +23,7 @@ export function parseTimestampLevel(given: string): TimestampLevel {
     throw new IsolationError(
       `timestamps cannot check ${name}; they support serializable and snapshot-isolation with their strict, strong and strong-session forms`,
     );
-  return { name, base, order: orderOf(name) };
+  return { name, base, order: respectedOrderOf(name) };
 }
 
 /**

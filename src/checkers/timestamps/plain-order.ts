@@ -3,7 +3,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { doubled } from '../../history/value-column.ts';
 import type { Exercised } from '../core/verdict.ts';
 import type { TimestampLevel } from './level.ts';
-import { type Access, accessesOf, isStrongRead, TimestampScale } from './timestamped.ts';
+import { isStrongRead, type KeyAccess, keyAccessesOf, TimestampScale } from './timestamped.ts';
 
 const READ_WRITE = 0;
 const STRONG_READ = 1;
@@ -19,7 +19,7 @@ export interface TimestampedColumns {
   /** Positions in the history. */
   readonly invokedAt: Int32Array;
   readonly completedAt: Int32Array;
-  readonly accesses: readonly (readonly Access[])[];
+  readonly accesses: readonly (readonly KeyAccess[])[];
   /** Key numbers of the accesses of operation n are at `keyStart[n] .. keyStart[n + 1] - 1` of `keyNumber`. */
   readonly keyStart: Int32Array;
   readonly keyNumber: Int32Array;
@@ -43,7 +43,7 @@ export class TimestampedBuilder {
   readonly #open = new Map<number, Open>();
   readonly #keys = new KeyNumbers();
   readonly #scale = new TimestampScale();
-  readonly #accesses: (readonly Access[])[] = [];
+  readonly #accesses: (readonly KeyAccess[])[] = [];
   readonly #counts: [commits: number, strong: number, stale: number] = [0, 0, 0];
   #unknownOutcomes = 0;
   #reads = 0;
@@ -105,7 +105,7 @@ export class TimestampedBuilder {
   /** Counts an operation that has no timestamp. */
   #note({ f, value }: Operation, isUnknown: boolean): void {
     if (isUnknown) this.#unknownOutcomes++;
-    this.#keys.note(accessesOf(f, value));
+    this.#keys.note(keyAccessesOf(f, value));
   }
 
   #acknowledge({ invoke, position: invokedAt }: Open, completion: Operation, position: number): void {
@@ -121,7 +121,7 @@ export class TimestampedBuilder {
     this.#timestamp[n] = timestamp;
     this.#invokedAt[n] = invokedAt;
     this.#completedAt[n] = position;
-    const accesses = accessesOf(completion.f, completion.value);
+    const accesses = keyAccessesOf(completion.f, completion.value);
     for (let i = 0; i < accesses.length; i++) if (accesses[i]![0] === 'r') this.#reads++;
     this.#keys.append(accesses);
     this.#accesses.push(accesses);
@@ -259,11 +259,11 @@ class KeyNumbers {
     return this.#numberOf.size;
   }
 
-  note(accesses: readonly Access[]): void {
+  note(accesses: readonly KeyAccess[]): void {
     for (let i = 0; i < accesses.length; i++) this.#number(accesses[i]![1]);
   }
 
-  append(accesses: readonly Access[]): void {
+  append(accesses: readonly KeyAccess[]): void {
     while (this.size + accesses.length > this.numbers.length) this.numbers = doubled(this.numbers);
     for (let i = 0; i < accesses.length; i++) this.numbers[this.size++] = this.#number(accesses[i]![1]);
   }

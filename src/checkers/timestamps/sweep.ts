@@ -2,10 +2,17 @@ import { identityOf } from '../../history/canonical.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import type { Findings } from '../core/findings.ts';
-import { ListReads, type ReadContext, RegisterReads } from './compare-reads.ts';
+import { ListReads, type ReadContext, RegisterReadCheck } from './compare-reads.ts';
 import { KeyState, type UnknownCommits } from './key-state.ts';
 import type { TimestampLevel } from './level.ts';
-import { type Access, indexOf, introduce, name, type TimestampedOperation, type Writers } from './timestamped.ts';
+import {
+  indexOf,
+  introduceTimestamped,
+  type KeyAccess,
+  name,
+  type TimestampedOperation,
+  type Writers,
+} from './timestamped.ts';
 
 /** The reads of a transaction, its writes, or both, at their timestamp. */
 export interface TimestampEvent {
@@ -42,12 +49,12 @@ export function compareEvents(a: TimestampEvent, b: TimestampEvent): number {
   return a.at - b.at || Number(a.isSnapshot) - Number(b.isSnapshot) || a.operation.number - b.operation.number;
 }
 
-const NOTHING: readonly Access[] = [];
+const NOTHING: readonly KeyAccess[] = [];
 
 /** The writes of a key among the first `count` accesses of an operation. */
-function ownWrites(accesses: readonly Access[], count: number, key: unknown): readonly Access[] {
+function ownWrites(accesses: readonly KeyAccess[], count: number, key: unknown): readonly KeyAccess[] {
   const identity = identityOf(key);
-  const isOwn = ([f, other]: Access, i: number): boolean => i < count && f !== 'r' && identityOf(other) === identity;
+  const isOwn = ([f, other]: KeyAccess, i: number): boolean => i < count && f !== 'r' && identityOf(other) === identity;
   return accesses.some(isOwn) ? accesses.filter(isOwn) : NOTHING;
 }
 
@@ -60,12 +67,12 @@ export class Sweep {
   readonly #states = new Map<unknown, KeyState>();
   readonly #context: ReadContext;
   readonly #lists: ListReads;
-  readonly #registers: RegisterReads;
+  readonly #registers: RegisterReadCheck;
 
   constructor(writers: Writers, unknown: UnknownCommits, findings: Pick<Findings, 'add'>) {
     this.#context = { writers, unknown, findings, requireOthers: (writer) => this.#requireOthers(writer) };
     this.#lists = new ListReads(this.#context);
-    this.#registers = new RegisterReads(this.#context);
+    this.#registers = new RegisterReadCheck(this.#context);
   }
 
   /**
@@ -133,7 +140,7 @@ export class Sweep {
       this.#context.findings.add(
         'duplicate-timestamp',
         () =>
-          sentence`${introduce(other)} and ${introduce(operation)} conflict on key ${cite.key(key)} but have the same commit timestamp, so their order is undefined`,
+          sentence`${introduceTimestamped(other)} and ${introduceTimestamped(operation)} conflict on key ${cite.key(key)} but have the same commit timestamp, so their order is undefined`,
       );
     }
   }
@@ -143,7 +150,10 @@ export class Sweep {
     const { start, timestamp, accesses } = operation;
     const { findings } = this.#context;
     if (start > timestamp)
-      findings.add('start-after-commit', () => sentence`${introduce(operation)} started after its own commit`);
+      findings.add(
+        'start-after-commit',
+        () => sentence`${introduceTimestamped(operation)} started after its own commit`,
+      );
     const checked = new Set<unknown>();
     for (const [f, key] of accesses) {
       if (f === 'r' || checked.has(identityOf(key))) continue;
@@ -151,7 +161,7 @@ export class Sweep {
       const other = this.#state(key).newestAcknowledged;
       if (other === undefined || other === operation || other.timestamp <= start) continue;
       findings.add('lost-update', () => ({
-        ...sentence`${introduce(operation)} wrote key ${cite.key(key)}, which ${introduce(other)} had committed since it started; snapshot isolation requires ${name(operation)} to abort`,
+        ...sentence`${introduceTimestamped(operation)} wrote key ${cite.key(key)}, which ${introduceTimestamped(other)} had committed since it started; snapshot isolation requires ${name(operation)} to abort`,
         operations: [indexOf(other), indexOf(operation)],
       }));
     }

@@ -13,7 +13,7 @@ import {
   beginOperation,
   completeOperation,
   type Floor,
-  introduce,
+  introduceTimestamped,
   type TimestampedOperation,
   TimestampScale,
   Writers,
@@ -141,7 +141,7 @@ export class TimestampMonitor {
     this.#findings.add(
       kind,
       () =>
-        sentence`a write of ${introduce(writer)} was read at or below timestamp ${this.#scale.cite(this.#watermark)}`,
+        sentence`a write of ${introduceTimestamped(writer)} was read at or below timestamp ${this.#scale.cite(this.#watermark)}`,
     );
   }
 }

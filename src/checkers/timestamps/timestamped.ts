@@ -15,7 +15,7 @@ import {
 import type { TransactionKind } from '../isolation/transactions.ts';
 import type { TimestampLevel } from './level.ts';
 
-export type Access = readonly [f: 'r' | 'w' | 'append', key: unknown, value: unknown];
+export type KeyAccess = readonly [f: 'r' | 'w' | 'append', key: unknown, value: unknown];
 
 /**
  * An operation to check. Only acknowledged operations have a timestamp, in integer microseconds. An acknowledged
@@ -39,7 +39,7 @@ export interface TimestampedOperation {
   timestamp: number;
   /** `startTimestamp`, the snapshot that a read-write transaction read; NaN if there is none. */
   start: number;
-  accesses: readonly Access[];
+  accesses: readonly KeyAccess[];
 }
 
 /** The newest commit that an operation must follow, because of session or real-time order. */
@@ -53,7 +53,7 @@ export interface Floor {
  * Extracts the reads and writes of a single-key operation or a transaction. Returns an empty list for any other
  * operation, so only its timestamp is checked.
  */
-export function accessesOf(f: string, value: unknown): readonly Access[] {
+export function keyAccessesOf(f: string, value: unknown): readonly KeyAccess[] {
   if (!Array.isArray(value)) return [];
   if (value.every(isAccess)) return value;
   if (value.length !== 2) return [];
@@ -68,7 +68,7 @@ export function accessesOf(f: string, value: unknown): readonly Access[] {
   ];
 }
 
-function isAccess(value: unknown): value is Access {
+function isAccess(value: unknown): value is KeyAccess {
   return Array.isArray(value) && (value[0] === 'r' || value[0] === 'w' || value[0] === 'append');
 }
 
@@ -90,7 +90,7 @@ export function beginOperation(
     kind: 'read-write',
     timestamp: NaN,
     start: NaN,
-    accesses: accessesOf(invoke.f, invoke.value),
+    accesses: keyAccessesOf(invoke.f, invoke.value),
   };
 }
 
@@ -108,7 +108,7 @@ export function completeOperation(
   const commit = scale.of(completion, 'commitTimestamp', position);
   operation.timestamp = Number.isNaN(commit) ? scale.of(completion, 'readTimestamp', position) : commit;
   operation.start = scale.of(completion, 'startTimestamp', position);
-  operation.accesses = accessesOf(completion.f, completion.value);
+  operation.accesses = keyAccessesOf(completion.f, completion.value);
   if (Number.isNaN(operation.timestamp)) return;
   operation.outcome = 'ok';
   operation.completedAt = position;
@@ -191,7 +191,7 @@ export function name(operation: TimestampedOperation): Sentence {
 }
 
 /** `T8 (client 2, commit timestamp 1500 µs)`. */
-export function introduce(operation: TimestampedOperation): Sentence {
+export function introduceTimestamped(operation: TimestampedOperation): Sentence {
   return sentence`${name(operation)} (${cite.client(operation.invoke.process)}, ${describeTimestamps(operation)})`;
 }
 
@@ -276,12 +276,12 @@ export class TimestampedInput {
     if ((operation['commitTimestamp'] ?? operation['readTimestamp'] ?? null) === null) this.#withoutTimestamp++;
     const micros = microOperations(invoke, operation, this.#workload, position);
     if (micros === undefined) {
-      if (accessesOf(f, value).length === 0) this.#others.add(f);
+      if (keyAccessesOf(f, value).length === 0) this.#others.add(f);
       return;
     }
     assertSameMicroOperations(requestedSteps(invoke), micros, position);
     for (const micro of micros) validateMicroOperation(micro, this.#workload, position);
-    if (micros !== value && !sameValue(micros, accessesOf(f, value)))
+    if (micros !== value && !sameValue(micros, keyAccessesOf(f, value)))
       throw new HistoryError(`the completion of ${f} must repeat its [key, value]`, {
         operation: position,
         field: 'value',

@@ -10,7 +10,7 @@ import { Findings, withEvidence } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
 import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
-import { invalidValue, listOf, resultOf } from '../core/operations/values.ts';
+import { invalidValue, resultOf, returnedList } from '../core/operations/values.ts';
 import { type Verdict, verdictOf, type Violated } from '../core/verdict.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
 import { QueueItem, Receipts } from './queue-item.ts';
@@ -140,7 +140,7 @@ class QueueCheck implements IncrementalCheck {
     if (isEmptyQueue(removal)) this.#end.addEnd(removal);
     if (removal.outcome !== 'ok' && !isPartialDrain(removal)) return;
     const result = resultOf(removal);
-    const batch = f === 'drain' ? listOf(result) : this.#batches.itemsOf(result);
+    const batch = f === 'drain' ? returnedList(result) : this.#batches.itemsOf(result);
     const values = batch ?? [result.value ?? null].filter((value) => value !== null);
     this.#hasBatches ||= f === 'dequeue' && batch !== undefined;
     if (values.length > 0) this.#end.addMove(removal);

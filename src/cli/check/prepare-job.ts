@@ -1,4 +1,4 @@
-import type { Job } from '../../actions/check/check-files.ts';
+import type { CheckJob } from '../../actions/check/check-files.ts';
 import type { LiveInput } from '../../actions/check/live-input.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
@@ -33,7 +33,7 @@ export async function prepareJob(
   load: LoadCatalog,
   terminal: Terminal,
   input?: LiveInput,
-): Promise<Job> {
+): Promise<CheckJob> {
   const inferred = await inferCheck(file, options, { load, terminal });
   const flags = { ...options, ...inferred?.options };
   const assumed = new Set(inferred === undefined ? [] : [inferred.assumption]);

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { checkFiles, type Job } from '../../actions/check/check-files.ts';
+import { checkFiles, type CheckJob } from '../../actions/check/check-files.ts';
 import { withProgressLines } from '../../actions/check/still-working.ts';
 import { isEtcdReport, resolveHistoryPath, savedRunsIn } from '../../history/run-folder.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
@@ -44,7 +44,7 @@ export const CHECK: CommandDefinition = {
     const isLarge = options.follow ?? (mayBeLarge(paths) || isCustomSpec(options.spec ?? ''));
     return withProgressLines({ text, isLarge }, async (status) => {
       const input = openLiveInput(paths, options, status);
-      const jobs: Job[] = [];
+      const jobs: CheckJob[] = [];
       for (const path of paths) jobs.push(await prepareJob(path, options, load, terminal, input));
       if (paths.length > 1) refuseFlags(given, ['dot', 'visualize'], 'requires a single history');
       return checkFiles(jobs, { ...options, threads: flags.workers }, terminal, input);

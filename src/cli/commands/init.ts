@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { whyNoHosts } from '../../services/hosts/linux/availability.ts';
 import { adviseOn } from '../../services/init/advice.ts';
-import { isSql, parseStart, parseStores, type Service, STORE_NAMES, toArgv } from '../../services/init/service.ts';
+import { INIT_STORE_NAMES, isSql, parseStart, parseStores, type Service, toArgv } from '../../services/init/service.ts';
 import { formatTest } from '../../services/init/template.ts';
 import { UsageError } from '../../support/errors.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
@@ -15,7 +15,7 @@ const EXAMPLE = 'capcheck init --start "node server.js" --port 3000 --stores pos
 const QUESTIONS = {
   start: 'Which command starts your service (such as node server.js)?',
   port: 'Which port does it listen on?',
-  stores: `Which stores does it use (${STORE_NAMES.join(', ')}, or none)?`,
+  stores: `Which stores does it use (${INIT_STORE_NAMES.join(', ')}, or none)?`,
   path: 'Which GET route shows that it works, ideally by querying its stores (such as /health)?',
 };
 

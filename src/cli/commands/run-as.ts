@@ -65,14 +65,14 @@ async function describeMachine({ args, flags, given, terminal }: CommandInput): 
     throw new UsageError(
       '--variant requires a test file or a store, as in: capcheck live etcd --variant serializable --doctor.',
     );
-  const { examine, missingFor } = await import('../../services/live/doctor.ts');
+  const { examineMachine, missingFor } = await import('../../services/live/doctor.ts');
   const load = async (name: string): Promise<ReadonlyMap<string, Test>> => {
     const tests = await loadTests(isSourceFile(name) ? name : storeFile(parseName('store', name, STORE_NAMES)));
     if (variant === undefined) return tests;
     return new Map([[variant, tests.get(parseName('variant', variant, [...tests.keys()]))!]]);
   };
   const files = await Promise.all((source === undefined ? STORE_NAMES : [source]).map(load));
-  terminal.out(`${examine(files).join('\n')}\n`);
+  terminal.out(`${examineMachine(files).join('\n')}\n`);
   // Few machines have every bundled store, so a missing requirement is an error only for a test that was named.
   if (source === undefined) return 0;
   return [...files[0]!.values()].some((test) => missingFor(test).length > 0) ? EXIT_USAGE : 0;

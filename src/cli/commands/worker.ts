@@ -2,7 +2,7 @@ import { codeVersion } from '../../search/cases/code-version.ts';
 import { describeRedisUrl } from '../../search/engine/bullmq/redis.ts';
 import { serve } from '../../search/engine/bullmq/serve.ts';
 import { chooseQueue, chooseWorkers } from '../../search/engine/choose-engine.ts';
-import { threadEngine, tuneV8 } from '../../search/engine/engine.ts';
+import { threadExecutor, tuneV8 } from '../../search/engine/engine.ts';
 import { UsageError } from '../../support/errors.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { TEST_NAMES } from '../options/table.ts';
@@ -25,13 +25,13 @@ async function work({ flags, load, terminal }: CommandInput): Promise<number> {
   tuneV8();
   const catalog = await load();
   const version = codeVersion(catalog);
-  const engine = threadEngine(catalog.modules, chooseWorkers(flags));
+  const executor = threadExecutor(catalog.modules, chooseWorkers(flags));
   const where = `${describeRedisUrl(url)}, code version ${version}`;
   try {
     const runs = await serve({
       url,
       codeVersion: version,
-      engine,
+      executor,
       signal: terminal.signal,
       onReady: () => {
         terminal.err(`waiting for jobs from ${where}\n`);
@@ -43,6 +43,6 @@ async function work({ flags, load, terminal }: CommandInput): Promise<number> {
     terminal.err(`stopped after ${runs} runs\n`);
     return 0;
   } finally {
-    await engine.close();
+    await executor.close();
   }
 }

@@ -63,7 +63,7 @@ function parseInteger(given: string): number | undefined {
 }
 
 /** @throws UsageError for invalid JSON */
-export function parseJson(flag: string, given: string, example = '"x"'): unknown {
+export function parseJsonFlag(flag: string, given: string, example = '"x"'): unknown {
   try {
     return parseExactly(given);
   } catch {

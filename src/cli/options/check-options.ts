@@ -3,8 +3,8 @@ import { TIME_UNITS } from '../../history/clock.ts';
 import { FORMATS } from '../../history/format.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
-import { parseCount, parseDuration, parseJson } from './arguments.ts';
-import { count, repeated, type Table, text, toggle, value } from './option.ts';
+import { parseCount, parseDuration, parseJsonFlag } from './arguments.ts';
+import { integerOption, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_STEPS = 1_000_000_000_000;
 const MAX_LIMIT = 1_000_000_000;
@@ -64,7 +64,7 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
     '--initial <json>',
     'with --spec: override the initial state; with --workload bank: the opening balances; with rw-register, ' +
       'key-value, session guarantees and --max-staleness: the initial value of all keys, or an object that maps keys to values',
-    parseJson,
+    parseJsonFlag,
   ),
   independent: toggle(
     '--independent',
@@ -125,22 +125,22 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   total: value(
     '--total <n>',
     'with --workload bank: the sum of all balances (default: inferred from reads)',
-    parseJson,
+    parseJsonFlag,
   ),
   accounts: value(
     '--accounts <json>',
     'with --workload bank: the only accounts that a read may return, such as [0,1,2]',
-    (flag, given) => parseJson(flag, given, '["a","b"]'),
+    (flag, given) => parseJsonFlag(flag, given, '["a","b"]'),
   ),
   negativeBalances: toggle('--negative-balances', 'with --workload bank: accounts may be overdrawn'),
   atLeastOnce: toggle('--at-least-once', 'with --workload queue or stream: an item may be delivered more than once'),
   unordered: toggle('--unordered', 'with --workload convergence: lists are sets, so their order does not matter'),
-  max: count(
+  max: integerOption(
     '--max <n>',
     'with --workload limit: maximum number of successful operations per key (default: 1)',
     MAX_LIMIT,
   ),
-  permits: count(
+  permits: integerOption(
     '--permits <n>',
     'with --workload semaphore: maximum number of concurrent holders (default: 1)',
     MAX_LIMIT,

@@ -43,7 +43,7 @@ export function text(flags: string, help: string): Option<string> {
 }
 
 /** A flag whose value is an integer from 1 to `max`. */
-export function count(flags: string, help: string, max: number): Option<number> {
+export function integerOption(flags: string, help: string, max: number): Option<number> {
   return value(flags, help, (flag, given) => parseCount(flag, given, max));
 }
 

@@ -7,7 +7,7 @@ import { UsageError } from '../../support/errors.ts';
 import type { Shard } from '../../support/shard.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { parseDuration, parseSeed, parseSeeds, parseShard } from './arguments.ts';
-import { count, inGroup, optional, repeated, type Table, text, toggle, value } from './option.ts';
+import { inGroup, integerOption, optional, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_WORKERS = 256;
 const MAX_RUNS = 1_000_000;
@@ -26,7 +26,7 @@ export const PLAN_OPTIONS: Table<PlanFlags> = inGroup('Systems and faults:', {
     '--scenario <name|file>',
     'inject scripted faults instead of random ones: an incident from `capcheck list`, a JSON file, or inline JSON',
   ),
-  ops: count(
+  ops: integerOption(
     '--ops <count>',
     'number of operations to plan for the fault phase; clients that get blocked perform fewer',
     MAX_OPERATIONS,
@@ -49,7 +49,7 @@ export interface SeedFlags {
 export const SEED_OPTIONS: Table<SeedFlags> = inGroup('Seeds and search:', {
   seed: value('--seed <n>', 'a single seed', parseSeed),
   seeds: value('--seeds <a..b>', 'inclusive range of seeds', parseSeeds),
-  testCount: count('--test-count <n>', 'number of seeds, starting at --seed or 1', MAX_SEEDS),
+  testCount: integerOption('--test-count <n>', 'number of seeds, starting at --seed or 1', MAX_SEEDS),
 });
 
 /** Flags that control a search. Durations are in milliseconds. */
@@ -63,7 +63,7 @@ export interface SearchFlags {
 
 export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Seeds and search:', {
   guarantee: repeated(text('--guarantee <name>', 'consider only this guarantee')),
-  workers: count(
+  workers: integerOption(
     '--workers <n>',
     'maximum number of threads; does not affect the result (default: one per core). In an atomicity test, the number of copies of the service (default: 1)',
     MAX_WORKERS,
@@ -73,7 +73,10 @@ export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Seeds and search:', {
     'stop after this much real time, such as 90s, 10m or 2h; results so far are kept',
     parseDuration,
   ),
-  bail: optional(count('--bail [n]', 'stop after this many failing runs (1 if no number is given)', MAX_RUNS), 1),
+  bail: optional(
+    integerOption('--bail [n]', 'stop after this many failing runs (1 if no number is given)', MAX_RUNS),
+    1,
+  ),
   shrink: toggle('--no-shrink', 'report failing runs as they were found, without shrinking them'),
 });
 
@@ -170,10 +173,14 @@ export const CASE_OPTIONS: Table<CaseFlags> = {
     'wait for a debugger, and stop before the first event at or after this time (in milliseconds, as shown in the report)',
     parseInstant,
   ),
-  attempts: count('--attempts <n>', 'maximum number of attempts per plan; an exact replay needs only one', 1_000),
-  maxRuns: count('--max-runs <n>', 'maximum number of plans to try', MAX_RUNS),
-  futures: count('--futures <n>', 'number of reruns after each step, each with new random choices', 10_000),
-  rerunSteps: count('--rerun-steps <n>', 'maximum number of steps to rerun from', 1_000),
+  attempts: integerOption(
+    '--attempts <n>',
+    'maximum number of attempts per plan; an exact replay needs only one',
+    1_000,
+  ),
+  maxRuns: integerOption('--max-runs <n>', 'maximum number of plans to try', MAX_RUNS),
+  futures: integerOption('--futures <n>', 'number of reruns after each step, each with new random choices', 10_000),
+  rerunSteps: integerOption('--rerun-steps <n>', 'maximum number of steps to rerun from', 1_000),
   against: text(
     '--against <path>',
     'the correct code of a model: its module, or a copy of its project (default: the system without its variant)',

@@ -2,7 +2,7 @@
 import type { MaelstromSettings } from '../../services/definition/tests/test-definition.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseDuration } from './arguments.ts';
-import { count, inGroup, optionNames, repeated, type Table, text, toggle, value } from './option.ts';
+import { inGroup, integerOption, optionNames, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_NODES = 1_000;
 const MAX_CLIENTS = 10_000;
@@ -136,7 +136,7 @@ export const PROGRAM_OPTIONS: Table<ProgramFlags> = inGroup('Programs, as in Mae
     '-w, --workload <name>',
     'the operations and their guarantees, such as lin-kv, broadcast or list-append (see docs/reference/workloads.md; default with --bin: lin-kv)',
   ),
-  nodeCount: count(
+  nodeCount: integerOption(
     '--node-count <n>',
     'number of nodes; with --bin, they are named n0, n1, … (default: five nodes, n1 to n5)',
     MAX_NODES,

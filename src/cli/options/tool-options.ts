@@ -1,7 +1,7 @@
 // The flags that only one or two of the smaller commands have.
 import { UsageError } from '../../support/errors.ts';
 import { parseCount } from './arguments.ts';
-import { count, inGroup, repeated, type Table, text, toggle, value } from './option.ts';
+import { inGroup, integerOption, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_PORT = 65_535;
 const MAX_DEVIATIONS = 4;
@@ -32,7 +32,7 @@ export interface ToolFlags {
 
 export const TOOL_OPTIONS: Table<ToolFlags> = {
   start: text('--start <command>', 'the command line that starts the service'),
-  port: count('--port <n>', 'the port on which the service listens; also passed to it as $PORT', MAX_PORT),
+  port: integerOption('--port <n>', 'the port on which the service listens; also passed to it as $PORT', MAX_PORT),
   stores: repeated(
     text('--stores <names>', 'a comma-separated list of postgres, mariadb, mongodb, redis, nats and kafka; or none'),
   ),
@@ -73,10 +73,14 @@ export const TOOL_OPTIONS: Table<ToolFlags> = {
     'Node executable for the second process (default: this one, then each of node20, node22 … on the PATH)',
   ),
   markdown: text('--markdown <file>', 'write the tables as a Markdown page'),
-  ranges: count('--ranges <n>', 'number of seed ranges in which each variant must be detected', 1_000),
-  rangeSize: count('--range-size <n>', 'number of seeds in a range', MAX_RANGE_SEEDS),
-  sample: count('--sample <n>', "number of seeds used to measure each variant's detection rate", MAX_RANGE_SEEDS),
-  clean: count('--clean <n>', 'number of seeds for the correct system under each preset', MAX_RANGE_SEEDS),
+  ranges: integerOption('--ranges <n>', 'number of seed ranges in which each variant must be detected', 1_000),
+  rangeSize: integerOption('--range-size <n>', 'number of seeds in a range', MAX_RANGE_SEEDS),
+  sample: integerOption(
+    '--sample <n>',
+    "number of seeds used to measure each variant's detection rate",
+    MAX_RANGE_SEEDS,
+  ),
+  clean: integerOption('--clean <n>', 'number of seeds for the correct system under each preset', MAX_RANGE_SEEDS),
   blackBox: toggle('--no-black-box', 'skip the second search, which uses only black-box guarantees'),
   cases: text('--cases <dir>', 'save every shrunk case in this directory, and replay each in a separate process'),
 };

@@ -18,6 +18,6 @@ export default async function work(requests: readonly PlanRequest[]): Promise<re
 }
 
 /** The entry point for a task of `recall`. */
-export function recall(task: RecallTask): Promise<RecallOutcome> {
+export function recallTask(task: RecallTask): Promise<RecallOutcome> {
   return performRecallTask(systems, task);
 }

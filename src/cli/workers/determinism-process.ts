@@ -1,10 +1,10 @@
 // Entry point for the child processes of the determinism check. Reads a job from standard input, and writes one line of
 // JSON per plan.
 import { readFileSync } from 'node:fs';
-import { type Job, runJob } from '../../search/determinism/run-job.ts';
+import { type DeterminismJob, runJob } from '../../search/determinism/run-job.ts';
 import { loadCatalog } from '../../services/load-catalog.ts';
 
-const job = JSON.parse(readFileSync(0, 'utf8')) as Job;
+const job = JSON.parse(readFileSync(0, 'utf8')) as DeterminismJob;
 const { systems } = await loadCatalog(job.modules);
 // A run blocks the event loop, so each line must be written before the next run begins.
 await runJob(

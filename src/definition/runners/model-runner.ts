@@ -4,7 +4,7 @@ import { withGuards } from '../../simulation/guards.ts';
 import { LivelockWatch } from '../../simulation/livelock-watch.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import {
-  NO_TIMEOUT,
+  NO_STEP_TIMEOUT,
   type StepTimeout,
   TIMEOUTS_PER_RUN,
   withStepTimeout,
@@ -48,7 +48,7 @@ export const MODEL_RUNNER: Runner = {
   run: (plan, context) =>
     context.breakpoint === undefined
       ? withStepTimeout(plan.operations.length, (timeout) => runModel(plan, context, timeout))
-      : runModel(plan, context, NO_TIMEOUT),
+      : runModel(plan, context, NO_STEP_TIMEOUT),
 };
 
 function runModel(plan: Plan, context: RunContext, timeout: StepTimeout): RunOutput {

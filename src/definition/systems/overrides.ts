@@ -29,7 +29,7 @@ function install(override: Override, uncalled: Set<string>): () => void {
   const source = override.prototype as object;
   const target = Reflect.getPrototypeOf(source)!;
   const correct = Object.getOwnPropertyDescriptors(target);
-  const members = membersOf(override);
+  const members = overriddenMembers(override);
   // Point `super` at a copy of the original members. Otherwise a replacement that calls `super` would call itself.
   Reflect.setPrototypeOf(source, Object.create(Reflect.getPrototypeOf(target), correct) as object);
   for (const name of members) {
@@ -61,7 +61,7 @@ function watched(member: PropertyDescriptor, onCall: () => void): PropertyDescri
 }
 
 /** The names of the methods and accessors that an override declares. */
-export function membersOf(override: Override): readonly (string | symbol)[] {
+export function overriddenMembers(override: Override): readonly (string | symbol)[] {
   return Reflect.ownKeys(override.prototype as object).filter((name) => name !== 'constructor');
 }
 
@@ -77,7 +77,7 @@ const UNREFLECTED_MEMBER = /[{};\n]\s*(constructor\(|static[\s\w*]*#)/;
 function findProblem(override: Override): string | undefined {
   const base = Object.getPrototypeOf(override) as Override;
   if (base.prototype === undefined) return 'expected a subclass, as in `class extends Replica { merge() {} }`';
-  const members = membersOf(override);
+  const members = overriddenMembers(override);
   const unknown = members.find((name) => !(name in base.prototype));
   if (unknown !== undefined) return `unknown method or accessor ${base.name}.${String(unknown)}`;
   const hasStatics = Reflect.ownKeys(override).some((key) => !['length', 'name', 'prototype'].includes(String(key)));

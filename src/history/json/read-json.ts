@@ -17,7 +17,7 @@ const CLOSE_BRACE = 125;
  * Reads the elements of a single JSON array, as elle-cli and similar tools write it, or concatenated objects, with any
  * line breaks. Only one element is in memory at a time.
  */
-export async function readJson(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
+export async function readJsonArray(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const elements = new Elements(sink);
   for await (const text of decodeText(chunks, () => elements.line)) elements.take(text);
   elements.finish();

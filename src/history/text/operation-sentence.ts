@@ -8,10 +8,10 @@ import { found, isFields, isPair, phrase, plainValue, shown, shownKey, type Unit
 // by name and shape together, and shows anything else as it was recorded.
 
 /** One step of a transaction, such as `["r", key, value]` or `["poll"]`. */
-export type Step = readonly [name: string, ...rest: unknown[]];
+export type TransactionStep = readonly [name: string, ...rest: unknown[]];
 
 /** Whether a value is the list of steps of a transaction. */
-export function isSteps(value: unknown): value is readonly Step[] {
+export function isSteps(value: unknown): value is readonly TransactionStep[] {
   return (
     Array.isArray(value) &&
     value.length > 0 &&
@@ -82,14 +82,14 @@ export function isLogCall({ f, value }: Operation): boolean {
   return (f === 'send' || f === 'poll') && isSteps(value) && value.every(([name]) => name === f);
 }
 
-function logResult(steps: readonly Step[]): string | undefined {
+function logResult(steps: readonly TransactionStep[]): string | undefined {
   const offsets = steps.flatMap(([name, , placed]) => (name === 'send' && isPair(placed) ? [placed[0]] : []));
   if (offsets.length > 0) return `${offsets.length === 1 ? 'offset' : 'offsets'} ${listText(offsets.map(shown))}`;
   const polls = steps.flatMap(([name, partitions]) => (name === 'poll' && isFields(partitions) ? [partitions] : []));
   return polls.map((partitions) => polledText(partitions)).join('; ') || undefined;
 }
 
-function sendNoun(steps: readonly Step[]): string {
+function sendNoun(steps: readonly TransactionStep[]): string {
   const partitions = [...new Set(steps.map(([, partition]) => partition))];
   const sent = partitions.map((partition) => {
     const records = steps.filter(([, other]) => other === partition).map(([, , record]) => item(record));
@@ -119,11 +119,11 @@ export function operationResult(
 }
 
 /** The steps of a transaction, with their results if it succeeded: `read x → [1, 2], append 3 to y`. */
-export function stepsText(steps: readonly Step[], isOk: boolean): string {
+export function stepsText(steps: readonly TransactionStep[], isOk: boolean): string {
   return steps.map((step) => stepText(step, isOk)).join(', ');
 }
 
-function stepText([name, ...rest]: Step, isOk: boolean): string {
+function stepText([name, ...rest]: TransactionStep, isOk: boolean): string {
   const [key, value, last] = rest;
   if (name === 'range' && rest.length >= 2)
     return phrase`read keys ${key ?? 'first'} to ${value ?? 'last'}` + rowsText(last, isOk);

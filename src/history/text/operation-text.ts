@@ -1,6 +1,6 @@
 import type { Invocation, Outcome } from '../history.ts';
 import type { Operation } from '../operation.generated.ts';
-import { isSteps, operationResult, registerCall, type Step, stepsText } from './operation-sentence.ts';
+import { isSteps, operationResult, registerCall, stepsText, type TransactionStep } from './operation-sentence.ts';
 import { countedWords, counterWords, listText, stampText } from './plain-text.ts';
 import { isFields, phrase, shown, valueText } from './values.ts';
 
@@ -25,7 +25,7 @@ export function operationText({ invoke, completion, outcome }: Invocation): stri
   return result === undefined ? request : `${request} → ${result}`;
 }
 
-function stepNotation(step: Step, isOk: boolean): string {
+function stepNotation(step: TransactionStep, isOk: boolean): string {
   const [name, key, value] = step;
   if (name === 'poll' || name === 'send') return stepsText([step], isOk);
   if (name !== 'r' || step.length !== 3) return step.map(shown).join(' ');

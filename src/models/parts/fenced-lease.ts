@@ -4,8 +4,8 @@ import {
   type GrantReply,
   type InquiryReply,
   isNewer,
+  type LeaseValue,
   LeaseVoter,
-  type StoredValue,
   type VoterReply,
 } from './lease-voter.ts';
 import { Quiescence } from './quiescence.ts';
@@ -41,7 +41,7 @@ interface LeaseQuiesce extends Message<'lease-quiesce'> {
 
 /** Stores a value at the voters. */
 interface StoreRequest extends Message<'lease-keep', VoterReply> {
-  readonly kept: StoredValue;
+  readonly kept: LeaseValue;
 }
 
 export type LeaseMessage = LeaseInquiry | LeaseGrant | LeaseRenewal | LeaseQuiesce | StoreRequest;
@@ -69,7 +69,7 @@ interface FencedLeaseOptions {
 /** The callbacks of the component that runs under the lease, such as a primary-backup log. */
 export interface LeaseOwner {
   /** Called when the lease was acquired. `kept` is the last value that an earlier holder stored. */
-  elected(token: number, kept: StoredValue | undefined): void;
+  elected(token: number, kept: LeaseValue | undefined): void;
   deposed(): void;
   /**
    * Returns when the holder next has background work: a past time if it is busy now, or Infinity if nothing is
@@ -161,7 +161,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
 
   /** Stores a value at a majority, under a token that this server holds. Returns false if the outcome is unknown. */
   *store(token: number, value: unknown): Task<boolean> {
-    const kept: StoredValue = { token, version: ++this.#version, value };
+    const kept: LeaseValue = { token, version: ++this.#version, value };
     const message: StoreRequest = { kind: 'lease-keep', kept };
     const { members, lengthMicros } = this;
     const votes = yield* this.host.quorum(members, message, this.#majority, lengthMicros >> 1, isOk);
@@ -201,7 +201,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     const grant: LeaseGrant = { kind: 'lease-grant', token };
     const votes = yield* this.host.quorum(members, grant, this.#majority, timeout, isOk);
     if (!votes.isReached || this.voter.promised > token) return this.#backOff();
-    let kept: StoredValue | undefined;
+    let kept: LeaseValue | undefined;
     const reported = votes.accepted.flatMap(({ reply }) => (reply.isOk ? (reply.kept ?? []) : []));
     for (const value of reported) if (isNewer(value, kept)) kept = value;
     this.host.sometimes('lease: the first voter reports an outdated value', kept !== reported[0]);

@@ -4,7 +4,7 @@ import type { Host, Task } from 'capcheck/unstable/simulation';
  * A value that the voters store for the lease holder. The current value is the newest one found in a majority of
  * voters.
  */
-export interface StoredValue {
+export interface LeaseValue {
   readonly token: number;
   /** Increases with each value that the holder stores under this token. */
   readonly version: number;
@@ -19,7 +19,7 @@ export interface InquiryReply {
 }
 
 export type GrantReply =
-  { readonly isOk: true; readonly kept: StoredValue | undefined } | { readonly isOk: false; readonly promised: number };
+  { readonly isOk: true; readonly kept: LeaseValue | undefined } | { readonly isOk: false; readonly promised: number };
 
 /**
  * A voter's reply. `promised` is the requested token on success, and otherwise the highest token that the voter has
@@ -34,7 +34,7 @@ const FILE = 'lease';
 
 /** A record on a voter's disk. */
 type VoterRecord =
-  { readonly type: 'lease-promise'; readonly token: number } | ({ readonly type: 'lease-kept' } & StoredValue);
+  { readonly type: 'lease-promise'; readonly token: number } | ({ readonly type: 'lease-kept' } & LeaseValue);
 
 /**
  * One of the voters that grant the lease by majority. Like a Paxos acceptor, a voter promises tokens in ascending order
@@ -47,7 +47,7 @@ export class LeaseVoter {
   holder: string | undefined = undefined;
   /** The highest promised token that is known to be on disk, and so survives a power loss. */
   #synced = 0;
-  #kept: StoredValue | undefined = undefined;
+  #kept: LeaseValue | undefined = undefined;
   #bindsUntil: number;
   readonly #host: Host;
   readonly #lengthMicros: number;
@@ -118,7 +118,7 @@ export class LeaseVoter {
     return { isOk: true, promised: token };
   }
 
-  *store(kept: StoredValue): Task<VoterReply> {
+  *store(kept: LeaseValue): Task<VoterReply> {
     this.#host.sometimes('lease: a fenced holder stores a value', kept.token < this.promised);
     if (kept.token < this.promised) return { isOk: false, promised: this.promised };
     this.#host.always(kept.token >= this.#synced, 'a voter stores no value of a fenced holder', () => kept);
@@ -146,7 +146,7 @@ export class LeaseVoter {
     this.#bindsUntil = Math.max(this.#bindsUntil, this.#host.now() + this.#lengthMicros + this.#marginMicros);
   }
 
-  #remember({ token, version, value }: StoredValue): void {
+  #remember({ token, version, value }: LeaseValue): void {
     this.promised = Math.max(this.promised, token);
     this.#host.sometimes(
       'lease: values arrive out of order',
@@ -158,8 +158,8 @@ export class LeaseVoter {
 
 /** Whether the first value is newer than the second. Compares tokens first, then versions. */
 export function isNewer(
-  { token, version }: Pick<StoredValue, 'token' | 'version'>,
-  than: StoredValue | undefined,
+  { token, version }: Pick<LeaseValue, 'token' | 'version'>,
+  than: LeaseValue | undefined,
 ): boolean {
   return than === undefined || token > than.token || (token === than.token && version > than.version);
 }

@@ -1,6 +1,6 @@
 import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/unstable/simulation';
 import { FencedLease, type LeaseMessage, type LeaseOwner } from './fenced-lease.ts';
-import type { StoredValue } from './lease-voter.ts';
+import type { LeaseValue } from './lease-voter.ts';
 import { type LogRecord, sharedLength, type TokenEnd, WriteAheadLog } from './write-ahead-log.ts';
 
 /**
@@ -120,7 +120,7 @@ export class PrimaryBackupLog implements LeaseOwner {
     }
   }
 
-  elected(token: number, kept: StoredValue | undefined): void {
+  elected(token: number, kept: LeaseValue | undefined): void {
     const term = new Primary(this, token, kept);
     this.#term = term;
     this.host.spawn('lead', term.run());
@@ -208,7 +208,7 @@ class Primary {
    */
   isOpen = false;
   readonly #log: PrimaryBackupLog;
-  readonly #kept: StoredValue | undefined;
+  readonly #kept: LeaseValue | undefined;
   readonly #standbys: readonly string[];
   #standby: string | undefined = undefined;
   /** How many records are durable on this server (`#synced`) and on the standby (`#replicated`). */
@@ -224,7 +224,7 @@ class Primary {
   #isPaired = false;
   #committed = 0;
 
-  constructor(log: PrimaryBackupLog, token: number, kept: StoredValue | undefined) {
+  constructor(log: PrimaryBackupLog, token: number, kept: LeaseValue | undefined) {
     this.#log = log;
     this.token = token;
     this.#kept = kept;

@@ -1,6 +1,6 @@
 import type { Simulation } from '../../simulation/simulation.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import type { Draw, FaultDefinition, FaultFamily, FaultFields, PlannedFault } from '../fault-definition.ts';
+import type { DrawContext, FaultDefinition, FaultFamily, FaultFields, PlannedFault } from '../fault-definition.ts';
 import type { Effect } from '../targets.ts';
 import * as calls from './calls.ts';
 import * as clients from './clients.ts';
@@ -64,7 +64,7 @@ export type FaultOf<Kind extends FaultKind> = Extract<Fault, { readonly kind: Ki
 
 /** A definition of any kind. */
 interface AnyDefinition extends Omit<FaultDefinition<BuiltInFault['kind'], FaultFields>, 'draw' | 'begin'> {
-  draw(draw: Draw): object;
+  draw(draw: DrawContext): object;
   begin(simulation: Simulation, fault: Fault): Effect;
 }
 

@@ -1,7 +1,7 @@
 import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Node } from '../../simulation/node.ts';
-import type { Draw, FaultDefinition, RecordedFault } from '../fault-definition.ts';
+import type { DrawContext, FaultDefinition, RecordedFault } from '../fault-definition.ts';
 import { hit } from '../targets.ts';
 
 const MILLION = 1_000_000;
@@ -11,8 +11,9 @@ const SMEAR_PPM = 12;
 
 type ClockFields = { readonly targets: 'names'; readonly amount: 'signed' };
 
-const drawOffset = ({ random, faultModel: { clockOffsetMicros: max } }: Draw): number => random.between(-max, max);
-const drawRate = ({ random, faultModel: { clockDriftPpm: max } }: Draw): number => random.between(-max, max);
+const drawOffset = ({ random, faultModel: { clockOffsetMicros: max } }: DrawContext): number =>
+  random.between(-max, max);
+const drawRate = ({ random, faultModel: { clockDriftPpm: max } }: DrawContext): number => random.between(-max, max);
 
 export const CLOCK_OFFSET: FaultDefinition<'clock-offset', ClockFields> = {
   kind: 'clock-offset',

@@ -1,7 +1,7 @@
 import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Random } from '../../workloads/random.ts';
-import type { Draw, FaultDefinition, FaultFields, Interval } from '../fault-definition.ts';
+import type { DrawContext, FaultDefinition, FaultFields, Interval } from '../fault-definition.ts';
 import { type Effect, namesOf, nodesOf, type Targets } from '../targets.ts';
 
 const PREFIX = 'custom-';
@@ -92,7 +92,7 @@ function nounOf(kind: CustomKind): string {
   return nameOfKind(kind).replaceAll('-', ' ');
 }
 
-export function drawCustom(definition: AddedFault, draw: Draw): Pick<CustomFault, 'targets' | 'amounts'> {
+export function drawCustom(definition: AddedFault, draw: DrawContext): Pick<CustomFault, 'targets' | 'amounts'> {
   if ('aim' in definition)
     return { targets: definition.aim === 'leader' ? 'primaries' : [draw.random.pick(draw.eligible)], amounts: {} };
   return { targets: draw.targets(), amounts: definition.drawAmounts?.(draw.random) ?? {} };

@@ -7,7 +7,7 @@ import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { Random } from '../../workloads/random.ts';
-import type { FaultDefinition, FaultFields, PlannedFault, Values } from '../fault-definition.ts';
+import type { FaultDefinition, FaultFields, FieldValues, PlannedFault } from '../fault-definition.ts';
 import { atFileOperation } from '../file-operations.ts';
 import { type Effect, nodesOf } from '../targets.ts';
 import { SLOW_DISK } from './disk.ts';
@@ -141,7 +141,7 @@ class Chase implements Effect {
       this.#heals.push(this.#inject(REORDERING, { targets, perMillion: 200_000, micros: 400_000 }));
   }
 
-  #drawPartition(leader: string): Values<typeof PARTITION.fields> {
+  #drawPartition(leader: string): FieldValues<typeof PARTITION.fields> {
     const random = this.#random;
     const others = random.shuffle(this.#fault.targets.filter((name) => name !== leader));
     // Sometimes leave followers on the leader's side, so that their logs get ahead of the rest.
@@ -163,7 +163,7 @@ class Chase implements Effect {
    */
   #inject<Kind extends string, F extends FaultFields>(
     definition: FaultDefinition<Kind, F>,
-    fields: NoInfer<Values<F>>,
+    fields: NoInfer<FieldValues<F>>,
   ): () => void {
     const { kind } = definition;
     const effect = definition.begin(this.#simulation, { ...this.#fault, kind, ...fields });

@@ -4,7 +4,7 @@ import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { FaultDefinition } from '../fault-definition.ts';
 import { namesOf, nodesOf } from '../targets.ts';
-import { deploy, hasGracePeriod } from './shutdown.ts';
+import { hasGracePeriod, rollOut } from './shutdown.ts';
 
 const LOOP = purposeOf('turn of a restart loop');
 const UPGRADE = purposeOf('turn of a rolling upgrade');
@@ -108,7 +108,7 @@ export const ROLLING_UPGRADE: FaultDefinition<
   begin(simulation, { id, targets, micros, durationMicros, rollbackAfter }) {
     const { kernel } = simulation;
     const nodes = nodesOf(simulation, targets);
-    if (nodes.some(hasGracePeriod)) return deploy(simulation, nodes, { id, micros, durationMicros });
+    if (nodes.some(hasGracePeriod)) return rollOut(simulation, nodes, { id, micros, durationMicros });
     const { swapsCode } = simulation;
     const upgraded = nodes.slice(0, rollbackAfter);
     const turnTo = (version: number) => (node: Node) => ({

@@ -4,7 +4,7 @@
 import { hashText, mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
-import type { Draw, FaultDefinition, Values } from '../fault-definition.ts';
+import type { DrawContext, FaultDefinition, FieldValues } from '../fault-definition.ts';
 import { nodesOf } from '../targets.ts';
 import { disturbLinks } from './messages.ts';
 
@@ -62,7 +62,7 @@ export const SELECTIVE_STALL: FaultDefinition<'selective-stall', typeof FIELDS> 
   describe: ({ who }) => `The syncs of some logs stall on ${who}.`,
 };
 
-function drawFields({ random, names }: Draw): Values<typeof FIELDS> {
+function drawFields({ random, names }: DrawContext): FieldValues<typeof FIELDS> {
   return { targets: names(), perMillion: random.between(100_000, 400_000) };
 }
 

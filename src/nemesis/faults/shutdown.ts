@@ -83,7 +83,7 @@ export const SHUTDOWN: FaultDefinition<'shutdown', OnTargets> = {
  * runs version 2 for its share of the fault's duration before the next host shuts down. If the run heals first, all
  * remaining hosts are upgraded at once.
  */
-export function deploy(
+export function rollOut(
   simulation: Simulation,
   nodes: readonly Node[],
   { id, micros, durationMicros }: { readonly id: number; readonly micros: number; readonly durationMicros: number },

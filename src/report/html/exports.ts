@@ -4,7 +4,7 @@ import type { CaseFile } from '../../search/cases/case-file.ts';
 import type { TracedMessage, TracedRun } from '../../simulation/trace.ts';
 import type { CaseView } from './case/case-view.ts';
 import type { FailureCase } from './report-view.ts';
-import { clientOf } from './timeline/layout.ts';
+import { clientNumberOf } from './timeline/layout.ts';
 
 const ANOMALIES_KEPT = 3;
 
@@ -99,7 +99,7 @@ export function chromeTrace(view: CaseView): string {
       name: operationText(invocation),
       cat: outcome,
       pid: CLIENTS,
-      tid: clientOf(view, Number(invoke.process)),
+      tid: clientNumberOf(view, Number(invoke.process)),
       ts,
       dur,
       args,

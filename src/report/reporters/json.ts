@@ -1,6 +1,6 @@
 import type { Score } from '../../checkers/core/claims/scorecard.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
-import type { Signature } from '../../search/campaign/failure-groups.ts';
+import type { GroupSignature } from '../../search/campaign/failure-groups.ts';
 import type { MarkCount } from '../../search/campaign/mark-counts.ts';
 import type {
   CampaignSummary,
@@ -23,7 +23,10 @@ export interface ResultEntry
 
 /** Failing runs with the same signature, with data of the fastest one. */
 export interface GroupEntry
-  extends Signature, Pick<RunResult, 'preset' | 'seed' | 'digest' | 'events'>, Pick<KeptGroup, 'necessary' | 'shrunk'> {
+  extends
+    GroupSignature,
+    Pick<RunResult, 'preset' | 'seed' | 'digest' | 'events'>,
+    Pick<KeptGroup, 'necessary' | 'shrunk'> {
   readonly runs: number;
   readonly message: string;
   readonly caseFile: string | null;

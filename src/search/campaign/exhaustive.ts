@@ -17,7 +17,7 @@ export interface SmallScope {
 }
 
 /** A schedule with its verdict. */
-export interface Schedule {
+export interface CheckedSchedule {
   readonly plan: Plan;
   readonly claimResult: ClaimResult;
   /** The zero-based index of the schedule's workload, out of `workloads` in total. */
@@ -51,7 +51,11 @@ export class NotSmallError extends Error {
  * POPL 2011).
  * @throws NotSmallError if the system has no small workloads, or SimulationError if the code under test fails
  */
-export function* runEverySchedule(system: System, variant: string | null, scope: SmallScope): Generator<Schedule> {
+export function* runEverySchedule(
+  system: System,
+  variant: string | null,
+  scope: SmallScope,
+): Generator<CheckedSchedule> {
   const workloads = system.smallWorkloads?.(scope.servers, scope.operations);
   if (workloads === undefined) throw new NotSmallError(system, scope);
   for (let depth = 0; depth <= scope.deviations; depth++)
@@ -119,16 +123,16 @@ export class ExhaustiveTally {
   workloads = 0;
   /** `byDeviations[n]` is the number of schedules that had `n` deviations. */
   readonly byDeviations: number[] = [];
-  /** See `Schedule.deviable`. */
+  /** See `CheckedSchedule.deviable`. */
   deviable: TimeWindow | undefined = undefined;
   readonly guarantees: Map<string, GuaranteeTally> = new Map();
   /** The first schedule that violated a guarantee. No schedule with fewer deviations fails. */
-  violation: Schedule | undefined = undefined;
+  violation: CheckedSchedule | undefined = undefined;
   /** The reason of the first vacuous verdict. */
   whyVacuous: string | undefined = undefined;
   isInterrupted = false;
 
-  add(schedule: Schedule): void {
+  add(schedule: CheckedSchedule): void {
     const { deviations, claimResult, workloads, deviable } = schedule;
     this.schedules++;
     this.workloads = workloads;

@@ -6,7 +6,7 @@ import { type RunResult, type Violation, violationsOf } from '../plans/run-resul
 
 /** Failing runs with the same signature. */
 export interface FailureGroup {
-  readonly signature: Signature;
+  readonly signature: GroupSignature;
   readonly runs: number;
   /** The failing run with the fewest events. */
   readonly fastest: SeedResult;
@@ -109,7 +109,7 @@ function join(draft: Draft, common: readonly FaultKind[], { runs, fastest, messa
 }
 
 /** The common properties of failures with one cause. */
-export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'> {
+export interface GroupSignature extends Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'> {
   readonly guarantee: string;
   /** Kind of the anomaly. */
   readonly anomaly: string;

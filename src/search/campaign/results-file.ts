@@ -16,7 +16,7 @@ import { causeOfFailure, WriteError, writeAtomically } from '../../support/write
 import type { RunOutcome } from '../engine/run-batch.ts';
 import { MAX_SEEDS } from '../plans/setting.ts';
 import { RunNumbers } from './campaign.ts';
-import { formatOutcome, isHead, outcomeOf, parseResultsLine, type ResultsHead } from './results-line.ts';
+import { formatOutcome, isHead, outcomeOfLine, parseResultsLine, type ResultsHead } from './results-line.ts';
 import { ResultsFileError, ResultsLock } from './results-lock.ts';
 
 /** Thrown when the same run has two different results, even though runs are deterministic. */
@@ -152,7 +152,7 @@ export class ResultsFile {
       const line = parseResultsLine(text);
       if ('problem' in line || line.kind === 'campaign')
         throw new ResultsFileError(this.path, 'the file was modified by another process.');
-      yield outcomeOf(line);
+      yield outcomeOfLine(line);
     }
   }
 

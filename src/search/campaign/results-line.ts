@@ -43,7 +43,7 @@ function endFor(start: string): string {
 }
 
 /** The outcome of a line. */
-export function outcomeOf(line: ResultLine | BrokenLine): RunOutcome {
+export function outcomeOfLine(line: ResultLine | BrokenLine): RunOutcome {
   if (line.kind === 'broken') {
     const { request, message, isInvalidTest, isStuck } = line;
     return { broken: { request, message, ...(isInvalidTest && { isInvalidTest }), ...(isStuck && { isStuck }) } };

@@ -1,11 +1,11 @@
 import { once, setMaxListeners } from 'node:events';
 import { completeRequest, type PartialRequest, type PlanRequest } from '../../definition/plan.ts';
-import { type Engine, LostBatchError } from '../engine/engine.ts';
+import { type Executor, LostBatchError } from '../engine/engine.ts';
 import type { RunOutcome } from '../engine/run-batch.ts';
 
 /** Options of a campaign. */
 export interface CampaignOptions {
-  readonly engine: Engine;
+  readonly executor: Executor;
   /** Ends the campaign early. Running batches are completed and reported. */
   readonly signal?: AbortSignal;
   /** Called with each outcome as soon as it is known. */
@@ -13,12 +13,12 @@ export interface CampaignOptions {
 }
 
 /**
- * Runs requests on an engine, with enough concurrent batches to keep it busy, until all are done or the signal is
+ * Runs requests on an executor, with enough concurrent batches to keep it busy, until all are done or the signal is
  * aborted. A stuck run ends the campaign at once, since the batches in progress are probably stuck too.
  */
 export async function runCampaign(requests: Iterable<PartialRequest>, options: CampaignOptions): Promise<void> {
-  const { engine, signal = new AbortController().signal } = options;
-  const batches = cutIntoBatches(requests, engine.batchRuns);
+  const { executor, signal = new AbortController().signal } = options;
+  const batches = cutIntoBatches(requests, executor.batchRuns);
   const fault = new AbortController();
   const stuck = new AbortController();
   const stop = AbortSignal.any([signal, fault.signal, stuck.signal]);
@@ -30,11 +30,11 @@ export async function runCampaign(requests: Iterable<PartialRequest>, options: C
   setMaxListeners(0, stop);
   const drain = async (): Promise<void> => {
     for (const batch of batches) {
-      await performBatch(batch, { engine, signal: stop, onOutcome });
+      await performBatch(batch, { executor, signal: stop, onOutcome });
       if (stop.aborted) return;
     }
   };
-  const lanes = Array.from({ length: engine.width }, () =>
+  const lanes = Array.from({ length: executor.width }, () =>
     drain().catch((error: unknown) => {
       fault.abort(error);
     }),
@@ -48,10 +48,10 @@ export async function runCampaign(requests: Iterable<PartialRequest>, options: C
  * broken.
  */
 async function performBatch(batch: readonly PlanRequest[], options: Required<CampaignOptions>): Promise<void> {
-  const { engine, signal, onOutcome } = options;
+  const { executor, signal, onOutcome } = options;
   if (signal.aborted) return;
   try {
-    for (const outcome of await engine.perform(batch, signal)) onOutcome(outcome);
+    for (const outcome of await executor.perform(batch, signal)) onOutcome(outcome);
   } catch (error) {
     if (!(error instanceof LostBatchError)) throw error;
     const [request, ...others] = batch;

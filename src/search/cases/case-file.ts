@@ -127,7 +127,7 @@ export function readCase(systems: readonly System[], path: string): CaseFile {
 
 /** @throws CaseError for a file that cannot be read, or is not JSON */
 export function readJson(path: string, expected?: string): unknown {
-  return parseJson(path, readText(path), expected);
+  return parseCaseJson(path, readText(path), expected);
 }
 
 function readText(path: string): string {
@@ -145,7 +145,7 @@ function readText(path: string): string {
 }
 
 /** @throws CaseError for invalid JSON */
-export function parseJson(path: string, text: string, expected = 'a case file'): unknown {
+export function parseCaseJson(path: string, text: string, expected = 'a case file'): unknown {
   if (text.trim() === '') throw new CaseError(path, `the file is empty; expected ${expected}.`);
   try {
     return JSON.parse(text);

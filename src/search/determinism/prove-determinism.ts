@@ -4,8 +4,8 @@ import { type Divergence, findDivergence, type LoggedEvent } from '../../simulat
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { runProcess } from '../../support/run-process.ts';
 import {
+  type DeterminismJob,
   FIRST_ENVIRONMENT,
-  type Job,
   type JobResult,
   type ProcessEnvironment,
   SECOND_ENVIRONMENT,
@@ -24,16 +24,16 @@ export interface Nondeterminism {
    * The first event that differs or, if both runs failed in the same way, the event in which they failed. Null if a
    * second pair of processes didn't reproduce the difference.
    */
-  readonly first: FirstDifference | null;
+  readonly first: LogDifference | null;
 }
 
 /** The systems to check, and the processes to compare. */
-export interface ProofOptions extends Pick<Job, 'modules'> {
+export interface ProofOptions extends Pick<DeterminismJob, 'modules'> {
   /** Path of the Node executable for each process. */
   readonly nodes: readonly [string, string];
   /** Node flags for both processes. */
   readonly nodeFlags: readonly string[];
-  /** See `Job.mayDiverge`. Full event logs are then compared too, since digests don't cover process stops. */
+  /** See `DeterminismJob.mayDiverge`. Full event logs are then compared too, since digests don't cover process stops. */
   readonly mayDiverge?: boolean;
   /** Called as soon as both runs of a plan have ended. */
   readonly onPair?: (pair: Pair) => void;
@@ -107,7 +107,7 @@ function compare(request: PlanRequest, one: JobResult, other: JobResult): Nondet
   return { request, errors: [one.error, other.error], divergence, first };
 }
 
-function compareLogs({ log, failedIn }: JobResult, other: JobResult): FirstDifference | undefined {
+function compareLogs({ log, failedIn }: JobResult, other: JobResult): LogDifference | undefined {
   const parts = unpackDifference(log, other.log);
   if (parts !== undefined) return findFirstDifference(...parts);
   if (failedIn === null) return undefined;
@@ -116,7 +116,7 @@ function compareLogs({ log, failedIn }: JobResult, other: JobResult): FirstDiffe
 }
 
 /** The first difference between two event logs, or an error at the same event in both, with the events around it. */
-export interface FirstDifference {
+export interface LogDifference {
   /** Number of the first event that differs, or of the failed event. */
   readonly event: number;
   /** The last events that both have in common. */
@@ -132,7 +132,7 @@ const CONTEXT_AFTER = 4;
 export function findFirstDifference(
   one: readonly LoggedEvent[],
   other: readonly LoggedEvent[],
-): FirstDifference | undefined {
+): LogDifference | undefined {
   let at = 0;
   while (at < one.length && isSame(one[at], other[at])) at++;
   if (at === one.length && at === other.length) return undefined;
@@ -144,12 +144,12 @@ export function contextOf(
   event: number,
   one: readonly LoggedEvent[],
   other: readonly LoggedEvent[],
-): FirstDifference | undefined {
+): LogDifference | undefined {
   const at = one.findIndex((entry) => entry.event >= event);
   return at < 0 ? undefined : around(at, one, other);
 }
 
-function around(at: number, one: readonly LoggedEvent[], other: readonly LoggedEvent[]): FirstDifference {
+function around(at: number, one: readonly LoggedEvent[], other: readonly LoggedEvent[]): LogDifference {
   return {
     event: (one[at] ?? other[at])?.event ?? 0,
     before: one.slice(Math.max(0, at - CONTEXT_BEFORE), at),
@@ -170,14 +170,14 @@ const ENTRY: string = fileURLToPath(entryFile(PROGRAMS.determinismJob));
  * @throws Error when the process fails, with its standard error
  */
 async function spawnJob(
-  job: Omit<Job, 'isSecond'>,
+  job: Omit<DeterminismJob, 'isSecond'>,
   { environment, flags, isSecond }: ProcessEnvironment,
   [node, ...nodeFlags]: readonly [string, ...string[]],
   onResult: (result: JobResult) => void,
 ): Promise<void> {
   const { code, err } = await runProcess(node, [...nodeFlags, ...flags, '--enable-source-maps', ENTRY], {
     environment,
-    input: JSON.stringify({ ...job, isSecond } satisfies Job),
+    input: JSON.stringify({ ...job, isSecond } satisfies DeterminismJob),
     onLine(line) {
       // A test file may print lines of its own.
       if (line.startsWith('{"index":')) onResult(JSON.parse(line) as JobResult);

@@ -13,7 +13,7 @@ import { execute } from '../plans/run-plan.ts';
 import { withSkippedFaults } from '../plans/skipped-faults.ts';
 
 /** The job of a process. Plain data. */
-export interface Job {
+export interface DeterminismJob {
   /** The modules that export the systems. */
   readonly modules: readonly Module[];
   readonly requests: readonly PlanRequest[];
@@ -48,7 +48,7 @@ const BLOCK_ENTRIES = 4096;
 /** Runs the plans of a job in its order, and emits each result. */
 export async function runJob(
   systems: readonly System[],
-  job: Job,
+  job: DeterminismJob,
   emit: (ran: JobResult) => Promise<unknown>,
 ): Promise<void> {
   const order = [...job.requests.entries()];
@@ -66,7 +66,7 @@ export async function runJob(
 
 async function runOne(
   systems: readonly System[],
-  { isSecond, mayDiverge }: Job,
+  { isSecond, mayDiverge }: DeterminismJob,
   request: PlanRequest,
   isLogged: boolean,
 ): Promise<Omit<JobResult, 'index'>> {
@@ -95,7 +95,7 @@ export interface ProcessEnvironment {
   readonly environment: Readonly<Record<string, string>>;
   /** Flags for Node. */
   readonly flags: readonly string[];
-  /** See `Job.isSecond`. */
+  /** See `DeterminismJob.isSecond`. */
   readonly isSecond: boolean;
 }
 

@@ -5,10 +5,10 @@ import type { System } from '../../definition/systems/system.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { inPlaceProber, type Prober, threadProber } from '../shrink/prober.ts';
 import { parseRedisUrl } from './bullmq/redis.ts';
-import { BATCHES_A_THREAD, type Engine, inPlaceEngine, type LocalEngine, threadEngine } from './engine.ts';
+import { BATCHES_A_THREAD, type Executor, inPlaceExecutor, type LocalExecutor, threadExecutor } from './engine.ts';
 
 /** Where runs are executed. */
-export interface EngineOptions {
+export interface ExecutorOptions {
   /** The URL of a Redis server, or `local`. */
   readonly queue?: string;
   /** Maximum number of threads. Default: one per core. */
@@ -18,39 +18,39 @@ export interface EngineOptions {
 /**
  * Returns the job queue's URL, or undefined for `local`. The URL can also come from `CAPCHECK_QUEUE`, because a
  * password on the command line is visible to the machine's other users.
- * @throws EngineError for an invalid URL
+ * @throws QueueError for an invalid URL
  */
-export function chooseQueue({ queue = process.env['CAPCHECK_QUEUE'] ?? 'local' }: EngineOptions): URL | undefined {
+export function chooseQueue({ queue = process.env['CAPCHECK_QUEUE'] ?? 'local' }: ExecutorOptions): URL | undefined {
   return queue === 'local' ? undefined : parseRedisUrl(queue);
 }
 
-export function chooseWorkers({ workers = availableParallelism() }: EngineOptions): number {
+export function chooseWorkers({ workers = availableParallelism() }: ExecutorOptions): number {
   return workers;
 }
 
-/** Creates an engine that uses worker threads, or the calling thread if there is only one worker or one run. */
-export function localEngine(
+/** Creates an executor that uses worker threads, or the calling thread if there is only one worker or one run. */
+export function localExecutor(
   { systems, modules }: Catalog,
   workers: number,
   runs: number,
   deadline?: number,
-): LocalEngine {
+): LocalExecutor {
   const threads = Math.min(workers, runs);
   // Don't start threads once the deadline has passed. Only the first run still happens, and this thread may already
   // have done it as a preflight.
-  return threads > 1 && !hasPassed(deadline) ? threadEngine(modules, threads, deadline) : inPlaceEngine(systems);
+  return threads > 1 && !hasPassed(deadline) ? threadExecutor(modules, threads, deadline) : inPlaceExecutor(systems);
 }
 
 /**
- * Like `localEngine`, for a test whose first run already happened on this thread as a preflight. Worker threads start
+ * Like `localExecutor`, for a test whose first run already happened on this thread as a preflight. Worker threads start
  * only after that run's result is reported, since it may end the search.
  */
-export function engineAfterPreflight(catalog: Catalog, workers: number, runs: number, deadline?: number): Engine {
-  const here = inPlaceEngine(catalog.systems);
+export function executorAfterPreflight(catalog: Catalog, workers: number, runs: number, deadline?: number): Executor {
+  const here = inPlaceExecutor(catalog.systems);
   const threads = Math.min(workers, runs - 1);
   if (threads <= 1) return here;
-  let first: ReturnType<Engine['perform']> | undefined;
-  let others: Engine | undefined;
+  let first: ReturnType<Executor['perform']> | undefined;
+  let others: Executor | undefined;
   return {
     width: threads * BATCHES_A_THREAD,
     batchRuns: 1,
@@ -59,14 +59,16 @@ export function engineAfterPreflight(catalog: Catalog, workers: number, runs: nu
       await first;
       // Yield, so that the caller can handle the first result and abort if it wants to.
       await setImmediate();
-      return signal.aborted ? [] : (others ??= threadEngine(catalog.modules, threads, deadline)).perform(batch, signal);
+      return signal.aborted
+        ? []
+        : (others ??= threadExecutor(catalog.modules, threads, deadline)).perform(batch, signal);
     },
     close: async () => others?.close(),
   };
 }
 
 /** A prober for exact runs: on threads or, for one thread, in the calling thread. */
-export function chooseProber({ modules }: Catalog, system: System, options: EngineOptions): Prober {
+export function chooseProber({ modules }: Catalog, system: System, options: ExecutorOptions): Prober {
   const workers = chooseWorkers(options);
   return workers > 1 ? threadProber(modules, workers) : inPlaceProber(system);
 }

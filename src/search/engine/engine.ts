@@ -11,8 +11,8 @@ import { performRecallTask, type RecallOutcome, type RecallTask } from '../recal
 import { runBatch, type RunOutcome } from './run-batch.ts';
 
 /** Runs and checks plans: in this thread, in other threads, or on other machines. */
-export interface Engine {
-  /** Number of concurrent batches that keep the engine busy. */
+export interface Executor {
+  /** Number of concurrent batches that keep the executor busy. */
   readonly width: number;
   /** Number of runs in a batch: large enough to make the transfer cheap, small enough to make a lost batch cheap. */
   readonly batchRuns: number;
@@ -23,12 +23,12 @@ export interface Engine {
    * @throws LostBatchError when the thread or process that ran the batch died; any other error ends the campaign
    */
   perform(batch: readonly PlanRequest[], signal: AbortSignal): Promise<readonly RunOutcome[]>;
-  /** Releases the engine, and abandons any batch that is still running. */
+  /** Releases the executor, and abandons any batch that is still running. */
   close(): Promise<void>;
 }
 
-/** An engine in this process. */
-export interface LocalEngine extends Engine {
+/** An executor in this process. */
+export interface LocalExecutor extends Executor {
   /** Performs a task of `recall`. An abort terminates its thread and rejects, since shrinking can take long. */
   recall(task: RecallTask, signal?: AbortSignal): Promise<RecallOutcome>;
 }
@@ -57,8 +57,8 @@ export function tuneV8ForFewRuns(): void {
   if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=700000');
 }
 
-/** An engine that runs all plans in the calling thread. With `saving`, it saves each run. */
-export function inPlaceEngine(systems: readonly System[], saving?: SaveOptions): LocalEngine {
+/** An executor that runs all plans in the calling thread. With `saving`, it saves each run. */
+export function inPlaceExecutor(systems: readonly System[], saving?: SaveOptions): LocalExecutor {
   return {
     width: 1,
     batchRuns: 1,
@@ -88,19 +88,19 @@ export interface BatchWorkerData {
 type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
 
 /**
- * An engine that runs plans on worker threads. Each batch is a single run, so results arrive promptly. The messaging
+ * An executor that runs plans on worker threads. Each batch is a single run, so results arrive promptly. The messaging
  * overhead is small next to a run's tens of milliseconds.
  *
  * @param modules the files that export the systems, as for `loadCatalog`
  * @param deadline batches that haven't started by this time are skipped
  * @param worker the threads' entry point
  */
-export function threadEngine(
+export function threadExecutor(
   modules: readonly Module[],
   threads: number,
   deadline?: number,
   worker: URL = WORKER,
-): LocalEngine {
+): LocalExecutor {
   const data = { modules, deadline };
   const pool = startPool(worker, data, threads, BATCHES_A_THREAD);
   let solitary: Pool | undefined;
@@ -118,7 +118,7 @@ export function threadEngine(
         return performAlone(solitary, batch);
       }
     },
-    recall: (task, signal) => (pool as Piscina).run(task, { name: 'recall', signal: signal ?? null }),
+    recall: (task, signal) => (pool as Piscina).run(task, { name: 'recallTask', signal: signal ?? null }),
     close: async () => {
       isClosed = true;
       // Piscina emits an error if the result of an abandoned batch arrives while its thread is being stopped.

@@ -5,7 +5,7 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
 import type { DefinedSystem } from '../../definition/systems/definition.ts';
-import { membersOf } from '../../definition/systems/overrides.ts';
+import { overriddenMembers } from '../../definition/systems/overrides.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { BROKEN_INVARIANT } from '../../history/observations.ts';
 import { clipped, listText } from '../../history/text/plain-text.ts';
@@ -14,7 +14,7 @@ import { framesOf, isInModel, originOf, placeText } from '../../support/source-p
 import { simulate } from '../plans/run-plan.ts';
 import { checkOne } from '../shrink/probe.ts';
 import type { CodePlace, Comparison, DifferingAction, Listing, Suspect, VariantChange } from './diagnosis.ts';
-import { type CallCounts, countCalls, sourceOf } from './running-code.ts';
+import { type CallCounts, countCalls, functionSource } from './running-code.ts';
 import { functionAt } from './source-code.ts';
 
 /** Another version of a system, which is believed to be correct. */
@@ -235,12 +235,12 @@ function findSuspects(failing: Version, correct: Version, event: number): readon
 export function variantChanges(system: System & Partial<DefinedSystem>, variant: string): readonly VariantChange[] {
   const overrides = (system.overridesOf?.(variant) ?? []).flatMap((override) => {
     const base = Object.getPrototypeOf(override) as typeof override;
-    return membersOf(override).flatMap((member) => {
+    return overriddenMembers(override).flatMap((member) => {
       const [own, correct] = [override, base].map(({ prototype }) => memberOf(prototype as object, member));
       return PARTS.filter((part) => own![part] !== undefined).map((part) => {
         const replaced = correct![part];
         // A bundler may have renamed the class, so prefer the name in the source.
-        const name = (replaced && sourceOf(replaced)?.name) ?? `${base.name}.${String(member)}`;
+        const name = (replaced && functionSource(replaced)?.name) ?? `${base.name}.${String(member)}`;
         return { name, own: codeOf(own![part]), correct: codeOf(replaced) };
       });
     });
@@ -262,7 +262,7 @@ function memberOf(
 
 function codeOf(value: unknown): Listing | string {
   if (typeof value !== 'function') return inspect(value, { depth: null, breakLength: Infinity });
-  const source = sourceOf(value);
+  const source = functionSource(value);
   // Without its source file, show the function as it was compiled.
   if (source === undefined) return String(value);
   const indent = Math.min(...source.lines.map((line) => line.search(/\S/)).filter((column) => column >= 0));

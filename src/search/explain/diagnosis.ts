@@ -60,7 +60,7 @@ export type Comparison = {
 } & (FirstDifference | { readonly kind: 'inconclusive'; readonly reason: string });
 
 /** Why a shrunk case still has an operation or a fault that looks unrelated to the violation. */
-export interface Need {
+export interface ReasonNeeded {
   readonly kind: 'operation' | 'fault';
   /** The history index of the operation's invocation, or the fault's id. */
   readonly id: number;
@@ -73,5 +73,5 @@ export interface Diagnosis {
   readonly changes: readonly VariantChange[];
   /** Null if there is no correct code to compare with. */
   readonly comparison: Comparison | null;
-  readonly needs: readonly Need[];
+  readonly needs: readonly ReasonNeeded[];
 }

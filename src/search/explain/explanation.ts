@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { ValidateFunction } from 'ajv';
 import { isFields } from '../../history/text/values.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
-import { compileSchema, COUNTS, fields, kinds, listOf } from '../../support/schemas.ts';
+import { compileSchema, COUNTS, fields, kinds, listSchema } from '../../support/schemas.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
-import { parseJson, validateFile } from '../cases/case-file.ts';
+import { parseCaseJson, validateFile } from '../cases/case-file.ts';
 import type { Signature } from '../shrink/signature.ts';
 import type { Comparison } from './diagnosis.ts';
 
@@ -85,7 +85,7 @@ export function explanationBeside(casePath: string): { readonly explanation?: Ex
   const path = explanationPath(casePath);
   if (!existsSync(path)) return {};
   const expected = 'the output of `capcheck explain`';
-  const content = parseJson(path, readFileSync(path, 'utf8'), expected);
+  const content = parseCaseJson(path, readFileSync(path, 'utf8'), expected);
   if (isFields(content) && content['format'] === 'capcheck-explanation/1') return {};
   compiled ??= compileSchema<Explanation>(SCHEMA, 'case', 'scenario');
   return { explanation: validateFile(path, content, compiled, expected) };
@@ -95,7 +95,7 @@ let compiled: ValidateFunction<Explanation> | undefined;
 
 const PLAN = 'capcheck/case.schema.json#/definitions/plan/properties';
 const PLACE = { name: 'string', place: 'string' };
-const ACTION = { ...fields({ text: 'string', value: 'string', stack: listOf(fields(PLACE)) }), nullable: true };
+const ACTION = { ...fields({ text: 'string', value: 'string', stack: listSchema(fields(PLACE)) }), nullable: true };
 
 const SCHEMA = fields({
   format: { const: 'capcheck-explanation/2' },
@@ -104,18 +104,18 @@ const SCHEMA = fields({
   variant: 'string|null',
   seed: 'integer',
   signature: fields({ guarantee: 'string', kind: 'string' }),
-  anomaly: fields({ message: 'string', operations: listOf('integer') }),
-  faults: listOf(fields({ fault: { $ref: `${PLAN}/faults/items` }, isNecessary: 'boolean' })),
-  enoughFaults: listOf('integer'),
+  anomaly: fields({ message: 'string', operations: listSchema('integer') }),
+  faults: listSchema(fields({ fault: { $ref: `${PLAN}/faults/items` }, isNecessary: 'boolean' })),
+  enoughFaults: listSchema('integer'),
   droppedFaults: COUNTS,
-  conditions: listOf(fields({ name: 'string', without: 'string', isNecessary: 'boolean' })),
+  conditions: listSchema(fields({ name: 'string', without: 'string', isNecessary: 'boolean' })),
   operations: {
-    ...listOf(
+    ...listSchema(
       fields({ operation: { $ref: `${PLAN}/operations/items` }, line: 'integer|null', isNecessary: 'boolean' }),
     ),
     nullable: true,
   },
-  likelihood: listOf(fields({ atMicros: 'number', line: 'integer|null', futures: 'integer', showing: 'integer' })),
+  likelihood: listSchema(fields({ atMicros: 'number', line: 'integer|null', futures: 'integer', showing: 'integer' })),
   jump: 'integer|null',
   comparison: {
     ...kinds({
@@ -124,7 +124,7 @@ const SCHEMA = fields({
         atMicros: 'number',
         own: ACTION,
         correct: ACTION,
-        suspects: listOf(fields({ ...PLACE, isInEvent: 'boolean', isChanged: 'boolean' })),
+        suspects: listSchema(fields({ ...PLACE, isInEvent: 'boolean', isChanged: 'boolean' })),
       },
       inconclusive: { reference: 'string|null', reason: 'string' },
     }),

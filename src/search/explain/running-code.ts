@@ -40,7 +40,7 @@ function lineOf({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): 
 const LOCATED = 'capcheck.located';
 
 /** The source of a function. Undefined for a native or bound function, or if its file is missing. */
-export function sourceOf(method: { readonly name: string }): SourceFunction | undefined {
+export function functionSource(method: { readonly name: string }): SourceFunction | undefined {
   Reflect.set(globalThis, Symbol.for(LOCATED), method);
   const expression = `globalThis[Symbol.for('${LOCATED}')]`;
   const { objectId } = post<Runtime.EvaluateReturnType>('Runtime.evaluate', { expression }).result;

@@ -1,13 +1,13 @@
 import { availableParallelism } from 'node:os';
 import type { HistoryFile } from '../../checkers/core/guarantee.ts';
 import type { Verdict } from '../../checkers/core/verdict.ts';
-import { type BudgetOptions, budgetsOf, type Share } from '../../checkers/linearizability/budgets.ts';
+import { type BudgetOptions, type BudgetShare, budgetsOf } from '../../checkers/linearizability/budgets.ts';
 import {
   checkColumns,
   type LinearizabilityOptions,
   verdictOn,
 } from '../../checkers/linearizability/check-linearizability.ts';
-import type { Part } from '../../checkers/linearizability/partition.ts';
+import type { HistoryPart } from '../../checkers/linearizability/partition.ts';
 import { joinFindings, partsOf } from '../../checkers/linearizability/parts.ts';
 import type { LinearizabilityResult } from '../../checkers/linearizability/result.ts';
 import { type SpecName, specOf } from '../../checkers/linearizability/specs/catalog.ts';
@@ -31,7 +31,7 @@ type PartsOptions = LinearizabilityOptions & { readonly spec: SpecName };
 export interface PartRequest {
   readonly columns: Columns;
   readonly options: PartsOptions;
-  readonly share: Share;
+  readonly share: BudgetShare;
 }
 
 /** The file at a path, for `Guarantee.checkFile`. By default there is one thread for each processor. */
@@ -93,7 +93,7 @@ function withUndecidedRetried(
 }
 
 async function inThreads(
-  parts: readonly Part[],
+  parts: readonly HistoryPart[],
   request: Omit<PartRequest, 'columns'>,
   workers: number,
 ): Promise<readonly LinearizabilityResult[]> {

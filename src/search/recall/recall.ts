@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Module } from '../../definition/catalog.ts';
 import type { System, Variant } from '../../definition/systems/system.ts';
-import { inPlaceEngine, type LocalEngine, threadEngine } from '../engine/engine.ts';
+import { inPlaceExecutor, type LocalExecutor, threadExecutor } from '../engine/engine.ts';
 import type { CleanRuns, CleanTask, Detection, DetectTask, RecallOutcome, RecallTask } from './recall-task.ts';
 
 /** Options for a recall measurement. */
@@ -26,7 +26,7 @@ export interface RecallOptions {
   /** The files that export the systems, as for `loadCatalog`. Without them, all tasks run in the calling thread. */
   readonly modules?: readonly Module[];
   /** Used instead of new threads, and left open. */
-  readonly engine?: LocalEngine;
+  readonly executor?: LocalExecutor;
   readonly signal?: AbortSignal;
   readonly onDone?: (task: RecallTask, outcome: RecallOutcome) => void;
 }
@@ -126,18 +126,18 @@ function joinClean(done: readonly { readonly task: CleanTask; readonly runs: Cle
 async function performAll(
   systems: readonly System[],
   tasks: readonly RecallTask[],
-  { workers, modules, engine: given, signal, onDone }: RecallOptions,
+  { workers, modules, executor: given, signal, onDone }: RecallOptions,
 ): Promise<readonly (RecallOutcome | undefined)[]> {
   const outcomes: (RecallOutcome | undefined)[] = tasks.map(() => undefined);
-  const engine =
-    given ?? (workers > 1 && modules !== undefined ? threadEngine(modules, workers) : inPlaceEngine(systems));
+  const executor =
+    given ?? (workers > 1 && modules !== undefined ? threadExecutor(modules, workers) : inPlaceExecutor(systems));
   let next = 0;
   const drain = async (): Promise<void> => {
     for (let at = next++; at < tasks.length && signal?.aborted !== true; at = next++) {
       const task = tasks[at];
       if (task === undefined) return;
       await setImmediate();
-      const outcome = await engine.recall(task, signal).catch((error: unknown) => {
+      const outcome = await executor.recall(task, signal).catch((error: unknown) => {
         if (signal?.aborted !== true) throw error;
       });
       if (outcome === undefined) return;
@@ -148,7 +148,7 @@ async function performAll(
   try {
     await Promise.all(Array.from({ length: workers }, drain));
   } finally {
-    if (given === undefined) await engine.close();
+    if (given === undefined) await executor.close();
   }
   return outcomes;
 }

@@ -5,7 +5,7 @@ import { isSweep } from '../../nemesis/faults/catalogue.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { withNamedStrikes } from './sweeps.ts';
-import { keepOperations, startOf } from './operations.ts';
+import { invocationMicros, keepOperations } from './operations.ts';
 import { type Best, type Pass, type Proposal, tryEach } from './pass.ts';
 
 /** Operations and faults this close to a cited entry may have affected it. */
@@ -41,7 +41,7 @@ export const dropDelaying: Pass = {
     const timed = best.plan.operations.filter(({ id, phase }) => phase === 'chaos' && best.timing.has(id));
     const isCited = citedIn(best);
     if (timed.length < 3 || timed.length > MAX_SIMULTANEOUS || !timed.some(isCited)) return [];
-    const earliestMicros = Math.max(...timed.filter(isCited).map((operation) => startOf(best, operation)));
+    const earliestMicros = Math.max(...timed.filter(isCited).map((operation) => invocationMicros(best, operation)));
     const together = best.plan.operations.map((one) =>
       timed.includes(one) ? { ...one, thinkMicros: 0, earliestMicros } : one,
     );
@@ -61,7 +61,7 @@ export const dropShiftingFaults: Pass = {
     const { plan, timing } = best;
     const starts = plan.operations
       .filter(({ id, phase }) => phase === 'chaos' && timing.has(id))
-      .map((one) => startOf(best, one));
+      .map((one) => invocationMicros(best, one));
     if (plan.faults.length === 0 || plan.isColdStart === true || starts.length === 0 || starts.length > MAX_SHIFTED)
       return [];
     return OTHER_STARTS_MICROS.map((firstMicros) => {
@@ -69,7 +69,9 @@ export const dropShiftingFaults: Pass = {
       const operations = plan.operations
         .filter(({ id }) => timing.has(id))
         .map((one) =>
-          one.phase === 'chaos' ? { ...one, thinkMicros: 0, earliestMicros: startOf(best, one) + shiftMicros } : one,
+          one.phase === 'chaos'
+            ? { ...one, thinkMicros: 0, earliestMicros: invocationMicros(best, one) + shiftMicros }
+            : one,
         );
       return { ...plan, faults: [], operations, durationMicros: secondAfter(Math.max(...starts) + shiftMicros) };
     });
@@ -102,11 +104,11 @@ function guessesOf(best: Best): readonly Plan[] {
   const overlaps = (from: number, to: number, margin: number): boolean =>
     citedSpans.some(([start, end]) => from <= end + margin && to >= start - margin);
   const isNear = (operation: PlannedOperation): boolean => {
-    const start = startOf(best, operation);
+    const start = invocationMicros(best, operation);
     return overlaps(start, timing.get(operation.id)?.endMicros ?? start, NEAR_OPERATION_MICROS);
   };
   const lastMicros = citedSpans.reduce((last, [, end]) => Math.max(last, end), 0);
-  const isEarlier = (operation: PlannedOperation): boolean => startOf(best, operation) <= lastMicros;
+  const isEarlier = (operation: PlannedOperation): boolean => invocationMicros(best, operation) <= lastMicros;
   const needsAllFinals = !plan.operations.some((operation) => operation.phase === 'final' && isCited(operation));
   const guess = (isKept: (operation: PlannedOperation) => boolean, faults: Plan['faults']): Plan => {
     const kept = keepOperations(best, (one) => isCited(one) || (one.phase === 'final' ? needsAllFinals : isKept(one)));

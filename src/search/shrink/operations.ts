@@ -23,12 +23,15 @@ export const dropUnneeded: Pass = {
     const cited = new Set(witness);
     const isCited = ({ id }: PlannedOperation): boolean =>
       timing.get(id)?.lines.some((line) => cited.has(line)) === true;
-    const lastMicros = Math.max(0, ...plan.operations.filter(isCited).map((operation) => startOf(best, operation)));
+    const lastMicros = Math.max(
+      0,
+      ...plan.operations.filter(isCited).map((operation) => invocationMicros(best, operation)),
+    );
     const kinds = new Set(plan.operations.filter(isCited).map(({ f }) => f));
     const choices: readonly ((operation: PlannedOperation) => boolean)[] = [
       isCited,
       ({ id }) => timing.has(id),
-      (operation) => startOf(best, operation) <= lastMicros,
+      (operation) => invocationMicros(best, operation) <= lastMicros,
       ({ f }) => kinds.has(f),
     ];
     return choices
@@ -82,7 +85,7 @@ export function keepOperations(
 }
 
 /** The time of an operation's invocation, in microseconds; infinite if it was never invoked. */
-export function startOf({ timing }: Best, { id }: PlannedOperation): number {
+export function invocationMicros({ timing }: Best, { id }: PlannedOperation): number {
   return timing.get(id)?.startMicros ?? Infinity;
 }
 

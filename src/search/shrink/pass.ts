@@ -1,8 +1,8 @@
 import type { Plan } from '../../definition/plan.ts';
-import type { Evidence } from './probe.ts';
+import type { ShrinkFacts } from './probe.ts';
 
 /** The smallest failing plan so far, with data of its run. */
-export interface Best extends Evidence {
+export interface Best extends ShrinkFacts {
   readonly plan: Plan;
 }
 

@@ -27,7 +27,7 @@ const NOTHING: Probe = { evidence: undefined };
 /** The result of a probe. */
 export interface Probe {
   /** Undefined for a plan that doesn't show the anomaly. */
-  readonly evidence: Evidence | undefined;
+  readonly evidence: ShrinkFacts | undefined;
 }
 
 /**
@@ -88,8 +88,8 @@ export interface ObservedFault {
 }
 
 /** The facts about a failing run that the shrinking passes need in order to edit its plan. */
-export interface Evidence extends Pick<Run, 'isSimulated' | 'digest'> {
-  readonly timing: Timing;
+export interface ShrinkFacts extends Pick<Run, 'isSimulated' | 'digest'> {
+  readonly timing: OperationTimes;
   /** See `Capabilities.keepsStartTimes`. */
   readonly keepsStartTimes?: boolean;
   /** Indices of the first witness's operations in the history. */
@@ -102,8 +102,8 @@ export interface Evidence extends Pick<Run, 'isSimulated' | 'digest'> {
   readonly lostChanges: readonly LostChanges[];
 }
 
-/** Extracts the `Evidence` for an anomaly from a failing run. */
-export function evidenceOf(system: System, run: Run, { operations }: Anomaly): Evidence {
+/** Extracts the `ShrinkFacts` for an anomaly from a failing run. */
+export function evidenceOf(system: System, run: Run, { operations }: Anomaly): ShrinkFacts {
   return {
     isSimulated: run.isSimulated,
     timing: timingOf(run),
@@ -134,7 +134,7 @@ function prerequisitesOf({ history }: Run, witness: readonly number[]): readonly
   return [...found].map(({ invoke }) => invoke.index);
 }
 
-function spansOf({ history }: Run, witness: readonly number[]): Evidence['citedSpans'] {
+function spansOf({ history }: Run, witness: readonly number[]): ShrinkFacts['citedSpans'] {
   const { operations, pairs } = history;
   const final = history.nemesis().find(({ f }) => f === 'final')?.index ?? operations.length;
   return witness
@@ -175,9 +175,9 @@ export interface OperationTiming {
  * The intervals of all invoked operations, by their id in the plan. Edits of a plan use them to keep other operations
  * at their times.
  */
-export type Timing = ReadonlyMap<number, OperationTiming>;
+export type OperationTimes = ReadonlyMap<number, OperationTiming>;
 
-function timingOf({ history, invokedAt }: Run): Timing {
+function timingOf({ history, invokedAt }: Run): OperationTimes {
   const { operations, pairs } = history;
   const timeOf = (index: number): number | null => {
     const time = operations[index]?.time;

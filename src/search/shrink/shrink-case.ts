@@ -10,11 +10,11 @@ import { codeVersion } from '../cases/code-version.ts';
 import { markUnreplayable } from '../cases/confirm-failure.ts';
 import type { OpenedCase } from '../cases/recorded-case.ts';
 import { saveRun } from '../cases/saved-run.ts';
-import { chooseProber, type EngineOptions } from '../engine/choose-engine.ts';
+import { chooseProber, type ExecutorOptions } from '../engine/choose-engine.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
 import { runPlan } from '../plans/run-plan.ts';
 import { repeatingProber } from './prober.ts';
-import { keyOf, type ShrinkOptions, shrinkPlan, type ShrinkProgress } from './shrink-plan.ts';
+import { planKey, type ShrinkOptions, shrinkPlan, type ShrinkProgress } from './shrink-plan.ts';
 import { type Shrunk, type ShrunkFrom, shrunkFrom } from './shrunk-from.ts';
 import { findAnomaly, type Signature, signatureOf } from './signature.ts';
 
@@ -27,7 +27,7 @@ const REAL_TIME_MILLIS = 600_000;
 const RESERVED_RUNS = 3;
 
 /** Options of `shrinkCase`. */
-export interface ShrinkCaseOptions extends Pick<EngineOptions, 'workers'>, Pick<ShrinkOptions, 'firstRun'> {
+export interface ShrinkCaseOptions extends Pick<ExecutorOptions, 'workers'>, Pick<ShrinkOptions, 'firstRun'> {
   readonly signature: Signature;
   /** Path of the smaller case. */
   readonly caseFile: string;
@@ -76,7 +76,7 @@ export async function shrinkCase(
     return smallest;
   };
   const journal = isExact(system)
-    ? new Journal(`${caseFile.replace(/\.json$/, '')}.journal`, plan, signature, codeVersion(system))
+    ? new ShrinkJournal(`${caseFile.replace(/\.json$/, '')}.journal`, plan, signature, codeVersion(system))
     : undefined;
   const prober = isExact(system)
     ? chooseProber(catalog, system, options)
@@ -144,7 +144,7 @@ export async function traceShrunk(
  * A file that lists the plans which did not reproduce the anomaly, one per line. That is enough to resume an
  * interrupted shrink, because all other decisions follow from it. An incomplete last line is ignored.
  */
-export class Journal {
+export class ShrinkJournal {
   readonly failures: ReadonlySet<string>;
   readonly #path: string;
 
@@ -153,7 +153,7 @@ export class Journal {
     const header = JSON.stringify({
       format: 'capcheck-shrink-journal/1',
       codeVersion,
-      plan: keyOf(plan),
+      plan: planKey(plan),
       signature,
     });
     const [first, ...lines] = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];

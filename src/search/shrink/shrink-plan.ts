@@ -36,11 +36,11 @@ export interface ShrinkOptions {
   readonly isControlled?: boolean;
   /** Runs the plans. Default: once each, in the calling thread. */
   readonly prober?: Prober;
-  /** Plans that are known not to show the anomaly, by `keyOf`. */
+  /** Plans that are known not to show the anomaly, by `planKey`. */
   readonly failures?: ReadonlySet<string>;
   /** Ends the search early, with the best plan so far as the result. */
   readonly signal?: AbortSignal;
-  /** Called with the `keyOf` of each plan that doesn't show the anomaly. */
+  /** Called with the `planKey` of each plan that doesn't show the anomaly. */
   readonly onFailure?: (key: string) => void;
   /** Called after each run. `isSmaller`: the plan showed the anomaly, and is the new best one. A promise is awaited. */
   readonly onDecision?: (progress: ShrinkProgress, isSmaller: boolean) => unknown;
@@ -56,7 +56,7 @@ export interface ShrinkProgress {
 }
 
 /** A hash that identifies a plan. */
-export function keyOf(plan: Plan): string {
+export function planKey(plan: Plan): string {
   return createHash('sha256').update(JSON.stringify(plan)).digest('hex').slice(0, 32);
 }
 
@@ -100,10 +100,10 @@ class Search {
   async run(): Promise<Shrunk | undefined> {
     const { firstRun, signature, onlyRemoves = false } = this.#options;
     const task = { plan: this.#original, signature, isControlled: true };
-    if (firstRun !== undefined) this.#ahead.set(keyOf(task.plan), examine(this.#system, firstRun, task));
+    if (firstRun !== undefined) this.#ahead.set(planKey(task.plan), examine(this.#system, firstRun, task));
     const first = bestOf(task.plan, await this.#probe(task.plan));
     if (first === undefined) return undefined;
-    this.#decided.add(keyOf(first.plan));
+    this.#decided.add(planKey(first.plan));
     if (first.lostChanges.length > 0) this.#withheldRuns = Math.min(LOST_WRITE_RUNS, this.#options.budget >> 1);
     let best = await this.#minimize(first);
     const end = this.#isInterrupted ? 'interrupted' : this.#isCutShort ? 'budget' : 'minimal';
@@ -113,7 +113,7 @@ class Search {
     await Promise.allSettled(this.#ahead.values());
     const { plan, digest } = best;
     const needed = withoutEachFault(plan).flatMap((other, i) =>
-      this.#passing.has(keyOf(other)) ? [plan.faults[i]!.id] : [],
+      this.#passing.has(planKey(other)) ? [plan.faults[i]!.id] : [],
     );
     return { plan, digest, runs: this.#runs, end, ...(end !== 'minimal' && { needed }), ...onDisk };
   }
@@ -130,7 +130,9 @@ class Search {
     for (const pass of LOST_WRITE_PASSES) best = await this.#walk(pass, best);
     this.#withheldRuns = 0;
     const { plan, digest, lostChanges } = best;
-    const decisive = lostChanges.filter((lost) => this.#passing.has(keyOf(savingUpTo(plan, lost)))).map(({ id }) => id);
+    const decisive = lostChanges
+      .filter((lost) => this.#passing.has(planKey(savingUpTo(plan, lost))))
+      .map(({ id }) => id);
     // Blame the file system only if the remaining losses require `posix` and the plans also pass with `ordered`.
     // Passing alone could be luck, since a different file system loses different writes.
     const needsPosix = controls.length > 0 && isSuspect(best) && (await this.#passWhenOrdered(controls));
@@ -167,8 +169,8 @@ class Search {
   async #takeDetour(best: Best): Promise<Best> {
     for (const start of detoursOf(this.#system, best.plan, this.#original)) {
       if (!this.#mayRun()) break;
-      if (this.#detours.has(keyOf(start)) || !this.#isWithinFaultModel(start)) continue;
-      this.#detours.add(keyOf(start));
+      if (this.#detours.has(planKey(start)) || !this.#isWithinFaultModel(start)) continue;
+      this.#detours.add(planKey(start));
       let found = bestOf(start, await this.#probe(start));
       this.#runs++;
       if (found === undefined) continue;
@@ -196,8 +198,8 @@ class Search {
       const tried = bestOf(candidate, await this.#probe(candidate));
       const found = tried !== undefined && (await this.#lacksServers(candidate, from)) ? undefined : tried;
       this.#runs++;
-      this.#decided.add(keyOf(candidate));
-      if (found === undefined) this.#passing.add(keyOf(candidate));
+      this.#decided.add(planKey(candidate));
+      if (found === undefined) this.#passing.add(planKey(candidate));
       else best = found;
       const progress = { plan: (rival ?? best).plan, runs: this.#runs, pass: pass.name };
       await this.#options.onDecision?.(progress, found !== undefined && rival === undefined);
@@ -225,7 +227,7 @@ class Search {
     let proposal = from;
     while (
       proposal !== undefined &&
-      (this.#decided.has(keyOf(proposal.candidate)) || !this.#isWithinFaultModel(proposal.candidate))
+      (this.#decided.has(planKey(proposal.candidate)) || !this.#isWithinFaultModel(proposal.candidate))
     )
       proposal = proposal.onFailure();
     return proposal;
@@ -245,7 +247,7 @@ class Search {
    * also run without their bug.
    */
   #probe(plan: Plan, isControlled = this.#options.isControlled ?? true): Promise<Probe> {
-    const key = isControlled || plan.variant === null ? keyOf(plan) : `${keyOf(plan)} uncontrolled`;
+    const key = isControlled || plan.variant === null ? planKey(plan) : `${planKey(plan)} uncontrolled`;
     if (this.#options.failures?.has(key) === true) return Promise.resolve({ evidence: undefined });
     const under = this.#ahead.get(key);
     if (under !== undefined) return under;

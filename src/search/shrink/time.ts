@@ -3,7 +3,7 @@ import type { PriorityPlan } from '../../simulation/link-priorities.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import { afterDelay, type PlannedOperation } from '../../workloads/planned-operation.ts';
-import { keepOperations, startOf } from './operations.ts';
+import { invocationMicros, keepOperations } from './operations.ts';
 import { type Best, type Pass, type Proposal, tryEach } from './pass.ts';
 
 /** Gaps up to this length are not shortened. */
@@ -172,11 +172,11 @@ function bisection(name: string, compare: (aMicros: number, bMicros: number) => 
     const isTimed = ({ phase }: PlannedOperation): boolean => phase === 'chaos';
     const starts = [
       ...faults.map(({ atMicros }) => atMicros),
-      ...operations.filter(isTimed).map((operation) => startOf(best, operation)),
+      ...operations.filter(isTimed).map((operation) => invocationMicros(best, operation)),
     ];
     const times = [...new Set(starts)].sort(compare);
     const without = (dropped: ReadonlySet<number>): Plan => ({
-      ...keepOperations(best, (operation) => !isTimed(operation) || !dropped.has(startOf(best, operation))),
+      ...keepOperations(best, (operation) => !isTimed(operation) || !dropped.has(invocationMicros(best, operation))),
       faults: faults.filter(({ atMicros }) => !dropped.has(atMicros)),
     });
     // Invariant: the plan still fails after dropping `low` of the times, but not after dropping `high`.

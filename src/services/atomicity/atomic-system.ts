@@ -16,8 +16,8 @@ import { type Combination, combinationsOf, coveredBy, nameCombination } from './
 import { anomaliesOf } from './checker/describe.ts';
 import { type Experiment, faultOf, operationsOf } from './checker/experiment.ts';
 import { describeGaps } from './checker/gaps.ts';
-import { knownAmong, partsOf } from './checker/known-damage.ts';
-import type { Comparison } from './checker/specification.ts';
+import { knownAmong, splitByField } from './checker/known-damage.ts';
+import type { TrialComparison } from './checker/specification.ts';
 import { TRIAL, type Trial } from './checker/trial.ts';
 import { runCopies, type RunCopy } from './experiments/copies.ts';
 
@@ -88,10 +88,10 @@ function resultsByCombination(analysis: TestAnalysis): readonly CombinationResul
   const isSelected = coveredBy([selection]);
   const isOwn = coveredBy(copies.map(({ scope }) => scope));
   const isFinished = coveredBy(describeGaps(analysis).length === 0 ? copies.map(({ scope }) => scope) : []);
-  const nameOf = ({ trial }: Comparison): string => nameCombination(operationsOf(trial.experiment));
+  const nameOf = ({ trial }: TrialComparison): string => nameCombination(operationsOf(trial.experiment));
   const byName = groupBy(compared, nameOf);
-  const acceptedIn = ({ trial, accepted }: Comparison): readonly string[] => {
-    const parts = accepted.flatMap(partsOf);
+  const acceptedIn = ({ trial, accepted }: TrialComparison): readonly string[] => {
+    const parts = accepted.flatMap(splitByField);
     const known = knownAmong(parts, trial, baseline);
     return [...byFinding([...known.values()]).keys(), ...parts.filter((one) => !known.has(one)).map(nameEntry)];
   };

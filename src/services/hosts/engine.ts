@@ -49,7 +49,7 @@ export interface ProgramProcess {
    *
    * @throws ProgramFailure if the process does something that the engine cannot run, such as a fork or an endless loop
    */
-  step(clocks: ClockReadings, input: string): Step;
+  step(clocks: ClockReadings, input: string): StepResult;
   /** Stops the process until its next step. Only an engine whose processes run between steps needs this. */
   pause?(): void;
   /** Ends the process and its children, and releases their resources. May be called more than once. */
@@ -57,7 +57,7 @@ export interface ProgramProcess {
 }
 
 /** The result of a step. Outputs may end inside a line, but not inside a character. */
-export interface Step {
+export interface StepResult {
   readonly stdout: string;
   readonly stderr: string;
   /** The monotonic time of the next step if no input arrives; `Infinity` if the process waits only for input or the disk. */

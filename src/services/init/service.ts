@@ -12,24 +12,24 @@ import { redis } from '../stores/redis/redis.ts';
 
 /** The user's answers to `init` about the service in the current folder. */
 export interface Service {
-  readonly start: Start;
+  readonly start: StartCommand;
   readonly port: number;
   /** The URL path for the health check. */
   readonly path: string;
-  readonly stores: readonly Store[];
+  readonly stores: readonly InitStore[];
   readonly schema: string | undefined;
   readonly migrate: readonly (readonly string[])[];
   readonly env: Readonly<Record<string, string>>;
 }
 
 /** For `node()`, `argv` begins with the entry file. For `command()`, it begins with the program. */
-export interface Start {
+export interface StartCommand {
   readonly factory: 'node' | 'command';
   readonly argv: readonly string[];
 }
 
 /** A store that `init` can add to a test. */
-export interface Store {
+export interface InitStore {
   /** The store's name in `--stores`, which is also its role in the test. */
   readonly name: string;
   readonly define: () => NodeDefinition;
@@ -47,7 +47,7 @@ interface Manifest {
   readonly dependencies?: object;
 }
 
-const STORES: readonly Store[] = [
+const STORES: readonly InitStore[] = [
   { name: 'postgres', define: postgres, variable: 'DATABASE_URL', url: 'postgresql://postgres@postgres:5432/app' },
   { name: 'mariadb', define: mariadb, variable: 'DATABASE_URL', url: 'mysql://root@mariadb:3306/test' },
   {
@@ -68,10 +68,10 @@ const STORES: readonly Store[] = [
   },
 ];
 
-export const STORE_NAMES: readonly string[] = STORES.map(({ name }) => name);
+export const INIT_STORE_NAMES: readonly string[] = STORES.map(({ name }) => name);
 
 /** Prefers `node()`, which is faster and needs no Linux, but supports neither Node's flags nor native add-ons. */
-export function parseStart(line: string): Start {
+export function parseStart(line: string): StartCommand {
   const { scripts = {}, dependencies = {} } = readManifest();
   const isStartScript = /^(npm|pnpm|yarn)( run)? start$/.test(line) && scripts.prestart === undefined;
   const [program, entry = '', ...args] = toArgv(isStartScript ? (scripts.start ?? line) : line);
@@ -106,12 +106,12 @@ function readManifest(): Manifest {
 }
 
 /** Parses a list such as `postgres,redis`, or the word `none`. @throws UnknownNameError */
-export function parseStores(list: string): readonly Store[] {
+export function parseStores(list: string): readonly InitStore[] {
   if (list === 'none') return [];
-  const names = list.split(/[,\s]+/).map((name) => parseName('store', name, STORE_NAMES));
+  const names = list.split(/[,\s]+/).map((name) => parseName('store', name, INIT_STORE_NAMES));
   return STORES.filter(({ name }) => names.includes(name));
 }
 
-export function isSql({ name }: Store): boolean {
+export function isSql({ name }: InitStore): boolean {
   return name === 'postgres' || name === 'mariadb';
 }

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { isSql, type Service, type Store } from './service.ts';
+import { type InitStore, isSql, type Service } from './service.ts';
 
 /** Returns the source text of a first test for the service. */
 export function formatTest(name: string, service: Service): string {
@@ -70,7 +70,7 @@ function formatVariables({ port, stores, env }: Service): readonly string[] {
   return Object.entries({ ...defaults, ...env }).map(([name, value]) => `${name}: ${quote(value)},`);
 }
 
-function formatStore(store: Store, schema: string | undefined): readonly string[] {
+function formatStore(store: InitStore, schema: string | undefined): readonly string[] {
   const line = (options = ''): string => `${store.name}: ${factoryOf(store)}(${options}),`;
   if (!isSql(store)) return [line(store.options)];
   if (schema !== undefined) return [line(`{ schema: ${quotePath(schema)} }`)];
@@ -95,7 +95,7 @@ function formatServer({ start: { factory, argv }, migrate }: Service): readonly 
   return [`api: node(${quotePath(entry!)}, {`, ...options, '}),'];
 }
 
-const factoryOf = ({ name, factory }: Store): string => factory ?? name;
+const factoryOf = ({ name, factory }: InitStore): string => factory ?? name;
 const quote = (text: string): string => inspect(text, { breakLength: Infinity, maxStringLength: null });
 const quoteAll = (words: readonly string[]): string => `[${words.map(quote).join(', ')}]`;
 const quotePath = (path: string): string => quote(/^(\.*\/|\w:)/.test(path) ? path : `./${path}`);

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { entryFile } from '../../support/package-files.ts';
 import type { Argv } from '../definition/nodes/live-role.ts';
 import { aliasesOf, type Test } from '../definition/tests/test.ts';
-import { execute } from '../support/processes.ts';
+import { runProgram } from '../support/processes.ts';
 import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 
@@ -17,7 +17,7 @@ export async function certifyAliases(test: Test): Promise<Readonly<Record<string
   const names = [...aliasesOf(test).keys()].map((alias) => `DNS:${alias}`);
   if (names.length === 0) return {};
   const certificate = join(makeTemporaryFolder('capcheck-tls-'), 'aliases.pem');
-  await execute([
+  await runProgram([
     ...['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '7'],
     // LibreSSL on macOS would otherwise write explicit curve parameters, which clients reject.
     ...['-pkeyopt', 'ec_param_enc:named_curve'],

@@ -11,7 +11,7 @@ const VARIABLE = 'CAPCHECK_CLOCK';
  * Shifts each node's wall clock while its servers run. Works for programs that read the clock through the C library,
  * and for Go programs built with the overlay from `writeGoOverlay`.
  */
-export class Clocks {
+export class ClockOffsets {
   readonly #folder: string;
 
   /** @param folder a folder that all servers can read */

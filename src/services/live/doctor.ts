@@ -150,7 +150,7 @@ function whyNotHere(kind: FaultKind, test: Settings): string | undefined {
  *
  * @param files each file's tests, by variant
  */
-export function examine(files: readonly ReadonlyMap<string, Test>[]): readonly string[] {
+export function examineMachine(files: readonly ReadonlyMap<string, Test>[]): readonly string[] {
   const reason = whyNoNamespaces();
   const networks = `network namespaces: ${reason === undefined ? 'yes' : `no, ${reason}; using loopback proxies instead (docs/reference/proxies.md)`}`;
   const faults = LIVE_KINDS.filter((kind) => kind !== 'fail-over').flatMap((kind) => {

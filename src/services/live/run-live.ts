@@ -19,12 +19,12 @@ import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
 import type { GatewayReport } from '../definition/nodes/live-role.ts';
 import { type ServiceTest, supervisedRolesOf, type Test } from '../definition/tests/test.ts';
 import { inNamespaces, SEARCH_PATH } from '../support/machine.ts';
-import { endWithThisProcess, forEachLine, killAfterThisProcess, unlessExited } from '../support/processes.ts';
+import { endWithThisProcess, killAfterThisProcess, onEachLine, unlessExited } from '../support/processes.ts';
 import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
-import { monotonicNanos, type Report, type Request, type StampedLine } from './driver/messages.ts';
+import { type DriverReport, type DriverRequest, monotonicNanos, type StampedLine } from './driver/messages.ts';
 import { withClientView } from './fault-effects.ts';
 
 /** How long the driver gets to stop or exit on request. A client may be blocking it. */
@@ -54,9 +54,9 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
     driver.on('error', ({ message }) => done(message));
     driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
   });
-  const send = (request: Request): void => void driver.send(request, () => undefined);
+  const send = (request: DriverRequest): void => void driver.send(request, () => undefined);
   let killer: NodeJS.Timeout | undefined;
-  const demand = (request: Request): void => {
+  const demand = (request: DriverRequest): void => {
     send(request);
     killer ??= setTimeout(() => driver.kill('SIGKILL'), GRACE_MILLIS);
   };
@@ -66,7 +66,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
     demand({ type: 'stop' });
   };
   const stop = (): void => interrupt({ type: 'stopped' });
-  const receive = (report: Report): void => {
+  const receive = (report: DriverReport): void => {
     try {
       if (report.type === 'progress') onProgress?.(report.message);
       else if (report.type === 'origin') evidence.setOrigin(report.nanos);
@@ -81,7 +81,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   };
   driver.on('message', receive);
   for (const stream of ['stdout', 'stderr'] as const)
-    forEachLine(driver[stream]!, (text) =>
+    onEachLine(driver[stream]!, (text) =>
       receive({ type: 'output', line: { nanos: monotonicNanos(), node: CLIENTS, stream, text } }),
     );
   signal?.addEventListener('abort', stop);

@@ -59,7 +59,7 @@ export interface ClusterDefinition {
 }
 
 /** The nodes, services and clients of one run. `close` must be called, however the run ends. */
-export class Cluster {
+export class MaelstromCluster {
   readonly #simulation: Simulation;
   readonly #plan: Plan;
   readonly #definition: ClusterDefinition;

@@ -14,7 +14,7 @@ import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
 import { describeTest } from '../definition/tests/describe-test.ts';
 import { hostsOf, type Test } from '../definition/tests/test.ts';
-import { Cluster, type ClusterDefinition } from './cluster.ts';
+import { type ClusterDefinition, MaelstromCluster } from './cluster.ts';
 import { type EngineChoice, openProgram } from './engines/choose-engine.ts';
 import { MISBEHAVIOR, MISBEHAVIOR_DECLARATION, withProtocol } from './misbehavior.ts';
 import { type ProgramOptions, readOptions } from './options.ts';
@@ -182,7 +182,12 @@ function maelstromRunner(
       const finished = runPhases(plan, context, (simulation, phases) => {
         system.build(simulation, plan);
         simulation.recorder.observe('nemesis', 'caveats', caveats);
-        const cluster = new Cluster(simulation, plan, { ...definition, phases: system.phases, engineOf }, isPreflight);
+        const cluster = new MaelstromCluster(
+          simulation,
+          plan,
+          { ...definition, phases: system.phases, engineOf },
+          isPreflight,
+        );
         try {
           cluster.run(phases);
         } finally {

@@ -8,10 +8,16 @@ import type { Message, Request } from '../../simulation/request.ts';
 import type { Timer } from '../../simulation/timer.ts';
 import { ModuleError } from '../../support/errors.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
-import { type Engine, type ProgramDisk, ProgramFailure, type ProgramProcess, type Step } from '../hosts/engine.ts';
+import {
+  type Engine,
+  type ProgramDisk,
+  ProgramFailure,
+  type ProgramProcess,
+  type StepResult,
+} from '../hosts/engine.ts';
 import type { Misbehavior } from './misbehavior.ts';
 import type { RequestBody } from './protocol/client.ts';
-import { abbreviate, bodyOf, type Envelope, envelopeOf, parseLine, ProtocolError } from './protocol/envelope.ts';
+import { bodyOf, type Envelope, envelopeOf, excerpt, parseOutputLine, ProtocolError } from './protocol/envelope.ts';
 import { isClientId } from './protocol/wire.ts';
 import { SERVICE_IDS } from './services.ts';
 import { StderrLog, stderrText } from './stderr-log.ts';
@@ -189,7 +195,7 @@ export class ProgramNode implements Program {
       );
   }
 
-  #scheduleWake({ wakeMicros }: Step, monotonicMicros: number): void {
+  #scheduleWake({ wakeMicros }: StepResult, monotonicMicros: number): void {
     if (this.#wakeTimer?.monotonicMicros === wakeMicros) return;
     this.#wakeTimer?.timer.cancel();
     this.#wakeTimer = undefined;
@@ -229,7 +235,7 @@ export class ProgramNode implements Program {
     lines[0] = this.#unfinishedLine + lines[0]!;
     const tooLong = lines.find(({ length }) => length > MAX_LINE_LENGTH);
     if (tooLong !== undefined)
-      return this.#misbehave('line-too-long', `printed a line of more than 16 MiB: ${abbreviate(tooLong)}`);
+      return this.#misbehave('line-too-long', `printed a line of more than 16 MiB: ${excerpt(tooLong)}`);
     this.#unfinishedLine = lines.pop()!;
     if (lines.length > 0) {
       this.#unfinishedTimer?.cancel();
@@ -243,7 +249,7 @@ export class ProgramNode implements Program {
     return this.#deadline(UNFINISHED_LINE_SECONDS, () =>
       this.#misbehave(
         'unfinished-line',
-        `printed no newline for ${UNFINISHED_LINE_SECONDS} seconds after: ${abbreviate(this.#unfinishedLine)}\n` +
+        `printed no newline for ${UNFINISHED_LINE_SECONDS} seconds after: ${excerpt(this.#unfinishedLine)}\n` +
           'End each message with a newline, and flush the standard output.',
       ),
     );
@@ -262,7 +268,7 @@ export class ProgramNode implements Program {
     this.#countEvent();
     let envelope: Envelope;
     try {
-      envelope = parseLine(line, this.#environment.isKnownId);
+      envelope = parseOutputLine(line, this.#environment.isKnownId);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       return this.#misbehave('invalid-output', error.message);
@@ -299,7 +305,7 @@ export class ProgramNode implements Program {
     if (type !== expected.type || answered !== expected.in_reply_to)
       return this.#misbehave(
         'failed-init',
-        `answered ${request.type} with: ${abbreviate(envelope.line)}\nExpected the body ${JSON.stringify(expected)}.`,
+        `answered ${request.type} with: ${excerpt(envelope.line)}\nExpected the body ${JSON.stringify(expected)}.`,
       );
     this.#setupTimer?.cancel();
     this.#setupDone++;

@@ -3,7 +3,7 @@ import { parseJson } from '../../history/json/exact-json.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Place } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
-import { abbreviate, type Body, bodyOf, type Envelope, envelopeOf } from './protocol/envelope.ts';
+import { type Body, bodyOf, type Envelope, envelopeOf, excerpt } from './protocol/envelope.ts';
 import { ERROR_CODES, type ErrorName } from './protocol/replies.ts';
 import type { Wire } from './protocol/wire.ts';
 
@@ -73,7 +73,7 @@ function operationOf(request: Body): ((value: string | undefined) => Outcome<Bod
         if (value === undefined || value === from)
           return { reply: { type: 'cas_ok' }, write: canonicalText(request['to']) };
         return {
-          reply: errorBody('precondition-failed', `current value ${abbreviate(value)} is not ${abbreviate(from)}`),
+          reply: errorBody('precondition-failed', `current value ${excerpt(value)} is not ${excerpt(from)}`),
         };
       };
     default:

@@ -6,7 +6,7 @@ import { httpStatusIn } from '../../history/text/request-errors.ts';
 import { clientNumber } from '../../simulation/topology.ts';
 import type { Completion } from '../../workloads/planned-operation.ts';
 import { Random } from '../../workloads/random.ts';
-import type { Call, Inputs, OperationGenerator, Workload } from '../../workloads/workload.ts';
+import type { Inputs, OperationGenerator, PlannedCall, Workload } from '../../workloads/workload.ts';
 import type { ServiceTest } from '../definition/tests/test.ts';
 
 /**
@@ -21,14 +21,14 @@ const MAX_DRAWS = 10_000;
 const MIN_SKIPPED_DRAWS = 1_000;
 
 /** A way to reach the service: a client by its number from 0, and the host that it picks first, if any. */
-export interface Route {
+export interface ProbeRoute {
   readonly client: number;
   readonly host: string | undefined;
 }
 
 /** One attempt. The runner performs it, and passes its completion to the generator. */
-export interface Probe extends Route {
-  readonly call: Call;
+export interface RecoveryProbe extends ProbeRoute {
+  readonly call: PlannedCall;
   /**
    * The retry round, which tells the runner how long to back off before this attempt. It is 0 for all but the first
    * attempt in a round.
@@ -36,7 +36,7 @@ export interface Probe extends Route {
   readonly repetition: number;
 }
 
-interface Target extends Route {
+interface Target extends ProbeRoute {
   readonly f: string;
   readonly kind: string;
   failures: number;
@@ -98,7 +98,7 @@ export class RecoveryProbes {
   }
 
   /** Call this for each operation in the run. */
-  completed(route: Route, call: Call, { type }: Completion, isFinal: boolean): void {
+  completed(route: ProbeRoute, call: PlannedCall, { type }: Completion, isFinal: boolean): void {
     const { workload, homes } = this.#options;
     const kind = this.#kindOf(call);
     const key = `${kind} ${route.host ?? route.client % homes}`;
@@ -115,7 +115,7 @@ export class RecoveryProbes {
   }
 
   /** @param setup the result of the test's `setup` */
-  *attempts(setup: unknown): Generator<Probe, void, Completion> {
+  *attempts(setup: unknown): Generator<RecoveryProbe, void, Completion> {
     if (this.#unanswered.size > 0 || this.#targets.size === 0) return;
     this.#skipUsedValues();
     for (let round = 0; this.#targets.size > 0; round++) {
@@ -128,7 +128,7 @@ export class RecoveryProbes {
   }
 
   /** Probes one target. Returns true when it is finished, or false if it should be retried in the next round. */
-  *#probe(target: Target, setup: unknown, repetition: number): Generator<Probe, boolean, Completion> {
+  *#probe(target: Target, setup: unknown, repetition: number): Generator<RecoveryProbe, boolean, Completion> {
     const { client, host, f, kind } = target;
     const number = clientNumber(this.#options.plan.topology.clients[client]!.name, client);
     for (let answers = 0; answers < ANSWERS_IN_A_ROW + Math.min(target.failures, FINAL_ATTEMPTS); answers++) {
@@ -170,7 +170,7 @@ export class RecoveryProbes {
   }
 
   /** Read-only transactions have the same `f` as writing transactions, so `f` alone isn't enough. */
-  #kindOf({ f, value }: Call): string {
+  #kindOf({ f, value }: PlannedCall): string {
     const { readSteps } = this.#options.workload.operations[f]!;
     return readSteps !== undefined && hasOnlyReads(value, readSteps) ? `read-only ${f}` : f;
   }
@@ -185,7 +185,7 @@ export class RecoveryProbes {
   }
 
   /** Generates a fresh operation for each attempt, since writes may not be safe to repeat. */
-  #draw({ client, kind, failures, successes }: Target, number: number, setup: unknown): Call | undefined {
+  #draw({ client, kind, failures, successes }: Target, number: number, setup: unknown): PlannedCall | undefined {
     const { inputs } = this.#options;
     for (let draws = 0; draws < MAX_DRAWS; draws++) {
       const id = this.#nextId++;

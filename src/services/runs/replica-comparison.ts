@@ -17,7 +17,7 @@ import { jsonOf } from '../../support/json-data.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { ValueCodec } from '../../workloads/padding.ts';
 import type { DrawnOperation } from '../../workloads/planned-operation.ts';
-import { textOf } from '../definition/clients/client-functions.ts';
+import { errorText } from '../definition/clients/client-functions.ts';
 import { functionNameOf } from '../definition/tests/call-types.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
 import { hostsOf, roleOf, type ServiceTest, type TestContent } from '../definition/tests/test.ts';
@@ -87,7 +87,7 @@ export async function readReplicas(reading: Reading, reads: readonly DrawnOperat
   const read = async (host: string) => {
     const report = await readReplica(reading, host, reads).catch((error: unknown) => {
       if (error instanceof ServiceError) throw error;
-      return { role: roleOf(reading.test, host), error: textOf(error) };
+      return { role: roleOf(reading.test, host), error: errorText(error) };
     });
     return report === undefined ? [] : [[host, report] as const];
   };
@@ -140,7 +140,7 @@ async function readReplica(
     try {
       return codec.decode(JSON.parse(jsonOf(result)));
     } catch (error) {
-      throw invalid(`has a function ${name} that must return JSON data: ${textOf(error)}`);
+      throw invalid(`has a function ${name} that must return JSON data: ${errorText(error)}`);
     }
   };
   try {

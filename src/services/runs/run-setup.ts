@@ -1,6 +1,6 @@
 import type { Plan } from '../../definition/plan.ts';
 import { Random } from '../../workloads/random.ts';
-import { ClientContract, type Outcome, SETUP_TIMEOUT_MILLIS } from '../definition/clients/client-functions.ts';
+import { type CallOutcome, ClientContract, SETUP_TIMEOUT_MILLIS } from '../definition/clients/client-functions.ts';
 import { namingFailedRequest } from '../definition/clients/http/failed-request.ts';
 import type { ServiceTest } from '../definition/tests/test.ts';
 import { within } from '../support/within.ts';
@@ -21,7 +21,7 @@ export async function runSetup(test: ServiceTest, { seed, topology }: Plan): Pro
 /**
  * Waits for a promise to settle, or returns undefined after the timeout. A timeout does not cancel the underlying work.
  */
-export async function settle<T>(timeoutMillis: number, promise: Promise<T>): Promise<Outcome<T>> {
+export async function settle<T>(timeoutMillis: number, promise: Promise<T>): Promise<CallOutcome<T>> {
   const settled = await within(timeoutMillis, Promise.allSettled([promise])).catch(() => undefined);
   return settled?.[0];
 }

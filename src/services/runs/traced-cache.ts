@@ -31,9 +31,9 @@ export const VOLATILE: RegExp = /^\/(?:(?:dev|proc|run|sys)(?!\/shm\/)(?:\/.*)?|
 const LOCKED = 99;
 const REPORT_ENTRY = /^(?:cases|logs|runs|results\.jsonl.*|shard-.*\.json|.*\.html)$/;
 /** File timestamps can lag behind the clock by up to one kernel tick. */
-export const TICK_MILLIS = 10;
+export const KERNEL_TICK_MILLIS = 10;
 
-export type Input = readonly [path: string, isListed: boolean, fingerprint: string];
+export type TracedInput = readonly [path: string, isListed: boolean, fingerprint: string];
 
 const ownCode = memoized(() => hashPackage(fileURLToPath(CODE_ROOT)));
 
@@ -55,7 +55,7 @@ export class TracedEntry<T> {
   /** Returns the cached result, or undefined if there is none or if the key or an input file has changed. */
   read(): T | undefined {
     const known = attempt(
-      () => deserialize(inflateSync(this.#entry.read()!)) as { inputs: readonly Input[]; result: T },
+      () => deserialize(inflateSync(this.#entry.read()!)) as { inputs: readonly TracedInput[]; result: T },
     );
     if (known?.inputs.every(([path, isListed, fingerprint]) => fingerprintOf(path, isListed) === fingerprint) !== true)
       return undefined;
@@ -63,7 +63,7 @@ export class TracedEntry<T> {
     return known.result;
   }
 
-  write(result: T, inputs: readonly Input[]): void {
+  write(result: T, inputs: readonly TracedInput[]): void {
     attempt(() => this.#entry.write(deflateSync(serialize({ inputs, result }), { level: constants.Z_BEST_SPEED })));
     attempt(() => removeOldest(dirname(this.#file)));
   }
@@ -112,8 +112,8 @@ export function cachedByFiles<T>(
 }
 
 function computeEntry<T>(entry: TracedEntry<T>, compute: (onPath: PathListener) => T): T {
-  const startMillis = Date.now() - TICK_MILLIS;
-  const paths = new Map<string, Input>();
+  const startMillis = Date.now() - KERNEL_TICK_MILLIS;
+  const paths = new Map<string, TracedInput>();
   const result = compute((path, isListed) => {
     const wasListed = paths.get(path)?.[1];
     const isNewUse = wasListed === undefined || (isListed && !wasListed);
@@ -153,7 +153,7 @@ export function listingOf(folder: string): readonly string[] {
     .sort();
 }
 
-function hasChangedSince(millis: number, [path, isListed]: Input): boolean {
+function hasChangedSince(millis: number, [path, isListed]: TracedInput): boolean {
   const status = statusOf(path);
   return status !== undefined && (isListed || !status.isDirectory()) && status.ctimeMs >= millis;
 }

@@ -2,7 +2,7 @@ import type { CallCount } from '../../checkers/core/claims/claim-result.ts';
 import { hashText } from '../../simulation/hash.ts';
 import type { CallMessage, Simulation } from '../../simulation/simulation.ts';
 import { abbreviate } from '../definition/calls/abbreviate.ts';
-import type { Call, CallReply } from '../definition/calls/call.ts';
+import type { CallReply, ServiceCall } from '../definition/calls/call.ts';
 import type { CallLayer } from '../definition/calls/call-layer.ts';
 import type { HeldCall } from '../definition/calls/interceptor.ts';
 
@@ -62,7 +62,7 @@ export class CallWatch {
   }
 
   /** Many transactions write to the same tables, so a commit's name also includes its transaction's first write. */
-  #nameOf({ name, kind, transaction }: Call): string {
+  #nameOf({ name, kind, transaction }: ServiceCall): string {
     const short = this.#shorten(name);
     if (transaction === undefined) return short;
     const first = this.#firstWrites.get(transaction);

@@ -61,7 +61,7 @@ interface WaitingHost {
 }
 
 /** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
-export class Cluster {
+export class SimulatedCluster {
   /** The server that the `leader` hook last returned. */
   leader: string | undefined = undefined;
   readonly #simulation: Simulation;

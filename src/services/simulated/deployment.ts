@@ -21,9 +21,9 @@ import {
   type ServiceTest,
   type TestOrigin,
 } from '../definition/tests/test.ts';
-import { limitsOf } from '../definition/tests/test-faults.ts';
+import { faultLimitsOf } from '../definition/tests/test-faults.ts';
 import { secretsOf } from '../runs/with-secrets.ts';
-import { Cluster, type ClusterOptions } from './cluster.ts';
+import { type ClusterOptions, SimulatedCluster } from './cluster.ts';
 import { prepareSupervised, type SupervisedHosts } from './commands/supervised-role.ts';
 import { RoleOperator } from './role-operator.ts';
 import { loadSharedModules } from './test-process.ts';
@@ -113,7 +113,7 @@ export class Deployment {
     simulation: Simulation,
     state: InitialState,
     { plan, calls, interrupt = false }: AssemblyOptions = {},
-  ): { cluster: Cluster; operator?: RoleOperator } {
+  ): { cluster: SimulatedCluster; operator?: RoleOperator } {
     const { test, sharedModules, watcher, supervised } = this;
     const seed = plan?.seed ?? 0;
     const output = (this.output = new LastOutput());
@@ -126,7 +126,7 @@ export class Deployment {
         show: (line) => cluster.show(host, line),
       });
     };
-    const cluster = new Cluster(simulation, {
+    const cluster = new SimulatedCluster(simulation, {
       logs: new Map(allHosts(test).map((host) => [host, watchLogs(host)])),
       // An operator has already checked that the hosts start, so a later failure to start is the result of a fault.
       mayNeverStart: plan !== undefined && (plan.isColdStart === true || hasOperator),
@@ -150,7 +150,7 @@ export class Deployment {
       (state.isMigrated ? [] : migratingRolesOf(test)).map((role) => [role, this.supervised.get(role)!]),
     );
     const restored = [...state.kept.keys()].filter((role) => test.nodes[role]!.isStore === true);
-    const mayOverlap = plan?.scenario !== undefined || limitsOf(test).overlap !== false;
+    const mayOverlap = plan?.scenario !== undefined || faultLimitsOf(test).overlap !== false;
     const options = {
       test,
       sharedModules,
@@ -176,7 +176,7 @@ export class Deployment {
     return [JSON.stringify([allHosts(this.test), ...aliasesOf(this.test)]), ...parts];
   }
 
-  #addServers(simulation: Simulation, cluster: Cluster, seed: number, { kept }: InitialState): void {
+  #addServers(simulation: Simulation, cluster: SimulatedCluster, seed: number, { kept }: InitialState): void {
     const { servers } = buildTestTopology(this.test);
     for (const hosts of this.supervised.values()) hosts.reset(seed);
     for (const [role, node] of this.nodes) {

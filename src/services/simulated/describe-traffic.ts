@@ -1,7 +1,7 @@
 import { clipped } from '../../history/text/plain-text.ts';
 import type { Datagram } from '../../simulation/operating-system.ts';
 import type { TracedCall, TracedMessage } from '../../simulation/trace.ts';
-import type { Protocol, Request } from '../definition/calls/protocol.ts';
+import type { ParsedRequest, Protocol } from '../definition/calls/protocol.ts';
 import { lineOf } from '../definition/calls/source-line.ts';
 import { Transcript } from '../definition/calls/transcript.ts';
 
@@ -15,7 +15,7 @@ const MAX_UNANSWERED_MICROS = 5_000_000;
 /**
  * A traced message with its decoded content. For a reply, `answers` lists the calls that it fully or partly answers.
  */
-export interface Exchange extends TracedMessage {
+export interface DecodedMessage extends TracedMessage {
   readonly connection?: string | undefined;
   readonly answers?: readonly TracedCall[];
 }
@@ -61,12 +61,12 @@ export function describeTraffic(
   /** The description of each segment so far. */
   const texts = new Map<string, string>();
   /** The calls without a reply, by connection. */
-  const pending = new Map<string, readonly Request[]>();
+  const pending = new Map<string, readonly ParsedRequest[]>();
   /** The segment that completed each reply. */
   const replies = new Map<TracedCall, string>();
   const delivered = new Set<string>();
   const joined = joinSplitWrites(messages);
-  const described = joined.map(({ segment, datagram, ...message }): Exchange => {
+  const described = joined.map(({ segment, datagram, ...message }): DecodedMessage => {
     if (datagram !== undefined) return { ...message, ...describeDatagram(datagram, directory) };
     if (segment === undefined) return message;
     if (segment.kind === 'rst') return { ...message, kind: 'reset' };
@@ -140,7 +140,7 @@ function joinSplitWrites(messages: readonly TracedMessage[]): readonly TracedMes
  * (say, a commit that releases a lock), and for commands, whose threads all share one timer.
  */
 export function attributeMessages(
-  messages: readonly Exchange[],
+  messages: readonly DecodedMessage[],
   isCommand: (host: string) => boolean,
 ): readonly TracedMessage[] {
   const answeredAt = new Map(
@@ -155,7 +155,10 @@ export function attributeMessages(
   /** The client of each operation, and the time of the reply to its latest request. */
   const clients = new Map<number, { readonly host: string; readonly untilMicros: number }>();
 
-  const chainOfCommand = ({ from: host, sentMicros, connection }: Exchange, trigger: Arrival | undefined): Chain => {
+  const chainOfCommand = (
+    { from: host, sentMicros, connection }: DecodedMessage,
+    trigger: Arrival | undefined,
+  ): Chain => {
     const unanswered = services.get(host)!.filter(({ toMicros }) => toMicros > sentMicros);
     services.set(host, unanswered);
     const open = unanswered.filter(({ fromMicros }) => fromMicros <= sentMicros).map(({ operation }) => operation);
@@ -171,7 +174,7 @@ export function attributeMessages(
     return { operation, isGuessed: true, start: { host, open } };
   };
 
-  const chainOf = (message: Exchange): Chain => {
+  const chainOf = (message: DecodedMessage): Chain => {
     const { from, sentMicros, operation, answers, kind, connection } = message;
     const trigger = arrived.get(`${from} ${sentMicros} ${operation}`);
     const request = ofCalls.get(answers?.[0]);

@@ -1,7 +1,7 @@
 // What a simulated run reads after the final operations.
 import { REPLICA } from '../../checkers/convergence/replicas-agree.ts';
 import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
-import type { Recorder } from '../../simulation/recorder.ts';
+import type { RunRecorder } from '../../simulation/recorder.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Client } from '../../workloads/client-program.ts';
@@ -22,7 +22,7 @@ type Finish = NonNullable<Client['finish']>;
 export function finalChecks(
   test: ServiceTest,
   clients: number,
-  recorder: Recorder,
+  recorder: RunRecorder,
   isRemaining: (host: string) => boolean,
 ): ((machine: Machine, client: ServiceClient) => Finish) | undefined {
   if (finalQueriesOf(test).length === 0 && test.replicas === undefined) return undefined;
@@ -45,7 +45,7 @@ export function finalChecks(
     };
 }
 
-function* performQueries(machine: Machine, test: ServiceTest, recorder: Recorder): Task<void> {
+function* performQueries(machine: Machine, test: ServiceTest, recorder: RunRecorder): Task<void> {
   const { host } = machine;
   for (const { query, host: store, querier } of finalQueriesOf(test))
     for (let attempt = 1; ; attempt++) {

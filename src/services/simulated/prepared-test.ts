@@ -27,7 +27,7 @@ import {
 import { probeOptionsOf } from '../runs/recovery-probes.ts';
 import { SimulatedProbes } from '../runs/simulated-probes.ts';
 import { CallWatch } from './call-watch.ts';
-import type { Cluster } from './cluster.ts';
+import type { SimulatedCluster } from './cluster.ts';
 import { type Deployment, EMPTY_STATE } from './deployment.ts';
 import { describeTraffic } from './describe-traffic.ts';
 import { finalChecks } from './final-checks.ts';
@@ -191,7 +191,7 @@ export class PreparedTest {
    * Warns about stores that nothing connected to. A misconfigured service, such as one that reads the wrong variable,
    * may still answer requests.
    */
-  #noteWiring({ recorder }: Simulation, cluster: Cluster): void {
+  #noteWiring({ recorder }: Simulation, cluster: SimulatedCluster): void {
     const unused = Object.entries(this.#test.nodes)
       .flatMap(([role, { isStore }]) => (isStore === true ? hostsOf(this.#test, role) : []))
       .filter((host) => !cluster.hasAccepted(host))

@@ -2,7 +2,7 @@ import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Test } from '../definition/tests/test.ts';
-import type { Cluster } from './cluster.ts';
+import type { SimulatedCluster } from './cluster.ts';
 
 const POLL_MICROS = 5_000;
 /**
@@ -17,7 +17,7 @@ const MAX_BUSY_MICROS = 10_000_000;
 const MAX_START_MICROS = 60_000_000;
 
 /** How the services of a run started. */
-export interface Start {
+export interface StartResult {
   /** The hosts that listen. */
   readonly listeners: readonly string[];
   /** The time until the last host was listening and the startup traffic had ended. */
@@ -34,11 +34,11 @@ export interface Start {
 export function* awaitStart(
   { startTimeoutMillis }: Pick<Test, 'startTimeoutMillis'>,
   host: Host,
-  cluster: Cluster,
+  cluster: SimulatedCluster,
   hosts: readonly string[],
   mayBeWorkers: boolean,
   watched?: readonly string[],
-): Task<Start> {
+): Task<StartResult> {
   const limit = startTimeoutMillis && startTimeoutMillis * MICROS_PER_MILLI;
   let traffic = 0;
   let listening = 0;

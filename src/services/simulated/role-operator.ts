@@ -32,10 +32,10 @@ import { ServiceError } from '../definition/tests/service-error.ts';
 import { allHosts, hostsOf, isSupervised, type ServiceTest } from '../definition/tests/test.ts';
 import type { Launch } from '../hosts/linux/session.ts';
 import { LEFT_OUT } from '../runs/fault-performer.ts';
-import type { Cluster } from './cluster.ts';
+import type { SimulatedCluster } from './cluster.ts';
 import type { SupervisedHosts } from './commands/supervised-role.ts';
 import { HookProcess } from './hook-process.ts';
-import { awaitStart, type Start } from './readiness.ts';
+import { awaitStart, type StartResult } from './readiness.ts';
 import { SimulatedFaults } from './simulated-faults.ts';
 
 /** The host on which hooks run. No role can have this name. */
@@ -74,7 +74,7 @@ export class RoleOperator implements Operator {
   /** Resolves when the final operations may begin. */
   readonly finalPhase: Future<true>;
   readonly #simulation: Simulation;
-  readonly #cluster: Cluster;
+  readonly #cluster: SimulatedCluster;
   readonly #test: ServiceTest;
   readonly #output: LastOutput;
   readonly #options: OperatorOptions;
@@ -91,7 +91,7 @@ export class RoleOperator implements Operator {
   #pendingFailovers = 0;
 
   /** Takes all servers down, so that `start` can bring them up one role at a time. */
-  constructor(simulation: Simulation, cluster: Cluster, options: OperatorOptions) {
+  constructor(simulation: Simulation, cluster: SimulatedCluster, options: OperatorOptions) {
     const { test, sharedModules, output } = options;
     this.#options = options;
     this.#simulation = simulation;
@@ -122,7 +122,7 @@ export class RoleOperator implements Operator {
    * @param listeners the hosts that listen once they are ready, if known
    * @throws ServiceError if a host does not become ready, or a hook fails
    */
-  start(listeners?: readonly string[], roles: readonly string[] = startOrderOf(this.#test)): Start {
+  start(listeners?: readonly string[], roles: readonly string[] = startOrderOf(this.#test)): StartResult {
     const simulation = this.#simulation;
     simulation.start();
     let micros = 0;

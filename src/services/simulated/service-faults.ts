@@ -10,7 +10,7 @@ import { leadingRoleOf } from '../definition/nodes/role-life.ts';
 import { faultNamesOf, whyUndefinedFor } from '../definition/tests/defined-faults.ts';
 import { describeTest } from '../definition/tests/describe-test.ts';
 import { hostsOf, isSupervised, roleOf, type ServiceTest, supervisedRolesOf } from '../definition/tests/test.ts';
-import { limitsOf, rolesHitBy } from '../definition/tests/test-faults.ts';
+import { faultLimitsOf, rolesHitBy } from '../definition/tests/test-faults.ts';
 import { choosePartitions } from '../definition/tests/test-partitions.ts';
 import { liveCommandOf } from './live-command.ts';
 import { turnsOf } from './timing.ts';
@@ -30,7 +30,7 @@ export function describeFaults(
   const turns = turnsOf(test);
   return {
     defaultFaults: [...faultNamesOf(test), ...(test.hasDefaultFaults ? simulatedDefaultsOf(test) : [])],
-    faultLimits: limitsOf(test),
+    faultLimits: faultLimitsOf(test),
     faultStyle: turns === undefined ? FAULT_STYLE : styleInTurns(test, turns.leaders.length > 0),
     ...(turns && test.cap === undefined && { roles: { ...describeTest(test).roles, [CLIENTS]: [] } }),
     ...(supervisedRolesOf(test).length > 0 && { primaries: hostsOf(test, leadingRoleOf(test)) }),

@@ -4,10 +4,14 @@ import type { Simulation } from '../../simulation/simulation.ts';
 import type { Task } from '../../simulation/task.ts';
 import { zonePlace } from '../../simulation/topology.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
-import { describeSetupFailure, type Outcome, SETUP_TIMEOUT_MILLIS } from '../definition/clients/client-functions.ts';
+import {
+  type CallOutcome,
+  describeSetupFailure,
+  SETUP_TIMEOUT_MILLIS,
+} from '../definition/clients/client-functions.ts';
 import { namingFailedRequest } from '../definition/clients/http/failed-request.ts';
 import { allHosts, type ServiceTest } from '../definition/tests/test.ts';
-import type { Cluster } from './cluster.ts';
+import type { SimulatedCluster } from './cluster.ts';
 import { awaitStart } from './readiness.ts';
 import { spawnTestProcess, type TestProcess } from './test-process.ts';
 
@@ -28,12 +32,12 @@ export interface SetupOptions {
 /** Waits until the services are ready, and calls the test's `setup`. */
 export class SetupPhase {
   readonly #simulation: Simulation;
-  readonly #cluster: Cluster;
+  readonly #cluster: SimulatedCluster;
   readonly #options: SetupOptions;
   #result: unknown;
   #whyNoResult: string | undefined = 'the services have not started';
 
-  constructor(simulation: Simulation, cluster: Cluster, options: SetupOptions) {
+  constructor(simulation: Simulation, cluster: SimulatedCluster, options: SetupOptions) {
     this.#simulation = simulation;
     this.#cluster = cluster;
     this.#options = options;
@@ -91,7 +95,7 @@ export class SetupPhase {
     this.#simulation.recorder.observe('nemesis', 'setup', structuredClone(this.#result ?? null));
   }
 
-  *#call(host: Host, { process, contract, load }: TestProcess): Task<Outcome> {
+  *#call(host: Host, { process, contract, load }: TestProcess): Task<CallOutcome> {
     const { pick, hosts } = contract.context(0, undefined, (names) => names[host.randomBelow(names.length)]!);
     const setup = async (): Promise<unknown> => (await load()).setup!({ pick, hosts, clients: this.#options.clients });
     const call = process.call(() => namingFailedRequest(setup));
@@ -99,7 +103,7 @@ export class SetupPhase {
   }
 }
 
-function failureOf(outcome: Outcome): string | undefined {
+function failureOf(outcome: CallOutcome): string | undefined {
   return outcome?.status === 'fulfilled' ? undefined : describeSetupFailure(outcome);
 }
 

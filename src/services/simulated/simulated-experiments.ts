@@ -26,7 +26,7 @@ import {
 import { outside } from '../hosts/node/process/context.ts';
 import { Patience } from '../runs/patience.ts';
 import { runSetup } from '../runs/run-setup.ts';
-import type { Cluster } from './cluster.ts';
+import type { SimulatedCluster } from './cluster.ts';
 import type { SupervisedHosts } from './commands/supervised-role.ts';
 import { awaitStart } from './readiness.ts';
 import type { RoleOperator } from './role-operator.ts';
@@ -57,7 +57,7 @@ interface Options {
  *
  * @throws ServiceError as `runExperiments`, and if `setup` fails
  */
-export function simulateExperiments(simulation: Simulation, cluster: Cluster, options: Options): void {
+export function simulateExperiments(simulation: Simulation, cluster: SimulatedCluster, options: Options): void {
   const { test, plan } = options;
   simulation.recorder.record('nemesis', 'info', 'topology', plan.topology);
   withEnvironment(simulation, cluster, options, async (environment, { workload, setup }) => {
@@ -72,7 +72,7 @@ export function simulateExperiments(simulation: Simulation, cluster: Cluster, op
  */
 export function withEnvironment(
   simulation: Simulation,
-  cluster: Cluster,
+  cluster: SimulatedCluster,
   { test, sharedModules, calls, supervised, operator, onProgress, isStopped }: Omit<Options, 'plan'>,
   use: (environment: Environment, content: TestContent) => Promise<void>,
 ): void {

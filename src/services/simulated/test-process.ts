@@ -10,7 +10,7 @@ import { contentOf, isDefinedTest } from '../definition/tests/define-test.ts';
 import { completeTest } from '../definition/tests/load-test.ts';
 import type { ServiceTest, TestContent } from '../definition/tests/test.ts';
 import { withArrayMembers } from '../definition/tests/test-arrays.ts';
-import { describeError } from '../hosts/node/process/call-stack.ts';
+import { formatUncaught } from '../hosts/node/process/call-stack.ts';
 import { currentProcess, outside } from '../hosts/node/process/context.ts';
 import { locatePackage, redirectImports } from '../support/machine.ts';
 
@@ -71,7 +71,8 @@ export function spawnTestProcess(
     cwd: dirname(test.file),
     sharedModules,
     onExit: ({ code, error }) => {
-      const cause = error === undefined ? `exited with code ${code}` : `had an uncaught error: ${describeError(error)}`;
+      const cause =
+        error === undefined ? `exited with code ${code}` : `had an uncaught error: ${formatUncaught(error)}`;
       throw contract.invalid(`${noun} ${cause}`);
     },
   });
@@ -80,7 +81,7 @@ export function spawnTestProcess(
     const exports =
       sharedModules[test.file] ??
       (await process.import(test.file).catch((error: unknown) => {
-        throw contract.invalid(`the test file failed to load in a simulated process: ${describeError(error)}`);
+        throw contract.invalid(`the test file failed to load in a simulated process: ${formatUncaught(error)}`);
       }));
     for (const name of Object.keys(variables))
       if (REDIRECTING_VARIABLE.test(name) && !used.has(name)) Reflect.deleteProperty(variables, name);

@@ -17,9 +17,9 @@ import { TEST_OPERATIONS } from '../definition/tests/describe-test.ts';
 import { hasCluster, hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../definition/tests/test.ts';
 import { mayOverlap } from '../definition/tests/test-faults.ts';
 import { CATCH_UP_MILLIS } from '../runs/replica-comparison.ts';
-import type { Start } from './readiness.ts';
+import type { StartResult } from './readiness.ts';
 
-export interface MeasuredStart extends Start {
+export interface MeasuredStart extends StartResult {
   /**
    * Each host's estimated CPU time, in microseconds. It is derived from counts rather than measured, so it is the same
    * on every machine.

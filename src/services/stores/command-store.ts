@@ -79,7 +79,7 @@ export function needsCommand(name: string, options: StoreOptions & { readonly en
 }
 
 /** The text of a configuration file, with one setting on each line. */
-export function formatLines(settings: ServerSettings, separator: string): string {
+export function formatConfigFile(settings: ServerSettings, separator: string): string {
   return Object.entries(settings).reduce((text, pair) => `${text}${pair.join(separator)}\n`, '');
 }
 

@@ -1,4 +1,4 @@
-import { outcomeOf, Refused } from '../definition/clients/client-errors.ts';
+import { outcomeOfError, Refused } from '../definition/clients/client-errors.ts';
 
 const POLL_MILLIS = 100;
 const WAIT_MILLIS = 50_000;
@@ -13,7 +13,7 @@ export async function classified<T>(request: Promise<T>): Promise<T> {
   try {
     return await request;
   } catch (error) {
-    throw outcomeOf(error) === 'fail' ? new Refused((error as Error).message, { cause: error }) : error;
+    throw outcomeOfError(error) === 'fail' ? new Refused((error as Error).message, { cause: error }) : error;
   }
 }
 

@@ -41,7 +41,7 @@ export function nodeArgv(file: string, ...imported: readonly string[]): readonly
  *
  * @throws Error with its error output, if it fails
  */
-export function execute([program = '', ...args]: readonly string[], input: string | Buffer = ''): Promise<string> {
+export function runProgram([program = '', ...args]: readonly string[], input: string | Buffer = ''): Promise<string> {
   return new Promise((resolve, reject) => {
     const { stdin } = execFile(program, args, (error, stdout, stderr) =>
       error === null ? resolve(stdout) : reject(new Error(stderr.trim() || error.message)),
@@ -51,7 +51,7 @@ export function execute([program = '', ...args]: readonly string[], input: strin
 }
 
 /** Calls `listener` for each line of a stream that is not empty. */
-export function forEachLine(input: Readable, listener: (line: string) => void): void {
+export function onEachLine(input: Readable, listener: (line: string) => void): void {
   createInterface({ input, crlfDelay: Infinity }).on('line', (line) => line !== '' && listener(line));
 }
 

@@ -48,7 +48,7 @@ export interface StepTimeout {
  */
 export function withStepTimeout<T>(operations: number, compute: (timeout: StepTimeout) => T, multiple = 1): T {
   if (typeof process === 'undefined' || process.getBuiltinModule('node:inspector').url() !== undefined)
-    return compute(NO_TIMEOUT);
+    return compute(NO_STEP_TIMEOUT);
   const factor = multiple * Math.max(1, Math.ceil(operations / OPERATIONS_PER_TIMEOUT));
   const millis = Math.min(factor * maxStepMillis(DEFAULT_SECONDS), MAX_TIMEOUT_MILLIS);
   try {
@@ -59,7 +59,7 @@ export function withStepTimeout<T>(operations: number, compute: (timeout: StepTi
   return repeatWithSampler(millis, compute);
 }
 
-export const NO_TIMEOUT: StepTimeout = { millis: Infinity, run: (step) => step() };
+export const NO_STEP_TIMEOUT: StepTimeout = { millis: Infinity, run: (step) => step() };
 
 function repeatWithSampler<T>(millis: number, compute: (timeout: StepTimeout) => T): T {
   const sampler = new StackSampler(millis / 4);

@@ -48,11 +48,11 @@ export const failing: () => Promise<Reference> = referenceOf(FAILING);
  * Defines the tests that every way of distributing a campaign must pass.
  *
  * @param run runs a campaign, leaves all results in `whole`, and prints the JSON document
- * @param engine options with which a campaign is resumed or ended early
+ * @param executor options with which a campaign is resumed or ended early
  */
 export function testCampaigns(
   run: (args: readonly string[], cwd: string) => Promise<Finished>,
-  engine: () => readonly string[],
+  executor: () => readonly string[],
 ): void {
   test('has each run once, with the results of an undisturbed one, and reports the canary', async () => {
     const cwd = temporaryFolder();
@@ -83,12 +83,12 @@ export function testCampaigns(
 
   test('stops after the first failures with --bail, and resumes where it stopped', async () => {
     const cwd = temporaryFolder();
-    const bailed = await runBuiltCli(['campaign', ...FAILING, '--bail', '2', NO_SHRINK, ...engine()], { cwd });
+    const bailed = await runBuiltCli(['campaign', ...FAILING, '--bail', '2', NO_SHRINK, ...executor()], { cwd });
     expect(bailed.code).toBe(1);
     const { length } = readResults(join(cwd, 'reports')).lines;
     expect(length).toBeGreaterThanOrEqual(2);
     if (length < 12) expect(bailed.err).toContain(`failure limit reached after ${length} of 12 runs.`);
-    const resumed = await runBuiltCli(['campaign', '--resume', NO_SHRINK, ...engine()], { cwd });
+    const resumed = await runBuiltCli(['campaign', '--resume', NO_SHRINK, ...executor()], { cwd });
     expect(resumed.code).toBe(1);
     expect(readResults(join(cwd, 'reports')).lines).toEqual((await failing()).lines);
     expect(bailed.err + resumed.err).not.toContain(REDIS_PASSWORD);

@@ -5,7 +5,7 @@ import {
   impliedLevels,
   type IsolationLevel,
   isolationLevels,
-  orderOf,
+  respectedOrderOf,
 } from '../../../src/checkers/isolation/level.ts';
 import type { TransactionKind } from '../../../src/checkers/isolation/transactions.ts';
 import { History } from '../../../src/history/history.ts';
@@ -70,7 +70,7 @@ export class LevelComparison {
     if (verdict.verdict === 'holds' && baseOf(level) === 'serializable') {
       if (verdict.certificate?.kind !== 'serial-order') return 'the serial order is missing';
       this.orders++;
-      return replaySerialOrder(history, verdict.certificate.operations, orderOf(level) === 'realtime');
+      return replaySerialOrder(history, verdict.certificate.operations, respectedOrderOf(level) === 'realtime');
     }
     const hasLists = history.operations.some((one) => microsOf(one).some(([f]) => f === 'append'));
     for (const anomaly of verdict.verdict === 'violated' ? verdict.anomalies : []) {

@@ -1,7 +1,12 @@
 import { citedIndex } from '../../../src/checkers/isolation/describe.ts';
 import { readKeyValues } from '../../../src/checkers/isolation/key-value/read-key-values.ts';
 import { valueAccesses } from '../../../src/checkers/isolation/key-value/value-accesses.ts';
-import { baseOf, type IsolationLevel, isolationLevels, orderOf } from '../../../src/checkers/isolation/level.ts';
+import {
+  baseOf,
+  type IsolationLevel,
+  isolationLevels,
+  respectedOrderOf,
+} from '../../../src/checkers/isolation/level.ts';
 import { isSearched, type SearchedBase } from '../../../src/checkers/isolation/search/event-graph.ts';
 import { MAX_CHAINS, searchOrder } from '../../../src/checkers/isolation/search/search-order.ts';
 import { History } from '../../../src/history/history.ts';
@@ -55,7 +60,7 @@ export class SearchComparison {
 
   #compare(name: string, history: History, level: IsolationLevel, isAllowed: boolean, canReplay: boolean): void {
     const transactions = readKeyValues(history);
-    const [base, order] = [baseOf(level) as SearchedBase, orderOf(level)];
+    const [base, order] = [baseOf(level) as SearchedBase, respectedOrderOf(level)];
     const accesses = valueAccesses(transactions, () => false);
     const expected = isAllowed ? 'holds' : 'violated';
     this.verdicts[expected]++;

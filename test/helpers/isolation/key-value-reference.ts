@@ -1,4 +1,4 @@
-import { baseOf, type IsolationLevel, orderOf } from '../../../src/checkers/isolation/level.ts';
+import { baseOf, type IsolationLevel, respectedOrderOf } from '../../../src/checkers/isolation/level.ts';
 import type { History } from '../../../src/history/history.ts';
 import type { RespectedOrder } from '../../../src/checkers/isolation/cycle-search.ts';
 
@@ -41,7 +41,7 @@ export function allowsKeyValues(history: History, level: IsolationLevel, initial
         'realtime',
       ),
     );
-  return place(transactions, base, orderOf(level));
+  return place(transactions, base, respectedOrderOf(level));
 
   function place(left: readonly Transaction[], rule: string, order: RespectedOrder): boolean {
     return search(left, []);

@@ -1,4 +1,4 @@
-import type { Configuration, Core } from '../../../src/checkers/linearizability/certificate.ts';
+import type { Core, ObjectConfiguration } from '../../../src/checkers/linearizability/certificate.ts';
 import type { Call, Spec } from '../../../src/checkers/linearizability/spec.ts';
 import { canonicalText } from '../../../src/history/canonical.ts';
 import { keyOf, situationsAfter } from './brute-force.ts';
@@ -56,7 +56,7 @@ function textOf({ f, argument, result, known }: Call): string {
 function leadsTo(
   spec: Spec,
   { operations }: Core,
-  from: Configuration,
+  from: ObjectConfiguration,
   state: unknown,
   pending: readonly IndexedCall[],
   done: readonly IndexedCall[],

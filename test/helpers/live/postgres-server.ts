@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
-import { pathOf } from '../../../src/services/stores/postgres/programs.ts';
+import { programPath } from '../../../src/services/stores/postgres/programs.ts';
 import { asNobody, hasProgram } from '../../../src/services/support/machine.ts';
 import { freePort } from '../campaign/redis-server.ts';
 
-export const HAS_POSTGRES: boolean = hasProgram(pathOf('pg_ctl'));
+export const HAS_POSTGRES: boolean = hasProgram(programPath('pg_ctl'));
 
 export interface PostgresServer {
   readonly port: number;
@@ -14,7 +14,7 @@ export interface PostgresServer {
 /** Starts PostgreSQL on a free port with the user `postgres`, and waits until it accepts connections. */
 export async function startPostgres(directory: string): Promise<PostgresServer> {
   const run = (program: string, ...flags: readonly string[]): void => {
-    const [command, ...args] = [...asNobody(), pathOf(program), '-D', 'data', ...flags];
+    const [command, ...args] = [...asNobody(), programPath(program), '-D', 'data', ...flags];
     execFileSync(command!, args, { cwd: directory, stdio: 'ignore' });
   };
   const port = await freePort();

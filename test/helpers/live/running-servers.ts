@@ -9,7 +9,7 @@ import { Redis } from 'ioredis';
 import { createConnection } from 'mysql2/promise';
 import pg from 'pg';
 import { reservePort } from '../../../src/services/live/proxies/ports.ts';
-import { initdb, pathOf } from '../../../src/services/stores/postgres/programs.ts';
+import { initdb, programPath } from '../../../src/services/stores/postgres/programs.ts';
 import { spawnAsNobody } from '../../../src/services/support/machine.ts';
 
 export interface RunningServer {
@@ -50,7 +50,16 @@ export async function startPostgres(folder: string): Promise<RunningServer> {
   initdb(join(folder, 'data'));
   // This method also accepts SCRAM, which `admin` has.
   writeFileSync(join(folder, 'data/pg_hba.conf'), 'local all all trust\nhost all all all md5\n');
-  const { argv, ...user } = spawnAsNobody([pathOf('postgres'), '-D', 'data', '-k', folder, '-p', String(port), '-F']);
+  const { argv, ...user } = spawnAsNobody([
+    programPath('postgres'),
+    '-D',
+    'data',
+    '-k',
+    folder,
+    '-p',
+    String(port),
+    '-F',
+  ]);
   const stop = await start(argv, { ...user, cwd: folder }, 'SIGQUIT');
   const connect = async (database: string): Promise<pg.Client> => {
     const client = new pg.Client({ host: folder, port, user: 'postgres', database }).on('error', ignore);
@@ -68,7 +77,7 @@ export async function startPostgres(folder: string): Promise<RunningServer> {
     urls: urlsOf('postgres', port, 'shop'),
     stop,
     describe: async () => [
-      execFileSync(pathOf('pg_dumpall'), login, { encoding: 'utf8' }).replaceAll(/^\\(un)?restrict .*/gm, ''),
+      execFileSync(programPath('pg_dumpall'), login, { encoding: 'utf8' }).replaceAll(/^\\(un)?restrict .*/gm, ''),
       (
         await observer.query(
           'select name, setting from pg_settings union all select name, setting from pg_file_settings',

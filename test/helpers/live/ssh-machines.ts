@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, type TestContext } from 'vitest';
 import type { Operation } from '../../../src/history/operation.generated.ts';
 import { hasProgram, rights, SEARCH_PATH, whyNoNamespaces } from '../../../src/services/support/machine.ts';
-import { execute } from '../../../src/services/support/processes.ts';
+import { runProgram } from '../../../src/services/support/processes.ts';
 import { BUILT_MAIN } from '../campaign/built-process.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
@@ -57,7 +57,7 @@ export async function startMachines(context: TestContext): Promise<SshMachines> 
   context.onTestFinished(() => void lab.stdin.end());
   await Promise.race([once(lab.stdout, 'data'), once(lab, 'exit')]);
   const enter = [`--target=${lab.pid}`, '--net'];
-  const onController = (...argv: readonly string[]): Promise<string> => execute(['nsenter', ...enter, ...argv]);
+  const onController = (...argv: readonly string[]): Promise<string> => runProgram(['nsenter', ...enter, ...argv]);
   const ssh = (machine: string, command: string): Promise<string> =>
     onController('ssh', '-F', env.SSH_CONFIG, machine, command);
   const survey = (): Promise<readonly string[]> =>

@@ -1,7 +1,7 @@
 // Talks to an engine of `redis()` without a client library or a network, so that both engines see the same times.
 import type { Machine } from '../../../src/services/definition/nodes/node-implementation.ts';
 import type { RedisEngine } from '../../../src/services/stores/redis/engine.ts';
-import { parseValue, type Value } from '../../../src/services/stores/redis/resp.ts';
+import { parseValue, type RespValue } from '../../../src/services/stores/redis/resp.ts';
 import { MICROS_PER_MILLI } from '../../../src/support/units.ts';
 import { runHosts } from '../service-run.ts';
 
@@ -61,7 +61,7 @@ function encode(command: readonly string[]): string {
   return `*${command.length}\r\n${command.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 }
 
-function replyOf({ type, bytes, items }: Value): Reply {
+function replyOf({ type, bytes, items }: RespValue): Reply {
   if (items !== undefined) return items.map(replyOf);
   return bytes === undefined ? null : (type === '$' ? '' : type) + bytes.toString();
 }

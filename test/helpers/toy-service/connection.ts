@@ -4,21 +4,21 @@ import type { Row } from '../../../src/services/atomicity/checker/trial.ts';
 import type { CallReply } from '../../../src/services/definition/calls/call.ts';
 import type { CallConnection } from '../../../src/services/definition/calls/call-connection.ts';
 import type { CallLayer } from '../../../src/services/definition/calls/call-layer.ts';
-import type { Protocol, Request } from '../../../src/services/definition/calls/protocol.ts';
+import type { ParsedRequest, Protocol } from '../../../src/services/definition/calls/protocol.ts';
 import { Session, type ToyStore } from './store.ts';
 
 /** A request, with what its server does. */
-export interface Statement extends Request {
+export interface Statement extends ParsedRequest {
   readonly execute: (store: ToyStore, session: Session) => readonly Row[] | Promise<readonly Row[]>;
 }
 
-/** Each line is a `Request` or a `CallReply` as JSON. */
+/** Each line is a `ParsedRequest` or a `CallReply` as JSON. */
 export const toyProtocol: Protocol = () => {
-  const unanswered: Request[] = [];
+  const unanswered: ParsedRequest[] = [];
   return {
     readClient(input) {
       const [line] = linesOf(input);
-      unanswered.push(JSON.parse(line!) as Request);
+      unanswered.push(JSON.parse(line!) as ParsedRequest);
       return { length: Buffer.byteLength(line!) + 1, request: unanswered.at(-1)! };
     },
     readServer(input) {

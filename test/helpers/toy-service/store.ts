@@ -1,6 +1,6 @@
 // An in-memory store that behaves like PostgreSQL at READ COMMITTED. The key of every table is `id`.
 import type { Row } from '../../../src/services/atomicity/checker/trial.ts';
-import { compareRows, type Snapshot } from '../../../src/services/definition/nodes/snapshot.ts';
+import { changesOfTable, type Snapshot } from '../../../src/services/definition/nodes/snapshot.ts';
 
 export type Tables = Readonly<Record<string, readonly Row[]>>;
 
@@ -86,7 +86,7 @@ export class ToyStore {
         const tables = Object.entries(this.#tables).sort(([a], [b]) => (a < b ? -1 : 1));
         this.#tables = { ...saved };
         range = [range[1] + 1, this.#lastId];
-        return tables.flatMap(([table, rows]) => compareRows(table, ['id'], saved[table] ?? [], rows));
+        return tables.flatMap(([table, rows]) => changesOfTable(table, ['id'], saved[table] ?? [], rows));
       },
     };
   }

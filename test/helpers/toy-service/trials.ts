@@ -1,5 +1,10 @@
 // Runs hand-written schedules on a toy service.
-import type { Actor, Experiment, Request, Step } from '../../../src/services/atomicity/checker/experiment.ts';
+import type {
+  Actor,
+  Experiment,
+  RequestActor,
+  ScheduleStep,
+} from '../../../src/services/atomicity/checker/experiment.ts';
 import { repliesOf } from '../../../src/services/atomicity/checker/trial.ts';
 import { findPollers } from '../../../src/services/atomicity/scheduler/background.ts';
 import { Scheduler } from '../../../src/services/atomicity/scheduler/scheduler.ts';
@@ -20,16 +25,16 @@ export async function increase(db: Database, amount: number, lock?: 'FOR UPDATE'
   return n;
 }
 
-export function request(operation: string, caller = 0): Request {
+export function request(operation: string, caller = 0): RequestActor {
   return { operation, caller, instance: 0 };
 }
 
-export function race(actors: readonly Actor[], ...steps: readonly Step[]): Experiment {
+export function race(actors: readonly Actor[], ...steps: readonly ScheduleStep[]): Experiment {
   return { kind: 'race', actors, subjects: [actors.length - 2, actors.length - 1], steps };
 }
 
 /** Runs the actors in order, with a fault in the last one. */
-export function interruption(actors: readonly Actor[], fault: Omit<Step, 'actor'>): Experiment {
+export function interruption(actors: readonly Actor[], fault: Omit<ScheduleStep, 'actor'>): Experiment {
   const last = actors.length - 1;
   const steps = actors.map((_, actor) => ({ actor, ...(actor === last && fault) }));
   return { kind: 'interruption', actors, subjects: [last], steps };

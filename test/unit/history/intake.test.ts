@@ -2,7 +2,7 @@ import { Ajv } from 'ajv';
 import fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { Intake, Renumbering, Sequence, validateOperation } from '../../../src/history/intake.ts';
+import { EntrySequence, Intake, Renumbering, validateOperation } from '../../../src/history/intake.ts';
 import { INFO, INVOKE, OK } from '../../../src/history/operation.ts';
 import { errorOf } from '../../helpers/error-of.ts';
 
@@ -165,7 +165,7 @@ test('a completion after info stays with the process that retired, where it is a
 });
 
 test('a missing time is the last given one', () => {
-  const sequence = new Sequence(false);
+  const sequence = new EntrySequence(false);
   sequence.advance(-1, -1, OK);
   expect(sequence.lastTime).toBeUndefined();
   sequence.advance(-1, 500, OK);
@@ -180,7 +180,7 @@ test.each([
   [2, 4, 'HistoryError: field "time": time goes backwards from 5 to 4'],
   [2, 5, undefined],
 ])('exact: index %d at time %d', (index, time, error) => {
-  const sequence = new Sequence(false);
+  const sequence = new EntrySequence(false);
   sequence.advance(0, 0, OK);
   sequence.advance(1, 5, OK);
   expect(errorOf(() => sequence.advance(index, time, OK))).toBe(error);
@@ -190,7 +190,7 @@ test.each([
   [1, 5, 'HistoryError: field "index": 1 comes after 1; expected 2'],
   [9, 0, undefined],
 ])('approximate: index %d at time %d', (index, time, error) => {
-  const sequence = new Sequence(true);
+  const sequence = new EntrySequence(true);
   sequence.advance(1, 5, OK);
   expect(errorOf(() => sequence.advance(index, time, OK))).toBe(error);
 });

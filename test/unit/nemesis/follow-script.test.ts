@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDuration } from '../../../src/nemesis/follow-script.ts';
+import { parseDurationMicros } from '../../../src/nemesis/follow-script.ts';
 
 test.each([
   ['0s', 0],
@@ -9,14 +9,14 @@ test.each([
   ['2s', 2_000_000],
   ['1.5min', 90_000_000],
 ])('%s is %i microseconds', (text, micros) => {
-  expect(parseDuration(text)).toBe(micros);
+  expect(parseDurationMicros(text)).toBe(micros);
 });
 
 test.each(['', '2', 's', '-1s', '1 s', '1e3s', '2h', '1.s'])('"%s" is not a duration', (text) => {
-  expect(() => parseDuration(text)).toThrow(`invalid duration "${text}"`);
+  expect(() => parseDurationMicros(text)).toThrow(`invalid duration "${text}"`);
 });
 
 test('rejects rather than rounds a duration finer than a microsecond or longer than any run', () => {
-  expect(() => parseDuration('0.5us')).toThrow('expected an integer number of microseconds');
-  expect(() => parseDuration('99999999999s')).toThrow('below 1000000000000');
+  expect(() => parseDurationMicros('0.5us')).toThrow('expected an integer number of microseconds');
+  expect(() => parseDurationMicros('99999999999s')).toThrow('below 1000000000000');
 });

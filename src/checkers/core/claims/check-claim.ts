@@ -26,7 +26,10 @@ export function checkClaim(
   const labels = labelSource(history, claim);
   const availabilityCost = computeAvailabilityCost(history);
   const guarantees = listedGuarantees(claim, history).map((guarantee) =>
-    resultOf(guarantee, labelVerdict(withoutCertificate(requireVerdict(guarantee, guarantee.check(history))), labels)),
+    guaranteeResultOf(
+      guarantee,
+      labelVerdict(withoutCertificate(requireVerdict(guarantee, guarantee.check(history))), labels),
+    ),
   );
   const notes = new Set(claim.guarantees.flatMap((guarantee) => guarantee.notes?.(history) ?? []));
   const caveats = [...(claim.caveats ?? []), ...notes, ...caveatsOf(history)];
@@ -113,7 +116,10 @@ export function declared(history: History, { cap = 'CP', operations }: CheckedCl
 }
 
 /** The result of a guarantee in a claim's report. */
-export function resultOf({ name, evidence, parameters, isRequired }: Guarantee, verdict: Verdict): GuaranteeResult {
+export function guaranteeResultOf(
+  { name, evidence, parameters, isRequired }: Guarantee,
+  verdict: Verdict,
+): GuaranteeResult {
   return { name, evidence, ...(parameters && { parameters }), ...(isRequired && { isRequired }), verdict };
 }
 
@@ -129,7 +135,7 @@ export function checkGuarantees(recorded: History, claim: CheckedClaim): readonl
   return listedGuarantees(claim, history).map((guarantee) => {
     const { name, check } = guarantee;
     try {
-      return resultOf(guarantee, labelVerdict(check(history), labels));
+      return guaranteeResultOf(guarantee, labelVerdict(check(history), labels));
     } catch (error) {
       if (!(error instanceof TypeError)) throw error;
       const operation = findUnreadable(history.operations, check);

@@ -11,7 +11,7 @@ export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'p
 }
 
 /** How often a documented trade-off occurred: `observed` counts the occurrences, and `of` counts the opportunities. */
-export interface TradeoffMeasure extends Share {
+export interface TradeoffMeasure extends SampledShare {
   readonly name: string;
   readonly rate?: Rate;
   /** An example in words, if the trade-off was observed. */
@@ -42,7 +42,7 @@ export interface AvailabilityCost {
    * The answered share of the operations that ran entirely during a partition, on a side with a majority of voters. Like
    * the latencies, it is missing in the results of capcheck 1.1.
    */
-  readonly majority?: Share;
+  readonly majority?: SampledShare;
   /** Of the answered operations that were invoked during a partition, on any side. */
   readonly partitionLatencies?: Latencies;
   /** Of the answered operations before the final phase that ran while all servers and links were healthy. */
@@ -52,13 +52,16 @@ export interface AvailabilityCost {
 }
 
 /** A share with its sample size. */
-export interface Share {
+export interface SampledShare {
   readonly observed: number;
   readonly of: number;
 }
 
 /** The answered writes and reads of clients that were cut off from the majority. */
-export function minorityShares(cost: AvailabilityCost): { readonly writes: Share; readonly reads: Share } {
+export function minorityShares(cost: AvailabilityCost): {
+  readonly writes: SampledShare;
+  readonly reads: SampledShare;
+} {
   const reads = { observed: cost.minorityReadsAnswered, of: cost.minorityReads };
   return {
     writes: { observed: cost.minorityAnswered - reads.observed, of: cost.minorityOperations - reads.of },
@@ -69,7 +72,7 @@ export function minorityShares(cost: AvailabilityCost): { readonly writes: Share
 /** Formats `minorityShares`, as in `0 of 17 writes and 3 of 20 reads`. Empty if no client was cut off. */
 export function minorityText(cost: AvailabilityCost): string {
   const { writes, reads } = minorityShares(cost);
-  const text = ({ observed, of }: Share, noun: string) => (of === 0 ? [] : [partOf(observed, of, noun)]);
+  const text = ({ observed, of }: SampledShare, noun: string) => (of === 0 ? [] : [partOf(observed, of, noun)]);
   return listText([...text(writes, 'write'), ...text(reads, 'read')]);
 }
 

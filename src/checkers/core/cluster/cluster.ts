@@ -1,6 +1,6 @@
 import type { History, Invocation } from '../../../history/history.ts';
 import { CLIENT_TOLERANCE, type FaultState, isTolerable, readFaultStates, statesDuring } from './fault-states.ts';
-import { type Demand, lacksQuorum, type Requirement, requirementOf } from './groups.ts';
+import { type Demand, lacksQuorum, type RequestNeeds, requirementOf } from './groups.ts';
 import { clientOf, readTopology, readVoters, type RecordedTopology, type RecordedVoters } from './topology.ts';
 
 /** The connectivity of a cluster over time, as a history records it. */
@@ -62,7 +62,7 @@ export class Cluster {
    * The servers that a client's request depends on. If replicas move, it may depend on any voter set that a group had
    * during these states.
    */
-  requirementOf(client: number, states: readonly FaultState[], demand: Demand): Requirement {
+  requirementOf(client: number, states: readonly FaultState[], demand: Demand): RequestNeeds {
     const begin = states[0]?.from ?? 0;
     const end = states.at(-1)?.until ?? Infinity;
     const current = this.#voters.filter(({ from, until }) => from < end && until > begin);

@@ -18,7 +18,7 @@ export interface Group {
 }
 
 /** What one request depends on. */
-export interface Requirement {
+export interface RequestNeeds {
   /** The request needs one group from each list. A list has several if the history doesn't show which one. */
   readonly groups: readonly (readonly Group[])[];
   /** Whether a group of voters needs all of its members instead of a majority. */
@@ -56,7 +56,7 @@ export function requirementOf(
   reported: readonly RecordedVoters[],
   client: number,
   { needs, needsAll = false }: Demand,
-): Requirement {
+): RequestNeeds {
   const own = quorums[client];
   const isUsed = ({ quorum }: RecordedServer): boolean =>
     needs !== undefined || own === undefined || quorum === undefined || quorum === own;
@@ -92,12 +92,12 @@ function groupNameOf({ name, votes, quorum = VOTERS, role = name }: RecordedServ
 }
 
 /** Whether these servers are certain to suffice for a request. */
-export function suffices(servers: readonly number[], { groups, needsAll }: Requirement): boolean {
+export function suffices(servers: readonly number[], { groups, needsAll }: RequestNeeds): boolean {
   return groups.every((candidates) => candidates.every((group) => works(group, servers, needsAll)));
 }
 
 /** Whether these servers are certain to lack a quorum that a request needs. */
-export function lacksQuorum(servers: readonly number[], { groups, needsAll }: Requirement): boolean {
+export function lacksQuorum(servers: readonly number[], { groups, needsAll }: RequestNeeds): boolean {
   return groups.some((candidates) => candidates.every((group) => group.votes && !works(group, servers, needsAll)));
 }
 

@@ -81,12 +81,12 @@ export class PathFinder {
 
   #trace(from: number, to: number): number[] {
     const edges: number[] = [];
-    for (let v = to; v !== from; v = sourceOf(this.#graph, edges.at(-1)!)) edges.push(this.#cameFrom[v]!);
+    for (let v = to; v !== from; v = edgeSource(this.#graph, edges.at(-1)!)) edges.push(this.#cameFrom[v]!);
     return edges.reverse();
   }
 }
 
 /** The source node of an edge, by binary search in the offsets. */
-export function sourceOf({ offsets, nodeCount }: Graph, edge: number): number {
+export function edgeSource({ offsets, nodeCount }: Graph, edge: number): number {
   return firstAtLeast(offsets, 1, nodeCount, edge + 1) - 1;
 }

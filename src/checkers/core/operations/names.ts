@@ -3,7 +3,7 @@ import { History } from '../../../history/history.ts';
 import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 
 /** For each operation name that a checker defines, the system's name for it; undefined if the system has no such operation. */
-export type Names = Readonly<Record<string, string | undefined>>;
+export type OperationNames = Readonly<Record<string, string | undefined>>;
 
 /**
  * Known aliases of operation names. We don't guess from similar spelling, which would match `decrement` to `increment`.
@@ -25,7 +25,7 @@ const SYNONYMS: Readonly<Record<string, string>> = {
  * Translates a system's operation name to the name that the checker expects. An unrelated operation that happens to
  * have one of the checker's names gets the prefix `other-`.
  */
-export function standardName(f: string, names: Names): string {
+export function standardName(f: string, names: OperationNames): string {
   const standard = Object.keys(names).find((name) => names[name] === f);
   return standard ?? (Object.hasOwn(names, f) ? `other-${f}` : f);
 }
@@ -34,7 +34,7 @@ export function standardName(f: string, names: Names): string {
  * Renames a history's client operations to the names that a Jepsen workload's checker expects. O(n).
  * @throws UnknownNameError if the history declares its operations, and a given name is not among them
  */
-export function withStandardNames(history: History, names: Names): History {
+export function withStandardNames(history: History, names: OperationNames): History {
   const declared = Object.keys(declarationsOf(history) ?? {});
   const given = Object.values(names).filter((f) => f !== undefined);
   const unknown = given.find((f) => declared.length > 0 && !declared.includes(f));

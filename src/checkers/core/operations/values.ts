@@ -74,7 +74,7 @@ export function invalidValue({ f, index, value }: Operation, shape: string): His
  *
  * @throws HistoryError for any other value
  */
-export function listOf(operation: Operation): readonly unknown[] {
+export function returnedList(operation: Operation): readonly unknown[] {
   const list: unknown = operation.value ?? [];
   if (!Array.isArray(list)) throw invalidValue(operation, 'a list');
   return list;

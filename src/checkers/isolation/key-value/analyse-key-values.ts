@@ -4,10 +4,17 @@ import type { Anomaly } from '../../core/verdict.ts';
 import { analyseReads, type RegisterAnalysis } from '../analyse-registers.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
 import { citedIndex, citeKey, describeStep, introduceStep, ownerOf } from '../describe.ts';
-import { type BaseLevel, baseOf, forbiddenCycles, type IsolationLevel, orderOf, strongerLevels } from '../level.ts';
 import {
-  type Analysis,
+  type BaseLevel,
+  baseOf,
+  forbiddenCycles,
+  type IsolationLevel,
+  respectedOrderOf,
+  strongerLevels,
+} from '../level.ts';
+import {
   type Explain,
+  type IsolationAnalysis,
   type IsRuledOut,
   type LevelBudget,
   type LevelDecision,
@@ -24,15 +31,15 @@ import {
 import { isSearched } from '../search/event-graph.ts';
 import { type OrderSearch, searchOrder } from '../search/search-order.ts';
 import { laterWrite, READ, type Transactions } from '../transactions.ts';
-import { groupReads, type Refutation, type SourceQuestion, type Sources, SourceSearch } from './source-search.ts';
+import { groupReads, type SourceQuestion, type SourceRefutation, type Sources, SourceSearch } from './source-search.ts';
 import { type ValueAccesses, valueAccesses } from './value-accesses.ts';
-import { agrees, ANY_INTEGER, Condition, InvalidRow, isOfAbsentRow } from './values.ts';
-import { type Scope, Versions } from './versions.ts';
+import { agrees, ANY_INTEGER, InvalidRow, isOfAbsentRow, ReadCondition } from './values.ts';
+import { Versions, type VersionScope } from './versions.ts';
 
 /** The step budget, per micro-operation, for resolving reads that can have seen only one write. */
 const CERTAIN_STEPS_PER_OPERATION = 300;
 
-const SCOPES: Partial<Record<BaseLevel, Scope>> = {
+const SCOPES: Partial<Record<BaseLevel, VersionScope>> = {
   'read-uncommitted': 'dirty',
   'read-committed': 'loose',
   'monotonic-atomic-view': 'loose',
@@ -65,7 +72,7 @@ type Violation = Extract<LevelDecision, { verdict: 'violated' }>;
  * For parallel snapshot isolation and stronger levels, a single search finds the transaction order and the sources
  * together. For weaker levels, each possible choice of sources is checked as a register history.
  */
-export function analyseKeyValues(transactions: Transactions): Analysis {
+export function analyseKeyValues(transactions: Transactions): IsolationAnalysis {
   const versions = new Versions(transactions);
   const findings = new Findings();
   findImpossibleReads(versions, findings);
@@ -126,7 +133,7 @@ export function analyseKeyValues(transactions: Transactions): Analysis {
       ignored: allowsPhantoms ? absentRows : new Set(),
     };
     if (!isSearched(base)) return decideByCases(question, budget);
-    const order = orderOf(level);
+    const order = respectedOrderOf(level);
     // Without session order, the search's pruning may miss a cycle among the dependencies that are already known, so
     // check for one first.
     const cycle = order === 'none' ? analyseCertain().refute(base, order, budget) : undefined;
@@ -216,7 +223,7 @@ function findImpossibleReads(versions: Versions, findings: Findings): void {
         () =>
           sentence`${introduceStep(transactions, read)}, although its initial value was ${cite.literal(transactions.initial[opKey[read]!])} and no write explains its absence`,
       );
-    else if (result instanceof Condition || versions.isIncremented(opKey[read]!))
+    else if (result instanceof ReadCondition || versions.isIncremented(opKey[read]!))
       findings.add(
         'thin-air',
         () =>
@@ -314,7 +321,7 @@ function neededReads(
  */
 function explainSources(
   question: SourceQuestion,
-  found: Refutation,
+  found: SourceRefutation,
   isRuledOut: IsRuledOut,
   budget: LevelBudget,
 ): readonly [Anomaly, ...Anomaly[]] {
@@ -367,7 +374,7 @@ function exactRead(transactions: Transactions, increment: number, cited: readonl
     (value, op) =>
       opKind[op] === READ &&
       opKey[op] === opKey[increment] &&
-      !(value instanceof Condition) &&
+      !(value instanceof ReadCondition) &&
       cited.includes(citedIndex(transactions, opTransaction[op]!)),
   );
   return read === -1 ? undefined : read;
@@ -381,7 +388,7 @@ function explainValue({ versions, scope, ignored = new Set() }: SourceQuestion, 
   const { transactions } = versions;
   const { opValue } = transactions;
   const reads = [read, ...((scope === 'strict' ? groupReads(versions, ignored).get(read) : undefined) ?? [])];
-  const exact = reads.find((one) => !(opValue[one] instanceof Condition));
+  const exact = reads.find((one) => !(opValue[one] instanceof ReadCondition));
   const other = exact === undefined ? undefined : reads.find((one) => !agrees(opValue[one], opValue[exact]));
   if (exact !== undefined && other !== undefined)
     return { kind: 'internal', ...describeInternal(transactions, [Math.min(exact, other)], Math.max(exact, other)) };
@@ -406,7 +413,7 @@ function mildest(kinds: readonly string[], isRuledOut: IsRuledOut): string {
 }
 
 /** Drops reads that the contradiction does not need, within the budget. */
-function withFewestCases(question: SourceQuestion, found: Refutation, budget: LevelBudget): Refutation {
+function withFewestCases(question: SourceQuestion, found: SourceRefutation, budget: LevelBudget): SourceRefutation {
   let refutation = found;
   const ignored = new Set(question.ignored);
   for (const read of readsOf(found)) {
@@ -420,7 +427,7 @@ function withFewestCases(question: SourceQuestion, found: Refutation, budget: Le
 }
 
 /** The reads that distinguish the cases. */
-function readsOf(refutation: Refutation): ReadonlySet<number> {
+function readsOf(refutation: SourceRefutation): ReadonlySet<number> {
   if (refutation.why !== 'cases') return new Set();
   const deeper = refutation.cases.flatMap((one) => [...readsOf(one.refutation)]);
   return new Set([refutation.read, ...deeper]);
@@ -434,7 +441,7 @@ interface End {
 
 function endsOf(
   question: SourceQuestion,
-  refutation: Refutation,
+  refutation: SourceRefutation,
   explain: (decision: Violation) => Anomaly,
   suppositions: readonly Sentence[],
 ): readonly End[] {

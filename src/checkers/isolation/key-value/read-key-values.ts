@@ -12,10 +12,10 @@ import {
   fitsBounds,
   isSameRequest,
   isWithin,
+  type KeyRange,
   keysOf,
   type KeyValueStep,
   perKey,
-  type Range,
   rangeOf,
   showsEnd,
   validateStep,
@@ -33,7 +33,7 @@ export function readKeyValues(history: History, initial?: InitialValues): Transa
   const { operations, pairs, hasRealTime } = history;
   const steps = operations.map((_, position) => stepsAt(history, position));
   const named = new Map<unknown, unknown>();
-  const ranges = new Map<Range, number>();
+  const ranges = new Map<KeyRange, number>();
   let includesEnd = false;
   steps.forEach((own = [], position) => {
     if (operations[position]!.type === 'ok') assertSameSteps(steps[pairs[position]!], own, position);
@@ -97,7 +97,7 @@ function stepsAt({ operations, pairs }: History, position: number): readonly Key
  */
 function withInitialKeys(
   keys: readonly unknown[],
-  ranges: readonly Range[],
+  ranges: readonly KeyRange[],
   initial: InitialValues | undefined,
 ): unknown[] {
   const known = new Set(keys.map(nameOfKey));
@@ -124,7 +124,7 @@ function parseName(name: string): unknown {
  * Throws if a range's bounds appear to have the wrong type. A range skips keys that can't be compared with its bounds,
  * which is right for another table's keys but would silently hide a type mismatch.
  */
-function assertCoversKeys(range: Range, keys: readonly unknown[], operation: number): void {
+function assertCoversKeys(range: KeyRange, keys: readonly unknown[], operation: number): void {
   const isMistyped = (key: unknown): boolean =>
     !fitsBounds(key, range) && typeof key === 'string' && isWithin(withOtherType(key), range, false);
   const outside = keys.some((key) => fitsBounds(key, range)) ? keys.find(isMistyped) : keys[0];

@@ -4,7 +4,7 @@ import { INITIAL, UNUSABLE } from '../dependencies.ts';
 import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import type { RegisterReads } from '../register-versions.ts';
 import { READ } from '../transactions.ts';
-import type { Scope, Versions } from './versions.ts';
+import type { Versions, VersionScope } from './versions.ts';
 
 /** A partial assignment of sources to reads. A read's source is the version that it saw. */
 export interface Sources extends RegisterReads {
@@ -16,7 +16,7 @@ export interface Sources extends RegisterReads {
 }
 
 /** The reason why no choice of versions works. */
-export type Refutation =
+export type SourceRefutation =
   | {
       readonly why: 'level';
       readonly decision: Extract<LevelDecision, { verdict: 'violated' }>;
@@ -28,17 +28,17 @@ export type Refutation =
 /** The consequence of assuming that a read saw a version. */
 interface Case {
   readonly version: number;
-  readonly refutation: Refutation;
+  readonly refutation: SourceRefutation;
 }
 
-export type SearchResult =
+export type SourceSearchResult =
   | { readonly verdict: 'holds'; readonly decision: Extract<LevelDecision, { verdict: 'holds' }> }
-  | { readonly verdict: 'violated'; readonly refutation: Refutation }
+  | { readonly verdict: 'violated'; readonly refutation: SourceRefutation }
   | Extract<LevelDecision, { verdict: 'unknown' }>;
 
 export interface SourceQuestion {
   readonly versions: Versions;
-  readonly scope: Scope;
+  readonly scope: VersionScope;
   /** Decides whether a level allows the history, given the sources that are determined. */
   readonly decide: (sources: Sources, budget: LevelBudget) => LevelDecision;
   /** Reads that impose no constraint. */
@@ -60,7 +60,7 @@ const STEPS_PER_READ = 20;
  */
 export class SourceSearch {
   readonly #versions: Versions;
-  readonly #scope: Scope;
+  readonly #scope: VersionScope;
   readonly #decide: (sources: Sources) => LevelDecision;
   readonly #budget: StepBudget;
   readonly #ignored: ReadonlySet<number>;
@@ -80,7 +80,7 @@ export class SourceSearch {
     this.#spend(STEPS_PER_READ * versions.transactions.opKind.length);
   }
 
-  run(): SearchResult {
+  run(): SourceSearchResult {
     const likely = this.#guess();
     const decision = likely && this.#decide(likely);
     return decision?.verdict === 'holds' ? { verdict: 'holds', decision } : this.#search(this.#begin());
@@ -129,7 +129,7 @@ export class SourceSearch {
       if (opKind[op] === READ && !this.#ignored.has(op) && this.#together.get(op)?.length !== 0) open.push(op);
   }
 
-  #search(draft: Draft): SearchResult {
+  #search(draft: Draft): SourceSearchResult {
     const { opKind } = this.#versions.transactions;
     const impossible = this.#settle(draft);
     if (impossible !== undefined) return { verdict: 'violated', refutation: { why: 'value', read: impossible } };
@@ -141,7 +141,7 @@ export class SourceSearch {
     if (draft.open.length === 0) return { verdict: 'holds', decision };
     const { read, versions } = this.#fewestVersions(draft);
     const cases: Case[] = [];
-    let unknown: SearchResult | undefined;
+    let unknown: SourceSearchResult | undefined;
     for (const version of this.#versions.newestFirst(read, versions)) {
       if (this.#budget.stepsLeft <= 0) return { verdict: 'unknown' };
       const next = without(read, draft);

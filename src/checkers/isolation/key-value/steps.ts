@@ -10,19 +10,19 @@ import {
   ANY_INTEGER,
   areComparable,
   compare,
-  Condition,
   Increment,
   InvalidRow,
   isPredicate,
   matches,
   type Predicate,
+  ReadCondition,
 } from './values.ts';
 
 /** A step of a transaction, as the history records it: `["range", from, to, rows]`. */
 export type KeyValueStep = readonly unknown[];
 
 /** The request in a `["range", from, to, rows, options]` step. A null bound means unbounded. */
-export interface Range {
+export interface KeyRange {
   readonly from: unknown;
   readonly to: unknown;
   readonly limit: number;
@@ -99,7 +99,7 @@ const KINDS: Readonly<Record<string, StepKind>> = {
       [
         'needs',
         key,
-        new Condition(
+        new ReadCondition(
           (name) => sentence`found that ${name} was not ${cite.literal(value)}`,
           (held) => !sameValue(held, value),
           'item',
@@ -138,7 +138,7 @@ const KINDS: Readonly<Record<string, StepKind>> = {
       const query = (): Sentence => sentence`a query for ${cite.literal(predicate)}`;
       const isMatch = (value: unknown): boolean => matches(value, predicate as Predicate);
       const found = resultsOf(rows, query, ([, value]) => (isMatch(value) ? undefined : MISMATCH));
-      const other = new Condition(
+      const other = new ReadCondition(
         (key) => sentence`did not find ${key} in ${query()}`,
         (value) => !isMatch(value),
       );
@@ -229,7 +229,7 @@ export function keysOf(step: KeyValueStep): readonly unknown[] {
 }
 
 /** Undefined for any other kind of step. */
-export function rangeOf(step: KeyValueStep): Range | undefined {
+export function rangeOf(step: KeyValueStep): KeyRange | undefined {
   return step[0] === 'range' ? parseRange(step) : undefined;
 }
 
@@ -258,7 +258,7 @@ export function perKey(steps: readonly KeyValueStep[], space: KeySpace): readonl
 }
 
 /** Parses a `range` step. Returns undefined if the step is invalid. */
-function parseRange(step: readonly unknown[]): Range | undefined {
+function parseRange(step: readonly unknown[]): KeyRange | undefined {
   const [, from = null, to = null, , options = null] = step;
   const { limit = null, reverse = false, ...others } = isPlainObject(options) ? options : { limit: options };
   if (step.length < 3 || step.length > 5 || Object.keys(others).length > 0 || typeof reverse !== 'boolean')
@@ -269,11 +269,11 @@ function parseRange(step: readonly unknown[]): Range | undefined {
 }
 
 /** Whether a key has the type of the bounds. */
-export function fitsBounds(key: unknown, { from, to }: Range): boolean {
+export function fitsBounds(key: unknown, { from, to }: KeyRange): boolean {
   return [from, to].every((bound) => bound === null || areComparable(key, bound));
 }
 
-export function isWithin(key: unknown, { from, to }: Range, includesEnd: boolean): boolean {
+export function isWithin(key: unknown, { from, to }: KeyRange, includesEnd: boolean): boolean {
   const order = to === null ? -1 : compare(key, to);
   return (from === null || compare(key, from) >= 0) && (order < 0 || (includesEnd && order === 0));
 }
@@ -283,7 +283,7 @@ export function isWithin(key: unknown, { from, to }: Range, includesEnd: boolean
  *
  * @param returned the keys of the returned rows
  */
-function reachedBy(range: Range, returned: readonly unknown[]): (key: unknown) => boolean {
+function reachedBy(range: KeyRange, returned: readonly unknown[]): (key: unknown) => boolean {
   if (returned.length < range.limit) return () => true;
   const order = (a: unknown, b: unknown): number => (range.reverse ? compare(b, a) : compare(a, b));
   const last = returned.toSorted(order)[range.limit - 1];

@@ -3,12 +3,12 @@ import { sentence } from '../../../history/text/sentence.ts';
 import { EdgeList } from '../../core/graph/graph.ts';
 import { add, isInteger } from '../../core/operations/integer.ts';
 import { INITIAL, WR } from '../dependencies.ts';
-import { type Accesses, OPEN, type Values } from '../search/accesses.ts';
+import { type Accesses, type AccessValues, OPEN } from '../search/accesses.ts';
 import { membersOf, READ, type Transactions } from '../transactions.ts';
-import { ABSENT, agrees, Condition, Increment } from './values.ts';
+import { ABSENT, agrees, Increment, ReadCondition } from './values.ts';
 
 export interface ValueAccesses extends Accesses {
-  readonly values: Values;
+  readonly values: AccessValues;
   /** For each read, the first micro-operation that it stands for. */
   readonly readOp: Int32Array;
 }
@@ -83,14 +83,14 @@ function applyRead(use: KeyUse, op: number, result: unknown): void {
   const found = isInteger(result) ? add(result, -written.amount) : 0;
   // An increment cannot distinguish 0 from a missing key.
   constrain(use, op, found === 0 ? conditionOf((value) => agrees(result, written.appliedTo(value))) : found);
-  if (!(result instanceof Condition)) use.written = result;
+  if (!(result instanceof ReadCondition)) use.written = result;
 }
 
 function applyWrite(use: KeyUse, op: number, value: unknown): void {
   const { written, result } = use;
   if (!(value instanceof Increment)) use.written = value;
   else if (written instanceof Increment) use.written = new Increment(add(written.amount, value.amount));
-  else if (written === undefined && (use.op === -1 || result instanceof Condition)) use.written = value;
+  else if (written === undefined && (use.op === -1 || result instanceof ReadCondition)) use.written = value;
   else {
     use.written = value.appliedTo(written === undefined ? result : written) ?? null;
     if (use.written === null) constrain(use, op, IMPOSSIBLE);
@@ -101,13 +101,13 @@ function applyWrite(use: KeyUse, op: number, value: unknown): void {
 function constrain(use: KeyUse, op: number, result: unknown): void {
   const known = use.result;
   if (use.op === -1) [use.op, use.result] = [op, result];
-  else if (!(known instanceof Condition)) use.result = agrees(result, known) ? known : IMPOSSIBLE;
-  else if (!(result instanceof Condition)) use.result = known.accepts(result) ? result : IMPOSSIBLE;
+  else if (!(known instanceof ReadCondition)) use.result = agrees(result, known) ? known : IMPOSSIBLE;
+  else if (!(result instanceof ReadCondition)) use.result = known.accepts(result) ? result : IMPOSSIBLE;
   else use.result = conditionOf((value) => known.accepts(value) && result.accepts(value));
 }
 
-function conditionOf(accepts: (value: unknown) => boolean): Condition {
-  return new Condition((key) => sentence`read ${key}`, accepts);
+function conditionOf(accepts: (value: unknown) => boolean): ReadCondition {
+  return new ReadCondition((key) => sentence`read ${key}`, accepts);
 }
 
 /** Finds the reads whose value has only one source. */
@@ -125,7 +125,7 @@ function withSources(
   const edges = new EdgeList(reader.length);
   const source = readKey.map((key, read) => {
     const result = values.results[read];
-    if (values.isCounter[key] === 1 || result instanceof Condition || isOptional[reader[read]!] === 1) return OPEN;
+    if (values.isCounter[key] === 1 || result instanceof ReadCondition || isOptional[reader[read]!] === 1) return OPEN;
     const version = versions[key]!.get(identityOf(result)) ?? OPEN;
     if (version < 0) return version;
     if (writer[version] === reader[read]) return OPEN;

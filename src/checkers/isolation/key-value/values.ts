@@ -3,7 +3,7 @@ import { type Sentence, sentence } from '../../../history/text/sentence.ts';
 import { add, type Integer, isInteger } from '../../core/operations/integer.ts';
 
 /** A read that does not reveal the value, only that it passes a test. Null stands for a missing key. */
-export class Condition {
+export class ReadCondition {
   /** The read as a verb phrase, given `key x`. */
   readonly describe: (key: Sentence) => Sentence;
   readonly accepts: (value: unknown) => boolean;
@@ -25,7 +25,7 @@ export class Condition {
 }
 
 /** A row that the query should never have returned, whichever version of the key it saw. */
-export class InvalidRow extends Condition {
+export class InvalidRow extends ReadCondition {
   readonly kind: 'duplicate-rows' | 'unexpected-row';
 
   constructor(kind: InvalidRow['kind'], describe: (key: Sentence) => Sentence) {
@@ -35,26 +35,26 @@ export class InvalidRow extends Condition {
 }
 
 /** The implicit read of an increment, which reveals only that the key was missing or held an integer. */
-export const ANY_INTEGER: Condition = new Condition(
+export const ANY_INTEGER: ReadCondition = new ReadCondition(
   (key) => sentence`incremented ${key}`,
   (value) => value === null || isInteger(value),
   'item',
 );
 
 /** The condition on a key that a range did not return. */
-export const ABSENT: Condition = new Condition(
+export const ABSENT: ReadCondition = new ReadCondition(
   (key) => sentence`did not find ${key} in a range query`,
   (value) => value === null,
 );
 
 /** Whether a read is for a key that a range or predicate didn't return. These reads can miss phantoms. */
 export function isOfAbsentRow(result: unknown): boolean {
-  return result instanceof Condition && result.of === 'absent-row';
+  return result instanceof ReadCondition && result.of === 'absent-row';
 }
 
 /** Whether a value matches the result of a read. */
 export function agrees(result: unknown, value: unknown): boolean {
-  return result instanceof Condition ? result.accepts(value) : sameValue(result, value);
+  return result instanceof ReadCondition ? result.accepts(value) : sameValue(result, value);
 }
 
 /** A write that adds an amount to the previous value. A missing key counts as 0. */

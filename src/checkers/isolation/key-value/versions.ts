@@ -2,7 +2,7 @@ import { identityOf } from '../../../history/canonical.ts';
 import { add, type Integer } from '../../core/operations/integer.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
 import { laterWrites, READ, type Transactions, WRITE } from '../transactions.ts';
-import { ABSENT, agrees, Condition, Increment } from './values.ts';
+import { ABSENT, agrees, Increment, ReadCondition } from './values.ts';
 
 /** Placeholder for a value that is not known yet, because it depends on a read whose source is undecided. */
 const OPEN: unique symbol = Symbol('open');
@@ -16,7 +16,7 @@ const IMPOSSIBLE: unique symbol = Symbol('impossible');
  * - `loose`: the transaction's own earlier writes, and any committed version
  * - `dirty`: any write at all
  */
-export type Scope = 'strict' | 'loose' | 'dirty';
+export type VersionScope = 'strict' | 'loose' | 'dirty';
 
 const STEPS_PER_CANDIDATE = 5;
 
@@ -100,7 +100,7 @@ export class Versions {
    */
   candidates(
     read: number,
-    scope: Scope,
+    scope: VersionScope,
     readsFrom: Int32Array,
     limit: number,
     others: readonly number[] = [],
@@ -129,7 +129,7 @@ export class Versions {
   }
 
   /** The versions that a read may see. Other transactions' commits are filtered by the value that was read. */
-  *#inScope(read: number, scope: Scope): Generator<number> {
+  *#inScope(read: number, scope: VersionScope): Generator<number> {
     const { opKey, opValue, opTransaction } = this.transactions;
     const { all, byValue, increments } = this.#keys[opKey[read]!]!;
     if (scope === 'dirty') yield* all;
@@ -139,7 +139,7 @@ export class Versions {
         if (scope === 'strict') return;
       }
       const result = opValue[read] === ABSENT ? null : (opValue[read] ?? null);
-      for (const writes of result instanceof Condition ? byValue.values() : [byValue.get(identityOf(result)) ?? []])
+      for (const writes of result instanceof ReadCondition ? byValue.values() : [byValue.get(identityOf(result)) ?? []])
         for (const write of writes) if (opTransaction[write] !== opTransaction[read]) yield write;
       for (const write of increments) if (opTransaction[write] !== opTransaction[read]) yield write;
     }

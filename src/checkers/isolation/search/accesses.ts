@@ -25,10 +25,10 @@ export interface Accesses {
   readonly writeKey: Int32Array;
   readonly writer: Int32Array;
   /** Undefined if every source is known. */
-  readonly values?: Values;
+  readonly values?: AccessValues;
 }
 
-export interface Values {
+export interface AccessValues {
   /** The result of each read: a value or a `Condition`. */
   readonly results: readonly unknown[];
   /** The value or the `Increment` of each write. */

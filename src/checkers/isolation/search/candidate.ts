@@ -8,7 +8,7 @@ import type { Pruning } from './pruning.ts';
 import { FALSE, type Solver, TRUE } from './solver.ts';
 
 /** An event order being replayed, with the data needed to explain why it fails. */
-export interface Candidate {
+export interface CandidateOrder {
   readonly graph: EventGraph;
   readonly pruning: Pruning;
   /** The pruned graph with reversed edges. */
@@ -22,7 +22,7 @@ export interface Candidate {
    */
   readonly isActive: Uint8Array;
   /** The state of the store just before the event that is being replayed. */
-  readonly store: Store;
+  readonly store: ReplayStore;
   readonly literals: Literals;
   readonly solver: Solver;
   readonly budget: StepBudget;
@@ -112,7 +112,7 @@ export class Literals {
 }
 
 /** The single copy of the data on which the search replays transactions. A version is a write or INITIAL. */
-export class Store {
+export class ReplayStore {
   /** The current version of each key. */
   readonly current: Int32Array;
   /** For each committed write, the version that it replaced. */

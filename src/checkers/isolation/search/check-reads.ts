@@ -1,12 +1,12 @@
 import { INITIAL } from '../dependencies.ts';
 import { agrees } from '../key-value/values.ts';
 import { OPEN } from './accesses.ts';
-import type { Candidate, SourceChoice } from './candidate.ts';
+import type { CandidateOrder, SourceChoice } from './candidate.ts';
 import { changeCounter } from './counters.ts';
 import { type Clause, FALSE, TRUE } from './solver.ts';
 
 /** Checks reads that must return the current version: at serializable, snapshot isolation and prefix. */
-export function checkSnapshotReads(candidate: Candidate, member: number): Clause | undefined {
+export function checkSnapshotReads(candidate: CandidateOrder, member: number): Clause | undefined {
   const { graph, pruning, store, literals } = candidate;
   const { readStart, readKey, values } = graph.accesses;
   for (let read = readStart[member]!; read < readStart[member + 1]!; read++) {
@@ -25,7 +25,7 @@ export function checkSnapshotReads(candidate: Candidate, member: number): Clause
 }
 
 /** Checks that no other writer of a member's keys has committed since its begin. */
-export function checkOverlap(candidate: Candidate, member: number): Clause | undefined {
+export function checkOverlap(candidate: CandidateOrder, member: number): Clause | undefined {
   const { graph, store, rank, literals } = candidate;
   const { writeStart, writeKey, writer } = graph.accesses;
   const begin = graph.begin(member);
@@ -44,7 +44,7 @@ export function checkOverlap(candidate: Candidate, member: number): Clause | und
  * Lists the ways to fix a read whose source has been overwritten. The overwriting transaction must move before the
  * source, move after the reader, or not take effect.
  */
-function uncover(candidate: Candidate, read: number, source: number): number[] {
+function uncover(candidate: CandidateOrder, read: number, source: number): number[] {
   const { graph, store, literals } = candidate;
   const { readKey, reader, writer } = graph.accesses;
   const other = writer[store.current[readKey[read]!]!]!;
@@ -60,7 +60,7 @@ function uncover(candidate: Candidate, read: number, source: number): number[] {
 type Edge = readonly [from: number, to: number];
 
 /** Orders two alternative edges. Prefers the previously chosen edge, and then the one closer to the initial order. */
-function either({ literals, solver, firstRank }: Candidate, [a, b]: Edge, [c, d]: Edge): number[] {
+function either({ literals, solver, firstRank }: CandidateOrder, [a, b]: Edge, [c, d]: Edge): number[] {
   const first = literals.precedes(a, b);
   const second = literals.precedes(c, d);
   const wasFirst = solver.wasTrue(first) || solver.wasTrue(second ^ 1);
@@ -69,7 +69,7 @@ function either({ literals, solver, firstRank }: Candidate, [a, b]: Edge, [c, d]
   return (wasFirst === wasSecond ? isCloser : wasFirst) ? [first, second] : [second, first];
 }
 
-function repairOpenRead(candidate: Candidate, read: number): number[] {
+function repairOpenRead(candidate: CandidateOrder, read: number): number[] {
   const choice = chosenSource(candidate, read);
   return Array.isArray(choice) ? choice : [...uncover(candidate, read, choice.write), choice.literal ^ 1];
 }
@@ -78,7 +78,7 @@ function repairOpenRead(candidate: Candidate, read: number): number[] {
  * The source that the solver chose for an open read. If no source was chosen, or it hasn't taken effect, returns the
  * literals of a clause that requires one.
  */
-function chosenSource(candidate: Candidate, read: number): SourceChoice | number[] {
+function chosenSource(candidate: CandidateOrder, read: number): SourceChoice | number[] {
   const { graph, literals, solver, budget } = candidate;
   const choices = literals.sourcesOf(read);
   const chosen = choices.find(({ literal }) => solver.isTrue(literal));
@@ -95,7 +95,7 @@ function chosenSource(candidate: Candidate, read: number): SourceChoice | number
 
 /** Estimates how far events must move for a read to see a write. Writes that have not taken effect come last. */
 function costOf(
-  { graph, store, rank, isActive, solver }: Candidate,
+  { graph, store, rank, isActive, solver }: CandidateOrder,
   read: number,
   { write, literal }: SourceChoice,
 ): number {
@@ -124,12 +124,12 @@ interface Sighting {
  * member sees no newer version.
  */
 export class CausalReads {
-  readonly #candidate: Candidate;
+  readonly #candidate: CandidateOrder;
   /** For each read that was replayed, its source, and the literal that chose it or TRUE. */
   readonly #source: Int32Array;
   readonly #choice: Int32Array;
 
-  constructor(candidate: Candidate) {
+  constructor(candidate: CandidateOrder) {
     this.#candidate = candidate;
     this.#source = candidate.pruning.source.slice();
     this.#choice = new Int32Array(this.#source.length).fill(TRUE);

@@ -25,7 +25,7 @@ interface Chains {
  * Reachability in an acyclic graph, as two vector clocks for each node, with one entry for each chain. This takes
  * O(nodes × chains) memory instead of O(nodes²), and is exact for every pair with at least one node on a chain.
  */
-export class Clocks {
+export class VectorClocks {
   readonly chains: Chains;
   /** `before[node * chains.count + chain]` counts the nodes on `chain` that reach `node`, including `node` itself. */
   readonly before: Int32Array;

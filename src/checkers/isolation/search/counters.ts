@@ -1,7 +1,7 @@
 import { compareIntegers, isInteger } from '../../core/operations/integer.ts';
 import { INITIAL } from '../dependencies.ts';
 import { ANY_INTEGER } from '../key-value/values.ts';
-import type { Candidate } from './candidate.ts';
+import type { CandidateOrder } from './candidate.ts';
 import type { EventGraph } from './event-graph.ts';
 import { FALSE } from './solver.ts';
 
@@ -15,7 +15,7 @@ const STEPS_PER_WRITE = 6;
  * @param value the wrong value, if `event` itself increments `version`
  */
 export function changeCounter(
-  candidate: Candidate,
+  candidate: CandidateOrder,
   read: number,
   event: number,
   version: number,
@@ -59,7 +59,7 @@ interface Sum {
  * Collects the literals that would add a write to the sum or remove one from it. Skips increments that would change the
  * sum in the wrong direction.
  */
-function addChanges(candidate: Candidate, { key, origin, event, direction }: Sum, found: Set<number>): void {
+function addChanges(candidate: CandidateOrder, { key, origin, event, direction }: Sum, found: Set<number>): void {
   const { graph, pruning, store, literals, rank, isActive, budget } = candidate;
   const { writer } = graph.accesses;
   const start = origin === INITIAL ? undefined : graph.commit(writer[origin]!);

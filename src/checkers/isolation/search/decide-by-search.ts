@@ -1,18 +1,18 @@
 import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { Anomaly } from '../../core/verdict.ts';
-import { type BaseKind, baseKinds, kindOf, REPORTED } from '../cycle-search.ts';
+import { type BaseKind, baseKinds, cycleKindOf, REPORTED } from '../cycle-search.ts';
 import { PROCESS, REALTIME, WW } from '../dependencies.ts';
 import { citedIndex, citeKey, describeWrite, nameOf } from '../describe.ts';
 import { describeCycle } from '../explain-cycle.ts';
 import { forbiddenCycles } from '../level.ts';
 import type { LevelBudget, LevelDecision } from '../level-placement.ts';
-import { edgeOf, type ExplainDependency, type Link, linkOf } from '../links.ts';
+import { type DependencyLink, edgeOf, type ExplainDependency, linkOf } from '../links.ts';
 import { lastWriteOf, type Transactions } from '../transactions.ts';
 import { EventGraph } from './event-graph.ts';
-import { findProofs, type ForcedOrder, type Proof, type ProofEdge } from './proof.ts';
+import { findProofs, type Proof, type ProofEdge, type WriterOrder } from './proof.ts';
 import { Pruning } from './pruning.ts';
-import { type Core, MAX_CHAINS, type OrderSearch, searchOrder } from './search-order.ts';
+import { MAX_CHAINS, type OrderSearch, searchOrder, type ViolationCore } from './search-order.ts';
 
 /** Maximum number of transactions that are cited for a refutation without a proof. */
 const MAX_CITED = 20;
@@ -34,7 +34,7 @@ export function decideBySearch(search: OrderSearch, budget: LevelBudget, explain
  */
 function explainRefutation(
   search: OrderSearch,
-  core: Core,
+  core: ViolationCore,
   explain: ExplainDependency,
   budget: LevelBudget,
 ): readonly [Anomaly, ...Anomaly[]] {
@@ -59,7 +59,7 @@ function explainRefutation(
  * Looks for proofs of a violation by pruning until no new edge is derived. Reachability is tracked exactly for the
  * transactions in `core`.
  */
-function prove({ accesses, base, order }: OrderSearch, core: Core, budget: LevelBudget): Proof[] {
+function prove({ accesses, base, order }: OrderSearch, core: ViolationCore, budget: LevelBudget): Proof[] {
   // Parallel snapshot isolation has no pruning rules of its own. Use the snapshot isolation rules, and keep only the
   // proofs with at most one anti-dependency.
   const isParallel = base === 'parallel-snapshot-isolation';
@@ -77,7 +77,7 @@ function prove({ accesses, base, order }: OrderSearch, core: Core, budget: Level
 function kindOfProof({ forced, cycle }: Proof): string {
   const cycles = [cycle, ...forced.map(({ otherwise }) => otherwise)].map((edges) => edges.map(({ label }) => label));
   const rankOf = (labels: readonly number[]): number =>
-    baseKinds.indexOf(kindOf(labels).replace(/-(process|realtime)$/, '') as BaseKind);
+    baseKinds.indexOf(cycleKindOf(labels).replace(/-(process|realtime)$/, '') as BaseKind);
   const uses = (label: number): boolean => cycles.some((labels) => labels.includes(label));
   const suffix = uses(REALTIME) ? '-realtime' : uses(PROCESS) ? '-process' : '';
   return `${baseKinds[Math.max(...cycles.map(rankOf))]!}${suffix}`;
@@ -94,7 +94,7 @@ function describeProof(
   count: number,
   explain: ExplainDependency,
 ): Anomaly {
-  const link = (edge: ProofEdge): Link => linkOfProof(transactions, edge, explain);
+  const link = (edge: ProofEdge): DependencyLink => linkOfProof(transactions, edge, explain);
   const anomaly = describeCycle(transactions, kind, proof.cycle.map(link), count);
   const orders = proof.forced.map((order) => ({ order, links: order.otherwise.map(link) }));
   return {
@@ -111,8 +111,8 @@ function describeProof(
 
 function describeForced(
   transactions: Transactions,
-  { before, after, key }: ForcedOrder,
-  links: readonly Link[],
+  { before, after, key }: WriterOrder,
+  links: readonly DependencyLink[],
 ): Sentence {
   const name = (t: number): Sentence => nameOf(transactions, t);
   const cycle = cite.join(
@@ -122,7 +122,7 @@ function describeForced(
   return sentence`${name(before)} wrote ${citeKey(transactions, key)} before ${name(after)}, because the opposite order would close a cycle: ${cycle}`;
 }
 
-function linkOfProof(transactions: Transactions, edge: ProofEdge, explain: ExplainDependency): Link {
+function linkOfProof(transactions: Transactions, edge: ProofEdge, explain: ExplainDependency): DependencyLink {
   const { from, to, label, key } = edge;
   if (edge.isAssumed === true)
     return { from, to, label: 0, first: -1, second: -1, because: sentence`by that assumption` };

@@ -20,7 +20,7 @@ export interface ProofEdge {
 }
 
 /** The order of two writers of a key, with the cycle that the opposite order would close. */
-export interface ForcedOrder {
+export interface WriterOrder {
   readonly before: number;
   readonly after: number;
   readonly key: number;
@@ -32,7 +32,7 @@ export interface ForcedOrder {
  * entries of `forced`.
  */
 export interface Proof {
-  readonly forced: readonly ForcedOrder[];
+  readonly forced: readonly WriterOrder[];
   readonly cycle: readonly ProofEdge[];
 }
 
@@ -71,7 +71,7 @@ const MAX_FORCED = 100;
 class ProofBuilder {
   readonly #pruning: Pruning;
   readonly #paths: EvidencePaths;
-  readonly #forced = new Map<string, ForcedOrder>();
+  readonly #forced = new Map<string, WriterOrder>();
   readonly #justified = new Set<number>();
 
   constructor(pruning: Pruning, paths: EvidencePaths) {
@@ -134,7 +134,7 @@ class ProofBuilder {
     return key;
   }
 
-  #force(order: ForcedOrder): void {
+  #force(order: WriterOrder): void {
     const name = `${order.before} ${order.after}`;
     if (!this.#forced.has(name)) this.#forced.set(name, order);
   }

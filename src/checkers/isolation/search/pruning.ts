@@ -7,7 +7,7 @@ import { agrees, Increment } from '../key-value/values.ts';
 import type { LevelBudget } from '../level-placement.ts';
 import { sortByKey } from '../sort-by-key.ts';
 import { OPEN } from './accesses.ts';
-import { BYTES_PER_CLOCK_ENTRY, Clocks, findChains } from './clocks.ts';
+import { BYTES_PER_CLOCK_ENTRY, findChains, VectorClocks } from './clocks.ts';
 import { type EventGraph, sortTopologically } from './event-graph.ts';
 
 /** A writer that precedes a reader also precedes the version that the reader saw: a ww edge. */
@@ -43,7 +43,7 @@ const STEPS_PER_RUN = 2;
  */
 export class Pruning {
   readonly graph: EventGraph;
-  readonly clocks: Clocks;
+  readonly clocks: VectorClocks;
   readonly writers: KeyWriters;
   /**
    * Working copies of the arrays in `Accesses`, updated as pruning learns which write a read saw and which transactions
@@ -73,7 +73,7 @@ export class Pruning {
     const { source, isOptional, writer } = graph.accesses;
     const affordable = Math.floor((MEMORY_SHARE * memoryBytes) / BYTES_PER_CLOCK_ENTRY / graph.nodeCount);
     this.graph = graph;
-    this.clocks = new Clocks(findChains(graph, Math.min(maxChains, affordable), focus));
+    this.clocks = new VectorClocks(findChains(graph, Math.min(maxChains, affordable), focus));
     this.writers = new KeyWriters(graph, this.clocks);
     this.source = source.slice();
     this.isOptional = isOptional.slice();
@@ -219,9 +219,9 @@ class KeyWriters {
   readonly writes: Int32Array;
   readonly places: Int32Array;
   readonly #graph: EventGraph;
-  readonly #clocks: Clocks;
+  readonly #clocks: VectorClocks;
 
-  constructor(graph: EventGraph, clocks: Clocks) {
+  constructor(graph: EventGraph, clocks: VectorClocks) {
     const { writeStart, writeKey, writer, dependencies } = graph.accesses;
     const { chain, place } = clocks.chains;
     const keyCount = dependencies.transactions.keys.length;
@@ -329,7 +329,7 @@ class KeyWriters {
 }
 
 /** Sorts the transactions by chain and position. Transactions that aren't on a chain come last. */
-function membersByChain(graph: EventGraph, { chains: { chain, place, lengths } }: Clocks): Int32Array {
+function membersByChain(graph: EventGraph, { chains: { chain, place, lengths } }: VectorClocks): Int32Array {
   const offsets = [0];
   for (const length of lengths) offsets.push(offsets.at(-1)! + length);
   const sorted = new Int32Array(graph.accesses.members.length);

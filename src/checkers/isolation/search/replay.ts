@@ -2,7 +2,7 @@ import { groupBy } from '../../../support/group-by.ts';
 import { buildGraph, type Graph } from '../../core/graph/graph.ts';
 import { IncrementalOrder } from '../../core/graph/incremental-order.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
-import { type Candidate, Literals, Store } from './candidate.ts';
+import { type CandidateOrder, Literals, ReplayStore } from './candidate.ts';
 import { CausalReads, checkOverlap, checkSnapshotReads } from './check-reads.ts';
 import { type EventGraph, reversed, sortTopologically } from './event-graph.ts';
 import type { Pruning } from './pruning.ts';
@@ -14,7 +14,7 @@ import type { Clause, Solver, Theory } from './solver.ts';
  * Backtracking keeps the order, so repairs that had nothing to do with a conflict are not repeated.
  */
 export class Replay implements Theory {
-  readonly #candidate: Candidate;
+  readonly #candidate: CandidateOrder;
   readonly #order: IncrementalOrder;
   readonly #causalReads: CausalReads | undefined;
   /** The number of nodes that were replayed. */
@@ -32,7 +32,7 @@ export class Replay implements Theory {
       rank: this.#order.rank,
       firstRank: this.#order.rank.slice(),
       isActive: pruning.isOptional.map((isOptional) => 1 - isOptional),
-      store: new Store(graph.accesses),
+      store: new ReplayStore(graph.accesses),
       literals: new Literals(pruning, solver, budget),
       solver,
       budget,

@@ -18,16 +18,16 @@ export interface OrderSearch {
  * The reads and transactions that are directly involved in a violation. Others may contribute indirectly, through edges
  * that pruning derived.
  */
-export interface Core {
+export interface ViolationCore {
   readonly reads: readonly number[];
   readonly members: ReadonlySet<number>;
 }
 
-export type SearchResult =
+export type OrderSearchResult =
   /** `commitOrder` lists the transactions that took effect. For serializable levels, it explains every read. */
   | { readonly verdict: 'holds'; readonly commitOrder: Int32Array }
   /** The core is empty if pruning has closed a cycle. */
-  | { readonly verdict: 'violated'; readonly core: Core }
+  | { readonly verdict: 'violated'; readonly core: ViolationCore }
   | { readonly verdict: 'unknown'; readonly exhausted: 'steps' | 'memory' };
 
 export const MAX_CHAINS = 128;
@@ -46,7 +46,7 @@ const NODES_PER_DERIVED_EDGE = 200;
  * derives the edges that follow from reachability, and the solver then resolves the remaining conflicts. The search is
  * exhaustive unless the budget runs out.
  */
-export function searchOrder({ accesses, base, order, maxChains }: OrderSearch, budget: LevelBudget): SearchResult {
+export function searchOrder({ accesses, base, order, maxChains }: OrderSearch, budget: LevelBudget): OrderSearchResult {
   const { steps } = budget;
   if (steps.stepsLeft <= 0) return { verdict: 'unknown', exhausted: 'steps' };
   const graph = new EventGraph(accesses, base, order);
@@ -65,7 +65,7 @@ export function searchOrder({ accesses, base, order, maxChains }: OrderSearch, b
     result.core.flatMap((clause) => replay.membersOf(clause)),
   );
 
-  function refutedBy(reads: readonly number[], members: readonly number[]): SearchResult {
+  function refutedBy(reads: readonly number[], members: readonly number[]): OrderSearchResult {
     const readers = reads.map((read) => accesses.reader[read]!);
     const core = { reads: [...new Set(reads)].sort((a, b) => a - b), members: new Set([...readers, ...members]) };
     return { verdict: 'violated', core };

@@ -1,15 +1,15 @@
 import { cite, sentence } from '../../../history/text/sentence.ts';
 import { buildGraph, EdgeList, findComponents } from '../../core/graph/graph.ts';
-import { PathFinder, sourceOf } from '../../core/graph/path.ts';
+import { edgeSource, PathFinder } from '../../core/graph/path.ts';
 import type { Anomaly } from '../../core/verdict.ts';
-import { kindOf, type RespectedOrder } from '../cycle-search.ts';
+import { cycleKindOf, type RespectedOrder } from '../cycle-search.ts';
 import { addSessionEdges, type Dependencies, INITIAL, PROCESS, RW, WR, WW } from '../dependencies.ts';
 import { citeKey, describeStep, nameOf } from '../describe.ts';
 import { describeCycle } from '../explain-cycle.ts';
-import { headlineOf } from '../headlines.ts';
+import { cycleHeadline } from '../headlines.ts';
 import type { BaseLevel } from '../level.ts';
 import type { LevelBudget, LevelDecision } from '../level-placement.ts';
-import { type ExplainDependency, type Link, linkOf } from '../links.ts';
+import { type DependencyLink, type ExplainDependency, linkOf } from '../links.ts';
 import { lastWriteOf, READ } from '../transactions.ts';
 import {
   clockBytes,
@@ -20,8 +20,8 @@ import {
   emitReadAtomicOrders,
   type ForcedOrder,
   numberSessions,
-  type Observations,
   observe,
+  type ReadsAndWrites,
 } from './views.ts';
 
 /** The edge label for an ordering that the isolation level requires, as opposed to a data dependency. */
@@ -118,7 +118,7 @@ function decideWeak(
   if (cyclicCount === 0 && isOutOfMemory()) return { verdict: 'unknown', exhausted: 'memory' };
   if (cyclicCount === 0) return { verdict: level === 'causal' && budget.steps.stepsLeft <= 0 ? 'unknown' : 'holds' };
   for (let edge = 0; edge < graph.targets.length; edge++) {
-    const from = sourceOf(graph, edge);
+    const from = edgeSource(graph, edge);
     const to = graph.targets[edge]!;
     if (of[from] !== of[to]) continue;
     const path = finder.find(to, from, 0xff, unlimited, { within: of });
@@ -127,7 +127,7 @@ function decideWeak(
   throw new Error('a component of several nodes has no cycle');
 
   function stepOf(edge: number): WeakStep {
-    const from = sourceOf(graph, edge);
+    const from = edgeSource(graph, edge);
     const to = graph.targets[edge]!;
     const label = graph.labels[edge]!;
     if (label !== FORCED) return { from, to, label };
@@ -140,7 +140,7 @@ function decideWeak(
   }
 }
 
-function addReadEdges({ readStart, readWriter }: Observations, edges: EdgeList): void {
+function addReadEdges({ readStart, readWriter }: ReadsAndWrites, edges: EdgeList): void {
   for (let t = 0; t < readStart.length - 1; t++)
     for (let r = readStart[t]!; r < readStart[t + 1]!; r++) if (readWriter[r]! >= 0) edges.add(readWriter[r]!, t, WR);
 }
@@ -159,14 +159,14 @@ function explainWeak(
   explain: ExplainDependency,
 ): Anomaly {
   const { transactions } = dependencies;
-  const link = (step: WeakStep, key?: number): Link => linkOf(transactions, step, explain, key);
+  const link = (step: WeakStep, key?: number): DependencyLink => linkOf(transactions, step, explain, key);
   if (initial !== undefined) {
     const miss = link({ from: initial.reader, to: initial.seen, label: RW }, initial.key);
     return describeCycle(transactions, KINDS[level], [...steps.map((step) => link(step)), miss]);
   }
   // For each forced order, a cycle showing that the reader saw a transaction but missed one of its writes.
-  const misses: (readonly Link[])[] = [];
-  const links = steps.map((step): Link => {
+  const misses: (readonly DependencyLink[])[] = [];
+  const links = steps.map((step): DependencyLink => {
     if (step.forced === undefined) return link(step);
     const { seen, before, reader, key } = step.forced;
     const sight = step.sight!.map((one) => link(one));
@@ -181,11 +181,11 @@ function explainWeak(
     misses.push([{ from: reader, to: seen, label: RW, first: read, second: first, because }, ...sight]);
     return { from: seen, to: before, label: FORCED, first, second, because, isForced: true };
   });
-  const kind = misses.length > 0 ? KINDS[level] : kindOf(steps.map(({ label }) => label));
+  const kind = misses.length > 0 ? KINDS[level] : cycleKindOf(steps.map(({ label }) => label));
   const anomaly = describeCycle(transactions, kind, links);
   // Blame a reader in the headline only if there is a single forced order. With several, we can't tell which reader was
   // wrong.
-  return misses.length === 1 ? { ...anomaly, headline: headlineOf(transactions, misses[0]!) } : anomaly;
+  return misses.length === 1 ? { ...anomaly, headline: cycleHeadline(transactions, misses[0]!) } : anomaly;
 }
 
 /** For a forced order, the reader's last read that returned the version written by `before`. */

@@ -20,7 +20,7 @@ const CLOCK_ENTRIES_PER_STEP = 16;
 const BATCH_READS = 256;
 
 /** Each transaction's reads and writes, for isolation levels that are defined by which writes a transaction can see. */
-export interface Observations {
+export interface ReadsAndWrites {
   readonly dependencies: Dependencies;
   /** Usable reads of transaction t, in program order: `readStart[t] .. readStart[t + 1] - 1`. */
   readonly readStart: Int32Array;
@@ -48,7 +48,7 @@ export interface ForcedOrder {
 export type EmitOrder = (seen: number, before: number, reader: number, key: number) => boolean;
 
 /** Collects the reads and writes of the transactions that are marked in `dependencies.present`. */
-export function observe(dependencies: Dependencies): Observations {
+export function observe(dependencies: Dependencies): ReadsAndWrites {
   const { transactions, readsFrom, previousAppend, present } = dependencies;
   const { opStart, opKind, opKey, opTransaction, count } = transactions;
   const readStart = new Int32Array(count + 1);
@@ -106,7 +106,7 @@ export function observe(dependencies: Dependencies): Observations {
 }
 
 /** Whether a transaction wrote a key. */
-export function writes({ writeStart, writeKey }: Observations, t: number, key: number): boolean {
+export function writes({ writeStart, writeKey }: ReadsAndWrites, t: number, key: number): boolean {
   const end = writeStart[t + 1]!;
   let at = writeStart[t]!;
   if (end - at > FEW_WRITES) at = firstAtLeast(writeKey, at, end, key);
@@ -121,7 +121,7 @@ export function writes({ writeStart, writeKey }: Observations, t: number, key: n
  * This is AWDIT's read committed algorithm (Møldrup and Pavlogiannis, PLDI 2025). It scans reads backwards and tracks
  * only the next two writers of each key, since the remaining constraints follow by transitivity. O(n^1.5).
  */
-export function emitMonotonicViewOrders(observations: Observations, emit: EmitOrder): void {
+export function emitMonotonicViewOrders(observations: ReadsAndWrites, emit: EmitOrder): void {
   const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
   const { count, keys } = dependencies.transactions;
   const next = new NextWriters(keys.length);
@@ -187,7 +187,7 @@ class NextWriters {
  * writes. With `sessions`, it must also see the earlier transactions in its session, as in AWDIT (PLDI 2025). Iterating
  * over the smaller of the two key sets makes this O(n^1.5).
  */
-export function emitReadAtomicOrders(observations: Observations, sessions: boolean, emit: EmitOrder): void {
+export function emitReadAtomicOrders(observations: ReadsAndWrites, sessions: boolean, emit: EmitOrder): void {
   const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
   const { count, process, outcome, keys } = dependencies.transactions;
   const reader = new Int32Array(keys.length).fill(-1);
@@ -241,7 +241,7 @@ interface Sessions {
  * sessions and reads are cyclic.
  */
 export function emitCausalOrders(
-  observations: Observations,
+  observations: ReadsAndWrites,
   sessions: Sessions,
   budget: StepBudget,
   emit: EmitOrder,
@@ -324,7 +324,7 @@ const WAITING = 1;
 const ORDERED = 2;
 
 /** Sorts the transactions topologically by session order and read-from edges. Returns undefined if there is a cycle. */
-function visibilityOrder({ readStart, readWriter }: Observations, sessions: Sessions): Int32Array | undefined {
+function visibilityOrder({ readStart, readWriter }: ReadsAndWrites, sessions: Sessions): Int32Array | undefined {
   const { byRank, rank, sessionAt } = sessions;
   const order = new Int32Array(byRank.length);
   const state = new Uint8Array(rank.length);
@@ -350,7 +350,7 @@ function visibilityOrder({ readStart, readWriter }: Observations, sessions: Sess
  * Computes vector clocks, with a row for each transaction in `order` and a column for each session. An entry of n means
  * that the transaction sees all of that session's transactions with a rank below n.
  */
-function computeClocks({ readStart, readWriter }: Observations, sessions: Sessions, order: Int32Array) {
+function computeClocks({ readStart, readWriter }: ReadsAndWrites, sessions: Sessions, order: Int32Array) {
   const { count: width, byRank, rank, sessionAt } = sessions;
   const clocks = new Int32Array(order.length * width);
   const rowOf = new Int32Array(rank.length);
@@ -380,7 +380,11 @@ function computeClocks({ readStart, readWriter }: Observations, sessions: Sessio
  * Emits the orders that causal consistency without sessions forces. A transaction sees everything that it read from,
  * transitively. Stops when the budget is spent.
  */
-export function emitCausalOrdersWithoutSessions(observations: Observations, budget: StepBudget, emit: EmitOrder): void {
+export function emitCausalOrdersWithoutSessions(
+  observations: ReadsAndWrites,
+  budget: StepBudget,
+  emit: EmitOrder,
+): void {
   const { readStart, readKey, readWriter, dependencies } = observations;
   const { count } = dependencies.transactions;
   const visited = new Int32Array(count).fill(-1);

@@ -1,6 +1,6 @@
 import type { CrashedCounts, Cursor } from './configuration.ts';
 import { bytesHeld, finishHash, mixHash } from './tables.ts';
-import type { Limit, Timeline } from './timeline.ts';
+import type { Limit, ReturnOrder } from './timeline.ts';
 
 // Each arena entry consists of the fields below, a bit set of linearized calls and, for some specs, a bit set of
 // overwritten calls.
@@ -53,7 +53,7 @@ export class ConfigurationStore {
    * @param hasOverwriting whether calls can be overwritten
    */
   constructor(
-    { words, returns }: Timeline,
+    { words, returns }: ReturnOrder,
     crashed: CrashedCounts | undefined,
     hasOverwriting: boolean,
     limit: Limit | undefined,

@@ -1,7 +1,7 @@
 import { NEVER } from '../call-table.ts';
 import type { MemoizedModel } from './memoized-model.ts';
 import { TupleTable } from './tables.ts';
-import type { CrashedClass, PendingLists, Problem, Root, Timeline } from './timeline.ts';
+import type { CrashedClass, PendingLists, Problem, ReturnOrder, Root } from './timeline.ts';
 
 const NO_ROWS: readonly number[] = [];
 
@@ -33,11 +33,11 @@ export class Cursor {
   readonly overwritten: Int32Array;
   readonly #model: MemoizedModel;
   readonly #classes: Int32Array;
-  readonly #timeline: Timeline;
-  readonly #frontier: Frontier | undefined;
+  readonly #timeline: ReturnOrder;
+  readonly #frontier: RecordedFrontier | undefined;
 
   /** @param frontier records the configuration at the start and after each return */
-  constructor(problem: Problem, timeline: Timeline, frontier?: Frontier) {
+  constructor(problem: Problem, timeline: ReturnOrder, frontier?: RecordedFrontier) {
     this.#model = problem.model;
     this.#classes = problem.classes;
     this.#timeline = timeline;
@@ -164,17 +164,17 @@ export interface Configurations {
 }
 
 /** The reachable configurations right after each return, recorded by a search. */
-export class Frontier {
+export class RecordedFrontier {
   /** The first rank to record. The search must not prune a configuration because of a later return. */
   readonly first: number;
   /** The last rank to record. The search does not expand configurations at this rank. */
   readonly last: number;
   readonly #problem: Problem;
-  readonly #timeline: Timeline;
+  readonly #timeline: ReturnOrder;
   readonly #seen: TupleTable;
   readonly #tuple: Int32Array;
 
-  constructor(problem: Problem, timeline: Timeline, first: number, last: number) {
+  constructor(problem: Problem, timeline: ReturnOrder, first: number, last: number) {
     this.#problem = problem;
     this.#timeline = timeline;
     this.first = first;

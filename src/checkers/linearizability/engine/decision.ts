@@ -1,5 +1,5 @@
 import { NEVER } from '../call-table.ts';
-import { Search, type SearchState } from './search.ts';
+import { LinearizationSearch, type SearchState } from './search.ts';
 import type { Problem } from './timeline.ts';
 
 /** The calls from a completed overwriting call up to a return. */
@@ -33,7 +33,7 @@ export interface Refutation extends RefutedSpan {
  * A relaxation is an easier version of a problem that is linearizable whenever the original is.
  */
 interface Attempt {
-  readonly search: Search;
+  readonly search: LinearizationSearch;
   /** Continues the search for about `steps`. */
   run(steps: number, bytes: number): void;
   /** Whether to abandon the attempt. Checked after each call to `run`. */
@@ -84,10 +84,10 @@ export class Decision {
   /** Set once the state is `violation`. */
   refutation: Refutation | undefined;
   /** The exact search. */
-  readonly search: Search;
+  readonly search: LinearizationSearch;
   readonly #problem: Problem;
   /** The search that found an order. */
-  #ordered: Search;
+  #ordered: LinearizationSearch;
   /** Steps of all attempts, and of building their problems. */
   #otherSteps = 0;
   /** Empty until the search is stuck for the first time. */
@@ -97,7 +97,7 @@ export class Decision {
 
   constructor(problem: Problem) {
     this.#problem = problem;
-    this.#ordered = this.search = new Search(problem);
+    this.#ordered = this.search = new LinearizationSearch(problem);
     this.state = this.search.state;
   }
 
@@ -119,7 +119,7 @@ export class Decision {
     return this.#ordered.order();
   }
 
-  /** See `Search.choices`. */
+  /** See `LinearizationSearch.choices`. */
   choices(): ReadonlyMap<number, unknown> {
     return this.#ordered.choices();
   }
@@ -219,12 +219,12 @@ export class Decision {
     }
   }
 
-  #searchOf(problem: Problem): Search {
+  #searchOf(problem: Problem): LinearizationSearch {
     this.#otherSteps += problem.call.length;
-    return new Search(problem);
+    return new LinearizationSearch(problem);
   }
 
-  #upToFailure({ timeline, furthest }: Search): RefutedSpan {
+  #upToFailure({ timeline, furthest }: LinearizationSearch): RefutedSpan {
     const failing = timeline.returns[furthest]!;
     const end = this.#problem.model.spec.monotone === undefined ? this.#problem.ret[failing]! : NEVER;
     return { overwrite: undefined, end, failing };
@@ -236,7 +236,7 @@ export class Decision {
   }
 
   /** The memory available to `search`: `bytes` minus what the other searches use. */
-  #roomFor(search: Search, bytes: number): number {
+  #roomFor(search: LinearizationSearch, bytes: number): number {
     return bytes - (this.bytes - search.bytes);
   }
 }

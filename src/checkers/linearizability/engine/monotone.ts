@@ -2,7 +2,7 @@
 import { NEVER, NONE } from '../call-table.ts';
 import type { Cursor } from './configuration.ts';
 import type { MemoizedModel } from './memoized-model.ts';
-import type { Problem, Timeline } from './timeline.ts';
+import type { Problem, ReturnOrder } from './timeline.ts';
 
 /** The number of upcoming reads to consider. */
 const READS_AHEAD = 16;
@@ -16,7 +16,7 @@ export class Lookahead {
   readonly #classes: Int32Array;
   readonly #call: Int32Array;
   readonly #ret: Int32Array;
-  readonly #timeline: Timeline;
+  readonly #timeline: ReturnOrder;
   /** The reads that must be explained, in the order of their returns. */
   readonly #reads: number[] = [];
   /** For each return rank, the index in `#reads` of the first read that returns at or after that rank. */
@@ -25,7 +25,7 @@ export class Lookahead {
   readonly #invoked: Int32Array;
 
   /** @param ranks the number of returns to consider */
-  constructor({ model, classes, call, ret, skippable }: Problem, timeline: Timeline, ranks: number) {
+  constructor({ model, classes, call, ret, skippable }: Problem, timeline: ReturnOrder, ranks: number) {
     const { returns } = timeline;
     this.#model = model;
     this.#classes = classes;
@@ -87,7 +87,7 @@ const MAX_READS = 256;
  */
 export class UnreadStates {
   readonly #problem: Problem;
-  readonly #timeline: Timeline;
+  readonly #timeline: ReturnOrder;
   /**
    * For each return rank, the time by which the state is certainly overwritten. That is the earliest return of any
    * overwriting call invoked after that rank.
@@ -97,7 +97,7 @@ export class UnreadStates {
   readonly #representatives: Int32Array;
   #latest = NONE;
 
-  constructor(problem: Problem, timeline: Timeline) {
+  constructor(problem: Problem, timeline: ReturnOrder) {
     const { model, classes, ret, skippable } = problem;
     const { returns, enters } = timeline;
     this.#problem = problem;

@@ -1,6 +1,6 @@
 import type { ConfigurationStore } from './configuration-store.ts';
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
-import type { Problem, Timeline } from './timeline.ts';
+import type { Problem, ReturnOrder } from './timeline.ts';
 
 /**
  * Prunes the search by trying a pending write or a crashed call only when it makes another call possible. Until then
@@ -10,7 +10,7 @@ import type { Problem, Timeline } from './timeline.ts';
 export class EnablingCalls {
   readonly #model: MemoizedModel;
   readonly #classes: Int32Array;
-  readonly #timeline: Timeline;
+  readonly #timeline: ReturnOrder;
   readonly #store: ConfigurationStore;
   /**
    * The current state, and the classes of the reads and updates that may come next. Overwriting updates are left out,
@@ -28,7 +28,7 @@ export class EnablingCalls {
   readonly #stamps: Int32Array;
   #stamp = 0;
 
-  constructor(problem: Problem, timeline: Timeline, store: ConfigurationStore) {
+  constructor(problem: Problem, timeline: ReturnOrder, store: ConfigurationStore) {
     this.#model = problem.model;
     this.#classes = problem.classes;
     this.#timeline = timeline;

@@ -1,10 +1,10 @@
 import { noteSearchSteps } from '../../core/long-search.ts';
-import { type Configurations, CrashedCounts, Cursor, type Frontier } from './configuration.ts';
+import { type Configurations, CrashedCounts, Cursor, type RecordedFrontier } from './configuration.ts';
 import { ConfigurationStore } from './configuration-store.ts';
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
 import { Lookahead, UnreadStates } from './monotone.ts';
 import { EnablingCalls } from './pruning.ts';
-import { type Problem, type Timeline, timelineOf } from './timeline.ts';
+import { type Problem, type ReturnOrder, timelineOf } from './timeline.ts';
 
 /** `linearizable` and `violation` are final. */
 export type SearchState = 'searching' | 'linearizable' | 'violation';
@@ -53,18 +53,18 @@ const WORK_PER_STEP = 32;
  * - a call that could wait is tried only if it enables another one (see `pruning.ts`);
  * - growing states that no read can observe are pruned or merged (see `monotone.ts`).
  */
-export class Search {
+export class LinearizationSearch {
   state: SearchState = 'searching';
   /** The largest number of returns that any configuration has passed. */
   furthest = 0;
-  readonly timeline: Timeline;
+  readonly timeline: ReturnOrder;
   readonly #model: MemoizedModel;
   readonly #classes: Int32Array;
   readonly #skippable: Uint8Array | undefined;
   readonly #crashed: CrashedCounts | undefined;
   readonly #store: ConfigurationStore;
   readonly #cursor: Cursor;
-  readonly #frontier: Frontier | undefined;
+  readonly #frontier: RecordedFrontier | undefined;
   readonly #lookahead: Lookahead | undefined;
   readonly #unread: UnreadStates | undefined;
   readonly #enabling: EnablingCalls;
@@ -85,7 +85,7 @@ export class Search {
    * @param frontier if given, records the configurations after each return. The search then visits every configuration
    *   instead of stopping at a linearization, so it always ends in the state `violation`.
    */
-  constructor(problem: Problem, timeline: Timeline = timelineOf(problem), frontier?: Frontier) {
+  constructor(problem: Problem, timeline: ReturnOrder = timelineOf(problem), frontier?: RecordedFrontier) {
     const { model, classes } = problem;
     const { returns, crashedClasses } = timeline;
     this.timeline = timeline;

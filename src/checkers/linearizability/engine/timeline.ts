@@ -65,7 +65,7 @@ export interface CrashedClass {
  *     return                 0       1   2
  *     slot       a: 0, b: 1, c: 0
  */
-export interface Timeline {
+export interface ReturnOrder {
   /** Rows in the order of their returns. */
   readonly returns: Int32Array;
   /** Each row's slot, or -1 for a crashed call. */
@@ -83,7 +83,7 @@ export interface Timeline {
 }
 
 /** Lays out the calls of a problem. Crashed read-only calls are excluded: nothing depends on them. */
-export function timelineOf(problem: Problem): Timeline {
+export function timelineOf(problem: Problem): ReturnOrder {
   const { classes, call, ret, model } = problem;
   const count = classes.length;
   const returns = rowsByReturn(ret);

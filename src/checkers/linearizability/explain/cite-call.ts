@@ -37,14 +37,14 @@ function asData(state: unknown): unknown {
 }
 
 /** A state as JSON data. A class instance may hide its content, so its key is used instead. */
-export function contentOf(spec: Spec, state: unknown): unknown {
+export function stateAsData(spec: Spec, state: unknown): unknown {
   const data = asData(state);
   return spec.key !== undefined && isFields(data) && !isPlainObject(data) ? asData(spec.key(state)) : data;
 }
 
 /** Formats a whole state. */
 export function describeState(spec: Spec, state: unknown): string {
-  return spec.describeState?.(state) ?? stringifyJson(contentOf(spec, state) ?? null);
+  return spec.describeState?.(state) ?? stringifyJson(stateAsData(spec, state) ?? null);
 }
 
 /** Formats a call with its result: `read → 3`, `write 5`, `dequeue of unknown outcome`. */
@@ -84,7 +84,7 @@ export function citeStates(spec: Spec, states: readonly unknown[]): Sentence {
     .slice(0, MAX_STATES)
     .map((state) =>
       spec.describeState === undefined
-        ? citeState(contentOf(spec, state))
+        ? citeState(stateAsData(spec, state))
         : sentence`${clipped(spec.describeState(state), MAX_LENGTH)}`,
     );
   const last = states.length > MAX_STATES ? sentence`one of ${states.length - MAX_STATES} more` : shown.pop();

@@ -5,7 +5,7 @@ import { type CallTable, NEVER } from '../call-table.ts';
 import { IMPOSSIBLE, type MemoizedModel } from '../engine/memoized-model.ts';
 import type { Root } from '../engine/timeline.ts';
 import { citeAt, citeState, citeStates, describeCall } from './cite-call.ts';
-import { possibleAfterReturns, type Subhistory, type SubhistoryCall, valuesIn } from './subhistory.ts';
+import { possibleAfterReturns, type Subhistory, type SubhistoryCall, valueNumbersIn } from './subhistory.ts';
 
 const MAX_CONFIGURATIONS = 20_000;
 /** Bounds on the steps for listing configurations. The minimum applies even if the shared budget is spent. */
@@ -127,7 +127,7 @@ function isCollection({ model }: Subhistory): boolean {
  */
 function keptValues(subhistory: Subhistory): Sentence | undefined {
   const { model, valuesBefore, lacksValues } = subhistory;
-  const ids = valuesBefore ?? (lacksValues && isCollection(subhistory) ? valuesIn(subhistory) : []);
+  const ids = valuesBefore ?? (lacksValues && isCollection(subhistory) ? valueNumbersIn(subhistory) : []);
   return ids.length === 0 ? undefined : cite.list(ids.map((id) => citeState(model.values.valueOf(id))));
 }
 

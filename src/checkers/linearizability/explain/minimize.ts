@@ -1,10 +1,10 @@
 import { NEVER } from '../call-table.ts';
-import { type Configurations, Frontier } from '../engine/configuration.ts';
+import { type Configurations, RecordedFrontier } from '../engine/configuration.ts';
 import { type Refutation, withCountedCrashes } from '../engine/decision.ts';
-import { Search } from '../engine/search.ts';
+import { LinearizationSearch } from '../engine/search.ts';
 import { timelineOf } from '../engine/timeline.ts';
 import { type Oracle, STEPS_A_CALL } from './oracle.ts';
-import { cutAt, problemOf, startAt, type Subhistory, valuesIn, withoutValues } from './subhistory.ts';
+import { cutAt, problemOf, startAt, type Subhistory, valueNumbersIn, withoutValues } from './subhistory.ts';
 
 /**
  * A counterexample with at most this many calls is not cut down to a window (see `minimize`). A window has the drawback
@@ -139,7 +139,7 @@ function* windowsOf(subhistory: Subhistory, effort: Effort): Generator<Subhistor
   const latest = returns.length - 1;
   // With monotone states the search prunes by the reads of one window, so each window needs its own search.
   const isShared = subhistory.model.spec.monotone === undefined;
-  const valuesBefore = subhistory.lacksValues ? valuesIn(subhistory) : undefined;
+  const valuesBefore = subhistory.lacksValues ? valueNumbersIn(subhistory) : undefined;
   const longest = isShared ? Math.min(latest, LONGEST_WINDOW) : latest;
   const shared = isShared ? configurationsAfter(subhistory, latest - longest, latest, effort) : undefined;
   // If the proof needed a relaxed search, crashed updates usually produce too many states to list, so give up early.
@@ -182,8 +182,8 @@ function configurationsAfter(
   const exact = problemOf(subhistory);
   const problem = width === undefined ? exact : withCountedCrashes(exact, width);
   const timeline = timelineOf(problem);
-  const frontier = new Frontier(problem, timeline, first, last);
-  const search = new Search(problem, timeline, frontier);
+  const frontier = new RecordedFrontier(problem, timeline, first, last);
+  const search = new LinearizationSearch(problem, timeline, frontier);
   search.run('wide', Math.min(steps, oracle.stepsLeft / 2), oracle.bytes / 2);
   oracle.stepsLeft -= search.steps + STEPS_A_CALL * subhistory.calls.length;
   return (returns) => {
@@ -259,5 +259,5 @@ function removableValues(subhistory: Subhistory): readonly number[] {
   // Keep the overwrite that the subhistory starts with, because it justifies ignoring all earlier calls. It is no
   // longer needed if a window's starting configurations already account for it.
   const kept = overwrite === undefined || begin >= overwrite.ret ? [] : model.valuesOf(overwrite.klass);
-  return valuesIn(subhistory).filter((value) => !kept.includes(value));
+  return valueNumbersIn(subhistory).filter((value) => !kept.includes(value));
 }

@@ -163,7 +163,7 @@ export function startAt(subhistory: Subhistory, overwrite: SubhistoryCall): Subh
 }
 
 /** The numbers of the values in a subhistory. Requires separate values. */
-export function valuesIn({ model, calls }: Subhistory): readonly number[] {
+export function valueNumbersIn({ model, calls }: Subhistory): readonly number[] {
   return [...new Set(calls.flatMap(({ klass }) => model.valuesOf(klass)))];
 }
 

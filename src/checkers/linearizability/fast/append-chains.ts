@@ -30,7 +30,7 @@ interface Impossible {
 }
 
 /** The rows that wrote each piece. */
-export interface Writers {
+export interface PieceWriters {
   readonly puts: ReadonlyMap<string, number>;
   readonly appends: ReadonlyMap<string, readonly number[]>;
 }
@@ -45,10 +45,10 @@ export class AppendChains {
   readonly places: Map<string, ChainPrefix[]> = new Map();
   readonly #pieces: TextPieces;
   readonly #initial: string;
-  readonly #writers: Writers;
+  readonly #writers: PieceWriters;
   readonly #byRoot = new Map<number, AppendChain>();
 
-  constructor(pieces: TextPieces, initial: string, writers: Writers) {
+  constructor(pieces: TextPieces, initial: string, writers: PieceWriters) {
     this.#pieces = pieces;
     this.#initial = initial;
     this.#writers = writers;
@@ -183,7 +183,7 @@ export function assignmentsOf(
   calls: CallTable,
   chains: readonly AppendChain[],
   places: ReadonlyMap<string, readonly ChainPrefix[]>,
-  { appends }: Writers,
+  { appends }: PieceWriters,
   readers: Readers,
 ): readonly Assignment[] | undefined {
   const rowsOf = new Map(chains.map((chain) => [chain, new Array<number>(chain.pieces.length)]));

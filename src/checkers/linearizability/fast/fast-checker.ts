@@ -212,7 +212,7 @@ interface Written {
   readonly isRead: (row: number) => boolean;
 }
 
-export interface StaleReads {
+export interface ReplacedReads {
   /** All stale reads, in the order of their returns. */
   readonly rows: readonly number[];
   /** The value that had definitely replaced the first stale read's result. */
@@ -227,7 +227,7 @@ export interface StaleReads {
  * whose write began after A was confirmed. This finds most stale reads, but misses those that involve overlapping
  * writes.
  */
-export function findStaleReads(calls: CallTable, { value, writer, isRead }: Written): StaleReads | undefined {
+export function findReplacedReads(calls: CallTable, { value, writer, isRead }: Written): ReplacedReads | undefined {
   const { call, ret, length } = calls;
   // For each value, the first return that proves its presence. The initial value precedes all others.
   const shown = new Int32Array(writer.length).fill(NEVER);

@@ -6,8 +6,8 @@ import {
   type Assignment,
   assignmentsOf,
   type ChainPrefix,
+  type PieceWriters,
   TextPieces,
-  type Writers,
 } from './append-chains.ts';
 import { ChainBuilder, type FastOutcome, inapplicable, orderBlocks, violation } from './fast-checker.ts';
 
@@ -49,7 +49,7 @@ function checkChains(
   values: ValueNumbers,
   initial: string | null,
   chains: AppendChains,
-  writers: Writers,
+  writers: PieceWriters,
 ): FastOutcome {
   const order = new KeyValueOrder(calls, chains);
   const outcome = (anomaly: string, pieces: readonly string[], rows: readonly number[]): FastOutcome => {

@@ -4,7 +4,7 @@ import {
   ChainBuilder,
   type FastOutcome,
   type FastViolation,
-  findStaleReads,
+  findReplacedReads,
   inapplicable,
   orderBlocks,
 } from './fast-checker.ts';
@@ -186,7 +186,7 @@ class RegisterCheck {
   /** Reports the earliest stale read, since it is closest to the cause, and lists all stale reads as occurrences. */
   #staleRead(): FastOutcome | undefined {
     const written = { value: this.#value, writer: this.#writer, isRead: (row: number) => this.#isRead(row) };
-    const stale = findStaleReads(this.#calls, written);
+    const stale = findReplacedReads(this.#calls, written);
     if (stale === undefined) return undefined;
     const { rows, newer, proof } = stale;
     const [first] = rows;

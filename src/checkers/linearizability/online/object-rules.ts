@@ -4,7 +4,7 @@ import type { Rejections } from '../certificate.ts';
 import { rejectionsOf, withRejectedCalls } from '../rejections.ts';
 import type { SeparateValues, Spec } from '../spec.ts';
 import { trustsHints, withoutHints } from '../spec-hints/without-hints.ts';
-import { isBuiltIn, specOf } from '../specs/catalog.ts';
+import { isBuiltInSpec, specOf } from '../specs/catalog.ts';
 import type { TrackedCall } from './tracked-call.ts';
 
 export type OnlineOptions = LinearizabilityOptions & { readonly independent?: boolean };
@@ -41,7 +41,7 @@ export function objectRules(options: OnlineOptions): ObjectRules {
   // unpredictable. Custom specs may make similar assumptions.
   const isLease = spec === specOf('fenced-lease');
   // `object-store` is unpredictable too: a condition can only match a version that some result has already returned.
-  const coversAllResults = !isLease && spec !== specOf('object-store') && isBuiltIn(spec);
+  const coversAllResults = !isLease && spec !== specOf('object-store') && isBuiltInSpec(spec);
   // The polynomial checkers for collections assume that the collection starts empty.
   const needsInitial = isLease || (spec.fast !== undefined && Array.isArray(spec.initial));
   const isTrusted = trustsHints(options);

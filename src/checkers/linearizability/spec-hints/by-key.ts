@@ -1,7 +1,7 @@
 // Finds out which keys of its state a call really reads and writes. That is possible only if `step` is written in a
 // certain form. Once it reads a copy of the state, or passes the state on, nothing can observe what it looks at.
 import type { AnyNode } from 'acorn';
-import { isFunction, nodesOf, parseFunction } from '../../../support/syntax-tree.ts';
+import { isFunction, parseFunction, walkTree } from '../../../support/syntax-tree.ts';
 import type { Call, Spec } from '../spec.ts';
 import { Fingerprint, IncomparableError } from '../state-equality.ts';
 
@@ -62,7 +62,7 @@ export function isWrittenByKey(spec: Spec, initial: unknown): boolean {
     if (node.type !== 'ObjectExpression') return isMap && isCopy(receiverOf(node, 'set'));
     return !isMap && spreadsState(node.properties[0]);
   };
-  const nodes = nodesOf(step);
+  const nodes = walkTree(step);
   const copies: string[] = [];
   for (const node of nodes)
     if (
@@ -90,7 +90,7 @@ export function isWrittenByKey(spec: Spec, initial: unknown): boolean {
       allow(node.left.object, copies);
   const returned = step.expression
     ? [step.body]
-    : nodesOf(step.body, (node) => !isFunction(node)).flatMap((node) =>
+    : walkTree(step.body, (node) => !isFunction(node)).flatMap((node) =>
         node.type === 'ReturnStatement' ? (node.argument ?? []) : [],
       );
   return (

@@ -3,10 +3,10 @@ import { reportSlowStep } from '../../../support/slow-steps.ts';
 import type { BudgetOptions } from '../budgets.ts';
 import { type CallTable, NEVER, NONE, ValueNumbers } from '../call-table.ts';
 import { checkObjects, type ObjectCheckOptions, type ObjectVerdicts, type ObjectViolation } from '../check-objects.ts';
-import { type Component, componentsOf } from '../components.ts';
+import { type CallComponent, componentsOf } from '../components.ts';
 import { Decision } from '../engine/decision.ts';
 import { MemoizedModel } from '../engine/memoized-model.ts';
-import { Search } from '../engine/search.ts';
+import { LinearizationSearch } from '../engine/search.ts';
 import { cutAt, problemOf, type Subhistory, subhistoryOf } from '../explain/subhistory.ts';
 import type { Partition } from '../partition.ts';
 import type { Call, Spec } from '../spec.ts';
@@ -148,12 +148,12 @@ function confirmingSearch(
   values: ValueNumbers,
   calls: CallTable,
   end: number,
-): Search | Decision {
+): LinearizationSearch | Decision {
   const model = new MemoizedModel(withProbes(spec, initial), values, initial);
   const whole = subhistoryOf(model, calls);
   const prefix = probedPrefix(whole, end);
   if (holdInAllStates(model, PROOF_WORK_PER_CALL * calls.length)) return new Decision(problemOf(cutAt(whole, end)));
-  return new Search(problemOf({ ...whole, calls: prefix }));
+  return new LinearizationSearch(problemOf({ ...whole, calls: prefix }));
 }
 
 /**
@@ -174,10 +174,10 @@ function confirmByComponent(
   spec: Spec,
   { initial, stepBudget, memoryBytes }: { readonly initial: unknown } & Required<BudgetOptions>,
   values: ValueNumbers,
-  components: readonly Component[],
+  components: readonly CallComponent[],
   end: number,
 ): { readonly isViolated: boolean; readonly steps: number } {
-  const owners = new Map<unknown, Component | undefined>([[ANY_KEY, undefined]]);
+  const owners = new Map<unknown, CallComponent | undefined>([[ANY_KEY, undefined]]);
   let isShared = false;
   let isViolated = false;
   let steps = 0;
@@ -196,7 +196,7 @@ function confirmByComponent(
     const time = Math.min(end, NEVER - 2);
     const klass = model.classOf({ f: DEAD_END, argument: null, result: null, known: true });
     const calls = [...probedPrefix(whole, time), { row: NONE, klass, call: time, ret: time + 1, skippable: false }];
-    const search = new Search(problemOf({ ...whole, calls }));
+    const search = new LinearizationSearch(problemOf({ ...whole, calls }));
     const state = search.decide(stepBudget - steps, memoryBytes);
     steps += search.steps;
     if (state === 'searching' || isShared) return { isViolated: false, steps };

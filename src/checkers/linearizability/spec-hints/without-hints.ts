@@ -2,7 +2,7 @@
 // the built-in specs are tested against brute force. A custom spec's hints may be false, so no verdict may rest on them.
 import { describeState } from '../explain/cite-call.ts';
 import type { Call, Spec } from '../spec.ts';
-import { isBuiltIn, type SpecName } from '../specs/catalog.ts';
+import { isBuiltInSpec, type SpecName } from '../specs/catalog.ts';
 import { visibleContentOf } from '../state-equality.ts';
 import { isReadOnly } from '../states.ts';
 
@@ -29,7 +29,7 @@ export function trustsHints({
   readonly spec: SpecName | Spec;
   readonly trustHints?: boolean;
 }): boolean {
-  return trustHints === true || typeof spec === 'string' || isBuiltIn(spec);
+  return trustHints === true || typeof spec === 'string' || isBuiltInSpec(spec);
 }
 
 /** Lists a custom spec's hints for use in messages. Empty if the spec has no hints. */

@@ -7,7 +7,7 @@ import { replayLog } from './replays.ts';
 type Entries = readonly unknown[];
 
 /** An append-only log: `append entry`; `read` returns all entries in order. */
-export const appendOnlyLog: Spec<Entries> = {
+export const appendOnlyLogSpec: Spec<Entries> = {
   name: 'append-only-log',
   operations: ['read', 'append'],
   readOnly: ['read'],

@@ -1,15 +1,15 @@
 import type { Spec } from '../spec.ts';
-import { appendOnlyLog } from './append-only-log.ts';
-import { bag, fifoQueue, priorityQueue, stack } from './collections.ts';
-import { counter } from './counter.ts';
-import { keyValue, versionedKeyValue } from './key-value.ts';
-import { fencedLease, mutex, ownerMutex, semaphore } from './locks.ts';
-import { multiRegister } from './multi-register.ts';
-import { objectStore } from './object-store.ts';
-import { casRegister, register } from './register.ts';
-import { set } from './set.ts';
-import { uniqueIds } from './unique-ids.ts';
-import { versionedRegister } from './versioned-register.ts';
+import { appendOnlyLogSpec } from './append-only-log.ts';
+import { bagSpec, fifoQueueSpec, priorityQueueSpec, stackSpec } from './collections.ts';
+import { counterSpec } from './counter.ts';
+import { keyValueSpec, versionedKeyValueSpec } from './key-value.ts';
+import { fencedLeaseSpec, mutexSpec, ownerMutexSpec, semaphoreSpec } from './locks.ts';
+import { multiRegisterSpec } from './multi-register.ts';
+import { objectStoreSpec } from './object-store.ts';
+import { casRegisterSpec, registerSpec } from './register.ts';
+import { setSpec } from './set.ts';
+import { uniqueIdsSpec } from './unique-ids.ts';
+import { versionedRegisterSpec } from './versioned-register.ts';
 
 /** The name of a built-in spec. */
 export type SpecName =
@@ -34,25 +34,25 @@ export type SpecName =
   | 'append-only-log';
 
 const catalog: Readonly<Record<SpecName, Spec>> = {
-  register,
-  'cas-register': casRegister,
-  'versioned-register': versionedRegister,
-  'object-store': objectStore,
-  'multi-register': multiRegister,
-  'key-value': keyValue,
-  'versioned-key-value': versionedKeyValue,
-  mutex,
-  'owner-mutex': ownerMutex,
-  semaphore,
-  'fenced-lease': fencedLease,
-  'fifo-queue': fifoQueue,
-  stack,
-  'priority-queue': priorityQueue,
-  bag,
-  set,
-  counter,
-  'unique-ids': uniqueIds,
-  'append-only-log': appendOnlyLog,
+  register: registerSpec,
+  'cas-register': casRegisterSpec,
+  'versioned-register': versionedRegisterSpec,
+  'object-store': objectStoreSpec,
+  'multi-register': multiRegisterSpec,
+  'key-value': keyValueSpec,
+  'versioned-key-value': versionedKeyValueSpec,
+  mutex: mutexSpec,
+  'owner-mutex': ownerMutexSpec,
+  semaphore: semaphoreSpec,
+  'fenced-lease': fencedLeaseSpec,
+  'fifo-queue': fifoQueueSpec,
+  stack: stackSpec,
+  'priority-queue': priorityQueueSpec,
+  bag: bagSpec,
+  set: setSpec,
+  counter: counterSpec,
+  'unique-ids': uniqueIdsSpec,
+  'append-only-log': appendOnlyLogSpec,
 };
 
 /** The names of all specs, for messages and options. */
@@ -63,7 +63,7 @@ export function specsWith(operations: readonly string[]): readonly SpecName[] {
   return specNames.filter((name) => operations.every((f) => catalog[name].operations.includes(f)));
 }
 
-export function isBuiltIn(spec: Spec): boolean {
+export function isBuiltInSpec(spec: Spec): boolean {
   return Object.values(catalog).includes(spec);
 }
 

@@ -53,7 +53,7 @@ const withPriority: Shape = {
  * A FIFO queue: `enqueue item`; `dequeue` returns the oldest item, or `null` if the queue is empty; `drain` dequeues
  * all items.
  */
-export const fifoQueue: Spec<Items> = {
+export const fifoQueueSpec: Spec<Items> = {
   name: 'fifo-queue',
   operations: ['enqueue', 'dequeue'],
   conditions,
@@ -72,7 +72,7 @@ export const fifoQueue: Spec<Items> = {
 };
 
 /** A stack (LIFO): `push item`; `pop` returns the newest item, or `null` if the stack is empty. */
-export const stack: Spec<Items> = {
+export const stackSpec: Spec<Items> = {
   name: 'stack',
   operations: ['push', 'pop'],
   conditions,
@@ -94,7 +94,7 @@ export const stack: Spec<Items> = {
  * A priority queue: `insert item`; `delete-min` returns an item with the lowest priority, or `null` if the queue is
  * empty. An item is a number, which is its priority, or a list that starts with its priority.
  */
-export const priorityQueue: Spec<Items> = {
+export const priorityQueueSpec: Spec<Items> = {
   name: 'priority-queue',
   operations: ['insert', 'delete-min'],
   conditions,
@@ -117,7 +117,7 @@ export const priorityQueue: Spec<Items> = {
 };
 
 /** An unordered bag: `add item`; `take` returns any item, or `null` if the bag is empty. */
-export const bag: Spec<Items> = {
+export const bagSpec: Spec<Items> = {
   name: 'bag',
   operations: ['add', 'take'],
   conditions,

@@ -27,7 +27,7 @@ const RETURNING_UPDATES: Readonly<Record<string, CallShape>> = {
  * `decrement-and-get` also return the new sum, and `get-and-add` returns the old one. A counter that does not exist yet
  * may read as null, which counts as 0.
  */
-export const counter: Spec<Integer> = {
+export const counterSpec: Spec<Integer> = {
   name: 'counter',
   operations: COUNTER_OPERATIONS,
   readOnly: ['read'],

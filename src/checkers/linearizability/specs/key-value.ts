@@ -9,7 +9,7 @@ import { versioned } from './versioned-register.ts';
  * One key of a key-value store: `get` returns its value (`null` without one), `put` replaces it, `append` adds to a string or
  * to a list, `delete` removes it.
  */
-export const keyValue: Spec = {
+export const keyValueSpec: Spec = {
   name: 'key-value',
   operations: ['get', 'put', 'append', 'delete'],
   conditions: existence((value) => value === null, true),
@@ -113,7 +113,7 @@ type Entry = readonly [version: Integer, value: unknown];
  * `[version, value]`. `put-if-version [version, value]` succeeds only if the key has that version, and increments it. It
  * may return the new version, alone or with the value. A key that does not exist is `[0, null]`.
  */
-export const versionedKeyValue: Spec<Entry> = {
+export const versionedKeyValueSpec: Spec<Entry> = {
   name: 'versioned-key-value',
   operations: ['get', 'put-if-version'],
   conditions: {

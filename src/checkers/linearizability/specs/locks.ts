@@ -5,7 +5,7 @@ import { type Call, needsSecondCall, type Spec, token as tokenShape } from '../s
 import { replayFencedLease } from './replays.ts';
 
 /** A lock without owners: `acquire` while it is free, `release` while it is held. */
-export const mutex: Spec<boolean> = {
+export const mutexSpec: Spec<boolean> = {
   name: 'mutex',
   operations: ['acquire', 'release'],
   takesNothing: ['acquire', 'release'],
@@ -24,7 +24,7 @@ export const mutex: Spec<boolean> = {
  * A non-reentrant lock with owners: `acquire owner` while it is free, `release owner` while that owner holds it. A call
  * without an owner belongs to its process. The state is the owner, or `null`.
  */
-export const ownerMutex: Spec = {
+export const ownerMutexSpec: Spec = {
   name: 'owner-mutex',
   operations: ['acquire', 'release'],
   returnsNothing: ['acquire', 'release'],
@@ -48,7 +48,7 @@ export const ownerMutex: Spec = {
  * A semaphore: `acquire` takes a permit if one is available, `release` returns one. The state is the number of
  * available permits, initially one.
  */
-export const semaphore: Spec<number> = {
+export const semaphoreSpec: Spec<number> = {
   name: 'semaphore',
   operations: ['acquire', 'release'],
   takesNothing: ['acquire', 'release'],
@@ -74,7 +74,7 @@ interface Tokens {
  * sequencers of Burrows, "The Chubby lock service", 2006): `acquire` returns a token, an integer higher than all
  * earlier ones; `use token` is accepted only while the resource has seen no higher one; `release token` releases it.
  */
-export const fencedLease: Spec<Tokens> = {
+export const fencedLeaseSpec: Spec<Tokens> = {
   name: 'fenced-lease',
   operations: ['acquire', 'use', 'release'],
   readOnly: ['release'],

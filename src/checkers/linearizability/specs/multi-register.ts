@@ -32,7 +32,7 @@ const registerValues: SeparateValues = {
  * Several registers behind transactions: `txn [["r", key, value], ["w", key, value], …]`, also spelled `read` and
  * `write`. The whole list takes effect at once. A register that was never written reads `null`.
  */
-export const multiRegister: Spec<Registers> = {
+export const multiRegisterSpec: Spec<Registers> = {
   name: 'multi-register',
   operations: ['txn'],
   shapes: { txn: { argument: accesses, result: accesses, repeats: hasSameAccesses } },

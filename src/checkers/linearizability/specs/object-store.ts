@@ -32,7 +32,7 @@ const stored: Shape = {
  * Versions may repeat, as content hashes do. However, clients cannot guess a version, so `expected` never matches a
  * version that no call has returned. Without that rule, any write with an unknown outcome could hide a lost update.
  */
-export const objectStore: Spec<Entry> = {
+export const objectStoreSpec: Spec<Entry> = {
   name: 'object-store',
   operations: ['read', 'write', 'delete'],
   conditions: {

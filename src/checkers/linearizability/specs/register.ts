@@ -1,6 +1,6 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { checkRegister } from '../fast/register.ts';
-import { type Call, exceptFor, existence, pairOf, type SeparateValues, type Spec } from '../spec.ts';
+import { asPair, type Call, exceptFor, existence, type SeparateValues, type Spec } from '../spec.ts';
 
 /**
  * Defines how minimisation removes a register value. Removing `old` turns a `cas [old, new]` into a plain write, and
@@ -21,7 +21,7 @@ const registerValues: SeparateValues = {
 };
 
 /** One value: `read` returns it, `write` replaces it. */
-export const register: Spec = {
+export const registerSpec: Spec = {
   name: 'register',
   operations: ['read', 'write'],
   conditions: existence((value) => value === null, true),
@@ -37,11 +37,11 @@ export const register: Spec = {
 };
 
 /** A register with `cas [old, new]`, which replaces the value if it is `old`, and fails otherwise. */
-export const casRegister: Spec = {
+export const casRegisterSpec: Spec = {
   name: 'cas-register',
   operations: ['read', 'write', 'cas'],
   conditions: {
-    ...register.conditions,
+    ...registerSpec.conditions,
     mismatch: {
       meaning: 'the key did not hold the expected value',
       appliesTo: (f) => f === 'cas',
@@ -53,7 +53,7 @@ export const casRegister: Spec = {
       holds: (state, argument) => state === null || !sameValue(state, (argument as readonly unknown[])[0]),
     },
   },
-  shapes: { cas: { argument: pairOf('a pair [old, new]') } },
+  shapes: { cas: { argument: asPair('a pair [old, new]') } },
   readOnly: ['read'],
   overwriting: ['write'],
   stateAfter: ({ f, argument }) => (f === 'cas' ? (argument as readonly unknown[])[1] : undefined),

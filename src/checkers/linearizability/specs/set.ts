@@ -22,7 +22,7 @@ const CHANGE: CallShape = {
  * A set. `add item` and `remove item` may return whether they changed it, `contains item`
  * returns whether the item is in the set, `read` returns all items in any order.
  */
-export const set: Spec<Items> = {
+export const setSpec: Spec<Items> = {
   name: 'set',
   operations: ['add', 'remove', 'contains', 'read'],
   readOnly,

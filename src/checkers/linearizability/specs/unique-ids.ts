@@ -8,7 +8,7 @@ import { replayIds } from './replays.ts';
  * A source of identifiers: `generate` returns one that it never returned before. The state is the sorted list of their
  * texts.
  */
-export const uniqueIds: Spec<readonly string[]> = {
+export const uniqueIdsSpec: Spec<readonly string[]> = {
   name: 'unique-ids',
   operations: ['generate'],
   omittable: ['generate'],

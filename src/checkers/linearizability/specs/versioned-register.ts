@@ -59,7 +59,7 @@ const repeatsValue = (argument: unknown, result: unknown): boolean =>
  * `[version, [old, new]]`; `delete expected` removes the key. An update succeeds only if the key has the expected
  * version, unless that is null. A key that does not exist is `[0, null]`, which a read may also return as `[null, null]`.
  */
-export const versionedRegister: Spec<Versioned> = {
+export const versionedRegisterSpec: Spec<Versioned> = {
   name: 'versioned-register',
   operations: ['read', 'write', 'cas', 'delete'],
   conditions: {

@@ -18,12 +18,12 @@ import { CaseHeader, HistoryHeader } from './case-header.tsx';
 import { type CaseView, caseViewOf } from './case-view.ts';
 import { CodeSection } from './code-section.tsx';
 import { ExplainSection } from './explain-section.tsx';
-import { Explanation, OtherAnomalies } from './explanation.tsx';
-import { Observations, Operations } from './operations.tsx';
+import { ArgumentSection, OtherAnomalies } from './explanation.tsx';
+import { ObservationsSection, OperationsSection } from './operations.tsx';
 import { relevantIntervals } from './relevant.ts';
 import { Story } from './story.tsx';
 import { Replicas, SpaceTime, Timelines } from './timelines.tsx';
-import { Traffic } from './traffic.tsx';
+import { TrafficSection } from './traffic.tsx';
 
 const MAX_ROWS = 30;
 
@@ -103,7 +103,7 @@ function pageOf(
       {citesReplicas && <Replicas view={view} />}
       <LostChangesSection view={view} />
       <CodeSection view={view} />
-      <Explanation view={view} />
+      <ArgumentSection view={view} />
       {linearization?.violation !== undefined && (
         <LinearizationSection view={view} violation={linearization.violation} />
       )}
@@ -112,14 +112,14 @@ function pageOf(
       <div class="details">
         <Details>
           {!citesReplicas && <Replicas view={view} />}
-          <Traffic view={view} />
+          <TrafficSection view={view} />
           <OtherAnomalies view={view} />
           <ExplainSection view={view} />
           <Plots view={view} />
-          <Operations view={view} windows={windows} />
+          <OperationsSection view={view} windows={windows} />
           <FaultList view={view} />
           {progress !== undefined && <ProgressSection progress={progress} />}
-          <Observations view={view} />
+          <ObservationsSection view={view} />
           {(view.failure !== undefined || view.witness !== undefined) && <Verdicts view={view} />}
           <Exaggerations rows={exaggerationsOf(view.system, view.failure?.run.plan)} />
           <CaseFacts view={view} />

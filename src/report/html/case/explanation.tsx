@@ -13,7 +13,7 @@ import { CitedSentence } from './cited-sentence.tsx';
 const MAX_OTHERS = 20;
 
 /** The checker's argument: the steps of the main anomaly. */
-export function Explanation({ view }: { readonly view: CaseView }): VNode | null {
+export function ArgumentSection({ view }: { readonly view: CaseView }): VNode | null {
   const { witness } = view;
   if (witness === undefined) return null;
   const { anomaly, verdict } = witness;

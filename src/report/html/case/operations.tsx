@@ -4,7 +4,7 @@ import { extraFields, OUTCOME_TEXT } from '../../../history/text/operation-text.
 import { countOf, millisText } from '../../../history/text/plain-text.ts';
 import { valueText } from '../../../history/text/values.ts';
 import { ScrollTable, Section, ValueCell } from '../document.tsx';
-import type { Window } from '../timeline/layout.ts';
+import type { ShownWindow } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
 import { type OperationRow, rowsNear } from './rows.ts';
 
@@ -12,11 +12,11 @@ const MAX_NEAR = 60;
 
 interface OperationsProps {
   readonly view: CaseView;
-  readonly windows: readonly Window[];
+  readonly windows: readonly ShownWindow[];
 }
 
 /** The operations around the violation as a table, the full history (drawn by the script), and the downloads. */
-export function Operations({ view, windows }: OperationsProps): VNode {
+export function OperationsSection({ view, windows }: OperationsProps): VNode {
   const near = rowsNear(view, windows, Math.max(MAX_NEAR, view.citations.cited.length));
   return (
     <Section id="operations" title="Operations">
@@ -139,7 +139,7 @@ const MAX = 1000;
  * Server observations, such as leases and replica states, grouped by name. A group starts expanded if the violation
  * cites any of its entries.
  */
-export function Observations({ view }: { readonly view: CaseView }): VNode | null {
+export function ObservationsSection({ view }: { readonly view: CaseView }): VNode | null {
   const groups = new Map<string, Operation[]>();
   for (const op of view.history.operations) {
     if (typeof op.process !== 'string' || op.process === 'nemesis') continue;

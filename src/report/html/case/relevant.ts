@@ -1,7 +1,7 @@
 import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import type { Invocation } from '../../../history/history.ts';
 import { isSweep } from '../../../nemesis/faults/catalogue.ts';
-import { overlaps, type Window } from '../timeline/layout.ts';
+import { overlaps, type ShownWindow } from '../timeline/layout.ts';
 import { type CaseView, isNeeded } from './case-view.ts';
 
 /** Runs up to this size, such as most shrunk ones, are described in full. */
@@ -12,7 +12,7 @@ const MAX_RELATED = 8;
  * Returns the intervals that the timeline shows initially: the cited entries, the operations that explain them, and the
  * start of each required fault.
  */
-export function relevantIntervals(view: CaseView, cited: readonly Window[]): readonly Window[] {
+export function relevantIntervals(view: CaseView, cited: readonly ShownWindow[]): readonly ShownWindow[] {
   if (cited.length === 0) return [];
   return [
     ...cited,
@@ -70,7 +70,7 @@ export function unrelatedFaults(view: CaseView): readonly FaultInterval[] {
   return requiredFaults(view).filter((fault) => !intervals.some((interval) => overlaps(fault, interval)));
 }
 
-function intervalOf({ invoke, completion = invoke }: Invocation): Window {
+function intervalOf({ invoke, completion = invoke }: Invocation): ShownWindow {
   return { fromNanos: invoke.time, toNanos: completion.time };
 }
 

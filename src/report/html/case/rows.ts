@@ -1,6 +1,6 @@
 import type { Invocation } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import { overlaps, type Window } from '../timeline/layout.ts';
+import { overlaps, type ShownWindow } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
 
 /** A row of an operation table: a client operation, or an entry of the nemesis or a server. */
@@ -26,7 +26,7 @@ export function allRows({ history }: CaseView): readonly OperationRow[] {
  * Returns up to `max` rows around the violation: the cited rows, plus the client operations and fault events within
  * `windows`. Rows concurrent with a cited operation take priority.
  */
-export function rowsNear(view: CaseView, windows: readonly Window[], max: number): readonly OperationRow[] {
+export function rowsNear(view: CaseView, windows: readonly ShownWindow[], max: number): readonly OperationRow[] {
   const ranked = allRows(view)
     .map((row) => ({ row, rank: rankOf(view, windows, row) }))
     .filter(({ rank }) => rank < Infinity);
@@ -34,7 +34,7 @@ export function rowsNear(view: CaseView, windows: readonly Window[], max: number
   return ranked.filter((one) => kept.has(one)).map(({ row }) => row);
 }
 
-function rankOf({ citations }: CaseView, windows: readonly Window[], { first, invocation }: OperationRow): number {
+function rankOf({ citations }: CaseView, windows: readonly ShownWindow[], { first, invocation }: OperationRow): number {
   if (citations.of(first) !== undefined) return 0;
   if (invocation === undefined && first.process !== 'nemesis') return Infinity;
   if (first.f === 'topology') return Infinity;

@@ -7,7 +7,7 @@ import type { Operation } from '../../../history/operation.generated.ts';
 import { extraFields, extraText } from '../../../history/text/operation-text.ts';
 import { formatPart } from '../../../history/text/part.ts';
 import { asSentence, clipped, countOf, durationText, listText, words } from '../../../history/text/plain-text.ts';
-import type { Need } from '../../../search/explain/diagnosis.ts';
+import type { ReasonNeeded } from '../../../search/explain/diagnosis.ts';
 import type { Explanation } from '../../../search/explain/explanation.ts';
 import { caseCommand } from '../../command-line.ts';
 import { faultText, nemesisText } from '../faults.ts';
@@ -105,7 +105,13 @@ function Assertion({ view, entry }: { readonly view: CaseView; readonly entry: O
 }
 
 /** Why shrinking has kept an operation or a fault that looks unrelated. */
-function Needed({ view, part }: { readonly view: CaseView; readonly part: Omit<Need, 'reason'> }): VNode | null {
+function Needed({
+  view,
+  part,
+}: {
+  readonly view: CaseView;
+  readonly part: Omit<ReasonNeeded, 'reason'>;
+}): VNode | null {
   const need = view.failure?.diagnosis?.needs.find(({ kind, id }) => kind === part.kind && id === part.id);
   return need === undefined ? null : <span class="need">{need.reason}</span>;
 }

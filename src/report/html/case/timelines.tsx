@@ -3,7 +3,7 @@ import { isLivelock } from '../../../history/observations.ts';
 import { countOf, instantText, listText } from '../../../history/text/plain-text.ts';
 import { Section } from '../document.tsx';
 import { Legend, type RowSizes } from '../timeline/lane-view.tsx';
-import { lanesOf, panelsOf, type Window } from '../timeline/layout.ts';
+import { lanesOf, panelsOf, type ShownWindow } from '../timeline/layout.ts';
 import { layoutOf, PANEL_GAP, Patterns, PLOT_WIDTH, Timeline } from '../timeline/timeline.tsx';
 import { type CaseView, isSmallRun } from './case-view.ts';
 import { hasReplicaTable } from './replicas.ts';
@@ -13,7 +13,7 @@ const ZOOMED: RowSizes = { lane: 40, bar: 11 };
 interface TimelinesProps {
   readonly view: CaseView;
   /** Time windows around the steps of the story; empty if there are none. */
-  readonly windows: readonly Window[];
+  readonly windows: readonly ShownWindow[];
 }
 
 /**
@@ -66,7 +66,7 @@ export function Timelines({ view, windows }: TimelinesProps): VNode {
   );
 }
 
-function stretchText({ fromNanos, toNanos }: Window): string {
+function stretchText({ fromNanos, toNanos }: ShownWindow): string {
   return `${instantText(fromNanos)} to ${instantText(toNanos)}`;
 }
 

@@ -42,7 +42,7 @@ interface DeploymentEvent {
 }
 
 /** A chronological table of messages, output, exits and faults. Shown only for services and programs. */
-export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
+export function TrafficSection({ view }: { readonly view: CaseView }): VNode | null {
   const realOutput = view.failure?.run.output;
   if (realOutput !== undefined) return <ServerOutput view={view} all={realOutput} />;
   if (view.trace === undefined) return null;

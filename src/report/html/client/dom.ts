@@ -44,7 +44,7 @@ export function choice(
 }
 
 /** @throws Error when the page has no such element, because page and script have different versions */
-export function placeOf(id: string): HTMLElement {
+export function elementById(id: string): HTMLElement {
   const place = document.getElementById(id);
   if (place === null) throw new Error(`the page has no element "${id}"`);
   return place;

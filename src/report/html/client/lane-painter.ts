@@ -2,7 +2,7 @@ import type { Outcome } from '../../../history/history.ts';
 import { operationText } from '../../../history/text/operation-text.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
 import type { LaneItem } from '../timeline/layout.ts';
-import { type FastLane, Tally } from './page-model.ts';
+import { type FastLane, OutcomeSums } from './page-model.ts';
 import type { Filter, PageState } from './page-state.ts';
 import type { Scale } from '../timeline/scale.ts';
 import { MONO, type Palette } from './drawing.ts';
@@ -20,7 +20,7 @@ export class LanePainter {
   readonly #state: PageState;
   readonly #texts = new Map<number, string>();
   #filter: Filter;
-  #wanted = new Map<FastLane, Tally>();
+  #wanted = new Map<FastLane, OutcomeSums>();
 
   constructor(state: PageState) {
     this.#state = state;
@@ -62,17 +62,18 @@ export class LanePainter {
     return standing.filter((i) => isInWindow(lane.items[i], scale));
   }
 
-  #wantedOf(lane: FastLane): Tally {
+  #wantedOf(lane: FastLane): OutcomeSums {
     if (this.#filter !== this.#state.filter) {
       this.#filter = this.#state.filter;
       this.#wanted = new Map();
     }
-    const tally = this.#wanted.get(lane) ?? new Tally(lane.items, ({ first }) => this.#state.isWanted(first.index));
+    const tally =
+      this.#wanted.get(lane) ?? new OutcomeSums(lane.items, ({ first }) => this.#state.isWanted(first.index));
     this.#wanted.set(lane, tally);
     return tally;
   }
 
-  #drawItem({ context, palette }: Surface, item: LaneItem, bar: Bar, scale: Scale): void {
+  #drawItem({ context, palette }: Surface, item: LaneItem, bar: OperationBar, scale: Scale): void {
     const { index } = item.first;
     const { pinned, model } = this.#state;
     context.globalAlpha = this.#state.isWanted(index) ? 1 : FADED;
@@ -85,7 +86,7 @@ export class LanePainter {
   }
 
   /** Labels cited operations always, and others if the text fits before the next one. Returns the end of the label. */
-  #label({ context, palette }: Surface, item: LaneItem, bar: Bar, from: number, until: number): number {
+  #label({ context, palette }: Surface, item: LaneItem, bar: OperationBar, from: number, until: number): number {
     const start = Math.max(from, bar.left);
     const room = Math.floor((until - start) / CHARACTER);
     const text = item.cited === undefined ? this.#plainLabel(item, room) : this.#citedLabel(item, room);
@@ -136,7 +137,11 @@ function isInWindow(item: LaneItem | undefined, { window }: Scale): boolean {
   return item !== undefined && item.fromNanos <= window.toNanos && item.toNanos >= window.fromNanos;
 }
 
-function barOf({ fromNanos, toNanos, invocation }: LaneItem, scale: Scale, { centre, thickness }: LanePlace): Bar {
+function barOf(
+  { fromNanos, toNanos, invocation }: LaneItem,
+  scale: Scale,
+  { centre, thickness }: LanePlace,
+): OperationBar {
   return { outcome: invocation?.outcome, left: scale.at(fromNanos), right: scale.at(toNanos), centre, thickness };
 }
 
@@ -173,7 +178,7 @@ function drawDensity(
   context: CanvasRenderingContext2D,
   palette: Palette,
   lane: FastLane,
-  tally: Tally,
+  tally: OutcomeSums,
   scale: Scale,
   { centre, thickness }: LanePlace,
 ): void {
@@ -200,7 +205,7 @@ function drawDensity(
  * Columns are aligned to multiples of their duration, not to the edge of the picture, so that they keep their shape
  * during panning.
  */
-function columnsOf(lane: FastLane, tally: Tally, scale: Scale): readonly Column[] {
+function columnsOf(lane: FastLane, tally: OutcomeSums, scale: Scale): readonly Column[] {
   const length = scale.nanosAt(COLUMN) - scale.nanosAt(0);
   const columns: Column[] = [];
   let i = Math.floor(scale.window.fromNanos / length);
@@ -221,7 +226,7 @@ function fullHeight(columns: readonly Column[]): number {
 }
 
 /** The bar of an operation, in pixels. */
-export interface Bar {
+export interface OperationBar {
   readonly outcome: Outcome | undefined;
   readonly left: number;
   readonly right: number;
@@ -238,7 +243,7 @@ const HATCH = 5;
  * Draws `ok` as a solid bar, `fail` hollow with a cross, `info` hatched and fading, and a server's observation as a
  * diamond.
  */
-function drawBar(context: CanvasRenderingContext2D, palette: Palette, bar: Bar): void {
+function drawBar(context: CanvasRenderingContext2D, palette: Palette, bar: OperationBar): void {
   const { outcome, left, centre, thickness } = bar;
   const width = Math.max(NARROWEST, bar.right - left);
   const top = centre - thickness / 2;
@@ -251,7 +256,7 @@ function drawBar(context: CanvasRenderingContext2D, palette: Palette, bar: Bar):
 }
 
 /** Draws a ring around a cited or pinned operation. */
-function drawRing(context: CanvasRenderingContext2D, colour: string, bar: Bar, isDashed: boolean): void {
+function drawRing(context: CanvasRenderingContext2D, colour: string, bar: OperationBar, isDashed: boolean): void {
   const { outcome, left, right, centre, thickness } = bar;
   const end = outcome === 'info' ? right + FADE : Math.max(left + NARROWEST, right);
   const reach = outcome === undefined ? thickness / 2 : 0;
@@ -263,7 +268,7 @@ function drawRing(context: CanvasRenderingContext2D, colour: string, bar: Bar, i
 }
 
 /** Draws a pin at the linearization point of an operation. */
-function drawPoint(context: CanvasRenderingContext2D, palette: Palette, x: number, bar: Bar): void {
+function drawPoint(context: CanvasRenderingContext2D, palette: Palette, x: number, bar: OperationBar): void {
   const half = bar.thickness / 2;
   context.fillStyle = palette.ink;
   context.fillRect(x - 1, bar.centre - half - 3, 2, bar.thickness + 6);

@@ -3,7 +3,7 @@ import type { History } from '../../../history/history.ts';
 import { formatOperation, parseJson } from '../../../history/json/exact-json.ts';
 import { caseText, chromeTrace, shivizLog } from '../exports.ts';
 import { type PageData, type PageSubject, unpackSubject } from '../page-data.ts';
-import { element, placeOf } from './dom.ts';
+import { element, elementById } from './dom.ts';
 import { startFilters, startHistoryTable, startRowFilter } from './history-table.ts';
 import { PageModel } from './page-model.ts';
 import { PageState, pin } from './page-state.ts';
@@ -21,15 +21,15 @@ async function start(): Promise<void> {
   const packed = document.getElementById('run-data')?.textContent ?? null;
   if (packed === null) return;
   const state = new PageState(new PageModel(await loadSubject(packed)));
-  startTimeline(placeOf('timeline-place'), state);
-  startPinPanel(placeOf('pin-place'), state);
+  startTimeline(elementById('timeline-place'), state);
+  startPinPanel(elementById('pin-place'), state);
   // These elements exist only for runs with a trace.
   const [messages, replicas] = ['space-time-place', 'replicas-place'].map((id) => document.getElementById(id));
   if (messages) startSpaceTime(messages, state);
   if (replicas) startReplicas(replicas, state);
-  startFilters(placeOf('filter-place'), state);
-  startHistoryTable(placeOf('history-place'), state);
-  startDownloads(placeOf('downloads-place'), state.model);
+  startFilters(elementById('filter-place'), state);
+  startHistoryTable(elementById('history-place'), state);
+  startDownloads(elementById('downloads-place'), state.model);
   followLinks(state);
   document.documentElement.classList.add('ready');
 }

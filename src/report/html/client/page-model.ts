@@ -8,7 +8,7 @@ import { relevantIntervals } from '../case/relevant.ts';
 import { allRows, type OperationRow } from '../case/rows.ts';
 import type { PageSubject } from '../page-data.ts';
 import { activePeriods } from '../timeline/active-periods.ts';
-import { type Lane, type LaneItem, lanesOf, lengthOf, type Window, windowsAround } from '../timeline/layout.ts';
+import { type Lane, type LaneItem, lanesOf, lengthOf, type ShownWindow, windowsAround } from '../timeline/layout.ts';
 
 /** Position of an item: its lane, and its index in the lane. */
 export interface LanePosition {
@@ -24,9 +24,9 @@ export class PageModel {
   readonly view: CaseView;
   readonly lanes: readonly FastLane[];
   readonly rows: readonly OperationRow[];
-  readonly whole: Window;
+  readonly whole: ShownWindow;
   /** The initial window: around the violation or, without one, the longest active period. */
-  readonly start: Window;
+  readonly start: ShownWindow;
   readonly trace: TracedRun | undefined;
   /** Linearization points, by the index of the invocation. */
   readonly points: ReadonlyMap<number, number>;
@@ -72,7 +72,7 @@ export class PageModel {
     return [...keys].sort();
   }
 
-  #around(): Window {
+  #around(): ShownWindow {
     const [around] = windowsAround(relevantIntervals(this.view, causesOf(this.view)), 1);
     const periods = activePeriods(this.view).toSorted((a, b) => lengthOf(b) - lengthOf(a));
     const window = around ?? (periods.length > 1 ? periods[0]! : this.whole);
@@ -93,7 +93,7 @@ export class FastLane {
   readonly items: readonly LaneItem[];
   /** Start of each item, ascending. */
   readonly begins: Float64Array;
-  readonly tally: Tally;
+  readonly tally: OutcomeSums;
   /** Positions of the cited items. */
   readonly cited: readonly number[];
   /** Positions of the items that end after the next one begins. */
@@ -104,7 +104,7 @@ export class FastLane {
     this.detail = detail;
     this.items = items;
     this.begins = Float64Array.from(items, ({ fromNanos }) => fromNanos);
-    this.tally = new Tally(items);
+    this.tally = new OutcomeSums(items);
     this.cited = positionsOf(items, ({ cited }) => cited !== undefined);
     this.#lasting = positionsOf(items, ({ toNanos }, i) => toNanos > (items[i + 1]?.fromNanos ?? Infinity));
   }
@@ -115,12 +115,12 @@ export class FastLane {
   }
 
   /** Positions of the items that begin in a window: from `first` up to, but not including, `end`. */
-  beginningIn({ fromNanos, toNanos }: Window): { readonly first: number; readonly end: number } {
+  beginningIn({ fromNanos, toNanos }: ShownWindow): { readonly first: number; readonly end: number } {
     return { first: this.firstFrom(fromNanos), end: this.firstFrom(toNanos) };
   }
 
   /** Positions of earlier items that reach into a window, or end less than `fadeNanos` before it. */
-  reachingInto({ fromNanos }: Window, fadeNanos: number): readonly number[] {
+  reachingInto({ fromNanos }: ShownWindow, fadeNanos: number): readonly number[] {
     const next = this.firstFrom(fromNanos);
     const candidates = new Set([...this.#lasting.filter((i) => i < next), next - 2, next - 1]);
     return [...candidates].filter((i) => i >= 0 && (this.items[i]?.toNanos ?? 0) + fadeNanos >= fromNanos);
@@ -132,7 +132,7 @@ function positionsOf(items: readonly LaneItem[], is: (item: LaneItem, i: number)
 }
 
 /** Prefix sums of a lane's operations by outcome, for fast counts over any range. */
-export class Tally {
+export class OutcomeSums {
   readonly #before: Readonly<Record<Outcome, Int32Array>>;
 
   /** Counts all items, or only those accepted by `isCounted`. */

@@ -1,7 +1,7 @@
 import { causesOf } from '../case/case-view.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
 import type { OperationRow } from '../case/rows.ts';
-import type { Window } from '../timeline/layout.ts';
+import type { ShownWindow } from '../timeline/layout.ts';
 import { type PageModel, rowText } from './page-model.ts';
 
 /**
@@ -10,7 +10,7 @@ import { type PageModel, rowText } from './page-model.ts';
  */
 export class PageState {
   readonly model: PageModel;
-  window: Window;
+  window: ShownWindow;
   /** Index of the pinned entry. */
   pinned: number | undefined = undefined;
   /** The time cursor: the instant at which state, such as replica values, is shown. */
@@ -127,7 +127,7 @@ export function pin(state: PageState, index: number, isCentred: boolean): void {
 }
 
 /** The current window if the operation is clearly visible in it, otherwise a window around the operation. */
-function closeUp({ window, model }: PageState, beginNanos: number, endNanos: number): Window {
+function closeUp({ window, model }: PageState, beginNanos: number, endNanos: number): ShownWindow {
   const { fromNanos, toNanos } = window;
   const isSeen = fromNanos <= beginNanos && endNanos <= toNanos;
   if (isSeen && (endNanos - beginNanos) * SMALLEST_SHARE > toNanos - fromNanos) return window;
@@ -140,12 +140,12 @@ function closeUp({ window, model }: PageState, beginNanos: number, endNanos: num
 const SHORTEST_NANOS = 20_000;
 
 /** Moves a window by a share of its length, within the run. */
-export function panned(window: Window, share: number, whole: Window): Window {
+export function panned(window: ShownWindow, share: number, whole: ShownWindow): ShownWindow {
   return within(shifted(window, (window.toNanos - window.fromNanos) * share), whole);
 }
 
 /** Zooms in (`factor` below 1) or out, keeping `anchorNanos` at the same screen position. */
-export function zoomed(window: Window, factor: number, anchorNanos: number, whole: Window): Window {
+export function zoomed(window: ShownWindow, factor: number, anchorNanos: number, whole: ShownWindow): ShownWindow {
   const length = window.toNanos - window.fromNanos;
   const wanted = Math.min(Math.max(length * factor, SHORTEST_NANOS), whole.toNanos - whole.fromNanos);
   const fromNanos = anchorNanos - ((anchorNanos - window.fromNanos) * wanted) / length;
@@ -153,16 +153,16 @@ export function zoomed(window: Window, factor: number, anchorNanos: number, whol
 }
 
 /** A window of the same length around a time. */
-export function centred(window: Window, nanos: number, whole: Window): Window {
+export function centred(window: ShownWindow, nanos: number, whole: ShownWindow): ShownWindow {
   return within(shifted(window, nanos - (window.fromNanos + window.toNanos) / 2), whole);
 }
 
-function shifted({ fromNanos, toNanos }: Window, nanos: number): Window {
+function shifted({ fromNanos, toNanos }: ShownWindow, nanos: number): ShownWindow {
   return { fromNanos: fromNanos + nanos, toNanos: toNanos + nanos };
 }
 
 /** Moves a window into the run. Shortens it only if it is longer than the run. */
-function within(window: Window, whole: Window): Window {
+function within(window: ShownWindow, whole: ShownWindow): ShownWindow {
   const length = Math.min(window.toNanos - window.fromNanos, whole.toNanos - whole.fromNanos);
   const fromNanos = Math.min(Math.max(window.fromNanos, whole.fromNanos), whole.toNanos - length);
   return { fromNanos, toNanos: fromNanos + length };

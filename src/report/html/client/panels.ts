@@ -9,7 +9,7 @@ import { clientName, overlaps } from '../timeline/layout.ts';
 import { button, element } from './dom.ts';
 import { rowText } from './page-model.ts';
 import type { PageState } from './page-state.ts';
-import { step } from './timeline.ts';
+import { pinNeighbour } from './timeline.ts';
 
 const MAX_MESSAGES = 200;
 const LONGEST = 4000;
@@ -71,8 +71,8 @@ function describe(state: PageState, row: OperationRow): readonly Node[] {
       element(
         'div',
         { class: 'tools' },
-        button('‹', 'Previous operation of this client', () => step(state, -1)),
-        button('›', 'Next operation of this client', () => step(state, 1)),
+        button('‹', 'Previous operation of this client', () => pinNeighbour(state, -1)),
+        button('›', 'Next operation of this client', () => pinNeighbour(state, 1)),
         button('×', 'Unpin', () => state.unpin()),
       ),
     ),

@@ -5,7 +5,7 @@ import type { IsCited, Vocabulary } from '../../../history/text/vocabulary.ts';
 import type { TracedAnnotation, TracedMessage } from '../../../simulation/trace.ts';
 import { partitionPoint } from '../../../support/binary-search.ts';
 import { type ServerState, serverStateOf } from '../faults.ts';
-import { overlaps, type Window } from '../timeline/layout.ts';
+import { overlaps, type ShownWindow } from '../timeline/layout.ts';
 import type { PageModel } from './page-model.ts';
 
 const NANOS = 1000;
@@ -24,7 +24,7 @@ export interface Arrow {
 }
 
 /** An interval in which a node was down or paused. */
-export interface Gap extends Window {
+export interface Gap extends ShownWindow {
   readonly column: number;
   readonly kind: string;
   readonly serverState: ServerState;
@@ -67,7 +67,7 @@ export class SpaceTimeModel {
   readonly gaps: readonly Gap[];
   readonly marks: readonly NodeMark[];
   readonly kinds: readonly string[];
-  readonly leaderships: readonly Leadership[];
+  readonly leaderships: readonly LeaderInterval[];
   /** The groups with a leader, limited by the available space. */
   readonly groups: readonly string[];
   readonly beliefs: readonly Belief[];
@@ -149,7 +149,7 @@ export class SpaceTimeModel {
 
   /** Returns the arrows in a window. If there are more than `max`, returns a sample of one arrow in every `oneIn`. */
   within(
-    window: Window,
+    window: ShownWindow,
     max: number,
   ): { readonly arrows: readonly Arrow[]; readonly all: number; readonly oneIn: number } {
     const sentFrom = (nanos: number): number =>
@@ -209,7 +209,7 @@ function usualDelays(messages: readonly TracedMessage[]): ReadonlyMap<string, nu
  * Picks up to `MAX_GROUPS` groups to draw, preferring groups that the violation cites or that have rival leaders.
  * Preferred groups come last, where there is room for a label.
  */
-function groupsOf(leaderships: readonly Leadership[], isCited: IsCited): readonly string[] {
+function groupsOf(leaderships: readonly LeaderInterval[], isCited: IsCited): readonly string[] {
   const groups = [...new Set(leaderships.map(({ group }) => group))].sort();
   const weight = (group: string): number =>
     2 * Number(isCited(group)) +
@@ -243,7 +243,7 @@ function markWords({ name, value }: TracedAnnotation): string {
 }
 
 /** An interval in which a node reports that it leads a group. */
-export interface Leadership extends Window {
+export interface LeaderInterval extends ShownWindow {
   readonly node: string;
   readonly group: string;
   /** Such as `ballot 65`. */
@@ -252,10 +252,10 @@ export interface Leadership extends Window {
   readonly isContested: boolean;
 }
 
-type Uncontested = Omit<Leadership, 'isContested'>;
+type Uncontested = Omit<LeaderInterval, 'isContested'>;
 
 /** All reported leadership intervals, in the order of the reports. */
-export function leadershipsOf(history: History, observations: Vocabulary['observations']): readonly Leadership[] {
+export function leadershipsOf(history: History, observations: Vocabulary['observations']): readonly LeaderInterval[] {
   const leaderships = [...leasesOf(history), ...declaredLeaderships(history, observations)];
   return leaderships.map((leadership) => ({
     ...leadership,
@@ -267,7 +267,7 @@ function isRival(one: Uncontested, other: Uncontested): boolean {
   return one.group === other.group && one.node !== other.node && overlaps(one, other) && !isTouching(one, other);
 }
 
-function isTouching(one: Window, other: Window): boolean {
+function isTouching(one: ShownWindow, other: ShownWindow): boolean {
   return one.toNanos === other.fromNanos || other.toNanos === one.fromNanos;
 }
 

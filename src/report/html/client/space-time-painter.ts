@@ -1,15 +1,15 @@
 import { clipped } from '../../../history/text/plain-text.ts';
 import type { ServerState } from '../faults.ts';
-import { overlaps, type Window } from '../timeline/layout.ts';
+import { overlaps, type ShownWindow } from '../timeline/layout.ts';
 import { type Labels, LINE } from './labels.ts';
 import type { Scale } from '../timeline/scale.ts';
-import type { Gap, Leadership, NodeMark, SpaceTimeModel } from './space-time-model.ts';
+import type { Gap, LeaderInterval, NodeMark, SpaceTimeModel } from './space-time-model.ts';
 import type { Surface } from './surface.ts';
 
 /** Coordinates of a space-time diagram. */
 interface Grid {
   readonly scale: Scale;
-  readonly window: Window;
+  readonly window: ShownWindow;
   readonly top: number;
   readonly bottom: number;
   readonly labels: Labels;
@@ -42,7 +42,7 @@ export function drawNodes(surface: Surface, model: SpaceTimeModel, grid: Grid): 
 }
 
 /** Left edge of a group's strip. `x` is the position of the leader's column. */
-export function leadershipLeft(model: SpaceTimeModel, { node, group }: Leadership, x: number): number {
+export function leadershipLeft(model: SpaceTimeModel, { node, group }: LeaderInterval, x: number): number {
   return x + 5 + model.groupsOf(node).indexOf(group) * (LEADERSHIP + LEADERSHIP_GAP);
 }
 
@@ -50,7 +50,7 @@ export function leadershipLeft(model: SpaceTimeModel, { node, group }: Leadershi
 function drawLeadership(
   { context, palette }: Surface,
   model: SpaceTimeModel,
-  leadership: Leadership,
+  leadership: LeaderInterval,
   grid: Grid,
 ): void {
   const { left, top, tall } = stripOf(model, leadership, grid);
@@ -86,16 +86,16 @@ export function labelLeaderships({ context, palette }: Surface, model: SpaceTime
   }
 }
 
-function stripOf(model: SpaceTimeModel, leadership: Leadership, grid: Grid) {
+function stripOf(model: SpaceTimeModel, leadership: LeaderInterval, grid: Grid) {
   const left = leadershipLeft(model, leadership, grid.xOf(model.columnOf(leadership.node)));
   const top = Math.max(grid.top, grid.scale.at(leadership.fromNanos));
   return { left, top, tall: Math.max(3, Math.min(grid.bottom, grid.scale.at(leadership.toNanos)) - top) };
 }
 
 /** Whether another strip covers the place of this one's text, or has its own text there. */
-function hasNeighbour(model: SpaceTimeModel, leadership: Leadership): boolean {
+function hasNeighbour(model: SpaceTimeModel, leadership: LeaderInterval): boolean {
   const place = (group: string): number => model.groups.indexOf(group);
-  const isInTheWay = (other: Leadership): boolean =>
+  const isInTheWay = (other: LeaderInterval): boolean =>
     place(other.group) > place(leadership.group) ||
     (other.group === leadership.group && other.fromNanos > leadership.fromNanos);
   return model.leaderships.some(
@@ -157,7 +157,7 @@ export function drawMarks(surface: Surface, model: SpaceTimeModel, grid: Grid, c
   for (const mark of shown.filter(isChosen).slice(0, MAX_LABELS)) addChosenWords(surface, model, mark, grid);
 }
 
-function marksIn({ marks }: SpaceTimeModel, { fromNanos, toNanos }: Window): readonly NodeMark[] {
+function marksIn({ marks }: SpaceTimeModel, { fromNanos, toNanos }: ShownWindow): readonly NodeMark[] {
   return marks.filter(({ nanos }) => fromNanos <= nanos && nanos <= toNanos);
 }
 

@@ -1,12 +1,12 @@
 import { clipped, countOf, instantText } from '../../../history/text/plain-text.ts';
-import { overlaps, ticksOf, type Window } from '../timeline/layout.ts';
+import { overlaps, type ShownWindow, ticksOf } from '../timeline/layout.ts';
 import { ArrowPainter } from './arrow-painter.ts';
 import { button, element } from './dom.ts';
 import { Labels, LINE } from './labels.ts';
 import { type PageState, pin, zoomed } from './page-state.ts';
 import { uncitedCauses } from '../case/relevant.ts';
 import { ElasticScale } from '../timeline/scale.ts';
-import { type Arrow, type Leadership, SpaceTimeModel } from './space-time-model.ts';
+import { type Arrow, type LeaderInterval, SpaceTimeModel } from './space-time-model.ts';
 import {
   drawMarks,
   drawNodes,
@@ -17,7 +17,7 @@ import {
 } from './space-time-painter.ts';
 import { FONT } from './drawing.ts';
 import { listen, Surface } from './surface.ts';
-import { step } from './timeline.ts';
+import { pinNeighbour } from './timeline.ts';
 import { colourOfFault } from './timeline-picture.ts';
 
 const SCRUB_STEPS = 1000;
@@ -78,7 +78,7 @@ export function startSpaceTime(host: HTMLElement, state: PageState): void {
       state.change({ cursorNanos: picture.scale.nanosAt(y) });
     },
     onHover: (x, y) => (hint.textContent = picture.describeAt(x, y) ?? HINT),
-    onStep: (direction) => step(state, direction),
+    onStep: (direction) => pinNeighbour(state, direction),
   });
   state.onChange(() => surface.redraw());
   surface.redraw();
@@ -233,7 +233,7 @@ class SpaceTimePicture {
     return `${text} ${from} → ${to}, ${delivery}${sender}${operation >= 0 ? `, for operation ${operation}` : ''}`;
   }
 
-  #isInside(leadership: Leadership, x: number, nanos: number): boolean {
+  #isInside(leadership: LeaderInterval, x: number, nanos: number): boolean {
     const left = leadershipLeft(this.#model, leadership, this.#xOf(this.#model.columnOf(leadership.node)));
     return leadership.fromNanos <= nanos && nanos <= leadership.toNanos && left <= x && x <= left + LEADERSHIP;
   }
@@ -317,10 +317,10 @@ class SpaceTimePicture {
 }
 
 /** The intervals of the given messages, with margins. */
-function stretchesOf(arrows: readonly Arrow[]): readonly Window[] {
+function stretchesOf(arrows: readonly Arrow[]): readonly ShownWindow[] {
   const lengths = arrows.map(({ fromNanos, toNanos }) => toNanos - fromNanos).sort((a, b) => a - b);
   const usual = Math.max(1, lengths[lengths.length >> 1] ?? 1);
-  const around = (fromNanos: number, toNanos: number): Window => ({
+  const around = (fromNanos: number, toNanos: number): ShownWindow => ({
     fromNanos: fromNanos - usual / 4,
     toNanos: toNanos + usual / 4,
   });

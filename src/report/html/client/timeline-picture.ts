@@ -53,7 +53,7 @@ export class TimelinePicture {
     this.scale = new Scale(this.#state.window, gutter, width - gutter);
     context.save();
     clip(context, gutter, 0, width - gutter, height);
-    drawFaults(surface, this.#bands, this.#faults, this.scale, top, bottom);
+    paintFaults(surface, this.#bands, this.#faults, this.scale, top, bottom);
     this.#drawAxis(surface, top, bottom);
     context.restore();
     const seen = this.#model.lanes
@@ -232,7 +232,7 @@ export class FaultBands {
 }
 
 /** Draws faults as numbered strips at the top, with bands below them. */
-export function drawFaults(
+export function paintFaults(
   { context, palette }: Surface,
   bands: FaultBands,
   { faults }: FaultRows,

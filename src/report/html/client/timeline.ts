@@ -6,7 +6,7 @@ import { centred, type PageState, pin, zoomed } from './page-state.ts';
 import { activePeriods } from '../timeline/active-periods.ts';
 import { ElasticScale, type Scale } from '../timeline/scale.ts';
 import { listen, Scroller, Surface } from './surface.ts';
-import { arrangeFaults, drawFaults, FaultBands, TimelinePicture } from './timeline-picture.ts';
+import { arrangeFaults, FaultBands, paintFaults, TimelinePicture } from './timeline-picture.ts';
 
 const ZOOM = 2;
 
@@ -64,7 +64,7 @@ export function startTimeline(host: HTMLElement, state: PageState): void {
       hint.textContent =
         item === undefined ? HINT : `${item.first.index}: ${rowText(item)}${outcomeWord(item.invocation?.outcome)}`;
     },
-    onStep: (direction) => step(state, direction),
+    onStep: (direction) => pinNeighbour(state, direction),
   });
   hint.textContent = HINT;
   if (!isSmallRun(model.view)) drawOverview(host, state);
@@ -84,7 +84,7 @@ function outcomeWord(outcome: keyof typeof OUTCOME_TEXT | undefined): string {
 }
 
 /** Pins the next or previous operation of the lane that matches the filter. */
-export function step(state: PageState, direction: -1 | 1): void {
+export function pinNeighbour(state: PageState, direction: -1 | 1): void {
   const { model, pinned } = state;
   const from = pinned === undefined ? undefined : model.placeOf(pinned);
   if (from === undefined) {
@@ -122,7 +122,7 @@ function drawOverview(host: HTMLElement, state: PageState): void {
     surface.resize(HEIGHT);
     const { context, palette, width } = surface;
     const scale = new ElasticScale(model.whole, 0, width, periods);
-    drawFaults(surface, bands, { faults, rows: 0 }, scale, 0, HEIGHT);
+    paintFaults(surface, bands, { faults, rows: 0 }, scale, 0, HEIGHT);
     const columns = Math.max(1, Math.ceil(width / COLUMN));
     if (counts.length !== columns) counts = countsOf(model, scale, columns);
     const max = Math.max(1, ...counts);

@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../checkers/core/verdict.ts';
 import type { Core, CoreOperation, LinearizationCertificate } from '../../../checkers/linearizability/certificate.ts';
-import { contentOf } from '../../../checkers/linearizability/explain/cite-call.ts';
+import { stateAsData } from '../../../checkers/linearizability/explain/cite-call.ts';
 import { linearizableRegisters, REGISTER_SPEC } from '../../../checkers/linearizability/linearizable-registers.ts';
 import { withRejectedCalls } from '../../../checkers/linearizability/rejections.ts';
 import type { Spec } from '../../../checkers/linearizability/spec.ts';
@@ -26,7 +26,7 @@ export interface Linearization {
 /** A core (a small set of operations that cannot be linearized) and the failed attempts to order it. */
 export interface OrderlessCore {
   readonly core: Core;
-  readonly exploration: Exploration;
+  readonly exploration: TriedOrders;
   /** Name of the spec. */
   readonly spec: string;
 }
@@ -71,7 +71,7 @@ function violationOf(
     const span = spanOf(index);
     return span === undefined ? [] : [ret === undefined ? { ...span, toNanos: Infinity } : span];
   });
-  const configurations = core.configurations.map(({ state, done }) => ({ state: contentOf(spec, state), done }));
+  const configurations = core.configurations.map(({ state, done }) => ({ state: stateAsData(spec, state), done }));
   return {
     points: pointsOf(spans, endNanos),
     violation: { core: { ...core, configurations }, exploration, spec: spec.name },
@@ -175,7 +175,7 @@ export interface Prefix {
 }
 
 /** The result of trying every order of a non-linearizable core. */
-export interface Exploration {
+export interface TriedOrders {
   /** The longest partial linearizations, with different last operations. */
   readonly orders: readonly PartialOrder[];
   /** In the order of the returns, up to the first one without a possible state. */
@@ -192,7 +192,7 @@ interface Configuration {
 }
 
 /** Tries all orders of a core's operations that agree with real time; undefined if there are too many. */
-export function exploreCore(core: Core, spec: Spec): Exploration | undefined {
+export function exploreCore(core: Core, spec: Spec): TriedOrders | undefined {
   const { operations } = core;
   if (operations.length === 0 || operations.length > MAX_OPERATIONS) return undefined;
   const all = configurationsOf(core, spec);
@@ -278,7 +278,7 @@ function orderOf(operations: readonly CoreOperation[], end: Configuration, spec:
   const steps: Transition[] = [];
   let at: Configuration = end;
   while (at.before !== undefined && at.last !== undefined) {
-    steps.push({ operation: at.last, state: contentOf(spec, at.state) });
+    steps.push({ operation: at.last, state: stateAsData(spec, at.state) });
     at = at.before;
   }
   const blocked = operations.flatMap((call, operation): readonly Blocked[] => {
@@ -287,7 +287,7 @@ function orderOf(operations: readonly CoreOperation[], end: Configuration, spec:
     if (first !== undefined) return [{ operation, waitsFor: first }];
     return spec.step(end.state, call).length > 0 ? [] : [{ operation, waitsFor: undefined }];
   });
-  return { initial: contentOf(spec, at.state), steps: steps.reverse(), blocked };
+  return { initial: stateAsData(spec, at.state), steps: steps.reverse(), blocked };
 }
 
 /** The possible states at each return: after all returned operations and any subset of the pending ones. */
@@ -309,7 +309,7 @@ function prefixesOf(
       });
       if (isAt) states.add(configuration.state);
     }
-    prefixes.push({ operation, states: [...states].map((state) => contentOf(spec, state)) });
+    prefixes.push({ operation, states: [...states].map((state) => stateAsData(spec, state)) });
     if (states.size === 0) break;
   }
   return prefixes;

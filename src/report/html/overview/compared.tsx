@@ -13,7 +13,7 @@ interface ComparedProps {
 }
 
 /** Shows how this report's verdicts differ from another set of runs. */
-export function Compared({ results, other }: ComparedProps): VNode {
+export function ComparedSection({ results, other }: ComparedProps): VNode {
   const { common, onlyHere, onlyThere, differences } = compareRuns(results, other.results);
   return (
     <section aria-labelledby="compared">

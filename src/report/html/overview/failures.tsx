@@ -215,7 +215,7 @@ interface Signature {
 }
 
 /** Counts failures by system, variant, guarantee and anomaly kind, most frequent first. */
-export function Signatures({ view }: { readonly view: ReportView }): VNode | null {
+export function SignatureTable({ view }: { readonly view: ReportView }): VNode | null {
   const signatures = signaturesOf(view);
   if (signatures.length === 0) return null;
   return (

@@ -4,7 +4,7 @@ import { documentText } from '../page-html.ts';
 import { isViolated, type ReportView, type RunGroups } from '../report-view.ts';
 import { CostSection, costTitle } from './availability-cost.tsx';
 import { choiceSentence } from './choices.tsx';
-import { Compared } from './compared.tsx';
+import { ComparedSection } from './compared.tsx';
 import { type Expected, expectedOutsideFault, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList, hasFailureList } from './failures.tsx';
 import { Guarantees } from './guarantees.tsx';
@@ -67,7 +67,7 @@ function sectionsOf(view: ReportView): readonly Section[] {
     other !== undefined && {
       id: 'compared',
       title: 'Comparison',
-      content: <Compared results={results} other={other} />,
+      content: <ComparedSection results={results} other={other} />,
     },
     hasFailureList(view) && { id: 'failures', title: 'Failures', content: <FailureList view={view} /> },
     variants.length + steps.length > 0 && {

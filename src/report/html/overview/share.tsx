@@ -1,12 +1,12 @@
 import type { VNode } from 'preact';
-import { rateText, type Share, type TradeoffMeasure } from '../../../checkers/core/claims/claim-result.ts';
+import { rateText, type SampledShare, type TradeoffMeasure } from '../../../checkers/core/claims/claim-result.ts';
 import { countText, shareText } from '../../../history/text/plain-text.ts';
 
 /** With fewer observations than this, no percentage is shown, since it would suggest false precision. */
 export const MIN_SAMPLE = 30;
 
 /** A share or a rate with its sample size, such as `17.3 %` over `214 of 1,236`. A small sample has only the counts. */
-export function ShareText({ share }: { readonly share: Share | TradeoffMeasure }): VNode {
+export function ShareText({ share }: { readonly share: SampledShare | TradeoffMeasure }): VNode {
   const { observed, of } = share;
   if (of === 0) return <span class="quiet">no data</span>;
   const rate = 'name' in share ? rateText(share) : undefined;
@@ -21,7 +21,7 @@ export function ShareText({ share }: { readonly share: Share | TradeoffMeasure }
 }
 
 /** Like `ShareText`, with a bar. */
-export function ShareBar({ share }: { readonly share: Share }): VNode {
+export function ShareBar({ share }: { readonly share: SampledShare }): VNode {
   if (share.of === 0) return <ShareText share={share} />;
   return (
     <span class="share">

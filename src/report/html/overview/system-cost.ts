@@ -1,4 +1,8 @@
-import { type AvailabilityCost, minorityShares, type Share } from '../../../checkers/core/claims/claim-result.ts';
+import {
+  type AvailabilityCost,
+  minorityShares,
+  type SampledShare,
+} from '../../../checkers/core/claims/claim-result.ts';
 import type { CapChoice } from '../../../checkers/core/claims/history-claim.ts';
 import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import { isViolated, type ReportView } from '../report-view.ts';
@@ -10,13 +14,13 @@ export interface SystemCost {
   /** Totals of all runs with faults. */
   readonly total: AvailabilityCost;
   /** Answered requests of clients that were cut off from the majority. */
-  readonly writes: Share;
-  readonly reads: Share;
+  readonly writes: SampledShare;
+  readonly reads: SampledShare;
   /**
    * The most frequent documented anomaly, as a share of answered requests in runs that cut off a client. Kinds are not
    * summed, since one read can count as several. `name` is undefined if no anomaly was observed.
    */
-  readonly anomaly: Share & { readonly name: string | undefined };
+  readonly anomaly: SampledShare & { readonly name: string | undefined };
   /** Whether a run violated a guarantee, which `anomaly` does not count. */
   readonly isViolated: boolean;
 }

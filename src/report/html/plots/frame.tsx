@@ -3,16 +3,16 @@ import type { ComponentChildren, VNode } from 'preact';
 import { partitionPoint } from '../../../support/binary-search.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { faultGroupOf } from '../faults.ts';
-import { lengthOf, round, ticksOf, totalLength, type Window } from '../timeline/layout.ts';
+import { lengthOf, round, type ShownWindow, ticksOf, totalLength } from '../timeline/layout.ts';
 import { ElasticScale } from '../timeline/scale.ts';
 
 export const PLOT = { width: 560, height: 190, left: 58, right: 8, top: 8, bottom: 24 } as const;
 
 /** The time axis of a plot. It compresses the idle time between the given periods. */
 export class TimeScale extends ElasticScale {
-  readonly periods: readonly Window[];
+  readonly periods: readonly ShownWindow[];
 
-  constructor(periods: readonly Window[]) {
+  constructor(periods: readonly ShownWindow[]) {
     super({ fromNanos: 0, toNanos: periods.at(-1)!.toNanos }, PLOT.left, PLOT.width - PLOT.right - PLOT.left, periods);
     this.periods = periods;
   }
@@ -22,7 +22,7 @@ export class TimeScale extends ElasticScale {
   }
 
   /** An SVG path with a horizontal step for each bin, which is interrupted where bins are not adjacent. */
-  steps<Bin extends Window>(bins: readonly Bin[], y: (bin: Bin) => number): string {
+  steps<Bin extends ShownWindow>(bins: readonly Bin[], y: (bin: Bin) => number): string {
     const step = (bin: Bin, i: number): string =>
       `${bins[i - 1]?.toNanos === bin.fromNanos ? 'L' : 'M'}${this.at(bin.fromNanos)},${round(y(bin))}H${this.at(bin.toNanos)}`;
     return bins.map(step).join('');
@@ -30,7 +30,11 @@ export class TimeScale extends ElasticScale {
 }
 
 /** Divides sorted periods into about `count` bins of equal length, each with a tally. The time between periods has no bins. */
-export function binsOf<Tally>(periods: readonly Window[], count: number, empty: Tally): readonly (Window & Tally)[] {
+export function binsOf<Tally>(
+  periods: readonly ShownWindow[],
+  count: number,
+  empty: Tally,
+): readonly (ShownWindow & Tally)[] {
   const width = Math.ceil(totalLength(periods) / count);
   return periods.flatMap((period) =>
     Array.from({ length: Math.ceil(lengthOf(period) / width) }, (_, i) => {
@@ -41,7 +45,7 @@ export function binsOf<Tally>(periods: readonly Window[], count: number, empty: 
 }
 
 /** The bin that contains a time, if any. */
-export function binAt<Bin extends Window>(bins: readonly Bin[], nanos: number): Bin | undefined {
+export function binAt<Bin extends ShownWindow>(bins: readonly Bin[], nanos: number): Bin | undefined {
   const bin = bins[partitionPoint(0, bins.length, (i) => bins[i]!.fromNanos <= nanos) - 1];
   return bin !== undefined && nanos <= bin.toNanos ? bin : undefined;
 }

@@ -7,7 +7,7 @@ import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import type { History } from '../../../history/history.ts';
 import { durationText } from '../../../history/text/plain-text.ts';
 import type { CaseView } from '../case/case-view.ts';
-import { lengthOf, totalLength, type Window } from '../timeline/layout.ts';
+import { lengthOf, type ShownWindow, totalLength } from '../timeline/layout.ts';
 import { binAt, binsOf, PLOT, PlotFrame, type TimeScale } from './frame.tsx';
 
 /** Built-in scenarios are named after the incident and its year. */
@@ -92,7 +92,7 @@ const MIN_BIN_NANOS = 500_000_000;
 const RECOVERED = 0.9;
 
 /** Numbers of begun and completed requests in one bin. */
-interface GoodputBin extends Window {
+interface GoodputBin extends ShownWindow {
   invoked: number;
   done: number;
 }
@@ -114,7 +114,7 @@ export interface Goodput {
 export function goodputOf(
   history: History,
   incidents: readonly FaultInterval[],
-  periods: readonly Window[],
+  periods: readonly ShownWindow[],
 ): Goodput | undefined {
   if (incidents.length === 0 || declarationsOf(history) === undefined) return undefined;
   const count = Math.max(1, Math.min(MAX_BINS, Math.floor(totalLength(periods) / MIN_BIN_NANOS)));
@@ -130,7 +130,7 @@ export function goodputOf(
   }
   const first = Math.min(...incidents.map(({ fromNanos }) => fromNanos));
   const last = Math.max(...incidents.map(({ toNanos }) => toNanos));
-  const isDuring = (bin: Window): boolean =>
+  const isDuring = (bin: ShownWindow): boolean =>
     incidents.some(({ fromNanos, toNanos }) => fromNanos < bin.toNanos && toNanos > bin.fromNanos);
   const rateOf = (chosen: readonly GoodputBin[]): number =>
     chosen.length === 0 ? 0 : (chosen.reduce((sum, { done }) => sum + done, 0) * 1e6) / (chosen.length * widthMicros);

@@ -15,7 +15,7 @@ import { groupBy } from '../../../support/group-by.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { Section } from '../document.tsx';
 import { activePeriods } from '../timeline/active-periods.ts';
-import { lengthOf, round, totalLength, type Window } from '../timeline/layout.ts';
+import { lengthOf, round, type ShownWindow, totalLength } from '../timeline/layout.ts';
 import { binAt, binsOf, PLOT, PlotFrame, TimeScale } from './frame.tsx';
 import { GoodputPlot } from './goodput-plot.tsx';
 
@@ -147,7 +147,7 @@ const SHAPES: Readonly<Record<Outcome, (x: number, y: number) => string>> = {
 
 const AVAILABILITY_BINS = 40;
 
-interface Bin extends Window {
+interface Bin extends ShownWindow {
   invoked: number;
   ok: number;
 }

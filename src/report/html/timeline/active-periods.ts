@@ -1,5 +1,5 @@
 import type { CaseView } from '../case/case-view.ts';
-import { lengthOf, totalLength, type Window } from './layout.ts';
+import { lengthOf, type ShownWindow, totalLength } from './layout.ts';
 
 /** Gaps shorter than this are never compressed, since they may be an outage or the system's recovery time. */
 const MIN_IDLE_NANOS = 30_000_000_000;
@@ -15,7 +15,7 @@ export function activePeriods({
   history,
   faults,
   endNanos,
-}: Pick<CaseView, 'history' | 'faults' | 'endNanos'>): readonly Window[] {
+}: Pick<CaseView, 'history' | 'faults' | 'endNanos'>): readonly ShownWindow[] {
   const times = [
     0,
     ...history.invocations.flatMap(({ invoke, completion = invoke }) => [invoke.time, completion.time]),

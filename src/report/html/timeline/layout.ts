@@ -30,7 +30,7 @@ export function lanesOf(view: CaseView): readonly Lane[] {
 }
 
 /** The number of a process's client. */
-export function clientOf({ clients }: CaseView, process: number): number {
+export function clientNumberOf({ clients }: CaseView, process: number): number {
   return process % clients;
 }
 
@@ -38,7 +38,7 @@ function clientLanes(view: CaseView): readonly Lane[] {
   const items = new Map<number, LaneItem[]>();
   view.topology?.clients.forEach((_, client) => items.set(client, []));
   for (const invocation of view.history.invocations) {
-    const client = clientOf(view, Number(invocation.invoke.process));
+    const client = clientNumberOf(view, Number(invocation.invoke.process));
     const lane = items.get(client) ?? [];
     items.set(client, lane);
     lane.push(itemOf(view, invocation));
@@ -74,7 +74,7 @@ function serverLanes({ citations }: CaseView): readonly Lane[] {
 
 /** The client of a process with its local server, such as `c3 (at n3)`. */
 export function clientName(view: CaseView, process: number): string {
-  const place = placeOf(view, clientOf(view, process));
+  const place = placeOf(view, clientNumberOf(view, process));
   return `${view.wording.client(process)}${place === '' ? '' : ` (${place})`}`;
 }
 
@@ -95,13 +95,13 @@ const MAX_PADDING_NANOS = 400 * MILLI;
 const SHOWN_PAUSE_SHARE = 0.5;
 
 /** An interval of virtual time, in nanoseconds since the start of the run. */
-export interface Window {
+export interface ShownWindow {
   readonly fromNanos: number;
   readonly toNanos: number;
 }
 
 /** At most `max` disjoint time windows, sorted, that contain the cited intervals with some padding. */
-export function windowsAround(cited: readonly Window[], max = 4): readonly Window[] {
+export function windowsAround(cited: readonly ShownWindow[], max = 4): readonly ShownWindow[] {
   const longest = Math.max(0, ...cited.map(lengthOf));
   const padding = Math.min(MAX_PADDING_NANOS, Math.max(MIN_PADDING_NANOS, longest * PADDING_SHARE));
   const padded = cited
@@ -115,20 +115,20 @@ export function windowsAround(cited: readonly Window[], max = 4): readonly Windo
   return windows;
 }
 
-export function lengthOf({ fromNanos, toNanos }: Window): number {
+export function lengthOf({ fromNanos, toNanos }: ShownWindow): number {
   return toNanos - fromNanos;
 }
 
-export function totalLength(windows: readonly Window[]): number {
+export function totalLength(windows: readonly ShownWindow[]): number {
   return windows.reduce((sum, window) => sum + lengthOf(window), 0);
 }
 
-export function overlaps(a: Window, b: Window): boolean {
+export function overlaps(a: ShownWindow, b: ShownWindow): boolean {
   return a.fromNanos <= b.toNanos && b.fromNanos <= a.toNanos;
 }
 
-function mergeCloserThan(windows: readonly Window[], pauseNanos: number): readonly Window[] {
-  const merged: Window[] = [];
+function mergeCloserThan(windows: readonly ShownWindow[], pauseNanos: number): readonly ShownWindow[] {
+  const merged: ShownWindow[] = [];
   for (const window of windows) {
     const last = merged.at(-1);
     if (last === undefined || window.fromNanos - last.toNanos > pauseNanos) merged.push(window);
@@ -137,13 +137,13 @@ function mergeCloserThan(windows: readonly Window[], pauseNanos: number): readon
   return merged;
 }
 
-function smallestPause(windows: readonly Window[]): number {
+function smallestPause(windows: readonly ShownWindow[]): number {
   const pauses = windows.slice(1).map((window, i) => window.fromNanos - (windows[i]?.toNanos ?? 0));
   return Math.min(...pauses);
 }
 
 /** The part of a picture for one time window: `left` and `width` are in pixels. */
-export interface Panel extends Window {
+export interface Panel extends ShownWindow {
   readonly left: number;
   readonly width: number;
 }
@@ -152,7 +152,7 @@ export interface Panel extends Window {
 const MIN_PANEL_SHARE = 0.3;
 
 /** Arranges windows side by side, with gaps of `gap` pixels. All but the magnified ones have a common scale. */
-export function panelsOf(windows: readonly Window[], width: number, gap: number): readonly Panel[] {
+export function panelsOf(windows: readonly ShownWindow[], width: number, gap: number): readonly Panel[] {
   const shortest = Math.max(1, ...windows.map((window) => lengthOf(window) * MIN_PANEL_SHARE));
   const total = windows.reduce((sum, window) => sum + Math.max(shortest, lengthOf(window)), 0);
   const available = width - gap * (windows.length - 1);
@@ -218,7 +218,7 @@ function trimmed(value: number, digits: number): string {
 /**
  * Assigns intervals to as few rows as possible without overlap. Returns the row of each interval, in the given order.
  */
-export function packRows(intervals: readonly Window[]): readonly number[] {
+export function packRows(intervals: readonly ShownWindow[]): readonly number[] {
   const ends: number[] = [];
   const rows = new Array<number>(intervals.length).fill(0);
   const order = intervals.map((interval, index) => ({ interval, index }));

@@ -1,13 +1,13 @@
-import { lengthOf, totalLength, type Window } from './layout.ts';
+import { lengthOf, type ShownWindow, totalLength } from './layout.ts';
 
 /** A linear scale from times to pixels. The window begins at `start` and takes `length` pixels. */
 export class Scale {
-  readonly window: Window;
+  readonly window: ShownWindow;
   readonly start: number;
   readonly length: number;
   readonly #pixelsPerNano: number;
 
-  constructor(window: Window, start: number, length: number) {
+  constructor(window: ShownWindow, start: number, length: number) {
     this.window = window;
     this.start = start;
     this.length = length;
@@ -27,7 +27,7 @@ export class Scale {
 const STRETCHED_SHARE = 0.82;
 
 /** A part of the picture with a linear scale. */
-interface Segment extends Window {
+interface Segment extends ShownWindow {
   readonly start: number;
   readonly length: number;
   readonly isStretched: boolean;
@@ -42,7 +42,7 @@ export class ElasticScale extends Scale {
   readonly segments: readonly Segment[];
 
   /** @param stretches intervals in any order, which may overlap and extend beyond the window */
-  constructor(window: Window, start: number, length: number, stretches: readonly Window[]) {
+  constructor(window: ShownWindow, start: number, length: number, stretches: readonly ShownWindow[]) {
     super(window, start, length);
     this.segments = segmentsOf(window, start, length, stretches);
   }
@@ -66,7 +66,12 @@ export class ElasticScale extends Scale {
   }
 }
 
-function segmentsOf(window: Window, start: number, length: number, stretches: readonly Window[]): readonly Segment[] {
+function segmentsOf(
+  window: ShownWindow,
+  start: number,
+  length: number,
+  stretches: readonly ShownWindow[],
+): readonly Segment[] {
   const inside = mergedInside(window, stretches);
   const stretchedNanos = totalLength(inside);
   const share = stretchedNanos / lengthOf(window);
@@ -92,7 +97,7 @@ function segmentsOf(window: Window, start: number, length: number, stretches: re
 }
 
 /** The intervals clipped to the window, sorted and merged. */
-function mergedInside(window: Window, stretches: readonly Window[]): readonly Window[] {
+function mergedInside(window: ShownWindow, stretches: readonly ShownWindow[]): readonly ShownWindow[] {
   const inside = stretches
     .map(({ fromNanos, toNanos }) => ({
       fromNanos: Math.max(window.fromNanos, fromNanos),
@@ -100,7 +105,7 @@ function mergedInside(window: Window, stretches: readonly Window[]): readonly Wi
     }))
     .filter((stretch) => lengthOf(stretch) > 0)
     .sort((a, b) => a.fromNanos - b.fromNanos);
-  const merged: Window[] = [];
+  const merged: ShownWindow[] = [];
   for (const stretch of inside) {
     const last = merged.at(-1);
     if (last === undefined || stretch.fromNanos > last.toNanos) merged.push(stretch);

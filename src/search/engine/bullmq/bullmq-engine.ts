@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { Job, Queue, QueueEvents } from 'bullmq';
 import { type PlanRequest, requestOf } from '../../../definition/plan.ts';
-import { formatOutcome, isHead, outcomeOf, parseResultsLine } from '../../campaign/results-line.ts';
+import { formatOutcome, isHead, outcomeOfLine, parseResultsLine } from '../../campaign/results-line.ts';
 import { settingKey } from '../../plans/setting.ts';
-import { type Engine, LostBatchError } from '../engine.ts';
+import { type Executor, LostBatchError } from '../engine.ts';
 import type { RunOutcome } from '../run-batch.ts';
 import { explainRefusal, loadBullmq } from './redis.ts';
 
@@ -26,9 +26,13 @@ type BatchQueue = Queue<BatchJob, BatchResult>;
 /**
  * Runs batches on the workers that are connected to a Redis server. A job's id is a hash of its content, so
  * resubmitting a job after a campaign or Redis restart does not run it twice.
- * @throws EngineError if the required packages are not installed, or Redis doesn't answer
+ * @throws QueueError if the required packages are not installed, or Redis doesn't answer
  */
-export async function bullmqEngine(url: URL, codeVersion: string, onProblem: (text: string) => void): Promise<Engine> {
+export async function bullmqExecutor(
+  url: URL,
+  codeVersion: string,
+  onProblem: (text: string) => void,
+): Promise<Executor> {
   const { bullmq, connection } = await loadBullmq(url, onProblem);
   const queue: BatchQueue = new bullmq.Queue(queueName(codeVersion), {
     connection,
@@ -94,7 +98,7 @@ export function takeResult(result: unknown, requests: readonly PlanRequest[]): r
       throw new InvalidAnswerError(
         `a worker returned an invalid result: ${'problem' in line ? line.problem : 'a head'}`,
       );
-    return outcomeOf(line);
+    return outcomeOfLine(line);
   });
   const done = outcomes.map((outcome) => ('result' in outcome ? outcome.result : outcome.broken.request));
   const keys = (list: readonly PlanRequest[]): string =>

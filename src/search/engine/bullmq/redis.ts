@@ -1,9 +1,9 @@
 import type * as Bullmq from 'bullmq';
 import type { Redis } from 'ioredis';
 
-/** An invalid or unreachable address of a job engine. */
-export class EngineError extends Error {
-  override readonly name = 'EngineError';
+/** An invalid or unreachable address of a job executor. */
+export class QueueError extends Error {
+  override readonly name = 'QueueError';
 }
 
 const SCHEMES: readonly string[] = ['redis:', 'rediss:'];
@@ -11,18 +11,18 @@ const SCHEMES: readonly string[] = ['redis:', 'rediss:'];
 /**
  * Parses the address of a Redis server.
  *
- * @throws EngineError for any other text. The message doesn't contain the address, since it may have a password.
+ * @throws QueueError for any other text. The message doesn't contain the address, since it may have a password.
  */
 export function parseRedisUrl(given: string): URL {
   const url = URL.canParse(given) ? new URL(given) : undefined;
   if (url === undefined || !SCHEMES.includes(url.protocol) || url.hostname === '')
-    throw new EngineError('invalid queue URL: expected redis://HOST[:PORT][/DATABASE] or rediss://….');
+    throw new QueueError('invalid queue URL: expected redis://HOST[:PORT][/DATABASE] or rediss://….');
   if (!/^\/?\d*$/.test(url.pathname))
-    throw new EngineError('invalid database number in the queue URL: expected redis://HOST[:PORT][/DATABASE].');
+    throw new QueueError('invalid database number in the queue URL: expected redis://HOST[:PORT][/DATABASE].');
   try {
     decodeURIComponent(url.username + url.password);
   } catch {
-    throw new EngineError('the password in the queue URL contains an unescaped "%": write it as %25.');
+    throw new QueueError('the password in the queue URL contains an unescaped "%": write it as %25.');
   }
   return url;
 }
@@ -66,13 +66,13 @@ const CONNECT_MILLIS = 10_000;
 /**
  * Loads BullMQ and ioredis, which only campaigns over Redis need, and connects.
  *
- * @throws EngineError when they are not installed, or Redis doesn't answer
+ * @throws QueueError when they are not installed, or Redis doesn't answer
  */
 export async function loadBullmq(url: URL, onProblem: (text: string) => void): Promise<LoadedBullmq> {
   const [bullmq, ioredis] = await Promise.all([import('bullmq'), import('ioredis')]).catch((error: unknown) => {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== 'ERR_MODULE_NOT_FOUND') throw error;
-    throw new EngineError(
+    throw new QueueError(
       'campaigns over Redis require two packages that are not installed: npm install bullmq ioredis',
     );
   });
@@ -89,13 +89,13 @@ export async function loadBullmq(url: URL, onProblem: (text: string) => void): P
   return { bullmq, connection, onError };
 }
 
-/** Converts an error reply from Redis to an `EngineError` with advice. Other errors are returned unchanged. */
+/** Converts an error reply from Redis to an `QueueError` with advice. Other errors are returned unchanged. */
 export function explainRefusal(error: unknown, url: URL): unknown {
   if (!(error instanceof Error) || error.name !== 'ReplyError') return error;
   const problem = /\bOOM\b/.test(error.message)
     ? 'is out of memory'
     : `rejects jobs (${error.message.replace(/\.? script: .*/, '')})`;
-  return new EngineError(
+  return new QueueError(
     `Redis at ${describeRedisUrl(url)} ${problem}. The results so far are kept; continue with --resume.`,
   );
 }
@@ -119,7 +119,7 @@ async function probe(Client: typeof Redis, url: URL): Promise<void> {
     await client.select(Number(url.pathname.slice(1)));
   } catch (error) {
     const reported = cause === '' && error instanceof Error ? error.message : cause;
-    throw new EngineError(`cannot use Redis at ${describeRedisUrl(url)}: ${reported.replace(/\.+$/, '')}.`);
+    throw new QueueError(`cannot use Redis at ${describeRedisUrl(url)}: ${reported.replace(/\.+$/, '')}.`);
   } finally {
     client.disconnect();
   }

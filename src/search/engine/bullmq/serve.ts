@@ -1,6 +1,6 @@
 import type { Job, Worker } from 'bullmq';
 import { MAX_OPERATIONS } from '../../../definition/plan.ts';
-import type { Engine } from '../engine.ts';
+import type { Executor } from '../engine.ts';
 import {
   type BatchJob,
   type BatchResult,
@@ -15,8 +15,8 @@ import { loadBullmq } from './redis.ts';
 export interface ServeOptions {
   readonly url: URL;
   readonly codeVersion: string;
-  /** The engine must run jobs on worker threads, so that the main thread stays free to renew their locks in Redis. */
-  readonly engine: Engine;
+  /** The executor must run jobs on worker threads, so that the main thread stays free to renew their locks in Redis. */
+  readonly executor: Executor;
   /** Ends the worker, after its running jobs. */
   readonly signal: AbortSignal;
   readonly onReady: () => void;
@@ -24,7 +24,7 @@ export interface ServeOptions {
 }
 
 /** Runs jobs of campaigns with this code version until the signal is aborted. Returns the number of runs. */
-export async function serve({ url, codeVersion, engine, signal, onReady, onProblem }: ServeOptions): Promise<number> {
+export async function serve({ url, codeVersion, executor, signal, onReady, onProblem }: ServeOptions): Promise<number> {
   const { bullmq, connection, onError } = await loadBullmq(url, onProblem);
   let runs = 0;
   const perform = async (job: Job<BatchJob, BatchResult>): Promise<BatchResult> => {
@@ -32,13 +32,13 @@ export async function serve({ url, codeVersion, engine, signal, onReady, onProbl
     if (job.data.codeVersion !== codeVersion) throw new Error("the job's code version does not match its queue");
     if (requests.some(({ operations }) => operations > MAX_OPERATIONS))
       throw new Error(`the job has a run of more than ${MAX_OPERATIONS} operations`);
-    const outcomes = await engine.perform(requests, signal);
+    const outcomes = await executor.perform(requests, signal);
     runs += outcomes.length;
     return outcomes;
   };
   const worker: Worker<BatchJob, BatchResult> = new bullmq.Worker(queueName(codeVersion), perform, {
     connection,
-    concurrency: engine.width,
+    concurrency: executor.width,
     lockDuration: LOCK_MILLIS,
     stalledInterval: STALLED_CHECK_MILLIS,
     maxStalledCount: MAX_STALLS,

@@ -12,8 +12,8 @@ import { writeBaseline } from '../baseline-file.ts';
 import type { TestAnalysis } from '../checker/analysis.ts';
 import { analysisOf } from '../checker/atomicity.ts';
 import { byFinding, extendBaseline, nextBaseline } from '../checker/baseline.ts';
-import { describeGaps, whyVacuous } from '../checker/gaps.ts';
-import { notesOf as atomicityNotesOf } from '../checker/notes.ts';
+import { describeGaps, whyNothingTested } from '../checker/gaps.ts';
+import { analysisNotes } from '../checker/notes.ts';
 
 /**
  * Like `finish`, but adds an atomicity test's findings to its baseline, and lists them instead of failing. If the run
@@ -57,14 +57,14 @@ export async function updateBaseline(
 }
 
 function whyUnusable(analysis: TestAnalysis, isPartial: boolean): string | undefined {
-  if (!isPartial) return describeGaps(analysis)[0] ?? whyVacuous(analysis);
+  if (!isPartial) return describeGaps(analysis)[0] ?? whyNothingTested(analysis);
   return describeGaps({ ...analysis, copies: analysis.copies.filter(({ limits }) => limits !== undefined) })[0];
 }
 
 /** The result's notes, except for those about the baseline that has just been replaced. */
 function notesAfterUpdate(score: Score, analysis: TestAnalysis): readonly string[] {
   const { baseline: _, ...withoutBaseline } = analysis;
-  const lasting = atomicityNotesOf(withoutBaseline);
-  const stale = atomicityNotesOf(analysis).filter((note) => !lasting.includes(note));
+  const lasting = analysisNotes(withoutBaseline);
+  const stale = analysisNotes(analysis).filter((note) => !lasting.includes(note));
   return notesOf({ ...score, caveats: (score.caveats ?? []).filter((note) => !stale.includes(note)) });
 }

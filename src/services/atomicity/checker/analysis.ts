@@ -3,32 +3,32 @@ import type { Operation } from '../../../history/operation.generated.ts';
 import type { Accepted } from './accept.ts';
 import { groupByCause } from './causes.ts';
 import { byExperiment, type Finding, findingOf, repeatedAmong } from './findings.ts';
-import { type Comparison, Specification } from './specification.ts';
+import { Specification, type TrialComparison } from './specification.ts';
 import {
   FIRST_TRIAL,
   isComparable,
   LAST_TRIAL,
-  type Limits,
   type Position,
   POSITION,
-  type Scope,
+  type TestScope,
   TRIAL,
   type Trial,
+  type TrialLimits,
 } from './trial.ts';
 
 /** The analysis of one service copy's trials. Each copy has its own `setup`, and so its own specification. */
-export interface Analysis extends Accepted {
-  readonly scope: Scope;
+export interface CopyAnalysis extends Accepted {
+  readonly scope: TestScope;
   /** Undefined if the experiments did not finish. */
-  readonly limits: Limits | undefined;
+  readonly limits: TrialLimits | undefined;
   /** How far the experiments got. */
   readonly position: Position | undefined;
   readonly specification: Specification;
   /** Maps each trial to its index in the history. */
   readonly trials: ReadonlyMap<Trial, number>;
-  readonly compared: readonly Comparison[];
+  readonly compared: readonly TrialComparison[];
   /** The differing trials of each experiment, unless background work repairs the difference. */
-  readonly different: readonly (readonly Comparison[])[];
+  readonly different: readonly (readonly TrialComparison[])[];
   /** Includes warnings. */
   readonly findings: readonly Finding[];
 }
@@ -36,8 +36,8 @@ export interface Analysis extends Accepted {
 /** The analysis of a whole history. With workers or merged shards, it covers several service copies in sequence. */
 export interface TestAnalysis extends Accepted {
   /** Never empty. */
-  readonly copies: readonly Analysis[];
-  readonly compared: readonly Comparison[];
+  readonly copies: readonly CopyAnalysis[];
+  readonly compared: readonly TrialComparison[];
   /** Findings grouped by cause, most harmful first. Each group starts with its clearest finding. */
   readonly causes: readonly (readonly Finding[])[];
   /** The findings that do not fail the test. They are not among the causes. */
@@ -58,9 +58,9 @@ export function analyze(history: History, accepted: Accepted): TestAnalysis | un
   return { ...accepted, copies, causes, warnings, compared: copies.flatMap(({ compared }) => compared) };
 }
 
-function analyzeCopy(observations: (f: string) => readonly Operation[], accepted: Accepted): Analysis {
-  const scope = observations(FIRST_TRIAL)[0]!.value as Scope;
-  const limits = observations(LAST_TRIAL)[0]?.value as Limits | undefined;
+function analyzeCopy(observations: (f: string) => readonly Operation[], accepted: Accepted): CopyAnalysis {
+  const scope = observations(FIRST_TRIAL)[0]!.value as TestScope;
+  const limits = observations(LAST_TRIAL)[0]?.value as TrialLimits | undefined;
   const position = observations(POSITION).at(-1)?.value as Position | undefined;
   const trials = new Map(observations(TRIAL).map(({ value, index }) => [value as Trial, index]));
   const specification = new Specification(accepted, scope.tablesChangedWhileIdle);

@@ -6,8 +6,8 @@ import { analyze, type TestAnalysis } from './analysis.ts';
 import { ANOMALIES } from './anomalies.ts';
 import { anomaliesOf, describeWarnings } from './describe.ts';
 import type { Experiment } from './experiment.ts';
-import { describeGaps, whyVacuous } from './gaps.ts';
-import { notesOf } from './notes.ts';
+import { describeGaps, whyNothingTested } from './gaps.ts';
+import { analysisNotes } from './notes.ts';
 
 export interface AtomicityGuarantee extends Guarantee {
   readonly accepted: Accepted;
@@ -39,7 +39,7 @@ export function atomicity(accepted: Accepted): AtomicityGuarantee {
       const exercised = { races: count('race'), interruptions: count('interruption'), serialRuns };
       const [reason] = describeGaps(analysis);
       if (causes.length === 0 && reason !== undefined) return { verdict: 'unknown', exercised, reason };
-      return verdictOf(anomaliesOf(analysis), exercised, whyVacuous(analysis));
+      return verdictOf(anomaliesOf(analysis), exercised, whyNothingTested(analysis));
     },
     notes(history) {
       const analysis = history.view(view);
@@ -47,7 +47,7 @@ export function atomicity(accepted: Accepted): AtomicityGuarantee {
       return [
         ...describeWarnings(analysis).map((text) => WARNING + text),
         ...describeGaps(analysis),
-        ...notesOf(analysis),
+        ...analysisNotes(analysis),
       ];
     },
   };

@@ -9,16 +9,16 @@ import {
   type KnownDifference,
   nameEntry,
 } from './accept.ts';
-import type { Analysis, TestAnalysis } from './analysis.ts';
+import type { CopyAnalysis, TestAnalysis } from './analysis.ts';
 import { coveredBy } from './combinations.ts';
 import { nameFinding, numberRepeats } from './describe.ts';
 import type { Difference } from './differences.ts';
 import { operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { hiddenPlaces, varyingPlaces } from './gaps.ts';
-import { circumstancesOf, knownAmong, partsOf, recordedName } from './known-damage.ts';
+import { circumstancesOf, knownAmong, recordedName, splitByField } from './known-damage.ts';
 import { type MaskedRow, replyTableOf } from './outcome.ts';
-import type { Comparison } from './specification.ts';
+import type { TrialComparison } from './specification.ts';
 import type { Trial } from './trial.ts';
 
 type Label = Pick<KnownDifference, 'finding' | 'reason'>;
@@ -44,16 +44,16 @@ export function nextBaseline(analysis: TestAnalysis, old: Baseline): Baseline {
     .map((one) => (tested.includes(one) ? whole(one) : one));
   // Known damage may have spread to new columns. Once those columns are recorded, they need their own entries.
   const spread = compared.flatMap(({ trial, accepted }) =>
-    [...knownAmong(accepted.flatMap(partsOf), trial, old)].flatMap(([one, entry]) =>
+    [...knownAmong(accepted.flatMap(splitByField), trial, old)].flatMap(([one, entry]) =>
       covers(entry, one) ? [] : [entryOf(trial, one, entry)],
     ),
   );
   const names = numberRepeats(causes.map(([first]) => nameFinding(first!)));
-  const pairOf = ({ trial }: Comparison): string => operationsOf(trial.experiment).join();
-  const entriesOf = (comparisons: readonly Comparison[], cause: readonly Finding[]): readonly KnownDifference[] =>
+  const pairOf = ({ trial }: TrialComparison): string => operationsOf(trial.experiment).join();
+  const entriesOf = (comparisons: readonly TrialComparison[], cause: readonly Finding[]): readonly KnownDifference[] =>
     comparisons.flatMap(({ trial, differences }) =>
       differences
-        .flatMap(partsOf)
+        .flatMap(splitByField)
         .map((one) => entryOf(trial, one, { finding: names[causes.indexOf(cause)]!, reason: 'known' })),
     );
   const confirmed = causes.flatMap((cause) => entriesOf(cause, cause));
@@ -108,7 +108,7 @@ function testedAmong(entries: readonly KnownDifference[], { copies }: TestAnalys
   });
 }
 
-function unmatchedIn(entries: readonly KnownDifference[], copy: Analysis): readonly KnownDifference[] {
+function unmatchedIn(entries: readonly KnownDifference[], copy: CopyAnalysis): readonly KnownDifference[] {
   const { compared, specification } = copy;
   if (entries.length === 0) return [];
   const serial = specification.orders.flatMap((order) =>
@@ -119,7 +119,7 @@ function unmatchedIn(entries: readonly KnownDifference[], copy: Analysis): reado
     (entry.operations === undefined && places.some((place) => covers(entry, place))) ||
     [...compared, ...serial].some(
       ({ trial, accepted }) =>
-        appliesTo(entry, trial.experiment) && accepted.flatMap(partsOf).some((one) => covers(entry, one)),
+        appliesTo(entry, trial.experiment) && accepted.flatMap(splitByField).some((one) => covers(entry, one)),
     );
   return entries.filter((entry) => !isUsed(entry));
 }

@@ -3,12 +3,20 @@ import { compareCanonically } from '../../../history/canonical.ts';
 import { isEffect } from '../../../history/effects.ts';
 import { isFlaw } from './accept.ts';
 import { combinationsIn } from './combinations.ts';
-import { compareRows, type Difference, inData, isInTimestamp, placesOf, rowOf, tablesOf } from './differences.ts';
+import {
+  compareRows,
+  type Difference,
+  differingTables,
+  inData,
+  isInTimestamp,
+  placesOf,
+  rowOf,
+} from './differences.ts';
 import { isRequest, nameActor, nameExperiment, operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { replyTableOf } from './outcome.ts';
 import { SEVERITIES } from './severity.ts';
-import type { Comparison } from './specification.ts';
+import type { TrialComparison } from './specification.ts';
 import { dataCallsOf, type Trial } from './trial.ts';
 
 /**
@@ -49,7 +57,7 @@ export function groupByCause(findings: readonly Finding[]): readonly (readonly F
 function isWithin(pair: Finding, triple: Finding): boolean {
   const [own, all] = [pair, triple].map(({ trial }) => operationsOf(trial.experiment));
   const isPart = all!.length > 2 && combinationsIn(all!).some((names) => names.join() === own!.join());
-  return isPart && dataTables(triple).every((table) => tablesOf(pair.differences).includes(table));
+  return isPart && dataTables(triple).every((table) => differingTables(pair.differences).includes(table));
 }
 
 /** Makes the order independent of how the test was divided. Small races and lost updates are the easiest to read. */
@@ -67,7 +75,7 @@ function byName(one: Finding, other: Finding): number {
 }
 
 /** The differences in data that the actors read. Others, such as in an outbox or reply, are usually side effects. */
-export function mainDifferences({ trial, differences: all }: Comparison): readonly Difference[] {
+export function mainDifferences({ trial, differences: all }: TrialComparison): readonly Difference[] {
   if (all.every(isFlaw)) return all;
   const compared = all.filter((one) => !isFlaw(one));
   const differences = compared.every(isInTimestamp) ? compared : compared.filter((one) => !isInTimestamp(one));
@@ -91,7 +99,7 @@ function byRank(one: Finding, other: Finding): number {
 }
 
 function dataTables(finding: Finding): readonly string[] {
-  return tablesOf(inData(mainDifferences(finding)));
+  return differingTables(inData(mainDifferences(finding)));
 }
 
 /** Whether two lost updates follow different reads and damage different rows, so that one lock won't fix both. */
@@ -122,8 +130,9 @@ function overlap(one: Finding, other: Finding, suspectOf: (finding: Finding) => 
   if (dataTables(one).length === 0 && kinds.size === 1)
     return !kinds.has('unexpected-error') || suspectOf(one) === suspectOf(other);
   if (kinds.has('repeated-write') && kinds.size > 1) return false;
-  const explained = one.diagnosis.table === undefined ? tablesOf(inData(one.differences)) : [one.diagnosis.table];
-  return tablesOf(mainDifferences(other)).some((table) => explained.includes(table));
+  const explained =
+    one.diagnosis.table === undefined ? differingTables(inData(one.differences)) : [one.diagnosis.table];
+  return differingTables(mainDifferences(other)).some((table) => explained.includes(table));
 }
 
 /** Identifies the code that is probably to blame for a finding, based on its trial. */

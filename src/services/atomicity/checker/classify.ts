@@ -3,14 +3,14 @@ import { sameValue } from '../../../history/canonical.ts';
 import { isFlaw } from './accept.ts';
 import type { AnomalyKind } from './anomalies.ts';
 import { CallLog, includes } from './call-log.ts';
-import { compareRows, type Difference, inData, tablesOf, unchanged } from './differences.ts';
+import { compareRows, type Difference, differingTables, inData, unchanged } from './differences.ts';
 import { type Experiment, isRequest, ordersAlone } from './experiment.ts';
 import { areAlike } from './masks.ts';
 import { cellAfter, type MaskedRow } from './outcome.ts';
-import type { Comparison, Specification } from './specification.ts';
+import type { Specification, TrialComparison } from './specification.ts';
 import type { Trial, TrialCall } from './trial.ts';
 
-export interface Diagnosis {
+export interface Classification {
   readonly kind: AnomalyKind;
   /** Set if the diagnosis explains the differences in only one table. */
   readonly table?: string;
@@ -27,7 +27,7 @@ interface Side {
 
 type Sides = readonly [Side, Side];
 
-export function classify({ trial, differences: all }: Comparison, specification: Specification): Diagnosis {
+export function classify({ trial, differences: all }: TrialComparison, specification: Specification): Classification {
   const { experiment, calls = [] } = trial;
   const differences = all.filter((one) => !isFlaw(one));
   const flaw = all.find(isFlaw);
@@ -42,7 +42,7 @@ export function classify({ trial, differences: all }: Comparison, specification:
   return found ?? { kind: 'not-atomic', calls: [] };
 }
 
-function diagnoseReplies(differences: readonly Difference[], calls: readonly TrialCall[]): Diagnosis {
+function diagnoseReplies(differences: readonly Difference[], calls: readonly TrialCall[]): Classification {
   const damages = new Set(differences.map(({ damage }) => damage));
   if (damages.has('failure-with-effect')) return { kind: 'failed-but-applied', calls: [] };
   if (damages.has('success')) return { kind: 'double-success', calls: [] };
@@ -67,12 +67,12 @@ function diagnoseRace(
   differences: readonly Difference[],
   [one, other]: Sides,
   rows: readonly MaskedRow[],
-): Diagnosis | undefined {
+): Classification | undefined {
   for (const difference of differences) {
     const found = lostUpdate(log, difference, [one, other]) ?? lostUpdate(log, difference, [other, one]);
     if (found !== undefined) return found;
   }
-  for (const table of tablesOf(differences)) {
+  for (const table of differingTables(differences)) {
     const found = lostInRewrite(log, table, rows, [one, other]) ?? lostInRewrite(log, table, rows, [other, one]);
     if (found !== undefined) return found;
   }
@@ -80,7 +80,7 @@ function diagnoseRace(
 }
 
 /** Detects a column that both sides change, but that looks as if only the first side (which wrote last) had run. */
-function lostUpdate(log: CallLog, { table, column, actual }: Difference, sides: Sides): Diagnosis | undefined {
+function lostUpdate(log: CallLog, { table, column, actual }: Difference, sides: Sides): Classification | undefined {
   if (column === undefined || actual === undefined) return undefined;
   const assigns = (call: TrialCall): boolean => includes(call.assigns ?? [], column.split('.')[0]!);
   const [own, other] = sides.map(({ alone }) => alone.find((row) => isSameRow(row, actual)));
@@ -103,7 +103,7 @@ function lostInRewrite(
   table: string,
   rows: readonly MaskedRow[],
   [own, other]: Sides,
-): Diagnosis | undefined {
+): Classification | undefined {
   const inTable = (some: readonly MaskedRow[]): readonly MaskedRow[] =>
     some.filter(({ change }) => change.table === table);
   const insert = log.writesOf(own.actor, table).findLast(({ inserts }) => inserts);
@@ -137,7 +137,7 @@ function pairsOfWrites(
 }
 
 /** Detects that both actors inserted a row after the same query or upsert found nothing. */
-function duplicateInsert(log: CallLog, differences: readonly Difference[], sides: Sides): Diagnosis | undefined {
+function duplicateInsert(log: CallLog, differences: readonly Difference[], sides: Sides): Classification | undefined {
   for (const { table, damage, actual } of differences) {
     if (damage !== 'extra-row' || actual!.identity !== undefined) continue;
     for (const [one, other] of pairsOfWrites(log, sides, table).filter((pair) =>
@@ -156,7 +156,7 @@ function duplicateInsert(log: CallLog, differences: readonly Difference[], sides
 }
 
 /** Detects that the actors changed different rows, and neither saw the other's change. */
-function writeSkew(log: CallLog, differences: readonly Difference[], sides: Sides): Diagnosis | undefined {
+function writeSkew(log: CallLog, differences: readonly Difference[], sides: Sides): Classification | undefined {
   const [first, second] = sides;
   if (first.alone.some((row) => second.alone.some((other) => isSameRow(row, other)))) return undefined;
   const isUsual = ({ writes }: TrialCall, { alone }: Side): boolean =>
@@ -177,7 +177,7 @@ function writeSkew(log: CallLog, differences: readonly Difference[], sides: Side
   return undefined;
 }
 
-function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Diagnosis | undefined {
+function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Classification | undefined {
   const lost = calls.find(({ fate }) => fate === 'reply-lost' || fate === 'slow');
   if (lost === undefined) return undefined;
   const writes = log.writesOf(lost.actor);
@@ -195,7 +195,7 @@ function repeatedJob(
   log: CallLog,
   { experiment, actors }: Trial,
   differences: readonly Difference[],
-): Diagnosis | undefined {
+): Classification | undefined {
   const position = experiment.subjects[0]!;
   if (isRequest(actors[position]!)) return undefined;
   for (const { table } of differences) {
@@ -208,7 +208,7 @@ function repeatedJob(
   return undefined;
 }
 
-function interruptedWrite(log: CallLog, trial: Trial): Diagnosis | undefined {
+function interruptedWrite(log: CallLog, trial: Trial): Classification | undefined {
   const { calls = [] } = trial;
   const at = calls.findIndex(({ fate, isGuessed }) => fate === 'lost' && !isGuessed);
   const lost = calls[at];

@@ -1,7 +1,7 @@
 // The units into which `--touching`, `--shard` and `--workers` divide a test. They depend only on the operation names, so all
 // machines agree on them without communicating.
 import { itemsOfShard, WHOLE } from '../../../support/shard.ts';
-import type { Scope } from './trial.ts';
+import type { TestScope } from './trial.ts';
 
 /**
  * Sorted operation names. A pair covers the races between those requests and their jobs. A single name covers that
@@ -9,7 +9,7 @@ import type { Scope } from './trial.ts';
  */
 export type Combination = readonly string[];
 
-type Selection = Pick<Scope, 'operations' | 'touching' | 'shard'>;
+type Selection = Pick<TestScope, 'operations' | 'touching' | 'shard'>;
 
 /** The combinations that one copy of the service tests. */
 export function combinationsOf({

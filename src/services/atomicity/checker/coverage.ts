@@ -1,7 +1,7 @@
 // Works out from the trials what should have been raced. It shares no code with the search, so it can catch its gaps.
 import { sameValue } from '../../../history/canonical.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
-import type { Analysis } from './analysis.ts';
+import type { CopyAnalysis } from './analysis.ts';
 import { includes } from './call-log.ts';
 import { claimOf } from './claims.ts';
 import { coveredBy } from './combinations.ts';
@@ -18,12 +18,12 @@ import {
 } from './experiment.ts';
 import { areAlike } from './masks.ts';
 import { cellAfter, type MaskedRow } from './outcome.ts';
-import { type Access, type FinishedActor, hasChangedData, isComparable, isGet, type Trial } from './trial.ts';
+import { type FinishedActor, hasChangedData, isComparable, isGet, type TableAccess, type Trial } from './trial.ts';
 
 const MAX_TEXT_LENGTH = 100;
 
 /** Returns a message, with advice, for each pair of conflicting actors that was not raced. */
-export function describeUnraced(analysis: Analysis): readonly string[] {
+export function describeUnraced(analysis: CopyAnalysis): readonly string[] {
   const { scope, specification, compared, trials } = analysis;
   const uncompared = [...trials.keys()]
     .filter((trial) => isComparable(trial) && specification.ordersOf(trial).length === 0)
@@ -58,7 +58,7 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
 
   // The loop above misses conflicts between two operations that never ran together, so check those here.
   const together = new Set(orders.map((order) => operationsOf(order).join()));
-  const accessesOf = (actors: readonly FinishedActor[]): readonly Access[] =>
+  const accessesOf = (actors: readonly FinishedActor[]): readonly TableAccess[] =>
     actors.flatMap((actor) => (isRequest(actor) || actor.hasWritten ? actor.accesses : []));
   for (const ones of alone)
     for (const others of alone) {
@@ -70,7 +70,7 @@ export function describeUnraced(analysis: Analysis): readonly string[] {
 }
 
 /** Reports write operations that never change anything. They are probably being refused in the reply body. */
-export function describeIdleOperations({ scope, trials, specification }: Analysis): readonly string[] {
+export function describeIdleOperations({ scope, trials, specification }: CopyAnalysis): readonly string[] {
   if (scope.isCase) return [];
   return scope.operations.flatMap((name) => {
     const successes = [...trials.keys()].flatMap((trial) =>
@@ -101,7 +101,7 @@ function isSameBody(one: MaskedRow, other: MaskedRow): boolean {
 function usualActorsOf(runs: readonly Trial[]): readonly FinishedActor[] {
   return runs.at(-1)!.actors.map((actor, i) => {
     const twins = runs.flatMap(({ actors }) => (actors[i] && kindOf(actors[i]) === kindOf(actor) ? [actors[i]] : []));
-    const isUsual = (access: Access): boolean =>
+    const isUsual = (access: TableAccess): boolean =>
       twins.every(({ accesses }) => accesses.some((one) => sameValue(one, access)));
     return { ...actor, accesses: actor.ranOnTimer ? [] : actor.accesses.filter(isUsual) };
   });
@@ -115,8 +115,8 @@ function needsRace(earlier: FinishedActor, later: FinishedActor): boolean {
   return countConflicts(earlier.accesses, later.accesses) > 1;
 }
 
-function countConflicts(own: readonly Access[], others: readonly Access[]): number {
-  const affects = ({ writes }: Access, other: Access): boolean =>
+function countConflicts(own: readonly TableAccess[], others: readonly TableAccess[]): number {
+  const affects = ({ writes }: TableAccess, other: TableAccess): boolean =>
     writes.some((one) => [...other.reads, ...other.writes].some((two) => one === two || one === '*' || two === '*'));
   const conflicting = own.filter((one) => others.some((other) => affects(one, other) || affects(other, one)));
   return conflicting.reduce((sum, { count }) => sum + count, 0);
@@ -145,7 +145,7 @@ function describePair([one, other]: readonly string[]): string {
 }
 
 /** Reports jobs that ran too rarely to be raced. Ignores upkeep of a queue's own table, which cannot conflict. */
-function describeRareJobs({ limits, trials, specification, untestedTimers = [] }: Analysis): readonly string[] {
+function describeRareJobs({ limits, trials, specification, untestedTimers = [] }: CopyAnalysis): readonly string[] {
   const claims = [...trials.keys()].flatMap((trial) => trial.actors.flatMap((_, i) => claimOf(trial, i)));
   const queues = claims.flatMap(({ skipsLocked, reads }) => (skipsLocked ? reads : [])).map((one) => one.toLowerCase());
   const changed = [...specification.changedTables].map((table) => table.toLowerCase());

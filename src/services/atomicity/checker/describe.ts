@@ -5,12 +5,12 @@ import { groupBy } from '../../../support/group-by.ts';
 import { isFlaw } from './accept.ts';
 import type { TestAnalysis } from './analysis.ts';
 import { mainDifferences } from './causes.ts';
-import { type Difference, inData, rowOf, tablesOf } from './differences.ts';
+import { type Difference, differingTables, inData, rowOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
 import { missingRefusalsOf } from './severity.ts';
-import type { Comparison } from './specification.ts';
+import type { TrialComparison } from './specification.ts';
 import { jobStateOf, repliesOf, type Reply } from './trial.ts';
 
 const MAX_ROWS = 3;
@@ -29,7 +29,7 @@ export function anomaliesOf({ causes, copies }: TestAnalysis): readonly Anomaly[
     const advice = adviceOn(finding).map((text) => ` ${text}`);
     return {
       kind: finding.diagnosis.kind,
-      headline: sentence`${summarize(finding)}.`,
+      headline: sentence`${summarizeFinding(finding)}.`,
       ...sentence`${describeDifferences(finding)}${also}${advice.join('')}`,
       operations: [trials.get(finding.trial)!],
       cause: names[i]!,
@@ -53,16 +53,16 @@ export function numberRepeats(names: readonly string[]): readonly string[] {
   });
 }
 
-function nameCause({ trial, differences }: Comparison): string {
-  return `${nameExperiment(trial.experiment)} in ${tablesOf(inData(differences)).join(', ') || 'the replies'}`;
+function nameCause({ trial, differences }: TrialComparison): string {
+  return `${nameExperiment(trial.experiment)} in ${differingTables(inData(differences)).join(', ') || 'the replies'}`;
 }
 
 /** One line without any data, such as `[lost or repeated] move + rename: lost update in feeds; both requests succeeded`. */
-export function summarize(finding: Finding): string {
-  return `[${finding.severity}] ${headlineOf(finding)}`;
+export function summarizeFinding(finding: Finding): string {
+  return `[${finding.severity}] ${findingHeadline(finding)}`;
 }
 
-export function headlineOf(finding: Finding): string {
+export function findingHeadline(finding: Finding): string {
   return `${nameFinding(finding)}; ${describeReplies(finding)}`;
 }
 
@@ -76,12 +76,12 @@ function nameAnomaly(finding: Finding): string {
   if (diagnosis.kind === 'broken-invariant') return `broken invariant ${diagnosis.table!.split(':')[1]}`;
   const main = mainDifferences(finding);
   const alike = main.filter(({ damage }) => diagnosis.kind !== 'not-atomic' || damage === main[0]!.damage);
-  const tables = diagnosis.table ?? tablesOf(inData(alike)).slice(0, MAX_ROWS).join(', ');
+  const tables = diagnosis.table ?? differingTables(inData(alike)).slice(0, MAX_ROWS).join(', ');
   const damage = words(diagnosis.kind === 'not-atomic' ? main[0]!.damage : diagnosis.kind);
   return `${damage}${tables && ` in ${tables}`}`;
 }
 
-function describeReplies({ trial }: Comparison): string {
+function describeReplies({ trial }: TrialComparison): string {
   const replies = repliesOf(trial);
   const outcomes = replies.map(describeOutcome);
   const named = replies.map(({ operation }, i) => `${operation} ${outcomes[i]}`);
@@ -129,7 +129,9 @@ export function adviceOn({ trial, differences, diagnosis }: Finding): readonly s
 
 /** One line for each kind of warning and place, without a final period. */
 export function describeWarnings({ warnings }: TestAnalysis): readonly string[] {
-  const groups = groupBy(warnings, ({ warning, differences }) => [warning!.name, ...tablesOf(differences)].join());
+  const groups = groupBy(warnings, ({ warning, differences }) =>
+    [warning!.name, ...differingTables(differences)].join(),
+  );
   return [...groups.values()].map((own) => {
     const first = own[0]!;
     const names = [...new Set(own.map(({ trial }) => nameExperiment(trial.experiment)))];
@@ -170,7 +172,7 @@ function describeRows(finding: Finding): Sentence {
   const ranked = [...new Set([...named, ...mainDifferences(finding), ...differences])];
   // A wrong reference also flags the values that it should point to. Hide those, since they look identical.
   const visible = ranked.filter(
-    ({ column, actual, expected }) => !column || valueOf(actual!, column) !== valueOf(expected!, column),
+    ({ column, actual, expected }) => !column || columnValueOf(actual!, column) !== columnValueOf(expected!, column),
   );
   const rows = [...groupBy(visible.length > 0 ? visible : ranked, (one) => rowOf(one).change).values()];
   const shown = rows.slice(0, MAX_ROWS).map((own) => describeRowDifference(own, replyOf));
@@ -206,8 +208,8 @@ function describeRowDifference(
 
 /** Long values are shown from just before their first difference. */
 function contrast(column: string, actualRow: MaskedRow, expectedRow: MaskedRow): string {
-  const actual = valueOf(actualRow, column);
-  const expected = valueOf(expectedRow, column);
+  const actual = columnValueOf(actualRow, column);
+  const expected = columnValueOf(expectedRow, column);
   let common = 0;
   while (common < actual.length && actual[common] === expected[common]) common++;
   const start = Math.max(actual.length, expected.length) > MAX_VALUE_LENGTH ? common - MAX_VALUE_LENGTH / 2 : 0;
@@ -224,11 +226,11 @@ export function describeRow(row: MaskedRow, columns: readonly string[] = row.col
     return Number(generated.length + measures.length > 0 || ['null', '""', '[]'].includes(shape));
   };
   const shown = columns.toSorted((a, b) => rank(a) - rank(b)).slice(0, MAX_COLUMNS);
-  const values = shown.map((column) => `${column} ${clipped(valueOf(row, column), MAX_VALUE_LENGTH)}`);
+  const values = shown.map((column) => `${column} ${clipped(columnValueOf(row, column), MAX_VALUE_LENGTH)}`);
   return [...values, ...(columns.length > MAX_COLUMNS ? ['…'] : [])].join(', ');
 }
 
 /** A column's value after the trial, as JSON with placeholders. */
-export function valueOf(row: MaskedRow, column: string): string {
+export function columnValueOf(row: MaskedRow, column: string): string {
   return row.show(cellAfter(row, column));
 }

@@ -189,7 +189,7 @@ export function inData(differences: readonly Difference[]): readonly Difference[
 }
 
 /** The tables with differences, sorted. */
-export function tablesOf(differences: readonly Pick<Difference, 'table'>[]): readonly string[] {
+export function differingTables(differences: readonly Pick<Difference, 'table'>[]): readonly string[] {
   return [...new Set(differences.map(({ table }) => table))].sort();
 }
 

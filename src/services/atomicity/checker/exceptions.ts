@@ -4,7 +4,7 @@ import { CallLog, includes, isDenied } from './call-log.ts';
 import { claimEndOf, claimOf, itemEndsOf, skippedLockOf } from './claims.ts';
 import { type Difference, rowOf } from './differences.ts';
 import { faultOf, isJob, isPoll, kindOf } from './experiment.ts';
-import { cellAfter, isReplyTable, type Outcome } from './outcome.ts';
+import { cellAfter, isReplyTable, type TrialOutcome } from './outcome.ts';
 import {
   FINISHED_JOBS,
   type FinishedActor,
@@ -31,7 +31,7 @@ export interface ServiceFacts {
 
 interface Context {
   readonly trial: Trial;
-  readonly outcome: Outcome;
+  readonly outcome: TrialOutcome;
   /** The run with which the trial is being compared. */
   readonly serial: Trial;
   readonly service: ServiceFacts;

@@ -1,7 +1,7 @@
 // The experiments of an atomicity test. All of this is plain data.
 
 /** One execution of an operation. */
-export interface Request {
+export interface RequestActor {
   readonly operation: string;
   /** Identifies the request within its experiment, from 0 to 4. The operation sees this value modulo 2. */
   readonly caller: number;
@@ -24,7 +24,7 @@ export interface Job {
 }
 
 /** A unit of work that must appear to run at one instant. */
-export type Actor = Request | Job;
+export type Actor = RequestActor | Job;
 
 /** Identifies an actor's call by its name and the number of earlier calls with that name. */
 export interface CallPoint {
@@ -33,7 +33,7 @@ export interface CallPoint {
 }
 
 /** One scheduling decision: run an actor until it ends, blocks, or is preempted at the `until` call. */
-export interface Step {
+export interface ScheduleStep {
   /** An index into `actors`. */
   readonly actor: number;
   readonly until?: CallPoint;
@@ -59,7 +59,7 @@ export interface Experiment {
   readonly actors: readonly Actor[];
   /** The indexes of the actors that are raced or interrupted. The other actors prepare their work. */
   readonly subjects: readonly number[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly ScheduleStep[];
   /** If set, this much time passes at the end, during which all background work runs. */
   readonly repairMillis?: number;
   /** An actor's concurrent branches, as in `Promise.all`, run one after the other unless they are `interleaved`. */
@@ -73,7 +73,7 @@ export function inOrder(...actors: readonly Actor[]): Experiment {
   return { kind: 'serial', actors, subjects: [], steps: actors.map((_, actor) => ({ actor })) };
 }
 
-export function isRequest<One extends Actor>(actor: One): actor is Extract<One, Request> {
+export function isRequest<One extends Actor>(actor: One): actor is Extract<One, RequestActor> {
   return 'operation' in actor;
 }
 
@@ -101,7 +101,7 @@ export function plainActor(actor: Actor): Actor {
 }
 
 /** The step that delays or loses a call, if any. */
-export function faultOf({ steps }: Experiment): Step | undefined {
+export function faultOf({ steps }: Experiment): ScheduleStep | undefined {
   return steps.find(({ loses, delayMillis }) => loses ?? delayMillis);
 }
 

@@ -2,22 +2,22 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import { isEffect } from '../../../history/effects.ts';
 import { groupBy } from '../../../support/group-by.ts';
-import { classify, type Diagnosis } from './classify.ts';
-import { type Difference, placesOf, tablesOf } from './differences.ts';
+import { type Classification, classify } from './classify.ts';
+import { type Difference, differingTables, placesOf } from './differences.ts';
 import { inOrder, isRequest } from './experiment.ts';
 import { isReplyTable } from './outcome.ts';
 import { type Severity, severityOf } from './severity.ts';
-import type { Comparison, Specification } from './specification.ts';
+import type { Specification, TrialComparison } from './specification.ts';
 import { repliesOf, type Trial } from './trial.ts';
 
 /** How many of an experiment's trials must differ from every serial order before the test fails. */
 export const MIN_REPEATS = 3;
 
 /** An experiment that repeatedly produced an outcome that matches no serial order. */
-export interface Finding extends Comparison {
+export interface Finding extends TrialComparison {
   /** The serial runs that the experiment was compared with. */
   readonly specification: Specification;
-  readonly diagnosis: Diagnosis;
+  readonly diagnosis: Classification;
   readonly severity: Severity;
   /** The difference occurred in `repeats` out of `attempts` trials. */
   readonly repeats: number;
@@ -25,12 +25,12 @@ export interface Finding extends Comparison {
 }
 
 /** Groups trials by experiment, regardless of their repair time. */
-export function byExperiment(compared: readonly Comparison[]): readonly (readonly Comparison[])[] {
+export function byExperiment(compared: readonly TrialComparison[]): readonly (readonly TrialComparison[])[] {
   return [...groupBy(compared, ({ trial }) => canonicalText({ ...trial.experiment, repairMillis: 0 })).values()];
 }
 
 /** The finding that the trials of one experiment show, if any. */
-export function findingOf(all: readonly Comparison[], specification: Specification): Finding | undefined {
+export function findingOf(all: readonly TrialComparison[], specification: Specification): Finding | undefined {
   const alike = repeatedAmong(all);
   // Only the last repetition has source lines.
   const shown = alike.findLast(({ trial }) => trial.calls !== undefined);
@@ -58,13 +58,15 @@ export function findingOf(all: readonly Comparison[], specification: Specificati
  * The largest group of trials that differ in the same tables. Empty if background work repairs those tables. Warnings
  * count only if there is nothing worse.
  */
-export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[] {
+export function repeatedAmong(all: readonly TrialComparison[]): readonly TrialComparison[] {
   const different = all.filter((one) => isImmediate(one, all) && one.differences.length > 0);
   const worse = different.filter(({ warning }) => warning === undefined);
-  const groups = groupBy(worse.length > 0 ? worse : different, ({ differences }) => tablesOf(differences).join());
+  const groups = groupBy(worse.length > 0 ? worse : different, ({ differences }) =>
+    differingTables(differences).join(),
+  );
   const [alike = []] = [...groups.values()].sort((a, b) => b.length - a.length);
   // Rare background work may change unrelated tables meanwhile.
-  const damaged = tablesOf(
+  const damaged = differingTables(
     alike
       .slice(0, 1)
       .flatMap(({ differences, trial, serial }) => [...differences, ...trial.changes, ...serial.changes]),
@@ -76,15 +78,15 @@ export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[]
 }
 
 /** Whether repeated serial runs vary in every place where the trial differs, so the difference may be chance. */
-export function isRandom({ trial, differences }: Comparison, specification: Specification): boolean {
+export function isRandom({ trial, differences }: TrialComparison, specification: Specification): boolean {
   const varying = placesOf(serialVariation(trial, specification));
   return placesOf(differences).every((place) => varying.includes(place));
 }
 
 /** Whether repeated serial runs vary in every table where the trial differs, so more runs might match the trial. */
-export function mayBeRandom({ trial, differences }: Comparison, specification: Specification): boolean {
-  const varying = tablesOf(serialVariation(trial, specification));
-  return tablesOf(differences).every((table) => varying.includes(table));
+export function mayBeRandom({ trial, differences }: TrialComparison, specification: Specification): boolean {
+  const varying = differingTables(serialVariation(trial, specification));
+  return differingTables(differences).every((table) => varying.includes(table));
 }
 
 /** The differences between runs of one serial order, for the orders of a trial and for each of its requests alone. */
@@ -106,6 +108,6 @@ function serialVariation(trial: Trial, specification: Specification): readonly D
 }
 
 /** Whether a trial had no more repair time than its experiment's first trial. */
-function isImmediate({ trial }: Comparison, [first]: readonly Comparison[]): boolean {
+function isImmediate({ trial }: TrialComparison, [first]: readonly TrialComparison[]): boolean {
   return trial.experiment.repairMillis === first!.trial.experiment.repairMillis;
 }

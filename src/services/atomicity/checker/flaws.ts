@@ -4,15 +4,15 @@ import { isEffect, isPayment } from '../../../history/effects.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { Difference } from './differences.ts';
 import { isJob, isRequest } from './experiment.ts';
-import type { MaskedRow, Outcome } from './outcome.ts';
+import type { MaskedRow, TrialOutcome } from './outcome.ts';
 import { JOBS, jobStateOf, repliesOf, type RowChange, type Trial } from './trial.ts';
 
-export function brokenInvariantsIn({ invariants }: Outcome): readonly Difference[] {
+export function brokenInvariantsIn({ invariants }: TrialOutcome): readonly Difference[] {
   return invariants.map((row) => flawIn(row, 'broken-invariant'));
 }
 
 /** The jobs that their queue lists as failed. In a serial run, only a delay by the scheduler excuses that. */
-export function failedJobsIn({ actors }: Trial, { rows }: Outcome): readonly Difference[] {
+export function failedJobsIn({ actors }: Trial, { rows }: TrialOutcome): readonly Difference[] {
   if (actors.some((actor) => isJob(actor) && actor.wasDelayed)) return [];
   return rows.filter(({ change }) => isFailedJob(change)).map((row) => flawIn(row, 'failed-job'));
 }
@@ -29,7 +29,11 @@ export function isFailedJob(change: RowChange): boolean {
  *
  * @param singles the serial runs in which the request is sent once
  */
-export function repeatedEffectsIn(trial: Trial, { rows }: Outcome, singles: readonly Trial[]): readonly Difference[] {
+export function repeatedEffectsIn(
+  trial: Trial,
+  { rows }: TrialOutcome,
+  singles: readonly Trial[],
+): readonly Difference[] {
   if (trial.experiment.kind !== 'interruption' || repliesOf(trial).length < 2 || singles.length === 0) return [];
   const hasActed = trial.actors.some((actor) => isRequest(actor) && actor.outcome !== 'ok' && actor.hasEffects);
   const effects = rows.filter(({ change }) => isEffect(change.table));

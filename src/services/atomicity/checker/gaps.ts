@@ -1,15 +1,15 @@
 // Coverage gaps: reasons why a run without findings still does not demonstrate atomicity.
 import { covers } from './accept.ts';
-import type { Analysis, TestAnalysis } from './analysis.ts';
+import type { CopyAnalysis, TestAnalysis } from './analysis.ts';
 import { combinationsOf } from './combinations.ts';
 import { describeIdleOperations, describeUnraced } from './coverage.ts';
 import { placesOf } from './differences.ts';
 import { nameExperiment, operationsOf, type Experiment, waitMillisOf } from './experiment.ts';
 import { isRandom } from './findings.ts';
-import { knownAmong, partsOf } from './known-damage.ts';
+import { knownAmong, splitByField } from './known-damage.ts';
 import { type Cell, isTime } from './masks.ts';
 import type { MaskedRow } from './outcome.ts';
-import type { Comparison, Specification } from './specification.ts';
+import type { Specification, TrialComparison } from './specification.ts';
 import { repliesOf, type Trial } from './trial.ts';
 
 const HIDDEN_STATE = 'If the service keeps state in memory, disable that state or clear it in "reset"';
@@ -17,7 +17,7 @@ const ONE_THREAD =
   'the service handled one request at a time, so requests could not race. Give it more threads or connections, or set "count" to 2 and use pick()';
 
 /** A value that a serial order changed or returned. */
-export interface Place {
+export interface ChangedValue {
   readonly order: Experiment;
   readonly table: string;
   readonly column: string;
@@ -31,13 +31,13 @@ export function describeGaps({ copies }: TestAnalysis): readonly string[] {
   return [...(overlaps.length > 0 && !overlaps.includes(true) ? [ONE_THREAD] : []), ...new Set(copies.flatMap(gapsIn))];
 }
 
-function gapsIn(analysis: Analysis): readonly string[] {
+function gapsIn(analysis: CopyAnalysis): readonly string[] {
   const { limits, position, specification, accept } = analysis;
   if (limits === undefined)
     return [
       `the experiments did not finish${position ? ` ${position.phase} (${position.done} of ${position.total} done)` : ''}`,
     ];
-  const isOpen = (place: Place): boolean => !accept.some((entry) => !entry.operations && covers(entry, place));
+  const isOpen = (place: ChangedValue): boolean => !accept.some((entry) => !entry.operations && covers(entry, place));
   const varying = varyingPlaces(specification).filter(isOpen);
   const hidden = hiddenPlaces(specification).filter(isOpen);
   return [
@@ -57,7 +57,7 @@ function gapsIn(analysis: Analysis): readonly string[] {
   ];
 }
 
-export function whyVacuous({ compared, copies }: TestAnalysis): string | undefined {
+export function whyNothingTested({ compared, copies }: TestAnalysis): string | undefined {
   const { shard: _, ...scope } = copies[0]!.scope;
   const count = copies.flatMap((copy) => combinationsOf(copy.scope)).length;
   if (count === 0) return 'this shard has nothing to test; use fewer shards';
@@ -71,7 +71,7 @@ export function whyVacuous({ compared, copies }: TestAnalysis): string | undefin
   return 'no two requests that change or return data were raced';
 }
 
-function describeFailures({ scope, trials }: Analysis): readonly string[] {
+function describeFailures({ scope, trials }: CopyAnalysis): readonly string[] {
   const replies = [...trials.keys()].flatMap(repliesOf);
   const failing = scope.operations.flatMap((name) => {
     const own = replies.filter(({ operation }) => operation === name);
@@ -85,7 +85,7 @@ function describeFailures({ scope, trials }: Analysis): readonly string[] {
 }
 
 /** An operation that could never run serially has no specification, so it is not raced at all. */
-function describeUnordered({ trials, specification }: Analysis): readonly string[] {
+function describeUnordered({ trials, specification }: CopyAnalysis): readonly string[] {
   const interleaved = [...trials.keys()].flatMap(({ experiment, isInterleaved }) =>
     isInterleaved ? [experiment] : [],
   );
@@ -98,9 +98,9 @@ function describeUnordered({ trials, specification }: Analysis): readonly string
 }
 
 /** A replay checks whether a bug is fixed, so it must not pass just because the baseline accepts the bug. */
-function describeKnownCase({ scope, compared, baseline }: Analysis): readonly string[] {
-  const isKnown = ({ trial, accepted }: Comparison): boolean =>
-    knownAmong(accepted.flatMap(partsOf), trial, baseline).size > 0;
+function describeKnownCase({ scope, compared, baseline }: CopyAnalysis): readonly string[] {
+  const isKnown = ({ trial, accepted }: TrialComparison): boolean =>
+    knownAmong(accepted.flatMap(splitByField), trial, baseline).size > 0;
   const names = (scope.isCase ? compared.filter(isKnown) : []).map(({ trial }) => nameExperiment(trial.experiment));
   return names.map(
     (name) =>
@@ -120,7 +120,7 @@ function describeUnstable(specification: Specification): readonly string[] {
 }
 
 /** Reports unconfirmed differences. One that occurred only once is skipped, since a rare job may have caused it. */
-function describeUnconfirmed({ different, findings, specification }: Analysis): readonly string[] {
+function describeUnconfirmed({ different, findings, specification }: CopyAnalysis): readonly string[] {
   const reported = new Set(findings.flatMap(({ trial, warning }) => (warning ? [] : nameExperiment(trial.experiment))));
   return different.flatMap(([one, again]) => {
     const name = nameExperiment(one!.trial.experiment);
@@ -153,7 +153,7 @@ export function whyNotRepeatable(specification: Specification, order: Experiment
 }
 
 /** Columns whose numbers never repeat. Only large differences in them can be detected. */
-export function varyingPlaces(specification: Specification): readonly Place[] {
+export function varyingPlaces(specification: Specification): readonly ChangedValue[] {
   const places = specification.orders.flatMap((order) => {
     const { rows, replies } = specification.outcomeOf(specification.runsOf(order).at(-1)!);
     return placesIn(order, [...rows, ...replies.values()]);
@@ -163,7 +163,7 @@ export function varyingPlaces(specification: Specification): readonly Place[] {
 }
 
 /** The columns written by operations that return nothing and store only random-looking text, such as ciphertext. */
-export function hiddenPlaces(specification: Specification): readonly Place[] {
+export function hiddenPlaces(specification: Specification): readonly ChangedValue[] {
   return specification.orders.flatMap((order) => {
     const run = specification.runsOf(order).at(-1)!;
     const { rows } = specification.outcomeOf(run);
@@ -175,7 +175,7 @@ export function hiddenPlaces(specification: Specification): readonly Place[] {
       placesIn(order, [row]).filter(({ column, cell }) => !row.change.key.includes(column) && !isTime(cell)),
     );
     // Text with spaces contains words that can be compared. A fixed prefix, as in a hash, reveals nothing.
-    const isRandomText = ({ cell }: Place): boolean =>
+    const isRandomText = ({ cell }: ChangedValue): boolean =>
       cell.generated.some(({ kind }) => kind === 'text') && !/[ []/.test(cell.shape);
     const values = places.flatMap(({ cell }) => cell.generated.map(({ value }) => value));
     const hasReferences = new Set(values).size < values.length;
@@ -183,9 +183,9 @@ export function hiddenPlaces(specification: Specification): readonly Place[] {
   });
 }
 
-function placesIn(order: Experiment, rows: readonly MaskedRow[]): readonly Place[] {
+function placesIn(order: Experiment, rows: readonly MaskedRow[]): readonly ChangedValue[] {
   return rows.flatMap(({ change: { table }, cells }) =>
-    [...(cells ?? [])].map(([column, cell]): Place => ({ order, table, column, damage: 'wrong-value', cell })),
+    [...(cells ?? [])].map(([column, cell]): ChangedValue => ({ order, table, column, damage: 'wrong-value', cell })),
   );
 }
 

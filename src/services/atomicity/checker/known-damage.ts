@@ -8,7 +8,7 @@ import { isReplyTable } from './outcome.ts';
 import { repliesOf, type Trial } from './trial.ts';
 
 /** Splits a difference in a list by field, so that one known field does not hide the others. Lists of different lengths stay whole. */
-export function partsOf(difference: Difference): readonly Difference[] {
+export function splitByField(difference: Difference): readonly Difference[] {
   const { column, actual, expected } = difference;
   if (column === undefined) return [difference];
   const [ones, others] = [actual!.fieldsIn(column), expected!.fieldsIn(column)];
@@ -40,7 +40,7 @@ export function circumstancesOf(trial: Trial): Pick<KnownDifference, 'needsFault
  * baseline also counts as known, but only next to known damage: in the same row or, for a reply, the same trial. A
  * column that was intact when the baseline was written must stay intact.
  *
- * @param differences already split by `partsOf`
+ * @param differences already split by `splitByField`
  */
 export function knownAmong(
   differences: readonly Difference[],

@@ -1,8 +1,8 @@
 // Separates a value into the parts that must be equal, those that may be renamed, and those that may vary a little.
 import { compareCanonically } from '../../../history/canonical.ts';
 import { groupBy } from '../../../support/group-by.ts';
-import { distanceBetween, type Interval, isNow, nameTime, splitAtTimes, type Time } from './times.ts';
-import { endOf, extentOf, isNumber, isUuid, type Token, tokenize } from './tokens.ts';
+import { distanceBetween, isNow, nameTime, type NumberRange, splitAtTimes, type Timestamp } from './times.ts';
+import { extentOf, isNumber, isUuid, type TextToken, tokenEnd, tokenRunsOf } from './tokens.ts';
 import type { Trial } from './trial.ts';
 import { type Leaf, mapValue } from './values.ts';
 import { isSequenceValue, type PathVariation, type TokenKind, type Variation } from './variation.ts';
@@ -24,7 +24,7 @@ export interface Generated extends Placed {
 }
 
 /** A time or a varying quantity. */
-interface Measure extends Interval, Placed {
+interface Measure extends NumberRange, Placed {
   readonly kind: 'time' | 'measure';
   readonly text: string;
   /** How far apart two measures may be and still match. If undefined, their text must be identical. */
@@ -131,7 +131,7 @@ function maskLeaf(leaf: Leaf, path: string, { variation, trial, isOld, onShapes 
 }
 
 /** The current time can be recognized without a second run. */
-function measureTime(time: Time, { timeSpreadMillis = isNow(time) ? 0 : undefined }: PathVariation): Measure {
+function measureTime(time: Timestamp, { timeSpreadMillis = isNow(time) ? 0 : undefined }: PathVariation): Measure {
   return { ...time, kind: 'time', tolerance: timeSpreadMillis && SPREAD_FACTOR * timeSpreadMillis };
 }
 
@@ -142,26 +142,29 @@ function maskText(text: string, known: PathVariation, trial: Trial): readonly Pa
     parts.push(text.slice(done, start), generated);
     done = end;
   };
-  for (const run of tokenize(text)) {
+  for (const run of tokenRunsOf(text)) {
     const found = run.flatMap((token) => {
       const generated = recognize(token, known, trial);
       return generated === undefined ? [] : [{ token, generated }];
     });
     if (found.every(({ generated }) => generated.kind !== 'text')) {
-      for (const { token, generated } of found) replace([token.index, endOf(token)], generated);
+      for (const { token, generated } of found) replace([token.index, tokenEnd(token)], generated);
       continue;
     }
     const first = found[0]!.token;
     const last = found.at(-1)!.token;
-    const isShort = endOf(last) - first.index < MIN_UNIQUE_LENGTH;
+    const isShort = tokenEnd(last) - first.index < MIN_UNIQUE_LENGTH;
     const prefix = isShort ? (run[run.indexOf(first) - 1]?.text ?? '') : '';
-    replace(extentOf(text, run, first, last), { kind: 'text', value: prefix + text.slice(first.index, endOf(last)) });
+    replace(extentOf(text, run, first, last), {
+      kind: 'text',
+      value: prefix + text.slice(first.index, tokenEnd(last)),
+    });
   }
   return [...parts, text.slice(done)].filter((part) => part !== '');
 }
 
 function recognize(
-  { text, name }: Token,
+  { text, name }: TextToken,
   { constants, generated }: PathVariation,
   trial: Trial,
 ): Generated | undefined {

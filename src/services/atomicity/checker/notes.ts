@@ -2,16 +2,16 @@
 import { countOf } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { covers, nameEntry } from './accept.ts';
-import type { Analysis, TestAnalysis } from './analysis.ts';
+import type { CopyAnalysis, TestAnalysis } from './analysis.ts';
 import { byFinding, unusedAmong } from './baseline.ts';
 import { combinationsOf } from './combinations.ts';
-import { placesOf, tablesOf } from './differences.ts';
+import { differingTables, placesOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
 import { describeGaps } from './gaps.ts';
-import { knownAmong, partsOf } from './known-damage.ts';
-import type { Comparison } from './specification.ts';
+import { knownAmong, splitByField } from './known-damage.ts';
+import type { TrialComparison } from './specification.ts';
 
-export function notesOf(analysis: TestAnalysis): readonly string[] {
+export function analysisNotes(analysis: TestAnalysis): readonly string[] {
   const { accept, compared, copies } = analysis;
   const unused = unusedAmong(accept, analysis);
   const used = compared.flatMap(({ differences, exceptions }) => (differences.length === 0 ? exceptions : []));
@@ -39,7 +39,7 @@ function describeBaseline(analysis: TestAnalysis): readonly string[] {
   const known = byFinding(baseline?.entries ?? []);
   const fixed = [...known].flatMap(([name, entries]) => (entries.every((one) => unused.includes(one)) ? [name] : []));
   const spread = (analysis.causes.length > 0 ? [] : compared).flatMap(({ trial, accepted }) =>
-    [...knownAmong(accepted.flatMap(partsOf), trial, baseline)].flatMap(([one, entry]) =>
+    [...knownAmong(accepted.flatMap(splitByField), trial, baseline)].flatMap(([one, entry]) =>
       covers(entry, one) ? [] : [one],
     ),
   );
@@ -52,14 +52,14 @@ function describeBaseline(analysis: TestAnalysis): readonly string[] {
   ];
 }
 
-function describeUnrepeated({ findings, different, limits }: Analysis): readonly string[] {
-  const keyOf = ({ trial, warning }: Comparison): string => `${nameExperiment(trial.experiment)} ${warning?.name}`;
+function describeUnrepeated({ findings, different, limits }: CopyAnalysis): readonly string[] {
+  const keyOf = ({ trial, warning }: TrialComparison): string => `${nameExperiment(trial.experiment)} ${warning?.name}`;
   const reported = new Set(findings.map(keyOf));
   return (limits === undefined ? [] : different).flatMap(([one, again]) => {
     const name = nameExperiment(one!.trial.experiment);
     return again !== undefined || reported.has(keyOf(one!))
       ? []
-      : [`${name} in ${tablesOf(one!.differences).join(', ')}`];
+      : [`${name} in ${differingTables(one!.differences).join(', ')}`];
   });
 }
 

@@ -13,7 +13,7 @@ import {
 } from './experiment.ts';
 import { dataCallsOf, type FinishedActor, type Trial } from './trial.ts';
 
-export interface Candidate {
+export interface SerialCandidate {
   readonly order: Experiment;
   /** The names of the exceptions that allow this order. */
   readonly exceptions: readonly string[];
@@ -27,11 +27,14 @@ interface Part {
 }
 
 /** One way in which some actors can appear in an order. */
-interface Form extends Pick<Candidate, 'exceptions'> {
+interface Form extends Pick<SerialCandidate, 'exceptions'> {
   readonly parts: readonly Part[];
 }
 
-const known = { all: new WeakMap<Trial, readonly Candidate[]>(), writers: new WeakMap<Trial, readonly Candidate[]>() };
+const known = {
+  all: new WeakMap<Trial, readonly SerialCandidate[]>(),
+  writers: new WeakMap<Trial, readonly SerialCandidate[]>(),
+};
 
 /** The job kinds that the experiment does not list and that changed nothing in the trial. */
 export function idleJobsOf({ actors, experiment }: Trial): readonly string[] {
@@ -45,7 +48,7 @@ export function idleJobsOf({ actors, experiment }: Trial): readonly string[] {
  *
  * @param jobs with `writers`, idle jobs (see `idleJobsOf`) are left out of the orders and run whenever they are due
  */
-export function candidatesOf(trial: Trial, jobs: 'all' | 'writers' = 'all'): readonly Candidate[] {
+export function candidatesOf(trial: Trial, jobs: 'all' | 'writers' = 'all'): readonly SerialCandidate[] {
   if (known[jobs].has(trial)) return known[jobs].get(trial)!;
   const omitted = jobs === 'all' ? [] : idleJobsOf(trial);
   const positions = trial.actors.flatMap((actor, i) => (omitted.includes(kindOf(actor)) ? [] : [i]));
@@ -57,17 +60,17 @@ export function candidatesOf(trial: Trial, jobs: 'all' | 'writers' = 'all'): rea
         exceptions: [...new Set([...exceptions, ...own.exceptions])],
       })),
     );
-  const distinct = new Map<string, Candidate>();
+  const distinct = new Map<string, SerialCandidate>();
   for (const { parts, exceptions } of forms.toSorted((a, b) => a.exceptions.length - b.exceptions.length)) {
     const sequences = linearizations(parts);
     for (const order of [...sequences, ...sequences.map(withJobsAtOnce)].flatMap((one) => ordersFor(trial, one)))
-      if (!distinct.has(keyOf(order))) distinct.set(keyOf(order), { order, exceptions });
+      if (!distinct.has(orderKey(order))) distinct.set(orderKey(order), { order, exceptions });
   }
   return known[jobs].set(trial, [...distinct.values()]).get(trial)!;
 }
 
 /** Returns a map key that identifies a serial order. */
-export function keyOf({ actors, steps, repairMillis = 0, isCold, branches }: Experiment): string {
+export function orderKey({ actors, steps, repairMillis = 0, isCold, branches }: Experiment): string {
   // The rounds of a poller are interchangeable.
   const names = actors.map((actor) => (isJob(actor) && actor.isPoller ? actor.job : actor));
   return canonicalText([names, steps, repairMillis, isCold === true, branches === 'reversed']);

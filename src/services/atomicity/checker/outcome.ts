@@ -3,7 +3,7 @@ import { canonicalText, sameValue } from '../../../history/canonical.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { type Cell, type Generated, mask, type MaskOptions, showCell } from './masks.ts';
 import { repliesOf, type Reply, type Row, type RowChange, type Trial } from './trial.ts';
-import { columnsOf, leavesIn } from './values.ts';
+import { flattenRow, leavesIn } from './values.ts';
 import { MIN_VARIANTS, type Variation } from './variation.ts';
 
 const REPLY = 'reply:';
@@ -27,7 +27,7 @@ export interface MaskedRow {
   show(cell: Cell): string;
 }
 
-export interface Outcome {
+export interface TrialOutcome {
   readonly rows: readonly MaskedRow[];
   readonly replies: ReadonlyMap<Reply, MaskedRow>;
   /** The broken invariants, as rows of the tables `invariant:NAME` with the column `message`. */
@@ -53,13 +53,13 @@ function rowOf({ operation, outcome, status, body }: Reply): RowChange {
   };
 }
 
-export function outcomeOf(options: MaskOptions): Outcome {
+export function outcomeOf(options: MaskOptions): TrialOutcome {
   const { trial } = options;
   const numbers = new Map<string, number>();
   const numberOf = ({ value }: Generated): number => numbers.get(value) ?? numbers.set(value, numbers.size + 1).size;
   const maskRow = (change: RowChange, identity: string | undefined): MaskedRow => {
-    const before = columnsOf(change.before ?? unsetColumns(change), trial);
-    const after = columnsOf(change.after ?? {}, trial);
+    const before = flattenRow(change.before ?? unsetColumns(change), trial);
+    const after = flattenRow(change.after ?? {}, trial);
     const columns = [...new Set([...before.keys(), ...after.keys()])];
     const cellOf = (column: string, isOld: boolean): Cell =>
       mask((isOld ? before : after).get(column), `${change.table}.${column}`, { ...options, isOld });

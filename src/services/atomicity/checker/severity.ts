@@ -1,10 +1,10 @@
 // Rates the severity of a finding from its evidence alone, without guessing what a table's name means.
 import { isEffect } from '../../../history/effects.ts';
-import type { Diagnosis } from './classify.ts';
+import type { Classification } from './classify.ts';
 import { type Difference, inData, isInTimestamp, rowOf } from './differences.ts';
 import { isJob, isRequest, ordersAlone } from './experiment.ts';
 import { isReplyTable, type MaskedRow } from './outcome.ts';
-import type { Comparison, Specification } from './specification.ts';
+import type { Specification, TrialComparison } from './specification.ts';
 import { FINISHED_JOBS, JOBS, jobStateOf, repliesOf, type Reply, type Trial } from './trial.ts';
 
 /** The classes of findings, the worst first. */
@@ -12,7 +12,11 @@ export const SEVERITIES = ['lost or repeated', 'wrong data', 'error', 'leftover'
 
 export type Severity = (typeof SEVERITIES)[number];
 
-export function severityOf(comparison: Comparison, { kind }: Diagnosis, specification: Specification): Severity {
+export function severityOf(
+  comparison: TrialComparison,
+  { kind }: Classification,
+  specification: Specification,
+): Severity {
   const { trial, differences } = comparison;
   if (kind === 'lost-write' && trial.changes.length === 0) return 'lost or repeated';
   if (differences.some(({ damage }) => damage === 'repeated-effect')) return 'lost or repeated';
@@ -39,7 +43,7 @@ export function severityOf(comparison: Comparison, { kind }: Diagnosis, specific
  * If all requests of a race changed data, although one of them fails in every serial order, returns that failure for
  * each order. Otherwise, returns none.
  */
-export function missingRefusalsOf({ trial }: Comparison, specification: Specification): readonly Reply[] {
+export function missingRefusalsOf({ trial }: TrialComparison, specification: Specification): readonly Reply[] {
   const requests = trial.actors.filter(isRequest);
   if (trial.experiment.kind !== 'race' || !requests.every(({ outcome, hasWritten }) => outcome === 'ok' && hasWritten))
     return [];
@@ -59,7 +63,7 @@ function writeDifferentData({ experiment }: Trial, specification: Specification)
  * Whether a difference is minor: a timestamp, a new row that no query reads and no reply mentions, or a new row that
  * the other request would have deleted along with its parent row.
  */
-function isMinor(difference: Difference, { trial }: Comparison, specification: Specification): boolean {
+function isMinor(difference: Difference, { trial }: TrialComparison, specification: Specification): boolean {
   const { table, damage, actual } = difference;
   if (damage === 'broken-invariant') return false;
   if (isInTimestamp(difference)) return true;

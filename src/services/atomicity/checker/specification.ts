@@ -5,15 +5,15 @@ import { compareRows, type Difference, isInTimestamp, rowOf } from './difference
 import { cachesIn, exceptionFor, type ServiceFacts } from './exceptions.ts';
 import { type Experiment, inOrder, kindOf, waitMillisOf } from './experiment.ts';
 import { brokenInvariantsIn, failedJobsIn, repeatedEffectsIn } from './flaws.ts';
-import { knownAmong, partsOf } from './known-damage.ts';
-import { type Candidate, candidatesOf, idleJobsOf, keyOf } from './orders.ts';
-import { isReplyTable, learnShapes, learnValues, type MaskedRow, type Outcome, outcomeOf } from './outcome.ts';
+import { knownAmong, splitByField } from './known-damage.ts';
+import { candidatesOf, idleJobsOf, orderKey, type SerialCandidate } from './orders.ts';
+import { isReplyTable, learnShapes, learnValues, type MaskedRow, outcomeOf, type TrialOutcome } from './outcome.ts';
 import { repliesOf, type Reply, type Trial } from './trial.ts';
 import { Variation } from './variation.ts';
 import { type Warning, WARNINGS } from './warnings.ts';
 
 /** The result of comparing a trial with the closest serial run. */
-export interface Comparison {
+export interface TrialComparison {
   readonly trial: Trial;
   readonly serial: Trial;
   /** Empty if the serial run explains the trial. */
@@ -49,7 +49,7 @@ export class Specification implements ServiceFacts {
   readonly #accepted: Accepted;
   readonly #runs = new Map<string, readonly Trial[]>();
   /** Two caches, cleared whenever a run reveals more about which values vary. */
-  #outcomes = new WeakMap<Trial, Outcome>();
+  #outcomes = new WeakMap<Trial, TrialOutcome>();
   #variants = new WeakMap<readonly Trial[], readonly (readonly Trial[])[]>();
 
   constructor(accepted: Accepted, tablesChangedWhileIdle: readonly string[]) {
@@ -72,9 +72,9 @@ export class Specification implements ServiceFacts {
   add(run: Trial): void {
     const { experiment: order } = run;
     if (order.kind !== 'serial') return;
-    if (run.isInterleaved) return void this.#interleaved.add(keyOf(order));
+    if (run.isInterleaved) return void this.#interleaved.add(orderKey(order));
     const earlier = this.runsOf(order);
-    this.#runs.set(keyOf(order), [...earlier, run]);
+    this.#runs.set(orderKey(order), [...earlier, run]);
     learnValues(this.variation, run, earlier);
     if (earlier.length > 0) this.#forget();
     if (order.repairMillis !== undefined) return;
@@ -92,7 +92,7 @@ export class Specification implements ServiceFacts {
   runsOf(order: Experiment): readonly Trial[] {
     return order.actors.length === 0 && order.repairMillis === undefined
       ? [NO_REQUEST, NO_REQUEST]
-      : (this.#runs.get(keyOf(order)) ?? []);
+      : (this.#runs.get(orderKey(order)) ?? []);
   }
 
   /** The runs of a serial order, grouped by their outcome. The latest run and its group come first. */
@@ -117,7 +117,7 @@ export class Specification implements ServiceFacts {
 
   /** Whether the service proved unable to run the actors in this order, for example over a shared connection. */
   isImpossible(order: Experiment): boolean {
-    return this.#interleaved.has(keyOf(order)) && this.runsOf(order).length === 0;
+    return this.#interleaved.has(orderKey(order)) && this.runsOf(order).length === 0;
   }
 
   /** The serial orders that could explain a trial, the likeliest first. */
@@ -126,8 +126,8 @@ export class Specification implements ServiceFacts {
   }
 
   /** Returns the closest match among the trial's serial orders, or undefined if none of them has been run. */
-  compare(trial: Trial): Comparison | undefined {
-    const comparisons: Comparison[] = [];
+  compare(trial: Trial): TrialComparison | undefined {
+    const comparisons: TrialComparison[] = [];
     for (const { order, exceptions } of this.#candidatesOf(trial))
       for (const [run] of this.variantsOf(order).toSorted((a, b) => b.length - a.length)) {
         const own = this.compareWith(trial, run!);
@@ -147,7 +147,7 @@ export class Specification implements ServiceFacts {
   }
 
   /** Checks a serial run. Its differences are the flaws that need no other run to show them. */
-  judge(run: Trial): Comparison {
+  judge(run: Trial): TrialComparison {
     const outcome = this.outcomeOf(run);
     const flaws = [...brokenInvariantsIn(outcome), ...failedJobsIn(run, outcome)];
     const differences = this.#unacceptedAmong(flaws, run, []);
@@ -160,7 +160,7 @@ export class Specification implements ServiceFacts {
     };
   }
 
-  compareWith(trial: Trial, serial: Trial): Comparison {
+  compareWith(trial: Trial, serial: Trial): TrialComparison {
     const own = this.outcomeOf(trial);
     const other = this.outcomeOf(serial);
     const context = { trial, serial, outcome: own, service: this };
@@ -188,7 +188,7 @@ export class Specification implements ServiceFacts {
     return compareRows(this.outcomeOf(one).rows, this.outcomeOf(other).rows);
   }
 
-  outcomeOf(trial: Trial): Outcome {
+  outcomeOf(trial: Trial): TrialOutcome {
     if (!this.#outcomes.has(trial)) this.#outcomes.set(trial, outcomeOf({ variation: this.variation, trial }));
     return this.#outcomes.get(trial)!;
   }
@@ -197,7 +197,7 @@ export class Specification implements ServiceFacts {
   #unacceptedAmong(some: readonly Difference[], trial: Trial, replies: readonly Difference[]): readonly Difference[] {
     const { accept, baseline } = this.#accepted;
     const entries = accept.filter((entry) => appliesTo(entry, trial.experiment));
-    const parts = some.map((one) => (baseline?.entries.length ? partsOf(one) : [one]));
+    const parts = some.map((one) => (baseline?.entries.length ? splitByField(one) : [one]));
     const known = knownAmong([...parts.flat(), ...replies], trial, baseline);
     return some.filter(
       (one, i) => !parts[i]!.every((part) => known.has(part)) && !entries.some((entry) => covers(entry, one)),
@@ -219,10 +219,10 @@ export class Specification implements ServiceFacts {
   }
 
   /** Jobs multiply the number of orders, so idle jobs are only reordered if they turn out to write in some order. */
-  #candidatesOf(trial: Trial): readonly Candidate[] {
+  #candidatesOf(trial: Trial): readonly SerialCandidate[] {
     const idle = idleJobsOf(trial);
     const few = candidatesOf(trial, 'writers');
-    const mayWrite = ({ order }: Candidate): boolean =>
+    const mayWrite = ({ order }: SerialCandidate): boolean =>
       this.runsOf(order).some(({ actors }) => actors.some((one) => one.hasWritten && idle.includes(kindOf(one))));
     return idle.length > 0 && few.some(mayWrite) ? [...few, ...candidatesOf(trial)] : few;
   }
@@ -252,7 +252,7 @@ interface PairedReplies {
 }
 
 /** Pairs a trial's replies with a serial run's replies. */
-function pairReplies(trial: Trial, own: Outcome, serial: Outcome): PairedReplies {
+function pairReplies(trial: Trial, own: TrialOutcome, serial: TrialOutcome): PairedReplies {
   const paired = { differences: [] as Difference[], actual: [] as MaskedRow[], expected: [] as MaskedRow[] };
   const { kind } = trial.experiment;
   const others = [...serial.replies];

@@ -4,13 +4,13 @@ import type { Trial } from './trial.ts';
 export type Period = Pick<Trial, 'startMillis' | 'endMillis'>;
 
 /** A range of numbers, including both ends. */
-export interface Interval {
+export interface NumberRange {
   readonly low: number;
   readonly high: number;
 }
 
 /** A timestamp, with the range of offsets from "now" (in milliseconds) that it could have had when computed. */
-export interface Time extends Interval {
+export interface Timestamp extends NumberRange {
   readonly text: string;
 }
 
@@ -33,8 +33,8 @@ const FORMATS = [
 const TIME = new RegExp(String.raw`(?<!\d|\d\.)(?:${FORMATS.join('|')})(?!\d)`, 'g');
 
 /** Splits a text into its times and the parts between them. A time without a zone is taken as UTC. */
-export function splitAtTimes(text: string, period: Period): readonly (string | Time)[] {
-  const parts: (string | Time)[] = [];
+export function splitAtTimes(text: string, period: Period): readonly (string | Timestamp)[] {
+  const parts: (string | Timestamp)[] = [];
   let end = 0;
   for (const { 0: found, index, groups } of text.matchAll(TIME)) {
     const millis = millisOf(groups!, period);
@@ -63,16 +63,16 @@ function millisOf(groups: Readonly<Record<string, string | undefined>>, { startM
 }
 
 /** The gap between two intervals, or 0 if they overlap. */
-export function distanceBetween(one: Interval, other: Interval): number {
+export function distanceBetween(one: NumberRange, other: NumberRange): number {
   return Math.max(0, one.low - other.high, other.low - one.high);
 }
 
-export function isNow({ low, high }: Interval): boolean {
+export function isNow({ low, high }: NumberRange): boolean {
   return low <= 0 && high >= 0;
 }
 
 /** Formats a time as `<now>` or `<now + 2 h>`, using the roundest offset that fits. Past times are shown as is. */
-export function nameTime(time: Time): string {
+export function nameTime(time: Timestamp): string {
   if (isNow(time)) return '<now>';
   if (time.high < 0) return time.text;
   const [name, unit] = UNITS.find(([, millis]) => Math.floor(time.high / millis) * millis >= time.low)!;

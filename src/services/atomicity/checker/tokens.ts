@@ -9,7 +9,7 @@ const JOINERS = new RegExp(`^${JOINER.source}+$`);
 const NUMBER = /^-?\d+(\.\d+)?(e[+-]?\d+)?$/;
 
 /** A word, a number or a UUID. */
-export interface Token {
+export interface TextToken {
   readonly text: string;
   readonly index: number;
   /**
@@ -20,12 +20,12 @@ export interface Token {
 }
 
 /** The tokens of a text, grouped into runs that could together be one random value. */
-export function tokenize(text: string): readonly (readonly Token[])[] {
+export function tokenRunsOf(text: string): readonly (readonly TextToken[])[] {
   if (isNumber(text)) return [[{ text, index: 0, name: text }]];
-  const runs: Token[][] = [];
-  let previous: Token | undefined;
+  const runs: TextToken[][] = [];
+  let previous: TextToken | undefined;
   for (const { 0: found, index } of text.matchAll(TOKEN)) {
-    if (previous === undefined || !JOINERS.test(text.slice(endOf(previous), index))) runs.push([]);
+    if (previous === undefined || !JOINERS.test(text.slice(tokenEnd(previous), index))) runs.push([]);
     const context = isNumber(found) && previous !== undefined && !/\d/.test(previous.text) ? `${previous.text} ` : '';
     previous = { text: found, index, name: context + found };
     runs.at(-1)!.push(previous);
@@ -33,14 +33,19 @@ export function tokenize(text: string): readonly (readonly Token[])[] {
   return runs;
 }
 
-export function endOf({ index, text }: Token): number {
+export function tokenEnd({ index, text }: TextToken): number {
   return index + text.length;
 }
 
 /** The character range of a random value from `first` to `last`, including any punctuation that may belong to it. */
-export function extentOf(text: string, run: readonly Token[], first: Token, last: Token): readonly [number, number] {
+export function extentOf(
+  text: string,
+  run: readonly TextToken[],
+  first: TextToken,
+  last: TextToken,
+): readonly [number, number] {
   let start = first.index;
-  let end = endOf(last);
+  let end = tokenEnd(last);
   while (JOINER.test(text.charAt(start - 1))) start--;
   while (JOINER.test(text.charAt(end))) end++;
   // Leave one separator between the random value and any constant token next to it.

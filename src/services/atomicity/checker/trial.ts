@@ -1,7 +1,7 @@
 // Experiment results as recorded in the history. All of this is plain data.
 import type { Shard } from '../../../support/shard.ts';
-import type { Call, CallReply, Exchange } from '../../definition/calls/call.ts';
-import { type CallPoint, type Experiment, isRequest, type Job, type Request } from './experiment.ts';
+import type { CallReply, Exchange, ServiceCall } from '../../definition/calls/call.ts';
+import { type CallPoint, type Experiment, isRequest, type Job, type RequestActor } from './experiment.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 
@@ -28,7 +28,7 @@ export function jobStateOf({ before, after }: RowChange): unknown {
 }
 
 /** How a request ended. */
-export interface Reply extends Request {
+export interface Reply extends RequestActor {
   /** `refused` means a 4xx status or a thrown `Refused`. */
   readonly outcome: 'ok' | 'refused' | 'error' | 'timeout';
   /** The HTTP status of the error that the operation threw, or of the `Response` that it returned. */
@@ -40,7 +40,7 @@ export interface Reply extends Request {
 }
 
 /** The data calls of one actor that use the same tables. Names are in lower case, and `*` stands for any table. */
-export interface Access {
+export interface TableAccess {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
   readonly count: number;
@@ -54,7 +54,7 @@ export interface Activity {
   readonly readyTurn?: number;
   /** The turn after which the actor was first preempted. */
   readonly heldTurn?: number;
-  readonly accesses: readonly Access[];
+  readonly accesses: readonly TableAccess[];
   /** Whether the actor changed data or recorded an effect. */
   readonly hasWritten: boolean;
   /** Set if the actor recorded an effect, or made another node record one. */
@@ -70,7 +70,7 @@ export interface Activity {
 export type FinishedActor = (Reply & Activity) | (Job & Activity);
 
 /** A call in a trial. */
-export interface TrialCall extends Call, CallPoint {
+export interface TrialCall extends ServiceCall, CallPoint {
   /** The turn in which the call was released. */
   readonly turn: number;
   /** The index of its sender in `actors`. */
@@ -108,7 +108,7 @@ export interface Trial {
 }
 
 /** The value of the observation `FIRST_TRIAL`, which precedes all trials. */
-export interface Scope {
+export interface TestScope {
   /** The operations that are tested. */
   readonly operations: readonly string[];
   /** The test's remaining operations, which were not selected. */
@@ -130,7 +130,7 @@ export interface Scope {
 }
 
 /** The value of the observation `LAST_TRIAL`, which follows all trials. */
-export interface Limits {
+export interface TrialLimits {
   /** Coverage gaps that prevent the test from passing. */
   readonly gaps: readonly string[];
   /** The parts of the service that no trial covered. */

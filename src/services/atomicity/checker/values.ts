@@ -57,7 +57,7 @@ export function leavesIn(
 }
 
 /** Flattens a row, so that each object field becomes a column such as `settings.theme`. Empty objects stay values. */
-export function columnsOf(row: Row, trial: Trial): ReadonlyMap<string, unknown> {
+export function flattenRow(row: Row, trial: Trial): ReadonlyMap<string, unknown> {
   const columns = new Map<string, unknown>();
   const add = (name: string, given: unknown): void => {
     const value = parseIfJson(given);

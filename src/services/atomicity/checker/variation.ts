@@ -1,8 +1,8 @@
 import { groupBy } from '../../../support/group-by.ts';
-import { distanceBetween, splitAtTimes, type Time } from './times.ts';
-import { isNumber, isUuid, type Token, tokenize } from './tokens.ts';
+import { distanceBetween, splitAtTimes, type Timestamp } from './times.ts';
+import { isNumber, isUuid, type TextToken, tokenRunsOf } from './tokens.ts';
 import type { Row, RowChange, Trial } from './trial.ts';
-import { columnsOf, leavesIn } from './values.ts';
+import { flattenRow, leavesIn } from './values.ts';
 
 /**
  * `id` comes from a database sequence, and `number` is any other numeric id. `text` is any other token, such as a
@@ -33,8 +33,8 @@ const LONG_INTEGER = /^-?\d{9,}$/;
 
 /** The values of one run at one path. */
 interface Sample {
-  readonly tokens: (Token & { readonly kind: TokenKind })[];
-  readonly times: Time[];
+  readonly tokens: (TextToken & { readonly kind: TokenKind })[];
+  readonly times: Timestamp[];
 }
 
 type Samples = ReadonlyMap<string, Sample>;
@@ -78,7 +78,7 @@ function learnTokens({ constants, generated }: PathVariation, one: Sample, other
 }
 
 function learnTimes(variation: PathVariation, one: Sample, other: Sample): void {
-  const onlyIn = (own: Sample, rest: Sample): readonly Time[] => {
+  const onlyIn = (own: Sample, rest: Sample): readonly Timestamp[] => {
     const texts = new Set(rest.times.map(({ text }) => text));
     return own.times.filter(({ text }) => !texts.has(text)).sort((a, b) => a.low - b.low);
   };
@@ -110,7 +110,7 @@ function samplesOf(run: Trial, rows: readonly RowChange[]): Samples {
     }),
   );
   const ids = new Set(leaves.flatMap(({ text, isId }) => (isId ? [text] : [])));
-  const kindOf = ({ text }: Token, whole: string): TokenKind => {
+  const kindOf = ({ text }: TextToken, whole: string): TokenKind => {
     if (isSequenceValue(text, run)) return 'id';
     if (!isNumber(whole)) return isUuid(text) ? 'uuid' : 'text';
     return ids.has(text) || LONG_INTEGER.test(text) ? 'number' : 'quantity';
@@ -121,14 +121,14 @@ function samplesOf(run: Trial, rows: readonly RowChange[]): Samples {
     for (const { text } of own)
       for (const part of splitAtTimes(text, run))
         if (typeof part !== 'string') sample.times.push(part);
-        else for (const token of tokenize(part).flat()) sample.tokens.push({ ...token, kind: kindOf(token, text) });
+        else for (const token of tokenRunsOf(part).flat()) sample.tokens.push({ ...token, kind: kindOf(token, text) });
     samples.set(path, sample);
   }
   return samples;
 }
 
 function leavesOf(row: Row, table: string, trial: Trial): readonly { readonly path: string; readonly text: string }[] {
-  return [...columnsOf(row, trial)]
+  return [...flattenRow(row, trial)]
     .flatMap(([column, content]) => leavesIn(content, `${table}.${column}`, trial))
     .flatMap(({ path, value }) =>
       value === null || typeof value === 'boolean' ? [] : [{ path, text: String(value) }],

@@ -5,14 +5,14 @@ import { CallLog, checksOldValue, includes, isDenied } from './call-log.ts';
 import { type Difference, inData } from './differences.ts';
 import { isVagueRefusal, type ServiceFacts } from './exceptions.ts';
 import { faultOf, isJob, isRequest } from './experiment.ts';
-import { cellAfter, type MaskedRow, type Outcome } from './outcome.ts';
+import { cellAfter, type MaskedRow, type TrialOutcome } from './outcome.ts';
 import {
-  type Access,
   type FinishedActor,
   isGet,
   JOBS,
   type Reply,
   type RowChange,
+  type TableAccess,
   type Trial,
   type TrialCall,
 } from './trial.ts';
@@ -30,7 +30,7 @@ interface Mismatch {
 /** See `Specification`. */
 interface SerialRuns extends ServiceFacts {
   readonly plainRuns: readonly Trial[];
-  outcomeOf(trial: Trial): Outcome;
+  outcomeOf(trial: Trial): TrialOutcome;
   compare(trial: Trial): Mismatch | undefined;
 }
 
@@ -99,7 +99,7 @@ function isUnsentMessage({ trial, serial, differences }: Mismatch): boolean {
 }
 
 /** The writes of an actor, other than to a job queue. */
-function storeWritesOf(actor: FinishedActor | undefined): readonly Access[] {
+function storeWritesOf(actor: FinishedActor | undefined): readonly TableAccess[] {
   return (
     actor?.accesses.filter(({ writes }) => writes.length > 0 && !writes.some((table) => table.startsWith(JOBS))) ?? []
   );

@@ -1,4 +1,4 @@
-import type { Call } from '../../definition/calls/call.ts';
+import type { ServiceCall } from '../../definition/calls/call.ts';
 import type { Footprint } from '../../definition/nodes/capabilities.ts';
 import type { CallPoint } from '../checker/experiment.ts';
 import type { TrialCall } from '../checker/trial.ts';
@@ -6,7 +6,7 @@ import type { TrialCall } from '../checker/trial.ts';
 /** A read, write or commit, with all the tables that it may touch. */
 export type DataCall = Omit<TrialCall, 'actor'> & Footprint;
 
-export function usesData({ kind }: Pick<Call, 'kind'>): boolean {
+export function usesData({ kind }: Pick<ServiceCall, 'kind'>): boolean {
   return kind === 'read' || kind === 'write';
 }
 
@@ -29,6 +29,6 @@ export function isSamePoint(one: CallPoint, other: CallPoint): boolean {
   return one.name === other.name && one.occurrence === other.occurrence;
 }
 
-export function pointOf({ name, occurrence }: CallPoint): CallPoint {
+export function callPointOf({ name, occurrence }: CallPoint): CallPoint {
   return { name, occurrence };
 }

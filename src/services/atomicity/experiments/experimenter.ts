@@ -1,7 +1,7 @@
 import { groupByCause } from '../checker/causes.ts';
 import { classify } from '../checker/classify.ts';
 import { combinationsIn, coveredBy } from '../checker/combinations.ts';
-import { summarize } from '../checker/describe.ts';
+import { summarizeFinding } from '../checker/describe.ts';
 import type { Difference } from '../checker/differences.ts';
 import {
   type Actor,
@@ -19,17 +19,17 @@ import {
 import { type Finding, findingOf, mayBeRandom, MIN_REPEATS, repeatedAmong } from '../checker/findings.ts';
 import { isFailedJob } from '../checker/flaws.ts';
 import { whyNotRepeatable } from '../checker/gaps.ts';
-import { keyOf } from '../checker/orders.ts';
+import { orderKey } from '../checker/orders.ts';
 import { cellAfter } from '../checker/outcome.ts';
-import { type Comparison, Specification } from '../checker/specification.ts';
-import { EXPERIMENTER, isComparable, jobStateOf, type Scope, type Trial, TRIAL } from '../checker/trial.ts';
+import { Specification, type TrialComparison } from '../checker/specification.ts';
+import { EXPERIMENTER, isComparable, jobStateOf, type TestScope, type Trial, TRIAL } from '../checker/trial.ts';
 import { withRefusals } from '../checker/warnings.ts';
 import type { Scheduler } from '../scheduler/scheduler.ts';
 import { runTrial, type TrialResult } from '../scheduler/trial-run.ts';
 import type { RacePair } from '../search/race-pairs.ts';
 import { overlap } from './conflicts.ts';
 import type { DataCall } from './data-call.ts';
-import { Progress } from './progress.ts';
+import { ExperimentProgress } from './progress.ts';
 import { Safeguards } from './safeguards.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { PAUSE_MILLIS, TICK_MILLIS } from './timing.ts';
@@ -54,7 +54,7 @@ export class Experimenter {
   readonly untested: Set<string> = new Set();
   /** The calls of all serial runs, each as its name with the kind of its actor. */
   readonly serialCalls: Set<string> = new Set();
-  readonly progress: Progress;
+  readonly progress: ExperimentProgress;
   /** The number of races and interruptions so far, excluding serial runs and repeats. */
   experimentCount = 0;
   /** See `Limits.skipped`. */
@@ -68,13 +68,13 @@ export class Experimenter {
   /** Races that matched no serial order, even if only in accepted ways. Keyed by operations and subject kinds. */
   readonly #differing = new Set<string>();
 
-  constructor(scheduler: Scheduler, scope: Scope) {
+  constructor(scheduler: Scheduler, scope: TestScope) {
     this.scheduler = scheduler;
     this.service = scheduler.service;
     const accepted = this.service.test.workload.atomic!;
     this.specification = new Specification(accepted, scope.tablesChangedWhileIdle);
     this.safeguards = new Safeguards(this.service);
-    this.progress = new Progress(this.service.environment);
+    this.progress = new ExperimentProgress(this.service.environment);
     // For pairs that this copy does not test, rely on the baseline to know which ones would have differed.
     const isOwn = coveredBy([scope]);
     for (const { operations: names, needsFault } of accepted.baseline?.entries ?? [])
@@ -91,15 +91,15 @@ export class Experimenter {
     // Keep a single operation's calls, since they show what its interrupted jobs should have done.
     else this.#record(result.trial, operationsOf(order).length === 1 && result.trial.actors.some(isJob));
     if (!order.isCold && !order.repairMillis && waitMillisOf(order) === 0 && order.steps.every(({ until }) => !until))
-      this.#unexplored.set(keyOf(order), { names: operationsOf(order), result });
-    this.#latest.set(keyOf(order), result);
+      this.#unexplored.set(orderKey(order), { names: operationsOf(order), result });
+    this.#latest.set(orderKey(order), result);
     for (const { actor, calls } of result.runs) for (const call of calls) this.serialCalls.add(nameCall(actor, call));
     return result;
   }
 
   /** Returns a serial order's latest run, running it first if necessary. */
   async observe(order: Experiment): Promise<TrialResult> {
-    return this.#latest.get(keyOf(order)) ?? this.runOrder(order);
+    return this.#latest.get(orderKey(order)) ?? this.runOrder(order);
   }
 
   /** Removes and returns a serial run that has not been searched for races, if its operations are wanted. */
@@ -171,13 +171,14 @@ export class Experimenter {
   }
 
   /** Repeats an experiment, and then its nearest serial order, in case the service has changed meanwhile. */
-  async #confirm(first: Comparison): Promise<void> {
+  async #confirm(first: TrialComparison): Promise<void> {
     const { specification, service } = this;
     const { experiment } = first.trial;
     const orders = specification.ordersOf(first.trial).filter(({ actors }) => actors.length > 0);
     if (!orders.every((order) => specification.repeats(order))) return;
     const trials = [first.trial];
-    const compared = (): readonly Comparison[] => trials.filter(isComparable).map((one) => specification.compare(one)!);
+    const compared = (): readonly TrialComparison[] =>
+      trials.filter(isComparable).map((one) => specification.compare(one)!);
     const repeats = (): number => repeatedAmong(compared()).length;
     const repeat = async (again: Experiment): Promise<void> => {
       trials.push((await this.#run(again)).trial);
@@ -195,7 +196,7 @@ export class Experimenter {
     if (repeats() < 2) return;
     const mayBeChance = (): boolean =>
       attempts > MIN_REPEATS || first.differences.every(isReordering) || mayBeRandom(first, specification);
-    const nearest = orders.find((order) => keyOf(order) === keyOf(first.serial.experiment)) ?? orders[0];
+    const nearest = orders.find((order) => orderKey(order) === orderKey(first.serial.experiment)) ?? orders[0];
     if (nearest !== undefined) await this.runOrder(nearest);
     const hasChanged = nearest !== undefined && specification.variantsOf(nearest).length > 1;
     for (let runs = 2; runs < MAX_RANDOM_RUNS && repeats() > 0 && (mayBeChance() || (hasChanged && runs === 2)); runs++)
@@ -207,7 +208,7 @@ export class Experimenter {
   }
 
   /** Gives background work time to repair a flawed serial run. Both are recorded together, in case the user interrupts. */
-  async #confirmFlaw(first: Comparison): Promise<void> {
+  async #confirmFlaw(first: TrialComparison): Promise<void> {
     const { specification } = this;
     const { experiment } = first.trial;
     const isFirst = specification.runsOf(experiment).every((run) => specification.judge(run).differences.length === 0);
@@ -229,11 +230,12 @@ export class Experimenter {
     if (finding === undefined || finding.warning !== undefined) return;
     const causes = groupByCause(this.findings).length;
     this.findings.push(finding);
-    if (groupByCause(this.findings).length > causes) this.service.environment.progress(`found ${summarize(finding)}`);
+    if (groupByCause(this.findings).length > causes)
+      this.service.environment.progress(`found ${summarizeFinding(finding)}`);
   }
 
   /** Runs serial orders until one explains the trial: new orders first, then repeats to learn what varies. */
-  async #compareAndRecord(trial: Trial, mayRepeat = true): Promise<Comparison | undefined> {
+  async #compareAndRecord(trial: Trial, mayRepeat = true): Promise<TrialComparison | undefined> {
     const ordersOf = (): readonly Experiment[] => (isComparable(trial) ? this.specification.ordersOf(trial) : []);
     let comparison = isComparable(trial) ? this.specification.compare(trial) : undefined;
     for (const step of mayRepeat ? (['observe', 'stabilize'] as const) : (['observe'] as const)) {
@@ -255,7 +257,7 @@ export class Experimenter {
   }
 
   /** In random text, every word is masked until it repeats, so comparing it takes more than one serial run. */
-  #isExplained({ serial, differences, accepted }: Comparison): boolean {
+  #isExplained({ serial, differences, accepted }: TrialComparison): boolean {
     if (differences.length + accepted.length > 0) return false;
     const { rows, replies } = this.specification.outcomeOf(serial);
     const cells = [...rows, ...replies.values()].flatMap((row) => [...(row.cells?.values() ?? [])]);
@@ -264,7 +266,7 @@ export class Experimenter {
   }
 
   /** How long to let background work repair an interrupted request or retry a job. Live runs try a short wait first. */
-  #repairTimes({ trial, differences }: Comparison): readonly number[] {
+  #repairTimes({ trial, differences }: TrialComparison): readonly number[] {
     const { experiment, actors } = trial;
     const { repairMillis } = this.service.test.workload.atomic!;
     const tables = [...trial.changes, ...differences].map(({ table }) => table.toLowerCase());
@@ -282,7 +284,7 @@ export class Experimenter {
     return limit > PAUSE_MILLIS && !this.service.environment.isSimulated ? [PAUSE_MILLIS, limit] : [limit];
   }
 
-  #keysOf(comparison: Comparison): readonly string[] {
+  #keysOf(comparison: TrialComparison): readonly string[] {
     const { experiment } = comparison.trial;
     const { kind } = classify(comparison, this.specification);
     const subject = [nameExperiment(experiment), operationsOf(experiment), kind, comparison.warning?.name].join();

@@ -1,10 +1,10 @@
 import { SQLITE_ADVICE } from '../../definition/nodes/known-packages.ts';
 import { hostsOf, isDependency, isSupervised } from '../../definition/tests/test.ts';
 import { isRequest, kindOf, nameExperiment } from '../checker/experiment.ts';
-import type { Limits } from '../checker/trial.ts';
+import type { TrialLimits } from '../checker/trial.ts';
 import { suspectedQueuesOf } from '../queues/suggestions.ts';
 import type { ActorRun, TrialResult } from '../scheduler/trial-run.ts';
-import type { Operation } from '../search/operations.ts';
+import type { ObservedOperation } from '../search/operations.ts';
 import { hasIntruded } from '../search/races.ts';
 import { writtenBy } from './data-call.ts';
 import type { Experimenter } from './experimenter.ts';
@@ -13,9 +13,9 @@ import type { ServiceUnderTest } from './service-under-test.ts';
 /** Reports what the experiments could not cover. */
 export async function limitsOf(
   experimenter: Experimenter,
-  operations: readonly Operation[],
+  operations: readonly ObservedOperation[],
   races: readonly TrialResult[],
-): Promise<Limits> {
+): Promise<TrialLimits> {
   const { service, scheduler, skipped } = experimenter;
   const { test, environment } = service;
   const runs = operations.flatMap(({ alone }) => alone.runs);

@@ -5,7 +5,7 @@ import type { Environment } from './environment.ts';
 const MILLIS_BETWEEN_LINES = 5_000;
 
 /** One step of a phase, such as the races of one pair. */
-export interface Task {
+export interface PhaseStep {
   readonly name: string;
   /** The approximate number of trials, used to estimate the remaining time. */
   readonly size: number;
@@ -14,13 +14,13 @@ export interface Task {
 
 interface Phase {
   readonly name: string;
-  readonly tasks: readonly Task[];
+  readonly tasks: readonly PhaseStep[];
   readonly startMillis: number;
   done: number;
 }
 
 /** Prints the experiments' progress, and records it in the history in case they are stopped. */
-export class Progress {
+export class ExperimentProgress {
   readonly #environment: Environment;
   readonly #startMillis: number;
   #phase: Phase | undefined;
@@ -33,7 +33,7 @@ export class Progress {
   }
 
   /** Runs the tasks of a phase in order. @param name completes "the test was stopped while …" */
-  async perform(name: string, tasks: readonly Task[]): Promise<void> {
+  async perform(name: string, tasks: readonly PhaseStep[]): Promise<void> {
     const phase = (this.#phase = { name, tasks, startMillis: this.#environment.realMillis(), done: 0 });
     for (const task of tasks) {
       const position: Position = { phase: name, done: phase.done, total: tasks.length };
@@ -54,7 +54,7 @@ export class Progress {
 
   #print({ name, tasks, startMillis, done }: Phase): void {
     const now = (this.#printedMillis = this.#environment.realMillis());
-    const sizeOf = (some: readonly Task[]): number => some.reduce((sum, { size }) => sum + size, 0);
+    const sizeOf = (some: readonly PhaseStep[]): number => some.reduce((sum, { size }) => sum + size, 0);
     // Until this phase's first task finishes, estimate the pace from earlier trials.
     const pace =
       done > 0 ? (now - startMillis) / sizeOf(tasks.slice(0, done)) : (now - this.#startMillis) / this.#trials;

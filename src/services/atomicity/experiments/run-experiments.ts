@@ -1,11 +1,11 @@
 import type { Plan } from '../../../definition/plan.ts';
 import { type Combination, combinationsIn, combinationsOf } from '../checker/combinations.ts';
 import { type Experiment, inOrder, operationsOf, waitMillisOf } from '../checker/experiment.ts';
-import { EXPERIMENTER, FIRST_TRIAL, LAST_TRIAL, type Scope } from '../checker/trial.ts';
+import { EXPERIMENTER, FIRST_TRIAL, LAST_TRIAL, type TestScope } from '../checker/trial.ts';
 import { findPollers } from '../scheduler/background.ts';
 import { Scheduler } from '../scheduler/scheduler.ts';
-import { findPrerequisite, observeOperations, requestOf, timestampWritesOf } from '../search/operations.ts';
-import { Search } from '../search/search.ts';
+import { findPrerequisite, observeOperations, requestActorOf, timestampWritesOf } from '../search/operations.ts';
+import { ExperimentSearch } from '../search/search.ts';
 import { Experimenter } from './experimenter.ts';
 import { limitsOf } from './limits.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
@@ -29,7 +29,7 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
     `watching the idle service for pollers (${service.longestPeriodMillis / 1_000} s${environment.isSimulated ? ' of virtual time' : ''})`,
   );
   await findPollers(scheduler);
-  const scope: Scope = {
+  const scope: TestScope = {
     operations: names,
     omitted: all.filter((name) => !names.includes(name)),
     readers: test.workload.atomic!.readers,
@@ -53,13 +53,17 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   const timestampWrites = isExhaustive ? new Set<string>() : timestampWritesOf(experimenter, operations);
   const combinations = listed ? await performCase(experimenter, listed) : combinationsOf(scope);
   for (const one of operations) await findPrerequisite(experimenter, one, operations);
-  const search = new Search(experimenter, combinations, { operations, isExhaustive, timestampWrites });
+  const search = new ExperimentSearch(experimenter, combinations, { operations, isExhaustive, timestampWrites });
   await search.race();
   if (scope.hasInterruptions) await search.interrupt(scope.hasSlowCalls);
   // If a session expired or a rate limit was reached along the way, the later experiments tested nothing.
   await experimenter.progress.perform(
     'checking that each operation still works',
-    operations.map(({ name }) => ({ name, size: 1, run: () => experimenter.runOrder(inOrder(requestOf(name, 0))) })),
+    operations.map(({ name }) => ({
+      name,
+      size: 1,
+      run: () => experimenter.runOrder(inOrder(requestActorOf(name, 0))),
+    })),
   );
   for (const order of experimenter.specification.orders)
     if (experimenter.specification.variantsOf(order).length > 1) await experimenter.stabilize(order);

@@ -1,15 +1,15 @@
 import { inspect } from 'node:util';
 import { isPlainObject } from '../../../history/canonical.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
-import type { Call, Exchange } from '../../definition/calls/call.ts';
+import type { Exchange, ServiceCall } from '../../definition/calls/call.ts';
 import { describeError, isClientBug } from '../../definition/clients/client-errors.ts';
-import { ClientContract, textOf } from '../../definition/clients/client-functions.ts';
+import { ClientContract, errorText } from '../../definition/clients/client-functions.ts';
 import { EXCHANGES } from '../../definition/clients/http/send.ts';
-import type { Capabilities, Footprint } from '../../definition/nodes/capabilities.ts';
+import type { Footprint, StoreCapabilities } from '../../definition/nodes/capabilities.ts';
 import type { Snapshot } from '../../definition/nodes/snapshot.ts';
 import { hostsOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
 import { within } from '../../support/within.ts';
-import type { Request } from '../checker/experiment.ts';
+import type { RequestActor } from '../checker/experiment.ts';
 import type { Reply, RowChange, Trial } from '../checker/trial.ts';
 import { Queues } from '../queues/queues.ts';
 import type { AtomicContext, AtomicOperations } from '../workload.ts';
@@ -47,7 +47,7 @@ export class ServiceUnderTest {
   readonly #processes = [0, 1, 2, 3, 4];
   /** The operations that have read their `caller`. */
   readonly #usingCaller = new Set<string>();
-  readonly #footprints = new WeakMap<Call, Footprint>();
+  readonly #footprints = new WeakMap<ServiceCall, Footprint>();
   readonly #listen = (exchange: unknown): void => this.onExchange?.(exchange as Exchange);
   #running = 0;
 
@@ -81,7 +81,7 @@ export class ServiceUnderTest {
     return this.#atomic.reset !== undefined;
   }
 
-  /** See `Capabilities.expiry`. */
+  /** See `StoreCapabilities.expiry`. */
   get savedLifetimes(): ReadonlyMap<string, number> {
     return new Map(
       [...this.#snapshots.values()].flatMap(({ capabilities }) => [...(capabilities.expiry?.lifetimes ?? [])]),
@@ -137,7 +137,7 @@ export class ServiceUnderTest {
   }
 
   /** The capabilities of a host's store. Empty if the host's data is not saved. */
-  capabilitiesOf(host: string): Partial<Capabilities> {
+  capabilitiesOf(host: string): Partial<StoreCapabilities> {
     return this.#snapshots.get(host)?.capabilities ?? {};
   }
 
@@ -145,12 +145,12 @@ export class ServiceUnderTest {
     return this.test.nodes[roleOf(this.test, host)]!.isStore === true;
   }
 
-  footprintOf(call: Call): Footprint {
+  footprintOf(call: ServiceCall): Footprint {
     return this.#footprints.get(call) ?? this.#footprints.set(call, this.#findFootprint(call)).get(call)!;
   }
 
   /** Treats another service as a single table, and does the same for a store's notifications. */
-  #findFootprint(call: Call): Footprint {
+  #findFootprint(call: ServiceCall): Footprint {
     const { to, kind, name } = call;
     if (!this.isStore(to)) return { reads: [to], writes: kind === 'write' ? [to] : [], runsCode: false };
     if (NOTIFICATION.test(name)) return { reads: [], writes: [to], runsCode: false };
@@ -169,7 +169,7 @@ export class ServiceUnderTest {
   }
 
   /** Performs and records a request. It never throws. */
-  async perform(request: Request, { avoided, exchanges, calls }: Sender, isFinal = false): Promise<Reply> {
+  async perform(request: RequestActor, { avoided, exchanges, calls }: Sender, isFinal = false): Promise<Reply> {
     const { operation, caller } = request;
     const process = this.#processes[caller]!;
     const call = async (): Promise<Ending> =>
@@ -199,7 +199,7 @@ export class ServiceUnderTest {
     return { ...request, ...ending, methods: exchanges.flatMap(({ method }) => method ?? []) };
   }
 
-  #contextOf({ operation, caller, instance }: Request, avoided: Set<string>): AtomicContext {
+  #contextOf({ operation, caller, instance }: RequestActor, avoided: Set<string>): AtomicContext {
     const { setup, pick, hosts } = this.#contract.context(caller % 2, this.#setup, (names) => {
       const picked = names[instance % names.length]!;
       for (const name of names) if (name !== picked) avoided.add(name);
@@ -221,7 +221,7 @@ export class ServiceUnderTest {
     try {
       return await within(Math.max(STORE_TIMEOUT_MILLIS, this.test.timeoutMillis), action());
     } catch (error) {
-      throw this.#contract.invalid(`${what} failed: ${textOf(error)}`);
+      throw this.#contract.invalid(`${what} failed: ${errorText(error)}`);
     }
   }
 }
@@ -242,7 +242,7 @@ async function describeResult(result: unknown, exchanges: Exchange[]): Promise<E
 /** Turns the error of an operation into plain data. */
 function describeFailure(error: unknown): Ending {
   const { name, status } = Object(error) as { name?: string; status?: unknown };
-  const body = isClientBug(error) ? describeError(error) : textOf(error);
+  const body = isClientBug(error) ? describeError(error) : errorText(error);
   if (name === 'Refused') return { outcome: 'refused', body };
   return typeof status === 'number' ? { outcome: outcomeOf(status), status, body } : { outcome: 'error', body };
 }

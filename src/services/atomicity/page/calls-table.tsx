@@ -4,14 +4,14 @@ import { shortText } from '../../../report/html/case/short-sql.ts';
 import { ScrollTable, ValueCell } from '../../../report/html/document.tsx';
 import type { Finding } from '../checker/findings.ts';
 import type { Trial, TrialCall } from '../checker/trial.ts';
-import { barsOf, describeFate, GUESSED, isEcho, shownActors, type Step, stepsOf, titleOf } from './steps.ts';
+import { actorTitle, barsOf, type CallRow, callRowsOf, describeFate, GUESSED, isEcho, shownActors } from './steps.ts';
 
 /** The calls of a trial in the order of execution, with a column for each request, attempt or job. */
 export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
   const { trial, diagnosis } = finding;
   const { experiment, calls = [], exchanges = [] } = trial;
   const actors = shownActors(trial);
-  const steps = stepsOf(finding);
+  const steps = callRowsOf(finding);
   const bars = new Map(actors.map((actor) => [actor, barsOf(steps, actor)]));
   const caption = [
     'Calls, in execution order.',
@@ -31,7 +31,7 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
         <tr>
           {actors.map((actor) => (
             <th key={actor} scope="col">
-              <b>{titleOf(trial, actor)}</b>
+              <b>{actorTitle(trial, actor)}</b>
               {calls
                 .filter((call) => call.actor === actor)
                 .slice(0, 1)
@@ -102,7 +102,7 @@ function Ending({ trial, position }: { readonly trial: Trial; readonly position:
   );
 }
 
-function StepCell({ step, proof }: { readonly step: Step; readonly proof: readonly TrialCall[] }): VNode {
+function StepCell({ step, proof }: { readonly step: CallRow; readonly proof: readonly TrialCall[] }): VNode {
   const cells = step.calls.map((call, i) => <CallCell key={i} call={call} isProof={proof.includes(call)} />);
   if (step.isRelevant) return <>{cells}</>;
   return (

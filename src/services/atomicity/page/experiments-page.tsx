@@ -14,13 +14,7 @@ import { ANOMALIES, FIXES } from '../checker/anomalies.ts';
 import { analysisOf } from '../checker/atomicity.ts';
 import { entriesToAccept } from '../checker/baseline.ts';
 import { coveredBy } from '../checker/combinations.ts';
-import {
-  adviceOn,
-  anomaliesOf,
-  headlineOf as headlineOfFinding,
-  keyFactsOf,
-  otherExperiments,
-} from '../checker/describe.ts';
+import { adviceOn, anomaliesOf, findingHeadline, keyFactsOf, otherExperiments } from '../checker/describe.ts';
 import { operationsOf } from '../checker/experiment.ts';
 import type { Trial } from '../checker/trial.ts';
 import { CallsTable } from './calls-table.tsx';
@@ -60,7 +54,7 @@ function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlone: bool
           <ol>
             {analysis.causes.map(([finding], i) => (
               <li key={i}>
-                <b>{finding!.severity}</b> <a href={`#cause-${i + 1}`}>{headlineOfFinding(finding!)}</a>
+                <b>{finding!.severity}</b> <a href={`#cause-${i + 1}`}>{findingHeadline(finding!)}</a>
               </li>
             ))}
           </ol>

@@ -1,11 +1,11 @@
 import { clipped } from '../../../history/text/plain-text.ts';
 import { isFlaw } from '../checker/accept.ts';
 import { ANOMALIES, FIXES } from '../checker/anomalies.ts';
-import { describeDifferences, headlineOf } from '../checker/describe.ts';
+import { describeDifferences, findingHeadline } from '../checker/describe.ts';
 import { faultOf, waitMillisOf } from '../checker/experiment.ts';
 import type { Finding } from '../checker/findings.ts';
 import type { Trial } from '../checker/trial.ts';
-import { callLines, shownActors, titleOf } from './steps.ts';
+import { actorTitle, callLines, shownActors } from './steps.ts';
 
 const MAX_BODY_LENGTH = 1_000;
 
@@ -17,7 +17,7 @@ export function findingAsMarkdown(finding: Finding): string {
   const waitMillis = waitMillisOf(trial.experiment);
   const fix = FIXES[diagnosis.kind];
   const paragraphs = [
-    `## ${headlineOf(finding)}`,
+    `## ${findingHeadline(finding)}`,
     ANOMALIES[diagnosis.kind],
     '### Requests',
     fenced(shownActors(trial).flatMap((position) => actorLines(trial, position))),
@@ -54,7 +54,7 @@ function actorLines(trial: Trial, position: number): readonly string[] {
     response === undefined ? '→ no response' : `→ ${response.status} ${response.body}`.trim(),
   ]);
   if (lines.length === 0 && 'outcome' in actor) lines.push(`→ ${actor.outcome} ${JSON.stringify(actor.body)}`);
-  return [titleOf(trial, position), ...lines.map((line) => `   ${clipped(line, MAX_BODY_LENGTH)}`)];
+  return [actorTitle(trial, position), ...lines.map((line) => `   ${clipped(line, MAX_BODY_LENGTH)}`)];
 }
 
 /** Wraps lines in a code fence that is longer than any fence in the data. */

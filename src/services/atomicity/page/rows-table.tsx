@@ -2,13 +2,13 @@ import type { VNode } from 'preact';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { ScrollTable, ValueCell } from '../../../report/html/document.tsx';
 import { groupBy } from '../../../support/group-by.ts';
-import { describeRow, nameOutcome, valueOf } from '../checker/describe.ts';
+import { columnValueOf, describeRow, nameOutcome } from '../checker/describe.ts';
 import { type Difference, rowOf, unchanged } from '../checker/differences.ts';
 import { type Actor, isJob, kindOf } from '../checker/experiment.ts';
 import type { Finding } from '../checker/findings.ts';
-import { isReplyTable, type MaskedRow, type Outcome } from '../checker/outcome.ts';
+import { isReplyTable, type MaskedRow, type TrialOutcome } from '../checker/outcome.ts';
 import { repliesOf, type Trial } from '../checker/trial.ts';
-import { letterOf, shownActors, titleOf } from './steps.ts';
+import { actorTitle, letterOf, shownActors } from './steps.ts';
 
 const MAX_LINES = 12;
 const MAX_NEW_ROWS = 6;
@@ -50,7 +50,7 @@ export function RowsTable({ finding }: { readonly finding: Finding }): VNode {
   return (
     <ScrollTable
       caption={`${shownActors(trial)
-        .map((actor) => titleOf(trial, actor))
+        .map((actor) => actorTitle(trial, actor))
         .join(
           '; ',
         )}. ${isSerial ? 'The rows that changed' : 'The rows and replies that differ'}. Generated values are shown as placeholders.${omitted}`}
@@ -96,7 +96,7 @@ function nameOrder(trial: Trial, run: Trial): string {
   return `after ${steps.join(', then ')}${letters.length === 1 ? ' alone' : ''}`;
 }
 
-function contentOf({ rows, replies }: Outcome, example: MaskedRow): Content {
+function contentOf({ rows, replies }: TrialOutcome, example: MaskedRow): Content {
   const { identity, change } = example;
   if (isReplyTable(change.table)) {
     const [reply, row] = [...replies].findLast(([, one]) => one.identity === identity) ?? [];
@@ -115,7 +115,7 @@ interface LineProps {
   readonly trial: Trial;
   readonly example: MaskedRow;
   /** The trial's own outcome comes first. */
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly TrialOutcome[];
 }
 
 /** One reply, one old row, or all new rows of a table. */
@@ -126,7 +126,7 @@ function Line({ trial, example, outcomes }: LineProps): VNode {
   const actual = contents[0]!;
   const all = [old, ...contents].flatMap(({ rows }) => rows);
   const valuesOf = (rows: readonly MaskedRow[], column: string): readonly string[] =>
-    rows.map((row) => valueOf(row, column)).sort();
+    rows.map((row) => columnValueOf(row, column)).sort();
   const hasSummary = contents.some(({ summary }) => summary !== old.summary);
   const hasContext = hasSummary && !isReplyTable(table);
   const columns = [...new Set(all.flatMap((row) => row.columns))]
@@ -142,7 +142,7 @@ function Line({ trial, example, outcomes }: LineProps): VNode {
           <div key={i} class="row">
             {columns.map((column) => (
               <div key={column} class={differs(column) ? 'differs' : undefined}>
-                <span class="quiet">{column}</span> <ValueCell text={valueOf(row, column)} />
+                <span class="quiet">{column}</span> <ValueCell text={columnValueOf(row, column)} />
               </div>
             ))}
           </div>

@@ -2,7 +2,7 @@
 import { shortText } from '../../../report/html/case/short-sql.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { mainDifferences } from '../checker/causes.ts';
-import { inData, tablesOf } from '../checker/differences.ts';
+import { differingTables, inData } from '../checker/differences.ts';
 import { nameActor } from '../checker/experiment.ts';
 import type { Finding } from '../checker/findings.ts';
 import type { Trial, TrialCall } from '../checker/trial.ts';
@@ -11,7 +11,7 @@ import type { Trial, TrialCall } from '../checker/trial.ts';
  * One row of a report: a call that is relevant to the finding, or consecutive irrelevant calls by one actor, collapsed
  * together.
  */
-export interface Step {
+export interface CallRow {
   readonly actor: number;
   readonly calls: readonly TrialCall[];
   readonly isRelevant: boolean;
@@ -51,7 +51,7 @@ export function shownActors({ actors, calls = [] }: Trial): readonly number[] {
 }
 
 /** Such as `B: job of pay`, or `B: pay, retried`. */
-export function titleOf({ actors, experiment }: Trial, position: number): string {
+export function actorTitle({ actors, experiment }: Trial, position: number): string {
   const actor = actors[position]!;
   const isRetry = position >= experiment.actors.length && 'outcome' in actor;
   return `${letterOf(position)}: ${nameActor(actor, actors)}${isRetry ? ', retried' : ''}`;
@@ -59,7 +59,7 @@ export function titleOf({ actors, experiment }: Trial, position: number): string
 
 /** The relevant calls as lines of text, each with its actor, its reply and its source. */
 export function callLines(finding: Finding): readonly string[] {
-  return stepsOf(finding).flatMap(({ actor, calls, isRelevant }) =>
+  return callRowsOf(finding).flatMap(({ actor, calls, isRelevant }) =>
     (isRelevant ? calls : []).map((call) => {
       const remarks = [describeFate(call), call.isGuessed && GUESSED, call.source].filter(Boolean);
       const reply = call.reply && !isEcho(call) ? ` → ${call.reply.labelledText ?? call.reply.text}` : '';
@@ -74,10 +74,10 @@ export function isEcho({ kind, text, reply }: TrialCall): boolean {
 }
 
 /** The calls in the order of execution. */
-export function stepsOf(finding: Finding): readonly Step[] {
+export function callRowsOf(finding: Finding): readonly CallRow[] {
   const { calls = [] } = finding.trial;
   const relevant = new Set(calls.length <= MAX_UNFOLDED_CALLS ? calls : relevantCalls(finding));
-  const steps: (Step & { readonly calls: TrialCall[] })[] = [];
+  const steps: (CallRow & { readonly calls: TrialCall[] })[] = [];
   for (const call of calls) {
     const last = steps.at(-1);
     const isRelevant = relevant.has(call);
@@ -88,20 +88,20 @@ export function stepsOf(finding: Finding): readonly Step[] {
 }
 
 /** The extent of a transaction, in steps. Transactions that are open at the same time have different lanes. */
-export interface Bar {
+export interface TransactionBar {
   readonly first: number;
   readonly last: number;
   readonly lane: number;
 }
 
 /** One bar for each transaction of an actor. A transaction that is collapsed into a single step gets none. */
-export function barsOf(steps: readonly Step[], actor: number): readonly Bar[] {
+export function barsOf(steps: readonly CallRow[], actor: number): readonly TransactionBar[] {
   const members = steps.flatMap((step, at) =>
     step.actor === actor
       ? step.calls.flatMap(({ transaction }) => (transaction === undefined ? [] : [{ transaction, at }]))
       : [],
   );
-  const bars: Bar[] = [];
+  const bars: TransactionBar[] = [];
   for (const own of groupBy(members, ({ transaction }) => transaction).values()) {
     const [first, last] = [own[0]!.at, own.at(-1)!.at];
     if (first === last && !steps[first]!.isRelevant) continue;
@@ -122,7 +122,7 @@ function relevantCalls(finding: Finding): readonly TrialCall[] {
     trial: { calls = [] },
     diagnosis,
   } = finding;
-  const differing = tablesOf(mainDifferences(finding)).map((table) => table.toLowerCase());
+  const differing = differingTables(mainDifferences(finding)).map((table) => table.toLowerCase());
   const isAboutReplies = inData(finding.differences).length === 0;
   const allWrites = calls.filter(({ kind }) => kind === 'write');
   const writes = [...groupBy(allWrites, ({ actor }) => actor).values()].flatMap((own) => {

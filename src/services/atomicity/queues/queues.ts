@@ -1,6 +1,6 @@
-import type { Call } from '../../definition/calls/call.ts';
+import type { ServiceCall } from '../../definition/calls/call.ts';
 import { isIdentifier } from '../../definition/calls/identifiers.ts';
-import { compareRows } from '../../definition/nodes/snapshot.ts';
+import { changesOfTable } from '../../definition/nodes/snapshot.ts';
 import { FINISHED_JOBS, JOBS, type Row, type RowChange } from '../checker/trial.ts';
 import { parseIfJson } from '../checker/values.ts';
 import type { JobQueue, JobTable } from './job-queue.ts';
@@ -23,12 +23,12 @@ export class Queues {
   /** Declared queues that have not matched any call or row yet. */
   readonly unmatched: Set<JobQueue>;
   /** Calls that belong to no queue, with one example per call name. */
-  readonly otherCalls: Map<string, Call> = new Map();
+  readonly otherCalls: Map<string, ServiceCall> = new Map();
   /** Set when a named queue receives its first job. Its polls are held from then on. */
   hasNewPolls = false;
   readonly #sought: readonly JobQueue[];
   readonly #inUse: QueueInUse[];
-  readonly #calls = new WeakMap<Call, QueueCall | undefined>();
+  readonly #calls = new WeakMap<ServiceCall, QueueCall | undefined>();
 
   constructor(declared: readonly JobQueue[]) {
     this.unmatched = new Set(declared);
@@ -39,7 +39,7 @@ export class Queues {
   }
 
   /** Classifies a queue call. Returns undefined if the call touches any of the service's own data. */
-  classify(call: Call): QueueCall | undefined {
+  classify(call: ServiceCall): QueueCall | undefined {
     if (!this.#calls.has(call)) this.#calls.set(call, this.#classify(call));
     return this.#calls.get(call);
   }
@@ -61,7 +61,7 @@ export class Queues {
     return [...rest, ...jobs];
   }
 
-  #classify(call: Call): QueueCall | undefined {
+  #classify(call: ServiceCall): QueueCall | undefined {
     const names = fullNamesOf(call);
     const description = [call.name, ...names].join(' ');
     if (names.length === 0) return undefined;
@@ -95,7 +95,7 @@ export class Queues {
   }
 }
 
-function plainWordsOf({ name, text }: Call): string {
+function plainWordsOf({ name, text }: ServiceCall): string {
   const fixed = new Set(name.match(WORDS));
   // The first word is the command. A name may end with a small number, as `shard2` does.
   const words = new Set(text.match(WORDS)?.slice(1));
@@ -104,11 +104,11 @@ function plainWordsOf({ name, text }: Call): string {
     .join(' ');
 }
 
-export function fullNamesOf({ kind, fullNames, reads, writes }: Call): readonly string[] {
+export function fullNamesOf({ kind, fullNames, reads, writes }: ServiceCall): readonly string[] {
   return kind === 'commit' ? [] : (fullNames ?? [...new Set([...reads, ...writes])]);
 }
 
-/** A job queue under one prefix. All names are full names, as in `Call.fullNames`. */
+/** A job queue under one prefix. All names are full names, as in `ServiceCall.fullNames`. */
 class QueueInUse {
   readonly layout: JobQueue;
   readonly prefix: string;
@@ -186,11 +186,11 @@ class QueueInUse {
     const isDeleted = this.hasSeenFailure && !open('after').some((job) => job['(state)'] === 'failed');
     this.hasSeenFailure = false;
     return [
-      ...compareRows(JOBS + this.label, [], open('before'), [
+      ...changesOfTable(JOBS + this.label, [], open('before'), [
         ...open('after'),
         ...(isDeleted ? [{ '(state)': 'failed' }] : []),
       ]),
-      ...compareRows(FINISHED_JOBS + this.label, [], [], finished),
+      ...changesOfTable(FINISHED_JOBS + this.label, [], [], finished),
     ];
   }
 

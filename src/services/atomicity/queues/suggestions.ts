@@ -1,5 +1,5 @@
 // Drafts a declaration for an unknown job queue. Added and removed rows stay compared, so lost or repeated jobs show.
-import type { Call } from '../../definition/calls/call.ts';
+import type { ServiceCall } from '../../definition/calls/call.ts';
 import { rowOf } from '../checker/differences.ts';
 import { isJob, isPoll, isRequest } from '../checker/experiment.ts';
 import type { Finding } from '../checker/findings.ts';
@@ -8,7 +8,7 @@ import type { MaskedRow } from '../checker/outcome.ts';
 import type { RowChange, SuspectedQueue } from '../checker/trial.ts';
 import type { Experimenter } from '../experiments/experimenter.ts';
 import type { ActorRun } from '../scheduler/trial-run.ts';
-import type { Operation } from '../search/operations.ts';
+import type { ObservedOperation } from '../search/operations.ts';
 import { fullNamesOf } from './queues.ts';
 
 /** A queue library uses at least this many tables, keys or functions. A hand-written outbox uses fewer. */
@@ -17,14 +17,14 @@ const MIN_NAMES = 3;
 /** Calls and rows whose names share a stem, such as `huey` in `huey.results`. */
 interface Family {
   readonly stem: string;
-  readonly calls: readonly Call[];
+  readonly calls: readonly ServiceCall[];
   readonly rows: readonly MaskedRow[];
 }
 
 /** Suspects a family if workers take jobs from it that change other data, and no other operation updates it. */
 export function suspectedQueuesOf(
   experimenter: Experimenter,
-  operations: readonly Operation[],
+  operations: readonly ObservedOperation[],
 ): readonly SuspectedQueue[] {
   const { service, specification, findings, scheduler } = experimenter;
   const calls = [...service.queues.otherCalls.values()];
@@ -86,7 +86,7 @@ function declare(family: Family, experimenter: Experimenter, runs: readonly Acto
 }
 
 /** The calls that neither add nor take a job. Empty if no job was seen working, since we then can't tell. */
-function bookkeepingIn({ calls }: Family, runs: readonly ActorRun[]): readonly Call[] {
+function bookkeepingIn({ calls }: Family, runs: readonly ActorRun[]): readonly ServiceCall[] {
   const workOf = (run: ActorRun): number =>
     run.calls.findIndex((call) => call.kind !== 'commit' && !isAmong(call, calls));
   const workers = runs.filter((run) => isJob(run.actor) && workOf(run) >= 0);
@@ -135,7 +135,7 @@ function namesIn({ stem, calls, rows }: Family): readonly string[] {
   return [...new Set(names)].filter((name) => name !== stem).sort();
 }
 
-function isAmong({ name }: Call, calls: readonly Call[]): boolean {
+function isAmong({ name }: ServiceCall, calls: readonly ServiceCall[]): boolean {
   return calls.some((call) => call.name === name);
 }
 

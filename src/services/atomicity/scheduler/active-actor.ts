@@ -29,11 +29,11 @@ export type Event =
   | { readonly kind: 'wake-up'; readonly call?: undefined; readonly message: HeldMessage };
 
 /** How an actor started. A `fork` is work that another actor started without waiting for it. */
-export type Origin = 'request' | 'notification' | 'queue' | 'fork' | 'timer';
+export type ActorOrigin = 'request' | 'notification' | 'queue' | 'fork' | 'timer';
 
 /** A running actor: the chain of calls that follows from one request, wake-up, fork or timer. */
 export class ActiveActor {
-  readonly origin: Origin;
+  readonly origin: ActorOrigin;
   readonly sinceMillis: number;
   /** A job is identified by its first call. Many wake-ups never lead to a call, and so have no identity. */
   identity: Actor | undefined = undefined;
@@ -69,7 +69,7 @@ export class ActiveActor {
   /** What the actor last had to wait for while another actor was running. */
   waitedFor: 'lock' | 'connection' | 'memory' | undefined = undefined;
 
-  constructor(origin: Origin, nowMillis: number) {
+  constructor(origin: ActorOrigin, nowMillis: number) {
     this.origin = origin;
     this.sinceMillis = this.eventMillis = nowMillis;
   }

@@ -1,5 +1,5 @@
 import { compareCanonically } from '../../../history/canonical.ts';
-import type { Call } from '../../definition/calls/call.ts';
+import type { ServiceCall } from '../../definition/calls/call.ts';
 import type { HeldCall, HeldMessage } from '../../definition/calls/interceptor.ts';
 import { sessionOf } from '../../definition/calls/transactions.ts';
 import { roleOf } from '../../definition/tests/test.ts';
@@ -7,7 +7,7 @@ import type { Experiment, Job } from '../checker/experiment.ts';
 import type { RowChange } from '../checker/trial.ts';
 import type { ServiceUnderTest } from '../experiments/service-under-test.ts';
 import { PAUSE_MILLIS } from '../experiments/timing.ts';
-import { ActiveActor, type ActiveCall, type Event, type Origin } from './active-actor.ts';
+import { ActiveActor, type ActiveCall, type ActorOrigin, type Event } from './active-actor.ts';
 import { callerOfQueued, type Poller, senderOf } from './attribution.ts';
 import { Behaviours } from './behaviour.ts';
 import { type Sending, Traffic } from './traffic.ts';
@@ -49,7 +49,7 @@ export class ActorTable {
   }
 
   /** Names a job after its first call. If one statement polls several named queues, each counts as its own poller. */
-  jobOf(call: Call, isTimer = false): string {
+  jobOf(call: ServiceCall, isTimer = false): string {
     const { test, queues } = this.#service;
     const role = roleOf(test, call.from);
     const words = queues.classify(call)?.words;
@@ -57,12 +57,12 @@ export class ActorTable {
     return words && (isTimer || this.pollers.has(poller)) ? poller : `${role}: ${call.name}`;
   }
 
-  isQueueCall(call: Call): boolean {
+  isQueueCall(call: ServiceCall): boolean {
     return this.#service.queues.classify(call) !== undefined;
   }
 
   /** The latest call of the same session. */
-  latestBefore(call: Call): ActiveCall | undefined {
+  latestBefore(call: ServiceCall): ActiveCall | undefined {
     return this.#latest.get(sessionOf(call));
   }
 
@@ -80,7 +80,7 @@ export class ActorTable {
     this.#turns.set(++this.#service.environment.calls.turn, actor);
   }
 
-  add(origin: Origin, cause?: ActiveActor): ActiveActor {
+  add(origin: ActorOrigin, cause?: ActiveActor): ActiveActor {
     const actor = new ActiveActor(origin, this.#service.environment.nowMillis());
     actor.caller = (cause ?? this.actors.findLast((one) => one.origin === 'request'))?.caller ?? 0;
     if (cause !== undefined) {

@@ -1,6 +1,6 @@
 // Calls don't identify their sender. Since events happen one at a time, a call normally belongs to the actor whose
 // event preceded it. This file handles every exception to that rule, so all the guesswork is here.
-import type { Call } from '../../definition/calls/call.ts';
+import type { ServiceCall } from '../../definition/calls/call.ts';
 import type { HeldCall } from '../../definition/calls/interceptor.ts';
 import type { DataCall } from '../experiments/data-call.ts';
 import type { ActiveActor, ActiveCall } from './active-actor.ts';
@@ -31,9 +31,9 @@ interface Scene {
   readonly actors: readonly ActiveActor[];
   readonly behaviours: Behaviours;
   readonly pollers: ReadonlyMap<string, Poller>;
-  jobOf(call: Call): string;
-  isQueueCall(call: Call): boolean;
-  latestBefore(call: Call): ActiveCall | undefined;
+  jobOf(call: ServiceCall): string;
+  isQueueCall(call: ServiceCall): boolean;
+  latestBefore(call: ServiceCall): ActiveCall | undefined;
 }
 
 /** The actor that sent a call, or how the call starts a new actor. */
@@ -79,7 +79,7 @@ export function senderOf(held: HeldCall, cause: ActiveActor | undefined, isPromp
 }
 
 /** Whether an actor of this kind has made this call from this state before. */
-function expects(actor: ActiveActor, { name }: Call, { behaviours }: Scene): boolean {
+function expects(actor: ActiveActor, { name }: ServiceCall, { behaviours }: Scene): boolean {
   return behaviours.afterCall(actor).next.has(name);
 }
 
@@ -89,7 +89,7 @@ function expects(actor: ActiveActor, { name }: Call, { behaviours }: Scene): boo
  */
 function beginsRound(
   poller: Poller,
-  call: Call,
+  call: ServiceCall,
   own: ActiveActor | undefined,
   isPrompt: boolean,
   scene: Scene,
@@ -109,7 +109,7 @@ function beginsRound(
 }
 
 /** Finds an actor that may have been waiting for a mutex, pooled connection or worker that the event freed. */
-function rivalFor(call: Call, cause: ActiveActor | undefined, scene: Scene): ActiveActor | undefined {
+function rivalFor(call: ServiceCall, cause: ActiveActor | undefined, scene: Scene): ActiveActor | undefined {
   const waiting = scene.actors.filter((one) => one !== cause && mayWaitInMemory(one) && one.mayRunOn(call.from));
   return (
     waiting.find((one) => expects(one, call, scene)) ?? waiting.find((one) => one.awaitsReply || one.isUnresponsive)
@@ -123,7 +123,7 @@ function isKnownFork({ call, turn }: HeldCall, cause: ActiveActor, { actors, beh
 }
 
 /** Finds a request whose usual job starts with this call but hasn't run yet, perhaps due to an in-memory queue. */
-function requestOwing(call: Call, scene: Scene): ActiveActor | undefined {
+function requestOwing(call: ServiceCall, scene: Scene): ActiveActor | undefined {
   const { actors, behaviours } = scene;
   const served = actors.filter(({ kind }) => kind === scene.jobOf(call)).map(({ caller }) => caller);
   return actors

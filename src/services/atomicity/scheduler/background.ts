@@ -3,7 +3,7 @@ import { groupBy } from '../../../support/group-by.ts';
 import { writtenBy } from '../experiments/data-call.ts';
 import { PAUSE_MILLIS, REPAIR_MILLIS } from '../experiments/timing.ts';
 import type { ActiveActor } from './active-actor.ts';
-import { dataCallsOf } from './record.ts';
+import { dataCallsOfActor } from './record.ts';
 import type { Scheduler } from './scheduler.ts';
 import { deliverWakeUp } from './starts.ts';
 
@@ -25,7 +25,7 @@ export async function findPollers(scheduler: Scheduler): Promise<void> {
       await scheduler.run(round);
       registerPollers(scheduler);
       await scheduler.finish();
-      poller.calls = dataCallsOf(round, scheduler);
+      poller.calls = dataCallsOfActor(round, scheduler);
       poller.tablesChangedWhileIdle = [...(await service.restore()).changes, ...actorTable.effects].map(
         ({ table }) => table,
       );
@@ -74,7 +74,7 @@ export async function runLeftovers(scheduler: Scheduler): Promise<void> {
 function noteRareJobs(scheduler: Scheduler): void {
   for (const actor of scheduler.hasLostCall ? [] : scheduler.actorTable.actors)
     if (actor.origin !== 'request' && !actor.isPoll && actor.calls.length > 0 && actor.readyTurn === undefined)
-      scheduler.rareJobs.set(actor.kind!, writtenBy(dataCallsOf(actor, scheduler)));
+      scheduler.rareJobs.set(actor.kind!, writtenBy(dataCallsOfActor(actor, scheduler)));
 }
 
 function surplusRounds({ actorTable }: Scheduler): readonly ActiveActor[] {

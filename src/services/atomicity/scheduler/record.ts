@@ -1,14 +1,14 @@
 // Turns the actors of a finished trial into plain data.
 import { groupBy } from '../../../support/group-by.ts';
 import { plainActor } from '../checker/experiment.ts';
-import type { Access, FinishedActor, TrialCall } from '../checker/trial.ts';
+import type { FinishedActor, TableAccess, TrialCall } from '../checker/trial.ts';
 import { type DataCall, isDurable, mayWrite } from '../experiments/data-call.ts';
 import type { ActiveActor, ActiveCall } from './active-actor.ts';
 import type { Scheduler } from './scheduler.ts';
 
 export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): FinishedActor {
   const { identity, reply, turns, readyTurn, heldTurn, ranOnTimer } = active;
-  const calls = dataCallsOf(active, scheduler);
+  const calls = dataCallsOfActor(active, scheduler);
   return {
     ...(reply ?? plainActor(identity!)),
     ...(turns && { turns }),
@@ -48,7 +48,7 @@ export function trialCallsOf(
   });
 }
 
-export function dataCallsOf({ calls }: ActiveActor, { service }: Scheduler): readonly DataCall[] {
+export function dataCallsOfActor({ calls }: ActiveActor, { service }: Scheduler): readonly DataCall[] {
   return calls.map((call) => {
     const { isCompound, ...plain } = plainCall(call);
     // A queue's own statement counts as one step.
@@ -59,7 +59,7 @@ export function dataCallsOf({ calls }: ActiveActor, { service }: Scheduler): rea
 
 /** Redis doesn't report changes, so assume a poll wrote nothing if it got nil, or the same replies as when idle. */
 export function hasWritten(active: ActiveActor, scheduler: Scheduler): boolean {
-  const calls = dataCallsOf(active, scheduler);
+  const calls = dataCallsOfActor(active, scheduler);
   const poller = active.isPoll ? scheduler.actorTable.pollers.get(active.kind!) : undefined;
   const isIdle = ({ name, reply }: DataCall): boolean =>
     reply?.text === 'nil' ||
@@ -89,7 +89,7 @@ function plainCall({ held, turn, occurrence, isGuessed, reply, fate }: ActiveCal
   };
 }
 
-function accessesOf(calls: readonly DataCall[]): readonly Access[] {
+function accessesOf(calls: readonly DataCall[]): readonly TableAccess[] {
   const all = calls.flatMap(({ kind, reads, writes, runsCode }) => {
     const isUnknown = runsCode || (kind === 'write' && writes.length === 0);
     return kind === 'commit' ? [] : [{ reads, writes: isUnknown ? [...writes, '*'] : writes }];

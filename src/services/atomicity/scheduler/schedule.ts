@@ -1,7 +1,7 @@
 // Performs the steps of one schedule.
 import type { Stall } from '../../definition/nodes/capabilities.ts';
 import { isConflict } from '../checker/exceptions.ts';
-import { type Experiment, faultOf, type Request, type Step } from '../checker/experiment.ts';
+import { type Experiment, faultOf, type RequestActor, type ScheduleStep } from '../checker/experiment.ts';
 import { STEP_MILLIS, TICK_MILLIS } from '../experiments/timing.ts';
 import type { ActiveActor } from './active-actor.ts';
 import { hasWritten } from './record.ts';
@@ -12,7 +12,7 @@ import { holdHalfway, releaseTogether } from './statements.ts';
 /** A pool may hand out the broken connection once more. */
 const MAX_RETRIES = 2;
 
-export class Schedule {
+export class TrialSchedule {
   /** The actors that the experiment lists; undefined for a job that has not appeared. */
   readonly listed: (ActiveActor | undefined)[];
   /** See `Trial.wasPreempted`. */
@@ -59,10 +59,10 @@ export class Schedule {
     await this.#finish(isCaused);
   }
 
-  async #step(step: Step): Promise<void> {
+  async #step(step: ScheduleStep): Promise<void> {
     const scheduler = this.#scheduler;
     const isFirst = this.listed[step.actor] === undefined;
-    const { waitMillis } = this.#experiment.actors[step.actor] as Partial<Request>;
+    const { waitMillis } = this.#experiment.actors[step.actor] as Partial<RequestActor>;
     if (waitMillis !== undefined && !this.#hasWaited) {
       this.#hasWaited = true;
       await scheduler.actorTable.runFreely(() => scheduler.service.waiter.sleep(waitMillis));
@@ -81,7 +81,10 @@ export class Schedule {
   }
 
   /** Preempts an actor at its next call, or delays or drops that call. */
-  async #disturb(actor: ActiveActor, { holdsReply, stallPoint, delayMillis, loses, overlaps }: Step): Promise<void> {
+  async #disturb(
+    actor: ActiveActor,
+    { holdsReply, stallPoint, delayMillis, loses, overlaps }: ScheduleStep,
+  ): Promise<void> {
     const scheduler = this.#scheduler;
     const event = actor.nextEvent!;
     const call = event.call!;
@@ -105,7 +108,7 @@ export class Schedule {
   }
 
   /** A poll sent before the last write may ask only for work that was due back then, so use the next round instead. */
-  async #refresh(poll: ActiveActor, step: Step): Promise<void> {
+  async #refresh(poll: ActiveActor, step: ScheduleStep): Promise<void> {
     const scheduler = this.#scheduler;
     const poller = scheduler.actorTable.pollers.get(poll.kind!)!;
     if (hasWritten(poll, scheduler)) return void (poller.readsClock ??= false);
@@ -119,7 +122,7 @@ export class Schedule {
   }
 
   async #retry({ identity }: ActiveActor): Promise<ActiveActor> {
-    const attempt = (await start(this.#scheduler, identity as Request))!;
+    const attempt = (await start(this.#scheduler, identity as RequestActor))!;
     await this.#scheduler.run(attempt);
     await this.#finish();
     return attempt;

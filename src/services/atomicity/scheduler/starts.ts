@@ -1,6 +1,6 @@
 // Starts each kind of actor. After its first call, the scheduler treats every actor the same way.
 import { sameValue } from '../../../history/canonical.ts';
-import { type Actor, isRequest, type Job, kindOf, type Request } from '../checker/experiment.ts';
+import { type Actor, isRequest, type Job, kindOf, type RequestActor } from '../checker/experiment.ts';
 import type { Reply } from '../checker/trial.ts';
 import { PAUSE_MILLIS, STALL_MILLIS } from '../experiments/timing.ts';
 import type { ActiveActor } from './active-actor.ts';
@@ -27,7 +27,7 @@ export async function start(
 
 export async function startRequest(
   { actorTable, service }: Scheduler,
-  request: Request,
+  request: RequestActor,
   send: (sender: ActiveActor) => Promise<Reply>,
 ): Promise<ActiveActor> {
   const active = actorTable.add('request');

@@ -1,4 +1,4 @@
-import type { Call, CallReply } from '../../definition/calls/call.ts';
+import type { CallReply, ServiceCall } from '../../definition/calls/call.ts';
 import type { HeldCall, HeldMessage, UnsentReply } from '../../definition/calls/interceptor.ts';
 import { sessionOf } from '../../definition/calls/transactions.ts';
 import { usesData } from '../experiments/data-call.ts';
@@ -10,7 +10,7 @@ export type Sending = 'forward' | 'loseReply' | 'lose';
 /** A message that may hand work to a worker: a notification, or the reply to a call that waits for a queue. */
 export interface WakeUp extends HeldMessage {
   /** The waiting call and the text of its reply. Both are undefined for a notification. */
-  readonly answers?: Call;
+  readonly answers?: ServiceCall;
   readonly text?: string;
 }
 
@@ -22,18 +22,18 @@ export class Traffic {
   /** The hosts where a worker went back to its queue after a job. A worker may sleep before going back. */
   readonly returns: string[] = [];
   /** The BEGINs, rollbacks and savepoints that passed through. Reports show them with their transactions. */
-  readonly boundaries: (Call & { readonly turn: number })[] = [];
+  readonly boundaries: (ServiceCall & { readonly turn: number })[] = [];
   /** Set by each call that may change data. */
   hasWritten = false;
   /** While this is set, nothing is held. */
   isFree = true;
   readonly #service: ServiceUnderTest;
   readonly #mayBeRequest: (held: HeldCall) => boolean;
-  readonly #unanswered = new Set<Call>();
+  readonly #unanswered = new Set<ServiceCall>();
   /** The sessions whose open transactions have used data. */
   readonly #transactions = new Set<string>();
   /** Blocking queue calls that received a job and have not been sent again yet. */
-  readonly #working: Call[] = [];
+  readonly #working: ServiceCall[] = [];
   /** The driver's automatic retry of these writes is dropped too, so that they fail as they would in an outage. */
   readonly #lostWrites = new Set<string | undefined>();
   #replyMillis = -Infinity;
@@ -108,7 +108,7 @@ export class Traffic {
     this.send(held, 'forward', (reply, unsent) => this.#wakeIfWork(call, reply, unsent));
   }
 
-  #wakeIfWork(call: Call, reply?: CallReply, unsent?: UnsentReply): void {
+  #wakeIfWork(call: ServiceCall, reply?: CallReply, unsent?: UnsentReply): void {
     const { kind, from: host, connection } = call;
     const takesWork = kind === 'wait' || this.#service.queues.classify(call)?.role === 'dequeue';
     if (takesWork && unsent && reply && reply.text !== 'nil' && reply.rows !== 0 && !reply.isError)

@@ -6,8 +6,8 @@ import { shareData } from '../experiments/conflicts.ts';
 import type { DataCall } from '../experiments/data-call.ts';
 import type { ActiveActor, ActiveCall } from './active-actor.ts';
 import { findPollers, runLeftovers } from './background.ts';
-import { dataCallsOf, finishedActorOf, hasWritten, trialCallsOf } from './record.ts';
-import { Schedule } from './schedule.ts';
+import { dataCallsOfActor, finishedActorOf, hasWritten, trialCallsOf } from './record.ts';
+import { TrialSchedule } from './schedule.ts';
 import type { Scheduler } from './scheduler.ts';
 import { awaitRounds, startRequest } from './starts.ts';
 
@@ -34,7 +34,7 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
   await prepare(scheduler, experiment);
   actorTable.branches = experiment.branches;
   const beginMillis = scheduler.nowMillis;
-  const schedule = new Schedule(scheduler, experiment);
+  const schedule = new TrialSchedule(scheduler, experiment);
   service.onExchange = (exchange) =>
     [actorTable.current, ...actorTable.actors.toReversed()]
       .find((actor) => actor?.awaitsReply)
@@ -133,7 +133,7 @@ function runOf(active: ActiveActor, scheduler: Scheduler): ActorRun {
     held.turn < previous.turn && held.call.connection !== previous.held.call.connection;
   return {
     actor: finishedActorOf(active, scheduler),
-    calls: dataCallsOf(active, scheduler),
+    calls: dataCallsOfActor(active, scheduler),
     waitedFor,
     picksHost: avoided.size > 0,
     hasBranches: calls.slice(1).some((call, i) => isBranch(call, calls[i]!)),

@@ -1,10 +1,10 @@
 import type { Combination } from '../checker/combinations.ts';
 import { type Experiment, inOrder, isPoll, isRequest, kindOf, operationsOf } from '../checker/experiment.ts';
 import { shareData } from '../experiments/conflicts.ts';
-import { type DataCall, mayWrite, pointOf } from '../experiments/data-call.ts';
+import { callPointOf, type DataCall, mayWrite } from '../experiments/data-call.ts';
 import type { Experimenter } from '../experiments/experimenter.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
-import { actorsOf, type Operation, pollsSharing, requestOf } from './operations.ts';
+import { actorsOf, type ObservedOperation, pollsSharing, requestActorOf } from './operations.ts';
 import {
   type FoundRacePair,
   nameRacePair,
@@ -23,7 +23,7 @@ const BUDGET = { share: 0.3, minimum: 40 };
 
 export interface SearchOptions extends RaceOptions {
   /** All operations with a repeatable outcome. Any of them may be the third request in a race. */
-  readonly operations: readonly Operation[];
+  readonly operations: readonly ObservedOperation[];
 }
 
 /** How a race pair compares with those that the search has seen. */
@@ -53,7 +53,7 @@ interface Optional {
  * test, and report old bugs that are missing from the baseline.
  */
 export class CombinationSearch {
-  readonly members: readonly Operation[];
+  readonly members: readonly ObservedOperation[];
   readonly names: Combination;
   /** The races with one preemption at a call. */
   readonly races: TrialResult[] = [];
@@ -69,7 +69,7 @@ export class CombinationSearch {
 
   constructor(
     experimenter: Experimenter,
-    members: readonly Operation[],
+    members: readonly ObservedOperation[],
     usualConflicts: ReadonlySet<string>,
     options: SearchOptions,
   ) {
@@ -94,9 +94,9 @@ export class CombinationSearch {
       for (const instance of picksHost ? [1, 0] : [1])
         await this.#run({
           before: [],
-          first: requestOf(one!.name, 0),
+          first: requestActorOf(one!.name, 0),
           between: [],
-          second: { ...requestOf(other!.name, caller), instance },
+          second: { ...requestActorOf(other!.name, caller), instance },
         });
   }
 
@@ -148,7 +148,7 @@ export class CombinationSearch {
   }
 
   /** Both orders of two operations with their jobs, and then the pollers that may find work only after both. */
-  #ordersOf(one: Operation, other: Operation): readonly Experiment[] {
+  #ordersOf(one: ObservedOperation, other: ObservedOperation): readonly Experiment[] {
     const pairs = this.#secondCallers.map((caller) => [actorsOf(one, 0), actorsOf(other, caller)]);
     return (one === other ? pairs : [pairs[0]!, pairs[0]!.toReversed()]).map(([first, second]) => {
       const polls = pollsSharing(this.#experimenter, second![0]!.caller, one.calls, other.calls);
@@ -261,7 +261,7 @@ export class CombinationSearch {
 function racesOnNewPath(
   experimenter: Experimenter,
   { trial, runs }: TrialResult,
-  operations: readonly Operation[],
+  operations: readonly ObservedOperation[],
 ): readonly Experiment[] {
   const { experiment } = trial;
   const { actors, subjects, steps } = experiment;
@@ -277,9 +277,9 @@ function racesOnNewPath(
       .filter((third) => mayWrite(call) && shareData(calls.slice(start), third.calls))
       .map(({ name }) => ({
         ...experiment,
-        actors: [...actors, requestOf(name, caller)],
+        actors: [...actors, requestActorOf(name, caller)],
         subjects: [actor, ...subjects.filter((one) => one !== actor), actors.length],
-        steps: [...steps, { actor, until: pointOf(call) }, { actor: actors.length }],
+        steps: [...steps, { actor, until: callPointOf(call) }, { actor: actors.length }],
       })),
   );
 }
@@ -288,7 +288,7 @@ function racesOnNewPath(
  * Race pairs that need an earlier request to set them up. Either the operation makes new writes after that request, or it
  * checks data before writing and may hit a limit on its third run.
  */
-function racePairsAfter(result: TrialResult, operations: readonly Operation[]): readonly RacePair[] {
+function racePairsAfter(result: TrialResult, operations: readonly ObservedOperation[]): readonly RacePair[] {
   const sequence = sequenceOf(result);
   const [earlier, later, third] = sequence.flatMap(({ actor, calls }) =>
     isRequest(actor) ? [{ ...actor, calls }] : [],
@@ -310,8 +310,8 @@ function racePairsAfter(result: TrialResult, operations: readonly Operation[]): 
   const [first, second] = isNew && later.caller % 2 === earlier!.caller % 2 ? [2, 4] : [1, 2];
   return others.map(({ name }) => ({
     before: before.map((actor) => ({ ...actor, caller: 0 })),
-    first: requestOf(later.operation, first),
+    first: requestActorOf(later.operation, first),
     between: [],
-    second: requestOf(name, second),
+    second: requestActorOf(name, second),
   }));
 }

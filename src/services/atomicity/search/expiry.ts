@@ -1,10 +1,10 @@
 // Races that begin after a key has expired. Code that is safe for a new key often takes another path for an expired one.
-import { inOrder, type Request } from '../checker/experiment.ts';
+import { inOrder, type RequestActor } from '../checker/experiment.ts';
 import { isTime } from '../checker/masks.ts';
 import { JOBS, repliesOf } from '../checker/trial.ts';
 import type { Experimenter } from '../experiments/experimenter.ts';
 import { LEASE_MILLIS, TICK_MILLIS } from '../experiments/timing.ts';
-import { actorsOf, type Operation, requestOf } from './operations.ts';
+import { actorsOf, type ObservedOperation, requestActorOf } from './operations.ts';
 import type { RacePair } from './race-pairs.ts';
 
 /** Each trial waits this long at most. With pollers, waiting is expensive, so the limit is that of a slow call. */
@@ -19,7 +19,7 @@ type Lifetimes = ReadonlyMap<string, number>;
  */
 export function racePairsAfterExpiry(
   experimenter: Experimenter,
-  [one, other]: readonly Operation[],
+  [one, other]: readonly ObservedOperation[],
 ): readonly RacePair[] {
   const { scheduler, service, untested } = experimenter;
   const limit = scheduler.actorTable.pollers.size > 0 ? LEASE_MILLIS : MAX_LIFETIME_MILLIS;
@@ -37,7 +37,10 @@ export function racePairsAfterExpiry(
     if (longest < 0) return [];
     // Whole seconds keep the experiment the same from run to run.
     const waitMillis = 1_000 * Math.ceil((longest + TICK_MILLIS) / 1_000);
-    const late = ({ name }: Operation, caller: number): Request => ({ ...requestOf(name, caller), waitMillis });
+    const late = ({ name }: ObservedOperation, caller: number): RequestActor => ({
+      ...requestActorOf(name, caller),
+      waitMillis,
+    });
     const before = creator ? actorsOf(creator, 0) : [];
     // Callers 2 and 4 send the data of the creator, so they meet at its key.
     return (one === other && service.usesCaller(one!.name) ? [4, 1] : [4]).map((caller) => ({
@@ -59,7 +62,11 @@ export async function worksAfterExpiry(
 }
 
 /** @param limit the lifetime to assume for a row that stores the current time, if a query compares that column */
-function lifetimesAfter({ specification, serialCalls }: Experimenter, { alone }: Operation, limit: number): Lifetimes {
+function lifetimesAfter(
+  { specification, serialCalls }: Experimenter,
+  { alone }: ObservedOperation,
+  limit: number,
+): Lifetimes {
   const compared = [...serialCalls].flatMap((name) =>
     [...name.matchAll(/(\w+)["`]? ?(?:[<>]|[+-] ?interval)/gi)].map(([, column]) => column),
   );

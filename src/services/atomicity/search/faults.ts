@@ -1,21 +1,29 @@
 // The schedules in which one call is lost or slow.
 import { includes } from '../checker/call-log.ts';
 import { claimOf } from '../checker/claims.ts';
-import { type Experiment, inOrder, isJob, isRequest, kindOf, plainActor, type Step } from '../checker/experiment.ts';
-import { type DataCall, isDurable, isSamePoint, mayWrite, pointOf } from '../experiments/data-call.ts';
+import {
+  type Experiment,
+  inOrder,
+  isJob,
+  isRequest,
+  kindOf,
+  plainActor,
+  type ScheduleStep,
+} from '../checker/experiment.ts';
+import { callPointOf, type DataCall, isDurable, isSamePoint, mayWrite } from '../experiments/data-call.ts';
 import type { Experimenter } from '../experiments/experimenter.ts';
 import { LEASE_MILLIS } from '../experiments/timing.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
-import type { Operation } from './operations.ts';
+import type { ObservedOperation } from './operations.ts';
 import { sequenceOf, workersAmong } from './race-pairs.ts';
 import { MAX_OCCURRENCES, type RaceOptions } from './races.ts';
 
-type Fault = Omit<Step, 'actor' | 'until'> & Pick<Experiment, 'repairMillis'>;
+type Fault = Omit<ScheduleStep, 'actor' | 'until'> & Pick<Experiment, 'repairMillis'>;
 
 /** The faults at each call of an operation's request and jobs. */
-export function faultsOf(
+export function callFaultsOf(
   experimenter: Experimenter,
-  { alone }: Operation,
+  { alone }: ObservedOperation,
   options: RaceOptions,
 ): readonly Experiment[] {
   const { service, specification } = experimenter;
@@ -63,7 +71,7 @@ export function faultsOf(
           kind: 'interruption',
           actors: [...actors, plainActor(actor)],
           subjects: [actors.length],
-          steps: [...steps, { actor: actors.length, until: pointOf(call), ...fault }],
+          steps: [...steps, { actor: actors.length, until: callPointOf(call), ...fault }],
           ...(repairMillis && { repairMillis }),
         })),
       );

@@ -1,12 +1,12 @@
 // Learns what each operation does alone, and which jobs and polls follow from it.
-import { type Actor, inOrder, isJob, type Job, type Request } from '../checker/experiment.ts';
+import { type Actor, inOrder, isJob, type Job, type RequestActor } from '../checker/experiment.ts';
 import { isTime } from '../checker/masks.ts';
 import { isNow } from '../checker/times.ts';
 import { hasChangedData, isGet, repliesOf } from '../checker/trial.ts';
 import { shareData } from '../experiments/conflicts.ts';
 import type { DataCall } from '../experiments/data-call.ts';
 import type { Experimenter } from '../experiments/experimenter.ts';
-import type { Task } from '../experiments/progress.ts';
+import type { PhaseStep } from '../experiments/progress.ts';
 import { TICK_MILLIS } from '../experiments/timing.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
 import { sequenceOf, workersAmong } from './race-pairs.ts';
@@ -16,7 +16,7 @@ const MAX_ROUNDS = 3;
 /** With fewer operations, a write that they all share may be their real purpose rather than usage tracking. */
 const MIN_OPERATIONS_FOR_USAGE = 3;
 
-export interface Operation {
+export interface ObservedOperation {
   readonly name: string;
   /** A serial run of the operation's request, its jobs, and the pollers that share data with them. */
   readonly alone: TrialResult;
@@ -26,14 +26,14 @@ export interface Operation {
   readonly warmsUp: boolean;
 }
 
-export function requestOf(operation: string, caller: number): Request {
+export function requestActorOf(operation: string, caller: number): RequestActor {
   return { operation, caller, instance: caller };
 }
 
 /** A request, followed by the jobs and polls that do its work. */
-export function actorsOf({ name, alone }: Operation, caller: number): readonly Actor[] {
+export function actorsOf({ name, alone }: ObservedOperation, caller: number): readonly Actor[] {
   return workersAmong(sequenceOf(alone)).map((actor) =>
-    isJob(actor) ? { ...actor, caller } : requestOf(name, caller),
+    isJob(actor) ? { ...actor, caller } : requestActorOf(name, caller),
   );
 }
 
@@ -52,18 +52,18 @@ export function pollsSharing(
 export async function observeOperations(
   experimenter: Experimenter,
   names: readonly string[],
-): Promise<readonly Operation[]> {
+): Promise<readonly ObservedOperation[]> {
   const firstRuns = new Map<string, readonly TrialResult[]>();
-  const operations: Operation[] = [];
+  const operations: ObservedOperation[] = [];
   const start = async (name: string): Promise<void> => {
-    const run = (caller: number): Promise<TrialResult> => experimenter.runOrder(inOrder(requestOf(name, caller)));
+    const run = (caller: number): Promise<TrialResult> => experimenter.runOrder(inOrder(requestActorOf(name, caller)));
     firstRuns.set(name, [await run(0), await run(1)]);
   };
   const repeat = async (name: string): Promise<void> => {
     const operation = await repeatOperation(experimenter, name, firstRuns.get(name)!);
     if (operation !== undefined) operations.push(operation);
   };
-  const tasksOf = (run: typeof start): readonly Task[] =>
+  const tasksOf = (run: typeof start): readonly PhaseStep[] =>
     names.map((name) => ({ name, size: 2, run: () => run(name) }));
   await experimenter.progress.perform('running each operation alone', tasksOf(start));
   await experimenter.progress.perform('learning which values vary', tasksOf(repeat));
@@ -75,7 +75,7 @@ async function repeatOperation(
   experimenter: Experimenter,
   name: string,
   runs: readonly TrialResult[],
-): Promise<Operation | undefined> {
+): Promise<ObservedOperation | undefined> {
   // We can only see that a request doesn't wait for a branch if that branch runs last, so try both orders.
   if (runs[1]!.runs[0]!.hasBranches)
     await experimenter.runOrder({ ...runs[0]!.trial.experiment, branches: 'reversed' });
@@ -101,8 +101,8 @@ async function repeatOperation(
  */
 export async function findPrerequisite(
   experimenter: Experimenter,
-  { name, alone }: Operation,
-  all: readonly Operation[],
+  { name, alone }: ObservedOperation,
+  all: readonly ObservedOperation[],
 ): Promise<void> {
   const works = ({ trial }: TrialResult): boolean => {
     const reply = repliesOf(trial).at(-1)!;
@@ -112,7 +112,7 @@ export async function findPrerequisite(
   if (works(alone) || service.test.workload.atomic!.readers.includes(name)) return;
   for (const [first, second] of [[0, 1], [1, 0], ...(service.usesCaller(name) ? [[0, 2]] : [])] as const)
     for (const other of all)
-      if (works(await experimenter.observe(inOrder(...actorsOf(other, first), requestOf(name, second))))) return;
+      if (works(await experimenter.observe(inOrder(...actorsOf(other, first), requestActorOf(name, second))))) return;
 }
 
 /** Adds poller rounds to a run until they find no more work. Idle rounds are kept, since a race may give them work. */
@@ -140,7 +140,7 @@ async function withPolls(experimenter: Experimenter, start: TrialResult): Promis
  */
 export function timestampWritesOf(
   { specification }: Experimenter,
-  operations: readonly Operation[],
+  operations: readonly ObservedOperation[],
 ): ReadonlySet<string> {
   if (operations.length < MIN_OPERATIONS_FOR_USAGE) return new Set();
   const [names, ...others] = operations.map(({ alone }) => {

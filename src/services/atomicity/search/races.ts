@@ -1,6 +1,6 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { hasSteps } from '../../definition/nodes/capabilities.ts';
-import { tablesOf } from '../checker/differences.ts';
+import { differingTables } from '../checker/differences.ts';
 import {
   type Actor,
   type Experiment,
@@ -9,10 +9,10 @@ import {
   isPoll,
   isRequest,
   kindOf,
-  type Step,
+  type ScheduleStep,
 } from '../checker/experiment.ts';
 import { shareData, type Side } from '../experiments/conflicts.ts';
-import { type DataCall, isDurable, mayWrite, pointOf, usesData } from '../experiments/data-call.ts';
+import { callPointOf, type DataCall, isDurable, mayWrite, usesData } from '../experiments/data-call.ts';
 import type { Experimenter } from '../experiments/experimenter.ts';
 import { MAX_STALL_POINTS } from '../scheduler/statements.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
@@ -33,7 +33,7 @@ export interface RaceOptions {
 }
 
 /** A step taken by one side of a race pair. */
-type Move = Omit<Step, 'actor'> & { readonly side: number };
+type Move = Omit<ScheduleStep, 'actor'> & { readonly side: number };
 
 /** The races of one race pair. */
 export class Races {
@@ -111,7 +111,7 @@ export class Races {
     let readyTurn = -1;
     if (backward !== undefined && early!.turns !== undefined && early!.turns[0] < (late!.turns?.[0] ?? Infinity)) {
       const [one, other] = [at + 1, at].map((position) => this.#withoutUsage(backward.runs[position]!.calls));
-      const ordered = tablesOf(specification.compareData(forward.trial, backward.trial)).map((table) =>
+      const ordered = differingTables(specification.compareData(forward.trial, backward.trial)).map((table) =>
         table.toLowerCase(),
       );
       this.#reduction = new Reduction(
@@ -187,7 +187,7 @@ export class Races {
       const previous = this.#reduction.calls[first]![at - 1];
       if (previous === undefined) return;
       await this.#experimenter.perform(
-        this.#raceOf([{ side: first, until: pointOf(previous), holdsReply: true }, { side: other }]),
+        this.#raceOf([{ side: first, until: callPointOf(previous), holdsReply: true }, { side: other }]),
       );
       return;
     }
@@ -247,7 +247,7 @@ export class Races {
         continue;
       for (let stallPoint = 1; stallPoint <= (isExhaustive ? Infinity : MAX_STALL_POINTS); stallPoint++) {
         const { trial } = await experimenter.perform(
-          this.#raceOf([{ side: point.first, until: pointOf(call), stallPoint }, { side: 1 - point.first }]),
+          this.#raceOf([{ side: point.first, until: callPointOf(call), stallPoint }, { side: 1 - point.first }]),
         );
         if (!trial.calls!.some(({ fate }) => fate === 'held-halfway')) break;
         if (stallPoint === MAX_STALL_POINTS && !isExhaustive) experimenter.skipped++;
@@ -261,8 +261,8 @@ export class Races {
         if (isWhole(one) && isWhole(other) && one.to === other.to && (isExhaustive || isRisky))
           await experimenter.perform(
             this.#raceOf([
-              { side: 0, until: pointOf(one) },
-              { side: 1, until: pointOf(other), overlaps: true },
+              { side: 0, until: callPointOf(one) },
+              { side: 1, until: callPointOf(other), overlaps: true },
             ]),
           );
       }
@@ -271,8 +271,8 @@ export class Races {
   #movesOf(point: PreemptionPoint): readonly Move[] {
     const until = this.#reduction.calls[1 - point.first]![point.otherAt];
     return [
-      { side: point.first, until: pointOf(this.#callAt(point)) },
-      { side: 1 - point.first, ...(until && { until: pointOf(until) }) },
+      { side: point.first, until: callPointOf(this.#callAt(point)) },
+      { side: 1 - point.first, ...(until && { until: callPointOf(until) }) },
     ];
   }
 
@@ -312,6 +312,6 @@ export function hasIntruded(race: TrialResult): boolean {
 
 function hasRunMeanwhile({ trial, runs }: TrialResult, position: number): boolean {
   const { actor, until } = trial.experiment.steps.find((step) => step.until)!;
-  const resumed = runs[actor]!.calls.find((call) => sameValue(pointOf(call), until))?.turn ?? Infinity;
+  const resumed = runs[actor]!.calls.find((call) => sameValue(callPointOf(call), until))?.turn ?? Infinity;
   return runs[position]!.calls.some(({ turn }) => turn < resumed);
 }

@@ -3,13 +3,13 @@ import { type Combination, nameCombination } from '../checker/combinations.ts';
 import { type Experiment, faultOf, inOrder, nameExperiment } from '../checker/experiment.ts';
 import { repliesOf } from '../checker/trial.ts';
 import { readsThenWrites, shareData } from '../experiments/conflicts.ts';
-import { mayWrite, pointOf } from '../experiments/data-call.ts';
+import { callPointOf, mayWrite } from '../experiments/data-call.ts';
 import type { Experimenter } from '../experiments/experimenter.ts';
 import type { TrialResult } from '../scheduler/trial-run.ts';
 import { CombinationSearch, type SearchOptions } from './combination-search.ts';
 import { racePairsAfterExpiry, worksAfterExpiry } from './expiry.ts';
-import { faultsOf, slowRacesAfter } from './faults.ts';
-import { type Operation, pollsSharing, requestOf } from './operations.ts';
+import { callFaultsOf, slowRacesAfter } from './faults.ts';
+import { type ObservedOperation, pollsSharing, requestActorOf } from './operations.ts';
 import { conflictKeysAmong, type RacePair, sequenceOf } from './race-pairs.ts';
 import { Races } from './races.ts';
 
@@ -20,7 +20,7 @@ const MAX_COLD_RACES = 4;
  * Goes through the combinations in phases, so that the likeliest bugs are found first if time runs out: races with one
  * preemption, then races of background work, then deeper schedules, and then faults.
  */
-export class Search {
+export class ExperimentSearch {
   readonly #experimenter: Experimenter;
   readonly #options: SearchOptions;
   readonly #pairs: readonly CombinationSearch[];
@@ -65,7 +65,7 @@ export class Search {
       ...this.races.flatMap((race) =>
         experimenter.hasDiffered(race.trial.experiment) ? [] : slowRacesAfter(experimenter, race),
       ),
-      ...this.#singles.flatMap(({ members }) => faultsOf(experimenter, members[0]!, this.#options)),
+      ...this.#singles.flatMap(({ members }) => callFaultsOf(experimenter, members[0]!, this.#options)),
     ]
       .filter((fault) => hasSlowCalls || faultOf(fault)!.delayMillis === undefined)
       .sort((a, b) => losesCall(a) - losesCall(b));
@@ -86,7 +86,7 @@ export class Search {
     if (warming.length > 0 && hasCommands && !environment.isSimulated && !isExhaustive)
       return void experimenter.untested.add('cold starts (use `capcheck run`, or add --exhaustive)');
     const limit = isExhaustive ? Infinity : Math.ceil(MAX_COLD_RACES / warming.length);
-    const race = async (operation: Operation): Promise<void> => {
+    const race = async (operation: ObservedOperation): Promise<void> => {
       const races = await coldRacesOf(experimenter, operation, operations);
       for (const one of races.slice(0, limit).filter(isOwn)) await experimenter.perform(one);
       experimenter.skipped += races.slice(limit).filter(isOwn).length;
@@ -118,7 +118,7 @@ export class Search {
   }
 
   /** Whether two operations may interfere. False only if both write and they use different tables. */
-  #mayInterfere([one, other = one]: readonly Operation[]): boolean {
+  #mayInterfere([one, other = one]: readonly ObservedOperation[]): boolean {
     return (
       one === other ||
       [one!, other!].some(({ calls }) => !calls.some(mayWrite)) ||
@@ -140,13 +140,13 @@ export class Search {
 }
 
 /** Pairs that look like a lost update come first. */
-function riskOf(pair: readonly Operation[]): number {
+function riskOf(pair: readonly ObservedOperation[]): number {
   const [ones, others] = [pair[0]!.calls, pair[1]!.calls];
   return [shareData(ones, others), readsThenWrites(ones, others), readsThenWrites(others, ones)].filter(Boolean).length;
 }
 
 /** Estimates the number of trials. Most races preempt an actor before one of its writes. */
-function sizeOf(members: readonly Operation[]): number {
+function sizeOf(members: readonly ObservedOperation[]): number {
   return members.length + members.flatMap(({ calls }) => calls.filter(mayWrite)).length;
 }
 
@@ -156,10 +156,10 @@ function sizeOf(members: readonly Operation[]): number {
  */
 async function coldRacesOf(
   experimenter: Experimenter,
-  operation: Operation,
-  all: readonly Operation[],
+  operation: ObservedOperation,
+  all: readonly ObservedOperation[],
 ): Promise<readonly Experiment[]> {
-  const request = requestOf(operation.name, 0);
+  const request = requestActorOf(operation.name, 0);
   const { trial, runs } = await experimenter.observe({ ...inOrder(request), isCold: true });
   if (repliesOf(trial)[0]!.outcome !== repliesOf(operation.alone.trial)[0]!.outcome) {
     experimenter.untested.add(`cold starts of ${operation.name}, which ends differently after a restart`);
@@ -172,9 +172,9 @@ async function coldRacesOf(
     calls.map((call): Experiment => ({
       kind: 'race',
       // Both requests must run on the same host, so that they share memory.
-      actors: [request, { ...requestOf(name, 1), instance: 0 }],
+      actors: [request, { ...requestActorOf(name, 1), instance: 0 }],
       subjects: [0, 1],
-      steps: [{ actor: 0, until: pointOf(call) }, { actor: 1 }],
+      steps: [{ actor: 0, until: callPointOf(call) }, { actor: 1 }],
       isCold: true,
     })),
   );

@@ -1,9 +1,9 @@
-import type { Call, CallReply } from './call.ts';
+import type { CallReply, ServiceCall } from './call.ts';
 import type { HeldCall, HeldMessage, UnsentReply } from './interceptor.ts';
-import type { ClientPart, Protocol, Request } from './protocol.ts';
+import type { ClientPart, ParsedRequest, Protocol } from './protocol.ts';
 import { lineOf } from './source-line.ts';
 import { Splitter } from './splitter.ts';
-import type { Transactions } from './transactions.ts';
+import type { TransactionTracker } from './transactions.ts';
 
 /** A connection's I/O. These functions may also be called later, when a `HeldCall` is released. */
 export interface Transport {
@@ -19,17 +19,17 @@ export interface Transport {
 interface Owner {
   /** The folder of the test file. */
   readonly directory: string;
-  readonly transactions: Transactions;
+  readonly transactions: TransactionTracker;
   turn(): number;
   onCall(held: HeldCall): void;
   onPush(message: HeldMessage): void;
   onOpaque(): void;
 }
 
-type Identity = Pick<Call, 'from' | 'to' | 'connection'>;
+type Identity = Pick<ServiceCall, 'from' | 'to' | 'connection'>;
 
 interface Forwarded {
-  readonly request: Request;
+  readonly request: ParsedRequest;
   readonly onEnd: (reply: CallReply | undefined, unsent?: UnsentReply) => void;
 }
 
@@ -47,9 +47,9 @@ export class CallConnection {
   #readBytes = 0;
   /** The number of parts in `#sink` that precede the reply to the first unanswered call. */
   #earlierParts = 0;
-  #held: Request | undefined = undefined;
+  #held: ParsedRequest | undefined = undefined;
   /** The request whose reply is to be lost. The connection is reset when that reply arrives. */
-  #doomed: Request | undefined = undefined;
+  #doomed: ParsedRequest | undefined = undefined;
   /** The stalled replies, oldest first, each with the output that has arrived behind it. */
   readonly #stalls: { readonly parts: Buffer[]; isReleased: boolean }[] = [];
   #flush: ClientPart['flush'] = undefined;
@@ -179,7 +179,7 @@ export class CallConnection {
     return true;
   }
 
-  #hold(request: Request, pass: () => void): HeldCall {
+  #hold(request: ParsedRequest, pass: () => void): HeldCall {
     const {
       leavesTransactionOpen: _open,
       transactionKey: _key,

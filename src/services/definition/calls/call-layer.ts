@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
 import { hostsOf, type Test } from '../tests/test.ts';
-import type { Call } from './call.ts';
+import type { ServiceCall } from './call.ts';
 import { CallConnection, type Transport } from './call-connection.ts';
 import { httpProtocol } from './http-protocol.ts';
 import type { CallSource, HeldCall, HeldMessage } from './interceptor.ts';
-import { type Transaction, Transactions } from './transactions.ts';
+import { type Transaction, TransactionTracker } from './transactions.ts';
 
 /** Turns the bytes of the connections of one run into calls. It does no I/O, so both runners use it. */
 export class CallLayer implements CallSource {
@@ -61,11 +61,11 @@ export class CallLayer implements CallSource {
   }
 
   /** Call this before a connection's first byte. */
-  open({ from, to }: Pick<Call, 'from' | 'to'>, transport: Transport): CallConnection {
+  open({ from, to }: Pick<ServiceCall, 'from' | 'to'>, transport: Transport): CallConnection {
     const { protocol = httpProtocol } = this.#nodes[this.roleOf(to)]!;
     return new CallConnection({ from, to, connection: ++this.#connections }, protocol, transport, {
       directory: this.#directory,
-      transactions: new Transactions(() => ++this.#transactions, this.#sharedTransactions),
+      transactions: new TransactionTracker(() => ++this.#transactions, this.#sharedTransactions),
       onCall: (held) =>
         this.#onCall ? this.#onCall(held) : held.forward((...end) => this.onEarlierReply?.(held.call, ...end)),
       onPush: (message) => (this.#onPush ? this.#onPush(message) : message.deliver()),

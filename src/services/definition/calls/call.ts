@@ -6,7 +6,7 @@
 export type CallKind = 'read' | 'write' | 'wait' | 'begin' | 'commit' | 'rollback' | 'other';
 
 /** One request between two nodes: an SQL statement, a store's command or an HTTP request. Plain data. */
-export interface Call {
+export interface ServiceCall {
   /** Host names. */
   readonly from: string;
   readonly to: string;

@@ -1,7 +1,7 @@
 // Existing HTTP parsers don't report the byte at which a message ends, and that is all we need here.
 import { abbreviate, describeBytes, MAX_CALL_LENGTH, MAX_LINE_LENGTH } from './abbreviate.ts';
 import { isIdentifier } from './identifiers.ts';
-import type { ClientPart, Conversation, Protocol, Request, ServerPart } from './protocol.ts';
+import type { ClientPart, Conversation, ParsedRequest, Protocol, ServerPart } from './protocol.ts';
 
 const READ_METHODS = ['GET', 'HEAD', 'OPTIONS', 'TRACE', 'QUERY', 'SEARCH', 'PROPFIND', 'REPORT'];
 const WRITE_METHODS = 'POST PUT PATCH DELETE CONNECT PURGE COPY MOVE MKCOL PROPPATCH LOCK UNLOCK'.split(' ');
@@ -21,7 +21,7 @@ interface Response {
 }
 
 class HttpConversation implements Conversation {
-  readonly #unanswered: Request[] = [];
+  readonly #unanswered: ParsedRequest[] = [];
   #requestBody = new HttpBody(0);
   #response: Response | undefined = undefined;
   #isUpgraded = false;
@@ -42,7 +42,7 @@ class HttpConversation implements Conversation {
     this.#requestBody = new HttpBody(size);
     const { length, content } = this.#requestBody.read(input, head.length);
     const [, method = '', target = ''] = REQUEST_LINE.exec(head)!;
-    const request: Request = {
+    const request: ParsedRequest = {
       name: `${method} ${routeOf(target)}`,
       text: abbreviate(`${method} ${target} ${describeBytes(content)}`, MAX_CALL_LENGTH),
       kind: READ_METHODS.includes(method) ? 'read' : 'write',

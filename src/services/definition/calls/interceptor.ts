@@ -1,11 +1,11 @@
-import type { Call, CallReply } from './call.ts';
+import type { CallReply, ServiceCall } from './call.ts';
 
 /**
  * A call that has not reached its server yet. It is held, along with all later calls on its connection, until it is
  * forwarded or lost. In the simulation, that may happen during any host's event.
  */
 export interface HeldCall {
-  readonly call: Call;
+  readonly call: ServiceCall;
   /**
    * The value of `CallSource.turn` when the call's bytes arrived. The call may have been queued behind another held
    * call since.
@@ -46,7 +46,7 @@ export interface CallSource {
   /** Passes all future calls to `onCall`, and notifications such as NOTIFY to `onPush`. Until then, nothing is held. */
   intercept(onCall: (held: HeldCall) => void, onPush?: (message: HeldMessage) => void): void;
   /** Receives replies to calls that were forwarded before `intercept`, such as a worker's first wait on its queue. */
-  onEarlierReply?: (call: Call, reply?: CallReply, unsent?: UnsentReply) => void;
+  onEarlierReply?: (call: ServiceCall, reply?: CallReply, unsent?: UnsentReply) => void;
   /** A logical clock that the interceptor may advance, to learn when each call was sent. */
   turn: number;
   /**

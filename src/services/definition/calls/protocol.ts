@@ -1,4 +1,4 @@
-import type { Call, CallReply } from './call.ts';
+import type { CallReply, ServiceCall } from './call.ts';
 
 /** Creates the reader of one connection. */
 export type Protocol = () => Conversation;
@@ -14,22 +14,22 @@ export interface Conversation {
   end?(): void;
 }
 
-export interface Part {
+export interface StreamPart {
   readonly length: number;
   /** The line that reports show for this part. For a request, they show `request.text`. */
   readonly text?: string | undefined;
 }
 
-export interface ClientPart extends Part {
+export interface ClientPart extends StreamPart {
   /** Absent for bytes that start no call, such as a handshake or the rest of a body. */
-  readonly request?: Request;
+  readonly request?: ParsedRequest;
   /** The bytes that the server gets in place of this part. */
   readonly replacement?: Buffer;
   /** Bytes that make the server send its reply to this part without waiting for the next one. */
   readonly flush?: Buffer;
 }
 
-export interface ServerPart extends Part {
+export interface ServerPart extends StreamPart {
   /** Set if the client needs this part to complete its request, as with `100 Continue`. */
   readonly isInterim?: boolean;
   /** Set for a notification that answers no request, and that the protocol allows between any two parts. */
@@ -39,7 +39,7 @@ export interface ServerPart extends Part {
 }
 
 /** The fields of a call that can be parsed from the request alone. */
-export interface Request extends Omit<Call, 'from' | 'to' | 'connection' | 'transaction'> {
+export interface ParsedRequest extends Omit<ServiceCall, 'from' | 'to' | 'connection' | 'transaction'> {
   /** Whether a transaction is open after this request succeeds. Undefined if it neither begins nor ends one. */
   readonly leavesTransactionOpen?: boolean;
   /** Identifies the transaction across connections, for protocols in which each request carries a transaction id. */

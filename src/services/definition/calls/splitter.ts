@@ -1,4 +1,4 @@
-import type { ClientPart, Conversation, Part, Protocol, ServerPart } from './protocol.ts';
+import type { ClientPart, Conversation, Protocol, ServerPart, StreamPart } from './protocol.ts';
 
 /** Buffers the unparsed bytes for one direction of a connection. */
 class Input {
@@ -57,7 +57,7 @@ export class Splitter {
     if (!this.isOpaque) this.#conversation.end?.();
   }
 
-  #next(input: Input, read: 'readClient' | 'readServer'): readonly [Part, Buffer] | undefined {
+  #next(input: Input, read: 'readClient' | 'readServer'): readonly [StreamPart, Buffer] | undefined {
     if (input.length === 0) return undefined;
     if (!this.isOpaque)
       try {

@@ -1,5 +1,5 @@
-import type { Call } from './call.ts';
-import type { Request } from './protocol.ts';
+import type { ServiceCall } from './call.ts';
+import type { ParsedRequest } from './protocol.ts';
 
 export interface Transaction {
   readonly id: number;
@@ -11,7 +11,7 @@ export interface Transaction {
  * Tracks one connection's transactions. A pipelining client doesn't wait for replies, so we predict the state from its
  * requests.
  */
-export class Transactions {
+export class TransactionTracker {
   readonly #nextId: () => number;
   readonly #byKey: Map<string, Transaction>;
   #open: Transaction | undefined = undefined;
@@ -30,7 +30,7 @@ export class Transactions {
   }
 
   /** Returns the fields of the request's call that depend on its transaction. */
-  add(request: Request): Partial<Call> {
+  add(request: ParsedRequest): Partial<ServiceCall> {
     const { kind, leavesTransactionOpen, transactionKey } = request;
     if (transactionKey !== undefined) {
       if (!this.#byKey.has(transactionKey)) this.#byKey.set(transactionKey, this.#begin());
@@ -50,11 +50,11 @@ export class Transactions {
 }
 
 /** Identifies the owner of a call's transaction, which is usually its connection. */
-export function sessionOf({ connection, transaction, spansConnections }: Call): string {
+export function sessionOf({ connection, transaction, spansConnections }: ServiceCall): string {
   return spansConnections ? `transaction ${transaction}` : `connection ${connection}`;
 }
 
-function join(open: Transaction, { name, kind, writes }: Request): Partial<Call> {
+function join(open: Transaction, { name, kind, writes }: ParsedRequest): Partial<ServiceCall> {
   for (const table of writes) open.tables.add(table);
   open.hasWritten ||= kind === 'write' || writes.length > 0;
   if (kind !== 'commit' || !open.hasWritten) return { transaction: open.id };

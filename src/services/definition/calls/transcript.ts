@@ -1,18 +1,18 @@
 import { describeBytes } from './abbreviate.ts';
-import type { Protocol, Request } from './protocol.ts';
+import type { ParsedRequest, Protocol } from './protocol.ts';
 import { Splitter } from './splitter.ts';
 
 /** Makes the recorded traffic of a connection readable. */
 export class Transcript {
   readonly #splitter: Splitter;
-  readonly #requests: Request[] = [];
+  readonly #requests: ParsedRequest[] = [];
 
   constructor(protocol: Protocol) {
     this.#splitter = new Splitter(protocol);
   }
 
   /** The requests so far. Each one's `reply` is set once the reply has been read. */
-  get requests(): readonly Request[] {
+  get requests(): readonly ParsedRequest[] {
     return this.#requests;
   }
 

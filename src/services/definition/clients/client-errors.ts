@@ -218,7 +218,7 @@ function unwrap(error: Error & Fields): unknown {
 const MAX_WRAPPERS = 8;
 
 /** The outcome of an operation that threw: `fail` if no attempt can have taken effect, otherwise `info` (unknown). */
-export function outcomeOf(thrown: unknown): 'fail' | 'info' {
+export function outcomeOfError(thrown: unknown): 'fail' | 'info' {
   for (let inner = thrown, depth = 0; inner instanceof Error && depth <= MAX_WRAPPERS; depth++) {
     const error = inner as Error & Fields;
     if (error.name === 'Refused') return 'fail';

@@ -8,13 +8,13 @@ import { functionNameOf } from '../tests/call-types.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import { hostsOf, type ServiceTest } from '../tests/test.ts';
 import type { ClientContext } from '../tests/test-definition.ts';
-import { isAbandoned, isRejection, isTimeout, outcomeOf } from './client-errors.ts';
+import { isAbandoned, isRejection, isTimeout, outcomeOfError } from './client-errors.ts';
 
 /** The result of a test's `client`. */
 export type Functions = Readonly<Record<string, (value?: unknown) => unknown>>;
 
 /** The result of a call; undefined after a timeout. */
-export type Outcome<T = unknown> = PromiseSettledResult<T> | undefined;
+export type CallOutcome<T = unknown> = PromiseSettledResult<T> | undefined;
 
 /**
  * Validates one instance of a test's `client`, and converts the results of its calls to history entries. Simulated and
@@ -60,7 +60,7 @@ export class ClientContract {
    *
    * @throws ServiceError if it has failed or timed out, or if its result is not JSON data
    */
-  setupResultOf(outcome: Outcome): unknown {
+  setupResultOf(outcome: CallOutcome): unknown {
     this.assertValid();
     if (outcome?.status !== 'fulfilled') throw this.invalid(describeSetupFailure(outcome));
     return outcome.value === undefined ? undefined : this.#toJson('setup', outcome.value);
@@ -93,7 +93,7 @@ export class ClientContract {
    * Whether to close and recreate the client after this outcome. That happens after a timeout or an unexpected error,
    * if the client has a `close` function.
    */
-  mustClose(functions: Functions, outcome: Outcome): boolean {
+  mustClose(functions: Functions, outcome: CallOutcome): boolean {
     if (typeof functions['close'] !== 'function' || this.#names().includes('close')) return false;
     return outcome === undefined || (outcome.status === 'rejected' && !isRejection(outcome.reason));
   }
@@ -103,7 +103,7 @@ export class ClientContract {
    *
    * @throws ServiceError for a result that is missing or not JSON data
    */
-  completionOf(f: string, value: unknown, outcome: Outcome, isFinal: boolean): Completion {
+  completionOf(f: string, value: unknown, outcome: CallOutcome, isFinal: boolean): Completion {
     this.assertValid();
     const sent = this.#sockets.writes > this.#writesBeforeCall;
     // A function that has timed out is still running, and may yet send its request.
@@ -114,13 +114,13 @@ export class ClientContract {
     if (error instanceof Error && error.name === 'InvalidResultError') throw this.invalid(error.message);
     // If the client has never opened a socket, it must use something else, such as an embedded database or a native
     // driver. The socket counters then can't show whether the request was sent.
-    if (this.#sockets.connects === 0) return { type: 'info', value, error: textOf(error) };
-    const isDropped = isAbandoned(error) || outcomeOf(error) === 'fail';
+    if (this.#sockets.connects === 0) return { type: 'info', value, error: errorText(error) };
+    const isDropped = isAbandoned(error) || outcomeOfError(error) === 'fail';
     // Even after its own timeout fires, a library may still send the queued request.
-    if (!sent && !isDropped && isTimeout(error)) return { type: 'info', value, error: textOf(error) };
+    if (!sent && !isDropped && isTimeout(error)) return { type: 'info', value, error: errorText(error) };
     // For a final operation, `fail` could be mistaken for a real response.
     const hadNoEffect = this.#test.singleRequests === true && !isFinal && !sent && isDropped;
-    return { type: hadNoEffect ? 'fail' : 'info', value, error: textOf(error), extra: { sent } };
+    return { type: hadNoEffect ? 'fail' : 'info', value, error: errorText(error), extra: { sent } };
   }
 
   invalid(problem: string): ServiceError {
@@ -146,7 +146,7 @@ export class ClientContract {
     try {
       return JSON.parse(jsonOf(result));
     } catch (error) {
-      throw this.invalid(`${who} must return JSON data: ${textOf(error)}`);
+      throw this.invalid(`${who} must return JSON data: ${errorText(error)}`);
     }
   }
 }
@@ -157,18 +157,18 @@ export const SETUP_TIMEOUT_MILLIS = 60_000;
 /** Why a test's `setup` has no result. */
 export function describeSetupFailure(outcome: PromiseRejectedResult | undefined): string {
   if (outcome === undefined) return `setup did not return within ${SETUP_TIMEOUT_MILLIS / 1000} s`;
-  return `setup failed: ${textOf(outcome.reason)}`;
+  return `setup failed: ${errorText(outcome.reason)}`;
 }
 
 /** The completion of an operation whose client could not be created, so that its function was never called. */
 export function setupFailureOf(value: unknown, setup: PromiseRejectedResult | undefined, isFinal: boolean): Completion {
-  const error = `client setup: ${setup === undefined ? 'timeout' : textOf(setup.reason)}`;
+  const error = `client setup: ${setup === undefined ? 'timeout' : errorText(setup.reason)}`;
   // For a final operation, `fail` could be mistaken for a real response.
   return { type: isFinal ? 'info' : 'fail', value, error, extra: { sent: false } };
 }
 
 /** The message of an error and of its cause, which is where `fetch` puts the reason. */
-export function textOf(error: unknown): string {
+export function errorText(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { message, cause } = error;
   return cause instanceof Error && !message.includes(cause.message) ? `${message}: ${cause.message}` : message;

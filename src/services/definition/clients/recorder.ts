@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import { History } from '../../../history/history.ts';
 import type { Operation, Process } from '../../../history/operation.generated.ts';
 import { within } from '../../support/within.ts';
-import { outcomeOf } from './client-errors.ts';
+import { outcomeOfError } from './client-errors.ts';
 
 /**
  * The outcome of an operation. `info` means that the outcome is unknown.
@@ -101,7 +101,7 @@ export class RecordedClient {
       this.#recorder.add(process, 'ok', f, result, fields);
       return { type: 'ok', value: response };
     } catch (error) {
-      const type = isRead === true ? 'fail' : outcomeOf(error);
+      const type = isRead === true ? 'fail' : outcomeOfError(error);
       this.#recorder.add(process, type, f, value, { error: messageOf(error), ...fields });
       if (type === 'info') this.#process = this.#recorder.nextProcess();
       return { type, error };

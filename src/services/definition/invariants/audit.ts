@@ -15,17 +15,17 @@ const MAX_FIELDS_SHOWN = 8;
 const PREDICATE_METHODS = new Set(['every', 'some', 'filter', 'find', 'findIndex', 'findLast', 'findLastIndex']);
 
 /** Values that have the same shape, such as all outputs of one operation. */
-export interface Origin {
+export interface ValueOrigin {
   /** How messages refer to one of the values, such as `output of list`. It must make sense after the word "no". */
   readonly noun: string;
   readonly values: () => readonly unknown[];
   /** The fields of these values that have an origin of their own. */
-  readonly parts?: Readonly<Record<string, Origin>>;
+  readonly parts?: Readonly<Record<string, ValueOrigin>>;
 }
 
 /** A field that a check has read, at some depth in the values of an origin. */
 interface FieldRead {
-  readonly origin: Origin;
+  readonly origin: ValueOrigin;
   readonly depth: number;
   readonly name: string;
   /** True if the field exists, or if only generic code such as `JSON.stringify` looked for it. */
@@ -62,7 +62,7 @@ export class Audit {
     this.#isRunning = false;
   }
 
-  watch<T>(value: T, origin: Origin, depth = 0): T {
+  watch<T>(value: T, origin: ValueOrigin, depth = 0): T {
     if (typeof value === 'string') this.#texts.add(value);
     if (!Array.isArray(value) && !isPlainObject(value)) return value;
     if (!this.#proxies.has(value)) {
@@ -98,7 +98,7 @@ export class Audit {
     else if (!this.#fields.has(id)) this.#fields.set(id, { ...read, isFound: GENERIC_READER.test(callerOf(trap)) });
   }
 
-  #read(target: object, key: string | symbol, origin: Origin, depth: number): unknown {
+  #read(target: object, key: string | symbol, origin: ValueOrigin, depth: number): unknown {
     if (++this.#reads > MAX_READS) throw OUT_OF_READS;
     const value: unknown = Reflect.get(target, key);
     if (value === undefined) this.callbacks.undefinedReads++;
@@ -112,7 +112,7 @@ export class Audit {
   }
 
   /** Calls a method of a list. If it returns a new list, that is watched too. */
-  #call(list: unknown[], method: string, origin: Origin, args: readonly unknown[]): unknown {
+  #call(list: unknown[], method: string, origin: ValueOrigin, args: readonly unknown[]): unknown {
     const watched = args.map((arg) =>
       typeof arg === 'function' ? this.callbacks.watch(method, list, arg as () => unknown) : arg,
     );

@@ -12,7 +12,7 @@ import { isFields } from '../../../history/text/values.ts';
 import { partitionPoint } from '../../../support/binary-search.ts';
 import { packageFile } from '../../../support/package-files.ts';
 import { assertedValues, describeAssertion, isAssertionError } from './assertion.ts';
-import type { Source } from './invariant-context.ts';
+import type { HistoryQuery } from './invariant-context.ts';
 
 /** Lists with more entries than this are reported only by their length. */
 const MAX_CITED = 6;
@@ -41,7 +41,7 @@ interface Failure {
   readonly counterexamples: readonly Counterexample[];
   /** The names of the fields that the check read. */
   readonly fields: readonly string[];
-  readonly sources: readonly Source[];
+  readonly sources: readonly HistoryQuery[];
   /** The failed assertion; undefined for a predicate. */
   readonly error: unknown;
   readonly place: string | undefined;
@@ -54,7 +54,7 @@ export type Positions = ReadonlyMap<string, ReadonlySet<number>>;
 
 /** Items of one list that suffice to make a check fail. */
 interface Counterexample {
-  readonly source: Source;
+  readonly source: HistoryQuery;
   readonly positions: readonly number[];
 }
 
@@ -116,7 +116,7 @@ function describeCounterexample(
  * @param isBrief show only the length of lists, because other entries already explain the failure
  */
 function describeSource(
-  { kind, name, entries, items }: Source,
+  { kind, name, entries, items }: HistoryQuery,
   fields: ReadonlySet<string>,
   isBrief: boolean,
 ): Sentence {
@@ -153,7 +153,7 @@ function reduced(value: unknown, fields: ReadonlySet<string>): unknown {
  */
 function findProducers(
   history: History,
-  sources: readonly Source[],
+  sources: readonly HistoryQuery[],
   counterexamples: readonly Counterexample[],
   fields: readonly string[],
   asserted: readonly Scalar[],
@@ -204,11 +204,11 @@ function findProducers(
   };
 }
 
-function isListOfEntries({ kind }: Source): boolean {
+function isListOfEntries({ kind }: HistoryQuery): boolean {
   return kind !== 'final' && kind !== 'rows';
 }
 
-function valuesOf(source: Source): readonly unknown[] {
+function valuesOf(source: HistoryQuery): readonly unknown[] {
   if (!isListOfEntries(source)) return source.items;
   return source.entries.map((entry) =>
     isInvocation(entry) ? [entry.invoke.value, entry.completion?.value] : entry.value,
@@ -245,7 +245,7 @@ function ifFew<T>(items: readonly T[]): readonly T[] {
  * fails when that list is empty, since the check is then looking for a missing item.
  */
 export function findCounterexamples(
-  sources: ReadonlyMap<string, Source>,
+  sources: ReadonlyMap<string, HistoryQuery>,
   resultWith: (only: Positions) => 'passed' | 'failed' | 'invalid',
 ): readonly Counterexample[] {
   const chosen = new Map<string, ReadonlySet<number>>();

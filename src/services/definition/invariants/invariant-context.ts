@@ -57,7 +57,7 @@ export interface InvariantContext<Calls = UntypedCalls, Setup = unknown> {
 }
 
 /** A part of the history that a check has asked for. */
-export interface Source {
+export interface HistoryQuery {
   readonly kind: 'ok' | 'possible' | 'failed' | 'final' | 'effects' | 'rows';
   readonly name: string;
   readonly entries: readonly (Invocation | Operation)[];
@@ -84,7 +84,7 @@ const millisOf = ({ time }: Operation): number => time / (NANOS_PER_MICRO * MICR
  * explained.
  */
 export class Reading {
-  readonly sources: Map<string, Source> = new Map();
+  readonly sources: Map<string, HistoryQuery> = new Map();
   /** The highest number of successes among the final operations that the check asked for. */
   rounds = 1;
   /** Describes a missing final result or setup. Stored here because the check may catch the error. */
@@ -101,7 +101,7 @@ export class Reading {
   }
 
   context(): InvariantContext {
-    const list = (kind: Source['kind'], isListed: (operation: Invocation) => boolean) => (name: string) =>
+    const list = (kind: HistoryQuery['kind'], isListed: (operation: Invocation) => boolean) => (name: string) =>
       this.#list(kind, name, () => operationsNamed(this.#history, name).filter(isListed), performed);
     const context = {
       ok: list('ok', this.#view.isOk),
@@ -122,7 +122,7 @@ export class Reading {
     }) as InvariantContext;
   }
 
-  #once(kind: Source['kind'], name: string, read: () => readonly [Source['entries'], unknown]): unknown {
+  #once(kind: HistoryQuery['kind'], name: string, read: () => readonly [HistoryQuery['entries'], unknown]): unknown {
     const key = `${kind} ${name}`;
     if (!this.#values.has(key)) {
       const [entries, value] = read();
@@ -140,7 +140,7 @@ export class Reading {
   }
 
   #list<Entry extends Invocation | Operation>(
-    kind: Source['kind'],
+    kind: HistoryQuery['kind'],
     name: string,
     select: () => readonly Entry[],
     present: (entry: Entry) => object,
@@ -154,7 +154,7 @@ export class Reading {
     return [...items];
   }
 
-  #final(name: string): readonly [Source['entries'], unknown] {
+  #final(name: string): readonly [HistoryQuery['entries'], unknown] {
     const finals = operationsNamed(this.#history, name).filter(
       ({ invoke, outcome }) => invoke['final?'] === true && outcome === 'ok',
     );
@@ -171,7 +171,7 @@ export class Reading {
     return structuredClone(entry.value);
   }
 
-  #rows(): readonly [Source['entries'], unknown] {
+  #rows(): readonly [HistoryQuery['entries'], unknown] {
     const { rows } = this.#view;
     if (rows === undefined)
       throw new TypeError(`"rows" needs a query, as in invariant(name, check, { sql: 'SELECT …' })`);

@@ -16,14 +16,14 @@ import type { QueryResult, QueryRows } from '../nodes/node-implementation.ts';
 import type { TestGuarantee, WorkloadCalls } from '../tests/call-types.ts';
 import { type FinalQuery, findAnswer } from '../tests/final-queries.ts';
 import { isAssertionError } from './assertion.ts';
-import { Audit, type Origin } from './audit.ts';
+import { Audit, type ValueOrigin } from './audit.ts';
 import { explainViolation, findCounterexamples, placeOf, type Positions } from './explain-violation.ts';
 import {
+  type HistoryQuery,
   type InvariantContext,
   type InvariantOptions,
   operationsNamed,
   Reading,
-  type Source,
   type View,
 } from './invariant-context.ts';
 
@@ -121,7 +121,7 @@ function decide({ name, check, query, optional, place }: Subject, history: Histo
     };
 
   const audit = new Audit();
-  const sources: Source[] = [];
+  const sources: HistoryQuery[] = [];
   let hasDecided = false;
   let rounds = 1;
   for (let round = 0; round < rounds; round++) {
@@ -263,7 +263,7 @@ interface Pass {
   readonly evaluations: number;
   /** Whether some call returned `true` or made an assertion. */
   readonly hasDecided: boolean;
-  readonly sources: readonly Source[];
+  readonly sources: readonly HistoryQuery[];
   readonly audit: Audit;
   readonly answer: QueryRows | undefined;
   readonly optional: readonly string[];
@@ -313,7 +313,7 @@ function whyUntested({ hasDecided, sources, audit, answer, optional }: Pass): st
   if (scansNothing && !optional.includes('rows'))
     return `has a query that scans no table and returns no row; ${allow('rows')}`;
   // An empty result from `failed()` or `final()` is still meaningful, unless the check tried to examine its items.
-  const isEmpty = ({ kind, name, entries }: Source): boolean =>
+  const isEmpty = ({ kind, name, entries }: HistoryQuery): boolean =>
     kind === 'final' || kind === 'failed' ? audit.emptyLists.has(nounOf(kind, name)) : entries.length === 0;
   const [first] = sources;
   if (first === undefined) return 'read no operation, effect or row';
@@ -328,26 +328,26 @@ function whyUntested({ hasDecided, sources, audit, answer, optional }: Pass): st
 }
 
 /** The noun that messages use for a context function's result. */
-function nounOf(kind: Source['kind'], name: string): string {
+function nounOf(kind: HistoryQuery['kind'], name: string): string {
   return kind === 'final' ? `output of ${name}` : `item of ${kind}('${name}')`;
 }
 
 /** Wraps a context so that its values report reads to an audit. */
 function audited(context: InvariantContext, history: History, audit: Audit): InvariantContext {
-  const inputs = (name: string): Origin => ({
+  const inputs = (name: string): ValueOrigin => ({
     noun: `input of ${name}`,
     values: () => operationsNamed(history, name).map(({ invoke }) => invoke.value),
   });
-  const outputs = (name: string): Origin => ({
+  const outputs = (name: string): ValueOrigin => ({
     noun: nounOf('final', name),
     values: () =>
       operationsNamed(history, name).flatMap(({ outcome, completion }) =>
         outcome === 'ok' ? [completion!.value] : [],
       ),
   });
-  const whole = <T>(value: T, noun: string, parts: Origin['parts'] = {}): T =>
+  const whole = <T>(value: T, noun: string, parts: ValueOrigin['parts'] = {}): T =>
     audit.watch(value, { noun, values: () => [value], parts });
-  const operations = <T>(list: T, kind: Source['kind'], name: string): T =>
+  const operations = <T>(list: T, kind: HistoryQuery['kind'], name: string): T =>
     whole(list, nounOf(kind, name), { input: inputs(name), output: outputs(name) });
   return {
     ok: (name) => operations(context.ok(name), 'ok', name),

@@ -1,14 +1,14 @@
 // Optional features that a store can offer to atomicity tests, beyond restoring its data. A store may implement any
 // subset.
-import type { Call, CallReply } from '../calls/call.ts';
+import type { CallReply, ServiceCall } from '../calls/call.ts';
 
-export interface Capabilities {
+export interface StoreCapabilities {
   /**
    * For stores that can inspect their schema. In other stores, a call is assumed to touch only the tables it mentions.
    */
   readonly catalogue: {
     /** Returns the tables that a call touches, including those reached through views or foreign keys. */
-    footprintOf(call: Call): Footprint;
+    footprintOf(call: ServiceCall): Footprint;
     /** The columns of each unique index of a table, including its primary key. */
     uniqueKeysOf(table: string): readonly (readonly string[])[];
   };
@@ -45,7 +45,7 @@ export interface Capabilities {
      * may pause only `call`, at its `stallPoint` (counted from 1), and return undefined if the call doesn't have that
      * many stall points.
      */
-    stall(call: Call, stallPoint: number): Promise<StatementStall | undefined>;
+    stall(call: ServiceCall, stallPoint: number): Promise<StatementStall | undefined>;
   };
   /**
    * For stores that can report what went untested, such as calls that can't be raced or changes that can't be undone.
@@ -55,7 +55,7 @@ export interface Capabilities {
      * Called after the last trial, with the calls that were sent to this store. Returns one message per coverage gap,
      * saying how to fix it. A test with gaps can't pass.
      */
-    gapsIn(calls: readonly (Call & Footprint)[]): Promise<readonly string[]>;
+    gapsIn(calls: readonly (ServiceCall & Footprint)[]): Promise<readonly string[]>;
   };
 }
 
@@ -85,7 +85,7 @@ export interface StatementStall extends Stall {
  * Whether a call may run in several steps (several writes, or a read and then a write) that another actor could
  * interleave with.
  */
-export function hasSteps(call: Call & Footprint & { readonly reply?: CallReply }): boolean {
+export function hasSteps(call: ServiceCall & Footprint & { readonly reply?: CallReply }): boolean {
   const { kind, isCompound, commitsEachRow, runsCode, reply } = call;
   if (commitsEachRow) return (reply?.rows ?? Infinity) > 1;
   return runsCode || (kind === 'write' && isCompound === true);

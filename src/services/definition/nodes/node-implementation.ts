@@ -78,7 +78,7 @@ export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>> {
 
 /** Performs one query over a connection to a host of the node, in either runner. Calls `done` at most once. */
 export type Querier = (
-  connect: (port: number, handler: ConnectionHandler) => Pick<Connection, 'write' | 'close'>,
+  connect: (port: number, handler: ConnectionHandler) => Pick<TcpConnection, 'write' | 'close'>,
   sql: string,
   done: (result: QueryResult) => void,
 ) => void;
@@ -153,24 +153,24 @@ export interface Machine {
    *
    * @throws Error with the code `EADDRINUSE`
    */
-  listen(port: number, accept: (connection: Connection) => ConnectionHandler): () => void;
+  listen(port: number, accept: (connection: TcpConnection) => ConnectionHandler): () => void;
   /** Opens a TCP connection to a host name or address. Bytes that are written before it is open are sent afterwards. */
-  connect(host: string, port: number, handler: ConnectionHandler): Connection;
+  connect(host: string, port: number, handler: ConnectionHandler): TcpConnection;
   /** Adds text to the host's output, which traced runs keep. */
   log(stream: OutputStream, text: string): void;
   /** Starts Node code as a simulated process. It begins in an event of its own. */
   spawn(options: ProcessOptions): SimulatedProcess;
   /** Registers a function that releases real resources when this boot ends. It must not use the machine. */
-  onStop(listener: (reason: StopReason) => void): void;
+  onStop(listener: (reason: ShutdownCause) => void): void;
   /** Adds a note to the result of the run. The name is a key of `LIMITS`. Repeated calls are cheap. */
   noteLimit(name: string): void;
 }
 
-export type StopReason = 'crash' | 'power-loss' | 'end-of-run';
+export type ShutdownCause = 'crash' | 'power-loss' | 'end-of-run';
 export type OutputStream = 'stdout' | 'stderr';
 
 /** One end of a TCP connection. The writes of one event travel together, but may be split at any byte. */
-export interface Connection {
+export interface TcpConnection {
   /** Name of the host at the other end. */
   readonly peer: string;
   readonly localPort: number;

@@ -1,11 +1,11 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { Row, RowChange } from '../../atomicity/checker/trial.ts';
-import type { Capabilities } from './capabilities.ts';
+import type { StoreCapabilities } from './capabilities.ts';
 
 /** The saved data of a store. Calls must not overlap. */
 export interface Snapshot {
-  readonly capabilities: Partial<Capabilities>;
+  readonly capabilities: Partial<StoreCapabilities>;
   /** Restores the saved data, and returns the changes that were undone. Redis skips keys for which `isKept` is true. */
   restore(isKept?: (key: string) => boolean): Promise<readonly RowChange[]>;
 }
@@ -32,7 +32,7 @@ export function compareTables(tables: readonly TableVersions[]): readonly RowCha
     const place = schema === null ? {} : { '(schema)': schema };
     const rows = (version: 'old' | 'now'): readonly Row[] =>
       partitions.flatMap((partition) => partition[version] ?? []).map((row) => ({ ...place, ...row }));
-    const changes = compareRows(
+    const changes = changesOfTable(
       table,
       key.length === 0 ? key : [...Object.keys(place), ...key],
       rows('old'),
@@ -43,7 +43,7 @@ export function compareTables(tables: readonly TableVersions[]): readonly RowCha
 }
 
 /** Compares two versions of a table. Without a key, an update appears as a deletion and an insert. */
-export function compareRows(
+export function changesOfTable(
   table: string,
   key: readonly string[],
   old: readonly Row[],

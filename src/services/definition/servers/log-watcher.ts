@@ -18,7 +18,7 @@ interface LogPattern {
   readonly roles: readonly string[] | undefined;
 }
 
-export type LogGuarantee = Guarantee & { readonly logPattern?: LogPattern };
+export type OutputGuarantee = Guarantee & { readonly logPattern?: LogPattern };
 
 /** The history entry recorded the first time that a host logs a line matching a pattern. */
 export const LOG_MATCH = 'log-match';
@@ -43,7 +43,7 @@ export interface LogSearch {
 type Logged = Pick<TestContent, 'nodes' | 'workload' | 'guarantees'>;
 
 export function logPatternsOf({ workload, guarantees = [] }: Logged): readonly LogPattern[] {
-  const all: readonly LogGuarantee[] = [...(typeof workload === 'string' ? [] : workload.guarantees), ...guarantees];
+  const all: readonly OutputGuarantee[] = [...(typeof workload === 'string' ? [] : workload.guarantees), ...guarantees];
   return all.flatMap(({ logPattern }) => logPattern ?? []);
 }
 

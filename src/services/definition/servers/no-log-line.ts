@@ -5,7 +5,7 @@ import { type Anomaly, type Verdict, verdictOf } from '../../../checkers/core/ve
 import type { History } from '../../../history/history.ts';
 import { cite, sentence, sentenceOf } from '../../../history/text/sentence.ts';
 import { checkOptionNames } from '../../../support/unknown-name-error.ts';
-import { LOG_MATCH, LOG_SEARCH, type LogGuarantee, type LogMatch, type LogSearch } from './log-watcher.ts';
+import { LOG_MATCH, LOG_SEARCH, type LogMatch, type LogSearch, type OutputGuarantee } from './log-watcher.ts';
 import { stateless } from './server-options.ts';
 
 export interface NoLogLineOptions {
@@ -39,7 +39,7 @@ export function noLogLine(pattern: RegExp, options: NoLogLineOptions = {}): Guar
   if (roles !== undefined && !(Array.isArray(roles) && roles.length > 0))
     throw new TypeError(`noLogLine(): roles must be a list such as ['api'].`);
   const id = CRC32.str(`${stateless(pattern)} ${String(roles)}`) >>> 0;
-  const guarantee: LogGuarantee = {
+  const guarantee: OutputGuarantee = {
     name,
     promise: 'No server logs a line that the test forbids.',
     evidence: 'white-box',

@@ -75,7 +75,7 @@ export function mayOverlap(test: ServiceTest): boolean {
 }
 
 /** The fault limits for a simulated test. Faults may overlap by default, unless the test runs them one at a time. */
-export function limitsOf(test: ServiceTest): TestFaultLimits {
+export function faultLimitsOf(test: ServiceTest): TestFaultLimits {
   const takesTurns = (test.faultMillis ?? test.cap) !== undefined || hasCluster(test);
   return { ...test.faultLimits, ...(takesTurns && { overlap: mayOverlap(test) }) };
 }

@@ -8,13 +8,13 @@ export interface Extent {
 }
 
 /** Byte offsets. `to` is exclusive. */
-export interface Range {
+export interface ByteRange {
   readonly from: number;
   readonly to: number;
 }
 
 /** A write to a range, or a resize. For a resize, `from` and `to` are both the new size. */
-export interface ContentChange extends Range {
+export interface ContentChange extends ByteRange {
   readonly kind: 'write' | 'mapped write' | 'resize';
   readonly oldSize: number;
   /** The bytes that the change overwrote or removed. Bytes that are not listed were zero. */
@@ -39,8 +39,8 @@ export function floorTo(unit: number, offset: number): number {
 }
 
 /** Splits a range at every sector boundary. */
-export function splitBySector({ from, to }: Range): readonly Range[] {
-  const parts: Range[] = [];
+export function splitBySector({ from, to }: ByteRange): readonly ByteRange[] {
+  const parts: ByteRange[] = [];
   for (let start = from; start < to; start = parts.at(-1)!.to)
     parts.push({ from: start, to: Math.min(to, floorTo(SECTOR_BYTES, start) + SECTOR_BYTES) });
   return parts;

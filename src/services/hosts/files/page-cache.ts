@@ -13,9 +13,9 @@ import { hashText, mix } from '../../../simulation/hash.ts';
 import type { Host } from '../../../simulation/host.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { damageFile, type DataFile } from './damage.ts';
-import type { ContentChange, Range } from './file-changes.ts';
+import type { ByteRange, ContentChange } from './file-changes.ts';
 import type { Fate } from './rollback.ts';
-import { entriesOf, type Entry, type NameChange, type UnsyncedName, UnsyncedNames } from './unsynced-names.ts';
+import { type DirectoryEntry, entriesOf, type NameChange, type UnsyncedName, UnsyncedNames } from './unsynced-names.ts';
 import { UnsyncedWrites } from './unsynced-writes.ts';
 
 /** The default of vm.dirty_expire_centisecs. */
@@ -26,10 +26,10 @@ const WRITE_BACK_MICROS = 30_000_000;
  */
 const WORST_ONE_IN = 4;
 const MAX_LISTED_CHANGES = 3;
-const WHOLE_FILE: Range = { from: 0, to: Infinity };
+const WHOLE_FILE: ByteRange = { from: 0, to: Infinity };
 
 /** A sync that has begun. It covers the changes up to `order`. */
-export interface Sync extends Range {
+export interface Sync extends ByteRange {
   readonly files: readonly DiskFile[];
   readonly descriptor: number;
   readonly order: number;
@@ -162,7 +162,7 @@ export abstract class PageCache implements DiskFiles {
   }
 
   /** Starts a sync of the changes so far. As in Linux, its range is widened to whole pages. */
-  protected beginSync(files: readonly DiskFile[], descriptor: number, { from, to }: Range = WHOLE_FILE): Sync {
+  protected beginSync(files: readonly DiskFile[], descriptor: number, { from, to }: ByteRange = WHOLE_FILE): Sync {
     const sync = {
       files: files.filter((file) => this.#writes.get(file)?.isEmpty === false || this.#names.concerns(file)),
       descriptor,
@@ -370,7 +370,7 @@ export abstract class PageCache implements DiskFiles {
   }
 }
 
-const pathOf = ({ folder, name }: Entry): string => `${folder.path === '/' ? '' : folder.path}/${name}`;
+const pathOf = ({ folder, name }: DirectoryEntry): string => `${folder.path === '/' ? '' : folder.path}/${name}`;
 
 /** Files whose names differ only in numbers, such as log segments, count as one kind. */
 function kindOf(path: string): string {

@@ -1,6 +1,6 @@
 import { type DiskFile, type FileSystemName, SECTOR_BYTES } from '../../../simulation/disk-files.ts';
 import type { DiskProgress } from './disk-progress.ts';
-import { floorTo, type Range, restoreContents, splitBySector, type UnsyncedWrite } from './file-changes.ts';
+import { type ByteRange, floorTo, restoreContents, splitBySector, type UnsyncedWrite } from './file-changes.ts';
 
 /** What a power loss did to one change. */
 export interface Fate {
@@ -96,7 +96,7 @@ export class Rollback {
   }
 
   /** Whether a write's part within one sector reached the disk. */
-  #survives({ oldSize, hasFailed }: UnsyncedWrite, index: number, part: Range): boolean {
+  #survives({ oldSize, hasFailed }: UnsyncedWrite, index: number, part: ByteRange): boolean {
     const sector = floorTo(SECTOR_BYTES, part.from);
     if (part.from >= this.#finalSize) return false;
     // Writes beyond a truncation go to new blocks. If the truncation is lost, the file still has its old blocks.
@@ -108,7 +108,7 @@ export class Rollback {
 }
 
 /** The contents of a range before the write. */
-function oldBytes({ replaced }: UnsyncedWrite, { from, to }: Range): Buffer {
+function oldBytes({ replaced }: UnsyncedWrite, { from, to }: ByteRange): Buffer {
   const old = Buffer.alloc(to - from);
   for (const { offset, bytes } of replaced)
     if (offset < to && offset + bytes.length > from)

@@ -1,6 +1,6 @@
 import { assertRule, type RandomInt, type DiskFile, type FileSystemName } from '../../../simulation/disk-files.ts';
 
-export interface Entry {
+export interface DirectoryEntry {
   readonly folder: DiskFile;
   readonly name: string;
 }
@@ -10,8 +10,8 @@ export interface Entry {
  * applies a change partially.
  */
 export interface NameChange {
-  readonly from?: Entry | undefined;
-  readonly to?: Entry | undefined;
+  readonly from?: DirectoryEntry | undefined;
+  readonly to?: DirectoryEntry | undefined;
   /** The file being moved, and any file that it replaces. */
   readonly files: readonly DiskFile[];
   readonly deletesFolder: boolean;
@@ -25,7 +25,7 @@ export interface UnsyncedName extends NameChange {
   readonly micros: number;
 }
 
-export const entriesOf = ({ from, to }: NameChange): readonly Entry[] => [from ?? [], to ?? []].flat();
+export const entriesOf = ({ from, to }: NameChange): readonly DirectoryEntry[] => [from ?? [], to ?? []].flat();
 
 /** Tracks the file creations, removals and renames on a disk that are not durable yet. */
 export class UnsyncedNames {

@@ -7,7 +7,7 @@ import {
   pagesOf,
 } from '../../../simulation/disk-files.ts';
 import { atLeast, type DiskProgress, drawProgress, firstChanges } from './disk-progress.ts';
-import type { Range, UnsyncedWrite } from './file-changes.ts';
+import type { ByteRange, UnsyncedWrite } from './file-changes.ts';
 import { type Fate, Rollback } from './rollback.ts';
 
 /**
@@ -74,7 +74,7 @@ export class UnsyncedWrites {
    *
    * @param order the last change before the sync began; later changes stay in the log
    */
-  save(order: number, range: Range): void {
+  save(order: number, range: ByteRange): void {
     const unsaved = this.#writesUpTo(order).flatMap((write) => {
       const before = clip({ ...write, isSizeSaved: true }, { from: 0, to: range.from });
       const within = clip({ ...write, isSizeSaved: true }, range);
@@ -87,7 +87,7 @@ export class UnsyncedWrites {
   }
 
   /** Records a failed sync, which marks the dirty pages in the range as clean without saving them. */
-  fail(range: Range): void {
+  fail(range: ByteRange): void {
     const parts = this.#writesUpTo(Infinity).flatMap((write) => clip(write, range));
     for (const page of parts.flatMap(({ from, to }) => pagesOf(from, to))) this.#failedPages.add(page);
     const orders = new Set(parts.map(({ order }) => order));
@@ -142,7 +142,7 @@ export class UnsyncedWrites {
 }
 
 /** Returns the part of a write that falls within a range, or an empty list if there is none. */
-function clip(write: UnsyncedWrite, range: Range): readonly UnsyncedWrite[] {
+function clip(write: UnsyncedWrite, range: ByteRange): readonly UnsyncedWrite[] {
   const from = Math.max(write.from, range.from);
   const to = Math.min(write.to, range.to);
   return from < to ? [{ ...write, from, to }] : [];

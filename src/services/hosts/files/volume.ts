@@ -20,7 +20,7 @@ export interface VolumeStorage {
 }
 
 /** A name in a directory, which need not exist. */
-export interface Place {
+export interface NameInDirectory {
   readonly parent: Directory;
   readonly name: string;
 }
@@ -44,7 +44,7 @@ type FileRecord = FileChange & { readonly micros: number };
 
 const logOf = (id: InodeId): string => `file ${id}`;
 
-function naming({ parent, name }: Place, target: InodeId | null): JournalChange {
+function naming({ parent, name }: NameInDirectory, target: InodeId | null): JournalChange {
   return { parent: parent.id, name, target };
 }
 
@@ -69,7 +69,7 @@ export class Volume {
       if (typeof id === 'number' && inode instanceof File && inode.links > 0) this.#replay(inode);
   }
 
-  find({ parent, name }: Place): Inode | undefined {
+  find({ parent, name }: NameInDirectory): Inode | undefined {
     if (parent.entries.has(name) || typeof parent.id === 'number') return parent.entries.get(name);
     return this.#inode(this.#storage.base.join(parent.id, name));
   }
@@ -85,7 +85,7 @@ export class Volume {
     return this.#storage.disk.read(logOf(path)).length > 0;
   }
 
-  create(place: Place, as: NewInode): Inode {
+  create(place: NameInDirectory, as: NewInode): Inode {
     // Skip ids that are still in use: a power loss can keep a file's contents but lose its name.
     do this.#lastId++;
     while (this.#storage.disk.read(logOf(this.#lastId)).length > 0);
@@ -93,15 +93,15 @@ export class Volume {
     return this.find(place)!;
   }
 
-  link(place: Place, inode: Inode): void {
+  link(place: NameInDirectory, inode: Inode): void {
     this.#commit(naming(place, inode.id));
   }
 
-  remove(place: Place): void {
+  remove(place: NameInDirectory): void {
     this.#commit(naming(place, null));
   }
 
-  rename(from: Place, to: Place): void {
+  rename(from: NameInDirectory, to: NameInDirectory): void {
     this.#commit(naming(to, this.find(from)!.id), naming(from, null));
   }
 

@@ -3,7 +3,7 @@ import { InternalError } from '../../../support/errors.ts';
 import { packageFile } from '../../../support/package-files.ts';
 import { maxStepMillis } from '../../../support/step-limit.ts';
 import { temporaryEntries } from './real-paths.ts';
-import { type Isolation, Session } from './session.ts';
+import { type Isolation, SupervisorSession } from './session.ts';
 
 const FOR_PTRACE = 'in Docker, add --cap-add SYS_PTRACE --security-opt seccomp=unconfined';
 const FOR_NAMESPACES =
@@ -33,9 +33,9 @@ function whyNoShell(advice: string, isolation?: Isolation): string | undefined {
     return `the supervisor needs Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
   // Validate the step time limit outside the `try`, so that a bad value isn't reported as an unavailable supervisor.
   maxStepMillis();
-  let session: Session | undefined;
+  let session: SupervisorSession | undefined;
   try {
-    session = new Session();
+    session = new SupervisorSession();
     if (isolation !== undefined) session.isolate(isolation);
     session.spawn(0, { argv: ['/bin/sh', '-c', 'echo ready'], cwd: '/', env: {} });
     let output = '';

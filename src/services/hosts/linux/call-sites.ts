@@ -1,6 +1,6 @@
 // Puts the place at which a thread has stopped into words.
 import { basename } from 'node:path';
-import { demangle, functionAt } from './symbols.ts';
+import { demangle, symbolAt } from './symbols.ts';
 
 /** The calls at which servers usually stop, by their numbers on x86-64. */
 const CALL_NAMES: Readonly<Record<number, string>> = {
@@ -57,7 +57,7 @@ export function describeCallers(
 ): { readonly callers: readonly string[]; readonly function: string | undefined } {
   const callers = Array.from({ length: reported.length / 2 }, (_, i) => {
     const [address, file] = reported.slice(2 * i);
-    const symbol = functionAt(root, file!, Number.parseInt(address!, 16));
+    const symbol = symbolAt(root, file!, Number.parseInt(address!, 16));
     return symbol === undefined ? `${basename(file!)}+0x${address}` : demangle(symbol);
   });
   const own = callers.find((name) => !STANDARD_LIBRARY.test(name));

@@ -70,7 +70,7 @@ const TYPES = [
 const HEADER_BYTES = 24;
 const NO_BYTES = Buffer.alloc(0);
 
-export interface Message {
+export interface SupervisorMessage {
   readonly type: (typeof TYPES)[number];
   readonly id?: number;
   /** Up to three 32-bit integers. */
@@ -79,7 +79,7 @@ export interface Message {
 }
 
 /** A message from the session. */
-export interface Report extends Required<Message> {
+export interface SessionReport extends Required<SupervisorMessage> {
   readonly values: readonly [number, number, number];
 }
 
@@ -104,7 +104,7 @@ export function decodeRange(bytes: Buffer): FileRange {
 }
 
 /** A batch, with its length in front. */
-export function encodeBatch(messages: readonly Message[]): Buffer {
+export function encodeBatch(messages: readonly SupervisorMessage[]): Buffer {
   const length = messages.reduce((sum, { bytes = NO_BYTES }) => sum + HEADER_BYTES + bytes.length, 0);
   const batch = Buffer.allocUnsafe(4 + length);
   let offset = batch.writeUInt32LE(length);
@@ -117,7 +117,7 @@ export function encodeBatch(messages: readonly Message[]): Buffer {
 }
 
 /** @param batch without its length */
-export function* decodeBatch(batch: Buffer): Generator<Report> {
+export function* decodeBatch(batch: Buffer): Generator<SessionReport> {
   for (let start = 0, end; start < batch.length; start = end) {
     const field = (index: number): number => batch.readInt32LE(start + 4 * index);
     end = start + HEADER_BYTES + field(5);

@@ -5,7 +5,7 @@ import { maxStepMillis } from '../../../support/step-limit.ts';
 import type { PathListener } from '../../definition/nodes/node-implementation.ts';
 import { buildPreload } from './build-supervisor.ts';
 import { type Channel, openChannel, SupervisorError } from './channel.ts';
-import { decodeBatch, encodeBatch, encodeStrings, type Message, type Report } from './messages.ts';
+import { decodeBatch, encodeBatch, encodeStrings, type SessionReport, type SupervisorMessage } from './messages.ts';
 
 /** The folder of an isolated host's own files, as in `c/mounts.h`. */
 export const HOST_FOLDER = '/run/capcheck';
@@ -47,14 +47,14 @@ export interface Launch {
 export interface StepListener {
   /** The text may end inside a line, but not inside a character. */
   onOutput(stream: 'stdout' | 'stderr', text: string): void;
-  onReport(report: Report): void;
+  onReport(report: SessionReport): void;
 }
 
 /**
  * The processes of one host under the supervisor: they run only during `step`, in virtual time, and one thread at a time
  * in seeded order. `c/calls.h` explains how. All calls are synchronous, and throw SupervisorError or InternalError.
  */
-export class Session {
+export class SupervisorSession {
   /** How often its threads have stopped so far, mostly at system calls. */
   stops = 0;
   /** Whether the last step ended while some threads were still runnable. */
@@ -62,7 +62,7 @@ export class Session {
   readonly #onPath: PathListener | undefined;
   readonly #pid: number;
   readonly #decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
-  readonly #unsent: Message[] = [];
+  readonly #unsent: SupervisorMessage[] = [];
   #channel: Channel | undefined;
   #isIsolated = false;
 
@@ -92,7 +92,7 @@ export class Session {
   }
 
   /** Adds a message to the next `step` or `flush`. */
-  send(message: Message): void {
+  send(message: SupervisorMessage): void {
     this.#unsent.push(message);
   }
 
@@ -124,7 +124,7 @@ export class Session {
   }
 
   /** Makes the session handle the messages so far. */
-  flush(onReport?: (report: Report) => void): void {
+  flush(onReport?: (report: SessionReport) => void): void {
     const channel = this.#channel;
     if (channel === undefined) throw new Error('cannot use a session that has ended');
     for (const report of decodeBatch(channel.exchange(encodeBatch(this.#unsent.splice(0))))) {

@@ -22,7 +22,7 @@ const CLONE_SUFFIX = /(\.(part|isra|constprop|cold|lto_priv|llvm)(\.\d+)?)+$/;
 const RUST_ESCAPES: Readonly<Record<string, string>> = { LT: '<', GT: '>', RF: '&', BP: '*', LP: '(', RP: ')', C: ',' };
 
 /** The symbol of the function at an address of a file. Undefined if the file has none, or cannot be read. */
-export function functionAt(root: string, file: string, address: number): string | undefined {
+export function symbolAt(root: string, file: string, address: number): string | undefined {
   let fd;
   try {
     fd = openSync(root + file, 'r');

@@ -1,8 +1,8 @@
 import { fstatSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import type { Machine } from '../../definition/nodes/node-implementation.ts';
-import type { Peer, Session } from '../tcp/session.ts';
-import { type Clocks, Scheduler, type ServerCommand } from './scheduler.ts';
+import type { Peer, StoreSession } from '../tcp/session.ts';
+import { LockstepScheduler, type MachineClocks, type ServerCommand } from './scheduler.ts';
 import type { Workspace } from './workspace.ts';
 
 export interface LockstepOptions extends ServerCommand {
@@ -36,16 +36,20 @@ interface Link {
  * After each input, every process that can continue does so, in a fixed order, until all are idle.
  */
 export class LockstepServer {
-  readonly #machine: Clocks & Pick<Machine, 'after' | 'expectWork'>;
+  readonly #machine: MachineClocks & Pick<Machine, 'after' | 'expectWork'>;
   readonly #options: LockstepOptions;
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: LockstepScheduler;
   readonly #links = new Set<Link>();
   #timer: { readonly deadline: number; cancel(): void } | undefined = undefined;
 
-  constructor(workspace: Workspace, machine: Clocks & Pick<Machine, 'after' | 'expectWork'>, options: LockstepOptions) {
+  constructor(
+    workspace: Workspace,
+    machine: MachineClocks & Pick<Machine, 'after' | 'expectWork'>,
+    options: LockstepOptions,
+  ) {
     this.#machine = machine;
     this.#options = options;
-    this.#scheduler = new Scheduler(workspace, options, machine, options.seed);
+    this.#scheduler = new LockstepScheduler(workspace, options, machine, options.seed);
   }
 
   /** Lets the server start, until `isReady` returns true. */
@@ -59,7 +63,7 @@ export class LockstepServer {
     this.#setTimer();
   }
 
-  open(peer: Peer): Session {
+  open(peer: Peer): StoreSession {
     const { table } = this.#scheduler;
     const process = this.#options.forksPerConnection ? table.count : 0;
     this.#scheduler.syncClocks();

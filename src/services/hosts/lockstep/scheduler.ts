@@ -17,7 +17,7 @@ export interface ServerCommand {
   readonly forksPerConnection: boolean;
 }
 
-export type Clocks = Pick<Machine, 'wallClockMicros' | 'monotonicMicros'>;
+export type MachineClocks = Pick<Machine, 'wallClockMicros' | 'monotonicMicros'>;
 
 /** Real time after which a server counts as hung. It ends the run with an error, so it cannot change a verdict. */
 const HANG_MILLIS = 45_000;
@@ -46,15 +46,15 @@ interface ProcessEntry {
 }
 
 /** Starts a real server and gives turns to its processes, one at a time. All methods block until they are done. */
-export class Scheduler {
+export class LockstepScheduler {
   readonly table: ProcessTable;
   readonly #command: ServerCommand;
-  readonly #clocks: Clocks;
+  readonly #clocks: MachineClocks;
   readonly #log: string;
   readonly #pid: number;
   #now = 0;
 
-  constructor(workspace: Workspace, command: ServerCommand, clocks: Clocks, seed: number) {
+  constructor(workspace: Workspace, command: ServerCommand, clocks: MachineClocks, seed: number) {
     this.#command = command;
     this.#clocks = clocks;
     this.#log = workspace.path('server.log');

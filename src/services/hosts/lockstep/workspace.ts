@@ -5,10 +5,10 @@ import { compileClockLibrary } from '../../support/compile-c.ts';
 import { canBecomeNobody, hasProgram, NOBODY } from '../../support/machine.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 
-export type Program = { readonly program: string; readonly install: string };
+export type ServerProgram = { readonly program: string; readonly install: string };
 
 /** The reason why a real server cannot run in lockstep on this machine; undefined if it can. */
-export function obstacleTo(server: Program): string | undefined {
+export function obstacleTo(server: ServerProgram): string | undefined {
   if (process.platform !== 'linux') return 'real servers run in the simulation only on Linux';
   const compiler = { program: 'cc', install: 'apt-get install gcc libc6-dev' };
   const setpriv = { program: 'setpriv', install: 'apt-get install util-linux' };
@@ -25,7 +25,7 @@ export class Workspace {
    * @param extensions extra C files to compile into the library
    * @throws ServiceError if the server cannot run in lockstep
    */
-  constructor(server: Program, extensions: readonly string[] = []) {
+  constructor(server: ServerProgram, extensions: readonly string[] = []) {
     const obstacle = obstacleTo(server);
     if (obstacle !== undefined) throw new ServiceError(`${obstacle}. Alternatively, use engine: 'embedded'.`);
     this.folder = makeTemporaryFolder('capcheck-live-');

@@ -29,7 +29,7 @@ export function isGroup(address: string): boolean {
 }
 
 /** Resolves a name or address as seen from `from`. Names are case-insensitive, as in DNS. */
-export function findHost(nodes: readonly Node[], from: Node, nameOrAddress: string): Node | undefined {
+export function resolveHost(nodes: readonly Node[], from: Node, nameOrAddress: string): Node | undefined {
   const wanted = nameOrAddress.toLowerCase();
   if (isLoopback(wanted)) return from;
   return nodes.find((node) => node.name.toLowerCase() === wanted || addressOf(node) === wanted);

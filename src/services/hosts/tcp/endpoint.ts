@@ -1,6 +1,10 @@
 import type { Route, Segment, SocketAddress } from '../../../simulation/operating-system.ts';
 import type { Timer } from '../../../simulation/timer.ts';
-import type { Connection, ConnectionErrorCode, ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
+import type {
+  ConnectionErrorCode,
+  ConnectionHandler,
+  TcpConnection,
+} from '../../definition/nodes/node-implementation.ts';
 import { DEFAULT_OPTIONS, type TcpOptions } from './options.ts';
 import { EndpointTimers, type ProbeAnswer, RETRANSMIT_MICROS } from './timers.ts';
 
@@ -52,7 +56,7 @@ export interface EndpointAddress {
 }
 
 /** One end of a TCP connection. It numbers and retransmits its own segments, and reorders its peer's. */
-export class Endpoint implements Connection {
+export class Endpoint implements TcpConnection {
   readonly address: EndpointAddress;
   /** Undefined once the program has closed this end, or has been notified of an error. */
   handler: EndpointHandler | undefined = undefined;

@@ -1,10 +1,10 @@
-import type { Connection, ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
+import type { ConnectionHandler, TcpConnection } from '../../definition/nodes/node-implementation.ts';
 
 /** The client of a session, as a store sees it. */
-export type Peer = Pick<Connection, 'write' | 'close'>;
+export type Peer = Pick<TcpConnection, 'write' | 'close'>;
 
 /** The store's side of one client connection. */
-export interface Session {
+export interface StoreSession {
   receive(bytes: Buffer): void;
   /** The client has disconnected. */
   close(): void;
@@ -13,13 +13,13 @@ export interface Session {
 }
 
 /** A session that a failover can hit. */
-export interface DemotableSession extends Session {
+export interface DemotableSession extends StoreSession {
   /** Makes the store refuse the writes of this session, as a replica does. */
   demote(): void;
 }
 
 /** Feeds a session from a TCP connection. Like Redis and PostgreSQL, it treats a half-close as a disconnect. */
-export function handlerFor(peer: Peer, session: Session): ConnectionHandler {
+export function handlerFor(peer: Peer, session: StoreSession): ConnectionHandler {
   return {
     onData: (bytes) => session.receive(bytes),
     onEnd() {

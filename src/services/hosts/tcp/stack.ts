@@ -10,14 +10,14 @@ import {
   addressOf,
   ANY_IPV4,
   ANY_IPV6,
-  findHost,
   isIpv6,
   isLoopback,
   isWildcard,
   LOOPBACK_ADDRESS,
+  resolveHost,
 } from './addresses.ts';
 import { Endpoint, type EndpointAddress, type EndpointHandler, type EndpointOwner } from './endpoint.ts';
-import { type Binding, covers, PortTable } from './port-table.ts';
+import { type PortBinding, PortTable, receives } from './port-table.ts';
 import { type Tap, TappedEndpoint } from './tapped-endpoint.ts';
 import type { ProbeAnswer } from './timers.ts';
 import { Udp } from './udp.ts';
@@ -35,7 +35,7 @@ interface Program {
   noteLimit(name: string): void;
 }
 
-interface Listener extends Binding {
+interface Listener extends PortBinding {
   /** Sets the handler of the endpoint. */
   readonly accept: (endpoint: Endpoint) => void;
   /** The free space in the accept backlog. */
@@ -120,12 +120,12 @@ export class TcpStack implements EndpointOwner {
 
   /** Whether other hosts can connect to some port. */
   get isListening(): boolean {
-    return [...this.listeners.sockets].some((listener) => covers(listener, this.address));
+    return [...this.listeners.sockets].some((listener) => receives(listener, this.address));
   }
 
   /** Whether other hosts can connect to this port. */
   listensOn(port: number): boolean {
-    return [...this.listeners.sockets].some((listener) => listener.port === port && covers(listener, this.address));
+    return [...this.listeners.sockets].some((listener) => listener.port === port && receives(listener, this.address));
   }
 
   /** Attaches a new boot of the program. */
@@ -170,7 +170,7 @@ export class TcpStack implements EndpointOwner {
 
   /** Whether a name or address belongs to a host that fakes an external service. */
   isFake(host: string): boolean {
-    const name = this.#aliases.size > 0 && findHost(this.#simulation.nodes, this.#node, host)?.name;
+    const name = this.#aliases.size > 0 && resolveHost(this.#simulation.nodes, this.#node, host)?.name;
     return [...this.#aliases.values()].some((fake) => fake === name);
   }
 
@@ -194,7 +194,7 @@ export class TcpStack implements EndpointOwner {
   }
 
   /** Returns a function that stops listening. */
-  listen(binding: Binding, accept: Listener['accept'], backlog: number = Infinity): () => void {
+  listen(binding: PortBinding, accept: Listener['accept'], backlog: number = Infinity): () => void {
     const code = this.listeners.check(binding);
     if (code !== undefined) throw Object.assign(new Error(`cannot listen on port ${binding.port}: ${code}`), { code });
     const listener = { ...binding, accept, room: backlog + 1 };
@@ -228,7 +228,7 @@ export class TcpStack implements EndpointOwner {
   }
 
   #resolve(name: string): Node | undefined {
-    const host = findHost(this.#simulation.nodes, this.#node, this.#aliases.get(name.toLowerCase()) ?? name);
+    const host = resolveHost(this.#simulation.nodes, this.#node, this.#aliases.get(name.toLowerCase()) ?? name);
     if (host === undefined) this.unresolved.add(name);
     return host;
   }
@@ -350,7 +350,7 @@ function keyOf(connection: string, isServer: boolean): string {
  */
 class PortHistory {
   readonly #host: string;
-  readonly #listened: Binding[] = [];
+  readonly #listened: PortBinding[] = [];
   /** The first refusal at each address and port. */
   readonly #refused = new Map<string, SocketAddress & { readonly peer: string }>();
 
@@ -358,7 +358,7 @@ class PortHistory {
     this.#host = host;
   }
 
-  addListener({ address, port, isIpv6Only = false }: Binding): void {
+  addListener({ address, port, isIpv6Only = false }: PortBinding): void {
     this.#listened.push({ address, port, isIpv6Only });
   }
 
@@ -370,7 +370,7 @@ class PortHistory {
   /** The listeners that were not reachable at an address, such as `127.0.0.1:80`. */
   hiddenFrom(destination: string): readonly string[] {
     return this.#listened
-      .filter((binding) => !covers(binding, destination))
+      .filter((binding) => !receives(binding, destination))
       .map(({ address, port }) => (isIpv6(address) ? `[${address}]:${port}` : `${address}:${port}`));
   }
 
@@ -381,7 +381,7 @@ class PortHistory {
     const hint = ports === '' ? `${name} never listens.` : `${name} listens on port ${ports}.`;
     return [...this.#refused.values()].flatMap(({ address, port, peer }) => {
       const listeners = this.#listened.filter((binding) => binding.port === port);
-      if (listeners.some((binding) => covers(binding, address))) return [];
+      if (listeners.some((binding) => receives(binding, address))) return [];
       if (listeners[0] !== undefined) {
         const bound = listeners[0].address === ANY_IPV6 ? 'IPv6 only' : listeners[0].address;
         return peer === name

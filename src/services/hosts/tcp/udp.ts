@@ -1,7 +1,7 @@
 import type { Datagram, SocketAddress } from '../../../simulation/operating-system.ts';
-import { type Binding, PortTable } from './port-table.ts';
+import { type PortBinding, PortTable } from './port-table.ts';
 
-export interface UdpSocket extends Binding {
+export interface UdpSocket extends PortBinding {
   /** For a connected socket, the only sender that it receives from. */
   peer?: SocketAddress | undefined;
   /** Called when a datagram arrives. Runs outside the program's events, even while the program is paused. */

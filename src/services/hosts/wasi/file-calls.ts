@@ -3,7 +3,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../../support/units.ts';
 import { type ProgramDisk, ProgramFailure } from '../engine.ts';
 import { Directory, File, type Inode } from '../files/inode.ts';
-import { type Place, Volume, type VolumeBase } from '../files/volume.ts';
+import { type NameInDirectory, Volume, type VolumeBase } from '../files/volume.ts';
 import { ERRNO, type Memory, SystemCallError, type SystemCalls, WAIT } from './abi.ts';
 
 const FILE_TYPE = { unknown: 0, directory: 3, file: 4 } as const;
@@ -278,7 +278,7 @@ export class FileCalls {
     return path === '/' ? this.#volume.root : this.#volume.find(this.#placeOf(path));
   }
 
-  #placeOf(path: string): Place {
+  #placeOf(path: string): NameInDirectory {
     return { parent: this.#directory(posix.dirname(path)), name: posix.basename(path) };
   }
 

@@ -1,5 +1,5 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
-import type { ClockReadings, ProgramDisk, Step } from '../engine.ts';
+import type { ClockReadings, ProgramDisk, StepResult } from '../engine.ts';
 import type { HostOptions } from './wasi-host.ts';
 
 /** One end of a channel. It can be sent to a worker, with `port` in the transfer list. */
@@ -22,11 +22,11 @@ export interface StepRequest {
 /** During a step, the worker uses the disk through its parent. `isDone` refers to the last sync. */
 export type WorkerMessage =
   | { readonly type: 'disk'; readonly method: keyof ProgramDisk | 'isDone'; readonly args: readonly unknown[] }
-  | { readonly type: 'step'; readonly step: Step }
+  | { readonly type: 'step'; readonly step: StepResult }
   | { readonly type: 'failure'; readonly message: string; readonly stderr: string };
 
 /** A channel between two threads, on which the receiver blocks. */
-export function openChannel(): [ChannelEnd, ChannelEnd] {
+export function openThreadChannel(): [ChannelEnd, ChannelEnd] {
   const { port1, port2 } = new MessageChannel();
   const first = new Int32Array(new SharedArrayBuffer(4));
   const second = new Int32Array(new SharedArrayBuffer(4));
@@ -36,7 +36,7 @@ export function openChannel(): [ChannelEnd, ChannelEnd] {
   ];
 }
 
-export function send({ port, outgoing }: ChannelEnd, message: unknown): void {
+export function sendToThread({ port, outgoing }: ChannelEnd, message: unknown): void {
   port.postMessage(message, []);
   Atomics.add(outgoing, 0, 1);
   Atomics.notify(outgoing, 0);

@@ -10,11 +10,18 @@ import {
   ProgramFailure,
   type ProgramProcess,
   type ProgramSpec,
-  type Step,
+  type StepResult,
 } from '../engine.ts';
 import { type CommandExports, WASI_MODULE, wasm, type WasmModule } from './abi.ts';
 import { type PatchExports, patchGoModule, STACK_PREEMPT } from './patch-go-module.ts';
-import { type ChannelEnd, openChannel, receive, send, type WorkerData, type WorkerMessage } from './thread-channel.ts';
+import {
+  type ChannelEnd,
+  openThreadChannel,
+  receive,
+  sendToThread,
+  type WorkerData,
+  type WorkerMessage,
+} from './thread-channel.ts';
 import { type HostOptions, WasiHost } from './wasi-host.ts';
 
 /** The offsets of `stackguard0` and `stackguard1` in `runtime.g`. */
@@ -106,7 +113,7 @@ class GoProcess implements ProgramProcess {
     this.#random = new KeyedRandom(options.seed);
   }
 
-  step(clocks: ClockReadings, input: string): Step {
+  step(clocks: ClockReadings, input: string): StepResult {
     const isStarted = this.#host !== undefined;
     const host = (this.#host ??= new WasiHost(this.#options, { onYield: () => this.#preempt() }));
     const go = exportsOf(host);
@@ -175,7 +182,7 @@ class WorkerProcess implements ProgramProcess {
   #sync: ReturnType<ProgramDisk['sync']> | undefined;
 
   constructor({ disk, ...options }: HostOptions, timeoutMillis: number) {
-    const [own, channel] = openChannel();
+    const [own, channel] = openThreadChannel();
     const workerData: WorkerData = { ...options, channel };
     this.#worker = new Worker(entryFile(SERVICE_PROGRAMS.wasiWorker), {
       workerData,
@@ -188,9 +195,9 @@ class WorkerProcess implements ProgramProcess {
     this.#timeoutMillis = timeoutMillis;
   }
 
-  step(clocks: ClockReadings, input: string): Step {
+  step(clocks: ClockReadings, input: string): StepResult {
     const deadline = performance.now() + this.#timeoutMillis;
-    send(this.#channel, { clocks, input });
+    sendToThread(this.#channel, { clocks, input });
     for (;;) {
       const leftMillis = deadline - performance.now();
       const message = (leftMillis > 0 ? receive(this.#channel, leftMillis) : undefined) as WorkerMessage | undefined;
@@ -203,7 +210,7 @@ class WorkerProcess implements ProgramProcess {
       }
       if (message.type === 'step') return message.step;
       if (message.type === 'failure') throw new ProgramFailure(message.message, message.stderr);
-      send(this.#channel, this.#callDisk(message));
+      sendToThread(this.#channel, this.#callDisk(message));
     }
   }
 

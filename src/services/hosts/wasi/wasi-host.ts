@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../../support/units.ts';
-import { type ClockReadings, type ProgramDisk, ProgramFailure, type Step } from '../engine.ts';
+import { type ClockReadings, type ProgramDisk, ProgramFailure, type StepResult } from '../engine.ts';
 import {
   type CommandExports,
   ERRNO,
@@ -76,7 +76,7 @@ export class WasiHost {
     this.#files.stdin.append(input);
   }
 
-  endStep(): Step {
+  endStep(): StepResult {
     return { stdout: this.#files.stdout.take(), stderr: this.#files.stderr.take(), wakeMicros: this.#wakeMicros };
   }
 
@@ -84,7 +84,7 @@ export class WasiHost {
    * Builds a process's final step from the exception that stopped it.
    * @throws ProgramFailure if the engine stopped the process
    */
-  lastStep(error: unknown): Step {
+  lastStep(error: unknown): StepResult {
     const step = { ...this.endStep(), wakeMicros: Infinity };
     if (error instanceof Exit) return { ...step, exit: error.code };
     if (error instanceof wasm.RuntimeError)

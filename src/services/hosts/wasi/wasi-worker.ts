@@ -1,13 +1,13 @@
 // Runs one process for a `WorkerProcess`. The thread blocks inside the system call that waits.
 import { workerData } from 'node:worker_threads';
 import { type ProgramDisk, ProgramFailure } from '../engine.ts';
-import { receive, send, type StepRequest, type WorkerData, type WorkerMessage } from './thread-channel.ts';
+import { receive, sendToThread, type StepRequest, type WorkerData, type WorkerMessage } from './thread-channel.ts';
 import { WasiHost } from './wasi-host.ts';
 
 const { channel, ...options } = workerData as WorkerData;
 
 function post(message: WorkerMessage): void {
-  send(channel, message);
+  sendToThread(channel, message);
 }
 
 function callDisk(method: keyof ProgramDisk | 'isDone', ...args: unknown[]): unknown {

@@ -10,7 +10,7 @@ export function leb(value: number): number[] {
   return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...leb(value >>> 7)];
 }
 
-export class Reader {
+export class BinaryReader {
   readonly #bytes: Buffer;
   position: number;
 
@@ -75,7 +75,7 @@ export class WasmBinary {
 
   constructor(bytes: Buffer) {
     this.#header = bytes.subarray(0, HEADER_BYTES);
-    const file = new Reader(bytes, HEADER_BYTES);
+    const file = new BinaryReader(bytes, HEADER_BYTES);
     while (!file.isDone) this.#sections.push({ id: file.integer(), content: file.bytes() });
     const imports = this.#read(SECTION.imports);
     this.imports = imports.list(() => {
@@ -124,24 +124,24 @@ export class WasmBinary {
   }
 
   /** A missing section reads as an empty list. */
-  #read(id: number): Reader {
-    return new Reader(this.#section(id)?.content ?? Buffer.of(0));
+  #read(id: number): BinaryReader {
+    return new BinaryReader(this.#section(id)?.content ?? Buffer.of(0));
   }
 
   #append(id: number, item: readonly number[]): void {
     const section = this.#section(id)!;
-    const reader = new Reader(section.content);
+    const reader = new BinaryReader(section.content);
     const count = Buffer.from(leb(reader.integer() + 1));
     section.content = Buffer.concat([count, section.content.subarray(reader.position), Buffer.from(item)]);
   }
 
   #functionNames(): Map<number, string> {
     for (const { id, content } of this.#sections) {
-      const section = new Reader(content);
+      const section = new BinaryReader(content);
       if (id !== SECTION.custom || section.bytes().toString() !== 'name') continue;
       while (!section.isDone) {
         const kind = section.integer();
-        const names = new Reader(section.bytes());
+        const names = new BinaryReader(section.bytes());
         if (kind === FUNCTION_NAMES) return new Map(names.list(() => [names.integer(), names.bytes().toString()]));
       }
     }

@@ -7,12 +7,12 @@ import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import type { Completion, DrawnOperation } from '../../../workloads/planned-operation.ts';
 import { Random } from '../../../workloads/random.ts';
-import type { Call, Caller, Inputs, OperationGenerator } from '../../../workloads/workload.ts';
+import type { Caller, Inputs, OperationGenerator, PlannedCall } from '../../../workloads/workload.ts';
 import { describeError, isClientBug, isInvalidRequest, isRejection } from '../../definition/clients/client-errors.ts';
 import {
+  type CallOutcome,
   ClientContract,
   type Functions,
-  type Outcome,
   setupFailureOf,
 } from '../../definition/clients/client-functions.ts';
 import { whyNotAtHome } from '../../definition/tests/cap-options.ts';
@@ -20,10 +20,10 @@ import { ServiceError } from '../../definition/tests/service-error.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import type { ClientContext } from '../../definition/tests/test-definition.ts';
 import { finalShareOf } from '../../runs/final-share.ts';
-import { type Probe, probeOptionsOf, RecoveryProbes } from '../../runs/recovery-probes.ts';
+import { probeOptionsOf, type RecoveryProbe, RecoveryProbes } from '../../runs/recovery-probes.ts';
 import { settle } from '../../runs/run-setup.ts';
-import type { Journal } from './journal.ts';
-import type { Network } from './network.ts';
+import type { DriverJournal } from './journal.ts';
+import type { LiveNetwork } from './network.ts';
 import { countingSockets, type SocketUse } from './socket-counts.ts';
 
 const DEFAULT_PACE_MILLIS = 20;
@@ -62,9 +62,9 @@ export class Clients {
   constructor(
     test: ServiceTest,
     { seed, topology, settings }: Plan,
-    journal: Journal,
+    journal: DriverJournal,
     setup: unknown,
-    network: Pick<Network, 'hostAt'>,
+    network: Pick<LiveNetwork, 'hostAt'>,
   ) {
     this.#random = new Random(`${test.name}/${seed}/live`);
     this.#generator = test.workload.generator(this.#random.stream('operations'));
@@ -164,7 +164,7 @@ export class Clients {
   }
 
   /** Lazy, since each input may depend on the result of the operation before it. */
-  async *#callsOf(drawn: readonly DrawnOperation[], client: number, isFinal: boolean): AsyncIterable<Call> {
+  async *#callsOf(drawn: readonly DrawnOperation[], client: number, isFinal: boolean): AsyncIterable<PlannedCall> {
     for (const [f, value] of drawn) {
       const call = { id: this.#nextId++, f, value };
       for (const step of this.#inputs?.steps(call, isFinal, this.#callers[client]!) ?? [call]) {
@@ -182,13 +182,13 @@ interface Changes {
 }
 
 interface Shared {
-  readonly network: Pick<Network, 'hostAt'>;
+  readonly network: Pick<LiveNetwork, 'hostAt'>;
   readonly changes: Readonly<Changes>;
   readonly probes: RecoveryProbes;
   readonly inputs: Inputs | undefined;
   readonly test: ServiceTest;
   readonly settings: Settings;
-  readonly journal: Journal;
+  readonly journal: DriverJournal;
   /** The result of the test's `setup`. */
   readonly setup: unknown;
   readonly warmUp: WarmUp;
@@ -233,10 +233,10 @@ class Client {
   }
 
   /** @throws ServiceError if the test's client is invalid */
-  async perform({ id, f, value }: Call, timeoutMillis: number, isFinal = false): Promise<Attempt> {
+  async perform({ id, f, value }: PlannedCall, timeoutMillis: number, isFinal = false): Promise<Attempt> {
     const { test, inputs, probes, journal, warmUp, count, pending, changes } = this.#shared;
     const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
-    const complete = (completion: Completion, outcome: Outcome, fields = {}): Attempt => {
+    const complete = (completion: Completion, outcome: CallOutcome, fields = {}): Attempt => {
       const { type, value: result, error, extra } = completion;
       probes.completed({ client: this.#context.index, host: this.#picks[0] }, { id, f, value }, completion, isFinal);
       journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...extra, ...fields });
@@ -290,7 +290,7 @@ class Client {
    * @throws ServiceError if a client function is invalid. The warm-up doesn't cover functions that only final
    *   operations use.
    */
-  async finish(operations: AsyncIterable<Call> | readonly Call[]): Promise<void> {
+  async finish(operations: AsyncIterable<PlannedCall> | readonly PlannedCall[]): Promise<void> {
     const { test, warmUp } = this.#shared;
     // Reconnect first, since the connection may have been lost while the client was idle.
     this.#disconnect();
@@ -311,7 +311,7 @@ class Client {
   }
 
   /** Performs an operation without recording it. */
-  async probe({ call: { f, value }, host }: Probe): Promise<Completion> {
+  async probe({ call: { f, value }, host }: RecoveryProbe): Promise<Completion> {
     const { timeoutMillis } = this.#shared.test;
     [this.#picks, this.#picked] = [host === undefined ? [] : [host], 0];
     const setup = await this.#connect(timeoutMillis);
@@ -326,7 +326,7 @@ class Client {
     return this.#contract.completionOf(f, value, outcome, false);
   }
 
-  async #connect(timeoutMillis: number): Promise<Outcome<Session>> {
+  async #connect(timeoutMillis: number): Promise<CallOutcome<Session>> {
     if (this.#session !== undefined) return { status: 'fulfilled', value: this.#session };
     const creating = countingSockets(this.#sockets, () => this.#create());
     const setup = await settle(timeoutMillis, creating);

@@ -48,24 +48,24 @@ import {
   type Test,
 } from '../../definition/tests/test.ts';
 import { AS_NOBODY, asNobody, spawnAsNobody } from '../../support/machine.ts';
-import { execute, isBusy, processesWith, unlessExited } from '../../support/processes.ts';
+import { isBusy, processesWith, runProgram, unlessExited } from '../../support/processes.ts';
 import { within } from '../../support/within.ts';
 import { trustFor } from '../aliases.ts';
-import { Clocks } from '../clocks.ts';
+import { ClockOffsets } from '../clocks.ts';
 import { Migrations } from '../migrations/migrations.ts';
 import { adviceFor, describeForeign } from '../proxies/advice.ts';
 import { HOST_FILES } from '../proxies/host-files.ts';
 import { ProxyNetwork } from '../proxies/proxy-network.ts';
-import { quote } from '../remote/connection.ts';
+import { quoteForShell } from '../remote/connection.ts';
 import { RemoteDisks } from '../remote/remote-disks.ts';
 import { RemoteMachine } from '../remote/remote-machine.ts';
 import { RemoteNetwork } from '../remote/remote-network.ts';
 import { Disks } from './disks.ts';
-import { Host } from './host.ts';
-import type { Journal } from './journal.ts';
-import { type Launch, THIS_MACHINE } from './machine.ts';
+import { RunningHost } from './host.ts';
+import type { DriverJournal } from './journal.ts';
+import { type SpawnRequest, THIS_MACHINE } from './machine.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
-import type { Disturbance, Network } from './network.ts';
+import type { LiveDisturbance, LiveNetwork } from './network.ts';
 
 /**
  * Commands start through a shell, which reports a missing program clearly and looks the program up only after the
@@ -81,7 +81,7 @@ interface ClusterOptions {
   readonly proxies: boolean;
   /** See `Gateways.ports`. */
   readonly gatewayPorts: Readonly<Record<string, number>>;
-  readonly journal: Journal;
+  readonly journal: DriverJournal;
   /** Called with an error that must end the run. */
   readonly onFailure: (error: unknown) => void;
 }
@@ -98,17 +98,17 @@ export class NotReadyError extends Error {
 }
 
 /** The hosts of a run, with their network, disks and clocks. */
-export class Cluster {
+export class LiveCluster {
   readonly test: ServiceTest;
   readonly proxies: boolean;
   /** The layer that intercepts calls between servers. Used only in atomicity tests. */
   readonly calls: CallLayer;
-  readonly hosts: readonly Host[];
-  readonly network: Network;
+  readonly hosts: readonly RunningHost[];
+  readonly network: LiveNetwork;
   readonly disks: Disks;
   /** Defined only if the plan shifts clocks. */
-  readonly clocks: Clocks | undefined;
-  readonly #journal: Journal;
+  readonly clocks: ClockOffsets | undefined;
+  readonly #journal: DriverJournal;
   /** Remote machines by host name. Empty if the servers run locally. */
   readonly #machines = new Map<string, RemoteMachine>();
   /** Roles in start order: stores and fakes first, and otherwise as listed in the test. */
@@ -118,7 +118,7 @@ export class Cluster {
   readonly #readiness: DefaultReadiness;
   /** The processes that each store had when it was last ready. */
   readonly #readyStores = new Map<string, string>();
-  readonly #disturbances = new Set<Disturbance>();
+  readonly #disturbances = new Set<LiveDisturbance>();
   #disturbing: Promise<void> = Promise.resolve();
 
   constructor(test: ServiceTest, plan: Plan, { proxies, gatewayPorts, journal, onFailure }: ClusterOptions) {
@@ -137,9 +137,9 @@ export class Cluster {
     const names = allHosts(test);
     this.hosts = names.map((name) => {
       const machine = this.#machines.get(name) ?? THIS_MACHINE;
-      return new Host(name, roleOf(test, name), machine, (isFirst) => this.launchesOf(name, isFirst), journal);
+      return new RunningHost(name, roleOf(test, name), machine, (isFirst) => this.launchesOf(name, isFirst), journal);
     });
-    this.clocks = has('clock-offset') ? new Clocks(this.disks.root, names) : undefined;
+    this.clocks = has('clock-offset') ? new ClockOffsets(this.disks.root, names) : undefined;
     this.calls = new CallLayer(test);
     const calls = isAtomic(this.test) ? this.calls : undefined;
     const onUnknown = (name: string): void => journal.caveat(describeUnresolved(name));
@@ -192,7 +192,7 @@ export class Cluster {
   }
 
   /** @throws UnknownNameError for an unknown host */
-  host(name: string): Host {
+  host(name: string): RunningHost {
     const host = this.hosts.find((known) => known.name === name);
     if (host !== undefined) return host;
     throw new UnknownNameError(
@@ -212,18 +212,18 @@ export class Cluster {
   }
 
   /** Removes a host from its role for the rest of the run. */
-  retire({ name }: Host): void {
+  retire({ name }: RunningHost): void {
     this.#lost.add(name);
   }
 
   /** Retires a host, and promotes another host in the same role. */
-  async replace(host: Host): Promise<void> {
+  async replace(host: RunningHost): Promise<void> {
     this.retire(host);
     await this.#call(host.role, 'promote');
   }
 
   /** Adds a network disturbance, and returns a function that removes it. */
-  async disturb(disturbance: Disturbance): Promise<() => Promise<void>> {
+  async disturb(disturbance: LiveDisturbance): Promise<() => Promise<void>> {
     const apply = (): Promise<void> =>
       (this.#disturbing = this.#disturbing.then(() => this.network.disturb([...this.#disturbances])));
     this.#disturbances.add(disturbance);
@@ -263,15 +263,15 @@ export class Cluster {
 
   /** See `FaultContext.exec`. */
   async exec(name: string, argv: Argv): Promise<string> {
-    const script = `export CAPCHECK_DATA=${quote(this.disks.dataOf(name))}; cd "$CAPCHECK_DATA" && exec ${quote(...argv)}`;
+    const script = `export CAPCHECK_DATA=${quoteForShell(this.disks.dataOf(name))}; cd "$CAPCHECK_DATA" && exec ${quoteForShell(...argv)}`;
     const machine = this.#machines.get(name);
     return machine
       ? String(await machine.run(script))
-      : execute([...this.network.prefixOf(name), '/bin/sh', '-c', script]);
+      : runProgram([...this.network.prefixOf(name), '/bin/sh', '-c', script]);
   }
 
   /** @throws NotReadyError */
-  async awaitHost(host: Host): Promise<void> {
+  async awaitHost(host: RunningHost): Promise<void> {
     const { name, role } = host;
     const live = this.#liveOf(role);
     const deadline = performance.now() + startTimeoutOf(this.test);
@@ -309,7 +309,7 @@ export class Cluster {
     if (this.test.nodes[role]!.isStore === true) this.#readyStores.set(name, host.groups.join());
   }
 
-  async #startHosts(hosts: readonly Host[]): Promise<void> {
+  async #startHosts(hosts: readonly RunningHost[]): Promise<void> {
     await Promise.all(hosts.map((host) => host.start()));
     await Promise.all(hosts.map((host) => this.awaitHost(host)));
     await this.network.refresh?.();
@@ -333,7 +333,7 @@ export class Cluster {
   }
 
   /** @param commands by default, the host's own processes */
-  launchesOf(name: string, isFirstStart: boolean, commands?: readonly ProcessCommand[]): readonly Launch[] {
+  launchesOf(name: string, isFirstStart: boolean, commands?: readonly ProcessCommand[]): readonly SpawnRequest[] {
     const context = this.startOf(name, isFirstStart);
     const live = this.#liveOf(this.host(name).role);
     const flags = isAtomic(this.test) ? (live.noSyncFlags ?? []) : [];
@@ -402,7 +402,7 @@ export class Cluster {
 /** The readiness check for hosts without a `ready` hook: the host must be listening, or be an idle worker. */
 class DefaultReadiness {
   readonly #test: Test;
-  readonly #network: Network;
+  readonly #network: LiveNetwork;
   readonly #where: string;
   readonly #possibleWorkers: readonly string[];
   readonly #portWait: PortWait;
@@ -413,7 +413,7 @@ class DefaultReadiness {
   /** Keyed by the host's process ids, so that a restart resets the count. */
   readonly #idlePolls = new Map<string, number>();
 
-  constructor(test: Test, network: Network, proxies: boolean) {
+  constructor(test: Test, network: LiveNetwork, proxies: boolean) {
     this.#test = test;
     this.#network = network;
     this.#where = proxies
@@ -424,7 +424,7 @@ class DefaultReadiness {
   }
 
   /** Call this every `POLL_MILLIS`. Returns undefined if the host is ready. */
-  async whyNotReady(host: Host): Promise<string | undefined> {
+  async whyNotReady(host: RunningHost): Promise<string | undefined> {
     const { name, role, groups } = host;
     const polls = this.#idlePolls.get(groups.join()) ?? 0;
     // Return early, since every trial checks again and scanning for listening sockets is slow.
@@ -443,7 +443,7 @@ class DefaultReadiness {
   }
 
   /** For a host that listens on some port. */
-  async #whyNotStarted(host: Host): Promise<string | undefined> {
+  async #whyNotStarted(host: RunningHost): Promise<string | undefined> {
     const { name, groups } = host;
     this.#haveListened.add(name);
     if (this.#started.has(groups.join())) return undefined;

@@ -4,7 +4,7 @@ import { lchown, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { canBecomeNobody, NOBODY } from '../../support/machine.ts';
-import { execute } from '../../support/processes.ts';
+import { runProgram } from '../../support/processes.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { damageFolder, type DamageRequest, type FileDamage } from './file-damage.ts';
 
@@ -68,9 +68,9 @@ export class Disks {
     const disk = this.#diskOf(host);
     this.#mebibytes.set(host, mebibytes);
     mkdirSync(disk, { recursive: true });
-    if (this.#type === 'tmpfs') await execute(['mount', '-t', 'tmpfs', '-o', `size=${mebibytes}m`, 'tmpfs', disk]);
+    if (this.#type === 'tmpfs') await runProgram(['mount', '-t', 'tmpfs', '-o', `size=${mebibytes}m`, 'tmpfs', disk]);
     if (this.#type === 'ext4') {
-      await execute(['mkfs.ext4', '-q', '-m', '0', '-E', 'lazy_journal_init', `${disk}.ext4`, `${mebibytes}m`]);
+      await runProgram(['mkfs.ext4', '-q', '-m', '0', '-E', 'lazy_journal_init', `${disk}.ext4`, `${mebibytes}m`]);
       await this.#mountImage(host);
     }
     for (const folder of ['data', 'changes', 'work']) mkdirSync(join(disk, folder));
@@ -102,7 +102,7 @@ export class Disks {
   /** Syncs all data, so that no later power loss drops it. */
   async sync(): Promise<void> {
     const disks = [...this.#mebibytes.keys()].map((host) => this.#diskOf(host));
-    if (this.#type === 'ext4') await execute(['sync', '--file-system', ...disks]);
+    if (this.#type === 'ext4') await runProgram(['sync', '--file-system', ...disks]);
   }
 
   /** Fills a host's disk. Returns a function that frees it. */
@@ -110,7 +110,7 @@ export class Disks {
     const disk = this.#diskOf(host);
     const ballast = join(disk, 'ballast');
     const resize = async (bytes: number): Promise<unknown> =>
-      this.#type === 'tmpfs' && execute(['mount', '-o', `remount,size=${bytes}`, 'tmpfs', disk]);
+      this.#type === 'tmpfs' && runProgram(['mount', '-o', `remount,size=${bytes}`, 'tmpfs', disk]);
     await this.change(host, async () => {
       const { bsize, blocks, bfree, bavail } = statfsSync(disk);
       // Shrink the disk first, since filling all of it would take too much time and memory.
@@ -118,14 +118,14 @@ export class Disks {
       const reserved = this.#type === 'ext4' ? Math.max(1, bavail * bsize - MARGIN_BYTES) : 1;
       // Write until the disk is full. A sync may free some space, so do it several times.
       const script = 'fallocate -l "$1" "$0"; for _ in 1 2 3; do head -c "$2" /dev/zero >> "$0"; sync "$0"; done; true';
-      await execute(['sh', '-c', script, ballast, String(reserved), String(2 * MARGIN_BYTES)]);
+      await runProgram(['sh', '-c', script, ballast, String(reserved), String(2 * MARGIN_BYTES)]);
     });
     return () =>
       this.change(host, async () => {
         rmSync(ballast, { force: true });
         await resize(this.#mebibytes.get(host)! * MEBIBYTE);
         // Sync the deletion, or a power loss would bring the ballast file back.
-        await execute(['sync', disk]);
+        await runProgram(['sync', disk]);
       });
   }
 
@@ -136,10 +136,10 @@ export class Disks {
   loseUnsynced(host: string): Promise<void> {
     const disk = this.#diskOf(host);
     return this.change(host, async () => {
-      await execute(['cp', '--sparse=always', `${disk}.ext4`, `${disk}.copy`]);
+      await runProgram(['cp', '--sparse=always', `${disk}.ext4`, `${disk}.copy`]);
       // Unmount lazily, since killed processes may still have files open.
-      await execute(['umount', '--lazy', ...(this.#hasView.delete(host) ? [`${disk}.view`] : []), disk]);
-      await execute(['mv', `${disk}.copy`, `${disk}.ext4`]);
+      await runProgram(['umount', '--lazy', ...(this.#hasView.delete(host) ? [`${disk}.view`] : []), disk]);
+      await runProgram(['mv', `${disk}.copy`, `${disk}.ext4`]);
       await this.#mountImage(host);
       await this.#mountView(host);
     });
@@ -151,19 +151,19 @@ export class Disks {
     this.#preparedAtMillis = Date.now();
     if (!mayWipe) return;
     for (const host of this.#mebibytes.keys())
-      await execute(['cp', '-a', this.dataOf(host), `${this.#diskOf(host)}.prepared`]);
+      await runProgram(['cp', '-a', this.dataOf(host), `${this.#diskOf(host)}.prepared`]);
   }
 
   /** Durably resets the disk of a host that is down. */
   wipe(host: string): Promise<void> {
     const disk = this.#diskOf(host);
     return this.change(host, async () => {
-      if (this.#hasView.delete(host)) await execute(['umount', '--lazy', `${disk}.view`]);
-      await execute(['rm', '-rf', ...['data', 'changes', 'work'].map((folder) => join(disk, folder))]);
+      if (this.#hasView.delete(host)) await runProgram(['umount', '--lazy', `${disk}.view`]);
+      await runProgram(['rm', '-rf', ...['data', 'changes', 'work'].map((folder) => join(disk, folder))]);
       for (const folder of ['changes', 'work']) mkdirSync(join(disk, folder));
-      await execute(['cp', '-a', `${disk}.prepared`, this.dataOf(host)]);
+      await runProgram(['cp', '-a', `${disk}.prepared`, this.dataOf(host)]);
       await this.#mountView(host);
-      if (this.#type === 'ext4') await execute(['sync', '--file-system', disk]);
+      if (this.#type === 'ext4') await runProgram(['sync', '--file-system', disk]);
     });
   }
 
@@ -176,7 +176,7 @@ export class Disks {
   async archive(path: string, root: string = this.root): Promise<void> {
     const folders = [...this.#mebibytes.keys()].flatMap((host) => [`${host}/data`, `${host}/changes`]);
     const flags = ['--create', '--use-compress-program=gzip -1'];
-    await execute(['tar', ...flags, '--file', path, '--directory', root, ...folders]);
+    await runProgram(['tar', ...flags, '--file', path, '--directory', root, ...folders]);
   }
 
   /** Serializes changes to a disk. Faults may overlap, and the disk is unmounted during a power loss. */
@@ -191,7 +191,7 @@ export class Disks {
   }
 
   async #mountImage(host: string): Promise<void> {
-    await execute(['mount', '-o', 'loop,noinit_itable', `${this.#diskOf(host)}.ext4`, this.#diskOf(host)]);
+    await runProgram(['mount', '-o', 'loop,noinit_itable', `${this.#diskOf(host)}.ext4`, this.#diskOf(host)]);
   }
 
   /**
@@ -203,7 +203,7 @@ export class Disks {
     mkdirSync(`${disk}.view`, { recursive: true });
     const lower = this.#testDirectory.replaceAll(/[\\:,]/g, '\\$&');
     const options = `lowerdir=${lower},upperdir=${disk}/changes,workdir=${disk}/work`;
-    await execute(['mount', '-t', 'overlay', '-o', options, 'overlay', `${disk}.view`]).then(
+    await runProgram(['mount', '-t', 'overlay', '-o', options, 'overlay', `${disk}.view`]).then(
       () => this.#hasView.add(host),
       () => undefined,
     );

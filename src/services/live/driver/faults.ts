@@ -11,10 +11,10 @@ import type { Random } from '../../../workloads/random.ts';
 import { graceOf } from '../../definition/servers/server-options.ts';
 import { endWithThisProcess } from '../../support/processes.ts';
 import type { LiveKind } from '../doctor.ts';
-import { type Cluster, NotReadyError } from './cluster.ts';
-import type { Host } from './host.ts';
-import type { Journal } from './journal.ts';
-import type { Link } from './network.ts';
+import { type LiveCluster, NotReadyError } from './cluster.ts';
+import type { RunningHost } from './host.ts';
+import type { DriverJournal } from './journal.ts';
+import type { LiveLink } from './network.ts';
 
 const REPEAT_MILLIS = 100;
 const STORE_DOWN_MILLIS = 120_000;
@@ -35,8 +35,8 @@ type Heal = () => unknown;
 
 /** The fault that is being injected. */
 export interface Injection {
-  readonly cluster: Cluster;
-  readonly journal: Journal;
+  readonly cluster: LiveCluster;
+  readonly journal: DriverJournal;
   readonly id: number;
   readonly random: Random;
   /** Facts that are not yet known when the fault begins. They are recorded with its end. */
@@ -44,7 +44,7 @@ export interface Injection {
 }
 
 /** Resolves a planned fault's targets at the moment it starts. */
-export async function resolveFault(cluster: Cluster, fault: Fault): Promise<Resolved> {
+export async function resolveFault(cluster: LiveCluster, fault: Fault): Promise<Resolved> {
   if (fault.kind === 'partition') {
     const { shape, grudge } = fault;
     return { shape, grudge: shape === 'primaries' ? isolate(cluster, [await cluster.leader()]) : grudge };
@@ -59,7 +59,7 @@ export async function beginFault(injection: Injection, kind: LiveKind, resolved:
   const { cluster } = injection;
   const { targets = [], grudge = {}, amount = 0, micros = 0, perMillion = 0 } = resolved;
   const { network, disks, clocks } = cluster;
-  const onEach = async (begin: (host: Host) => Promise<Heal> | Heal): Promise<Heal> => {
+  const onEach = async (begin: (host: RunningHost) => Promise<Heal> | Heal): Promise<Heal> => {
     const heals = await Promise.all(targets.map(async (name) => begin(cluster.host(name))));
     return () => Promise.all(heals.map(async (heal) => heal()));
   };
@@ -138,7 +138,7 @@ export async function beginFault(injection: Injection, kind: LiveKind, resolved:
 async function damageFiles(
   { cluster, journal, random, outcome }: Injection,
   kind: DamageKind,
-  hosts: readonly Host[],
+  hosts: readonly RunningHost[],
 ): Promise<Heal> {
   await Promise.all(hosts.map((host) => host.kill()));
   const files: string[] = [];
@@ -155,16 +155,16 @@ async function damageFiles(
   return () => Promise.all(hosts.map((host) => host.start()));
 }
 
-function isolate({ hosts }: Cluster, targets: readonly string[]): Grudge {
+function isolate({ hosts }: LiveCluster, targets: readonly string[]): Grudge {
   return separate([targets, hosts.map(({ name }) => name).filter((name) => !targets.includes(name))]);
 }
 
-function linksOf(grudge: Grudge): readonly Link[] {
-  return Object.entries(grudge).flatMap(([to, unheard]) => unheard.map((from): Link => [from, to]));
+function linksOf(grudge: Grudge): readonly LiveLink[] {
+  return Object.entries(grudge).flatMap(([to, unheard]) => unheard.map((from): LiveLink => [from, to]));
 }
 
 /** Intercepts each sync on a host, using the syntax of `strace --inject`. */
-function interceptSyncs({ pids }: Host, how: string): Heal {
+function interceptSyncs({ pids }: RunningHost, how: string): Heal {
   const calls = 'fsync,fdatasync';
   const flags = ['-e', `trace=${calls}`, '-e', `inject=${calls}:${how}`, ...pids.map((pid) => `--attach=${pid}`)];
   const [program = '', ...args] = [...endWithThisProcess(), 'strace', '--follow-forks', ...flags];
@@ -177,7 +177,7 @@ function interceptSyncs({ pids }: Host, how: string): Heal {
 }
 
 /** As in the simulation, the history records a kill after the grace period as a crash. */
-function shutDown({ cluster, journal, id }: Injection, host: Host): (downMillis?: number) => Promise<void> {
+function shutDown({ cluster, journal, id }: Injection, host: RunningHost): (downMillis?: number) => Promise<void> {
   const value = { fault: id, targets: [host.name] };
   const down = host.shutDown(graceOf(host.role, cluster.test.nodes[host.role]!.graceMillis)).then((isKilled) => {
     if (isKilled) journal.observe('nemesis', 'start-crash', value);
@@ -192,7 +192,7 @@ function shutDown({ cluster, journal, id }: Injection, host: Host): (downMillis?
 }
 
 /** Resolves when all hosts run version 2, or have failed to start it. */
-async function deploy(injection: Injection, hosts: readonly Host[], downMillis: number): Promise<void> {
+async function deploy(injection: Injection, hosts: readonly RunningHost[], downMillis: number): Promise<void> {
   const { cluster, journal, id } = injection;
   for (const host of hosts) {
     const value = { fault: id, targets: [host.name] };
@@ -211,7 +211,7 @@ async function deploy(injection: Injection, hosts: readonly Host[], downMillis: 
   }
 }
 
-function terminateSessions(cluster: Cluster, { name, role }: Host, perMillion: number): () => Promise<void> {
+function terminateSessions(cluster: LiveCluster, { name, role }: RunningHost, perMillion: number): () => Promise<void> {
   const live = cluster.test.nodes[role]!.live!;
   if (live.terminateSessions === undefined) throw notAStore('terminated-session', name);
   const state = { isOver: false };
@@ -230,7 +230,7 @@ function terminateSessions(cluster: Cluster, { name, role }: Host, perMillion: n
   };
 }
 
-async function demote(cluster: Cluster, { name, role }: Host): Promise<() => Promise<void>> {
+async function demote(cluster: LiveCluster, { name, role }: RunningHost): Promise<() => Promise<void>> {
   const live = cluster.test.nodes[role]!.live!;
   if (live.demote === undefined) throw notAStore('read-only', name);
   const host = cluster.describe(name);

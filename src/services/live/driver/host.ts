@@ -2,8 +2,8 @@ import { constants } from 'node:os';
 import { type Exit, isOrderly } from '../../../history/text/exit.ts';
 import { killAfterThisProcess, treeOf } from '../../support/processes.ts';
 import { within } from '../../support/within.ts';
-import type { Journal } from './journal.ts';
-import type { Launch, Machine, ServerProcess } from './machine.ts';
+import type { DriverJournal } from './journal.ts';
+import type { LiveMachine, ServerProcess, SpawnRequest } from './machine.ts';
 
 /** The same restart delay as in the simulation. */
 const RESTART_MILLIS = 500;
@@ -13,7 +13,7 @@ const QUIT_MILLIS = 2_000;
  * Supervises a host's processes, and restarts any that exit on their own. If faults overlap, the host stays down or
  * paused until the last fault ends.
  */
-export class Host {
+export class RunningHost {
   readonly name: string;
   readonly role: string;
   /** One entry for each time a process exited on its own. */
@@ -28,9 +28,9 @@ export class Host {
   mode: string | undefined = undefined;
   /** The time between the exit of a process and its restart. */
   restartMillis: number = RESTART_MILLIS;
-  readonly #launches: (isFirstStart: boolean) => readonly Launch[];
-  readonly #machine: Machine;
-  readonly #journal: Journal;
+  readonly #launches: (isFirstStart: boolean) => readonly SpawnRequest[];
+  readonly #machine: LiveMachine;
+  readonly #journal: DriverJournal;
   /** The running processes, by their position in the list of launches. */
   readonly #children = new Map<number, ServerProcess>();
   readonly #terminated = new WeakSet<ServerProcess>();
@@ -45,9 +45,9 @@ export class Host {
   constructor(
     name: string,
     role: string,
-    machine: Machine,
-    launches: (isFirstStart: boolean) => readonly Launch[],
-    journal: Journal,
+    machine: LiveMachine,
+    launches: (isFirstStart: boolean) => readonly SpawnRequest[],
+    journal: DriverJournal,
   ) {
     this.name = name;
     this.role = role;
@@ -78,7 +78,7 @@ export class Host {
   }
 
   /** Runs a command before the first start. Returns its exit code, or undefined after the timeout. */
-  async runOnce(launch: Launch, timeoutMillis: number): Promise<number | undefined> {
+  async runOnce(launch: SpawnRequest, timeoutMillis: number): Promise<number | undefined> {
     const exit = new Promise<number>((resolve) => this.#spawn(0, launch, resolve));
     const closed = new Promise((resolve) => this.#children.get(0)!.once('close', resolve));
     const code = await within(timeoutMillis, exit).catch(() => undefined);
@@ -158,7 +158,7 @@ export class Host {
   }
 
   /** @param onEnd called when the process exits, instead of restarting it */
-  #spawn(position: number, launch: Launch, onEnd?: (code: number) => void): void {
+  #spawn(position: number, launch: SpawnRequest, onEnd?: (code: number) => void): void {
     const child = this.#machine.spawn(launch);
     this.#children.set(position, child);
     if (launch.quitSignal !== undefined) this.#quitSignals.set(child, launch.quitSignal);

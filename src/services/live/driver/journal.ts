@@ -8,10 +8,10 @@ import { LastOutput, type OutputLine } from '../../../history/text/output.ts';
 import { slowStepReporter } from '../../../support/slow-steps.ts';
 import { logPatternsOf, LogWatcher } from '../../definition/servers/log-watcher.ts';
 import { allHosts, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
-import { forEachLine } from '../../support/processes.ts';
+import { onEachLine } from '../../support/processes.ts';
 import { within } from '../../support/within.ts';
-import type { Helper, Machine, ServerProcess } from './machine.ts';
-import { monotonicNanos, type Report } from './messages.ts';
+import type { Helper, LiveMachine, ServerProcess } from './machine.ts';
+import { type DriverReport, monotonicNanos } from './messages.ts';
 
 /** How long to wait for trailing output. A daemon may hold the pipes open, so we can't rely on them closing. */
 const OUTPUT_MILLIS = 250;
@@ -41,11 +41,11 @@ done`;
 /** Where a host keeps its files. */
 interface LogPlace {
   readonly data: string;
-  readonly machine: Machine;
+  readonly machine: LiveMachine;
 }
 
 /** Timestamps history entries and host output, and sends them from the driver to its parent process. */
-export class Journal {
+export class DriverJournal {
   /** The entries since the final operations began. */
   readonly finalPhase: Operation[] = [];
   /** An extra listener for effects. */
@@ -54,7 +54,7 @@ export class Journal {
   advise: ((line: string) => string | undefined) | undefined;
   readonly #advice = new Map<string, string>();
   readonly #caveats = new Set<string>();
-  readonly #send: (report: Report) => void;
+  readonly #send: (report: DriverReport) => void;
   readonly #lastOutput = new LastOutput();
   /** Set while the history is open. */
   #originNanos: number | undefined;
@@ -66,7 +66,7 @@ export class Journal {
   #hasPatterns = false;
   #isClosing = false;
 
-  constructor(send: (report: Report) => void) {
+  constructor(send: (report: DriverReport) => void) {
     this.#send = send;
   }
 
@@ -121,7 +121,7 @@ export class Journal {
       child[stream].on('data', (data: Buffer | string) =>
         this.#logs.get(host)?.watcher.write(stream, data, ` ${child.pid}`),
       );
-      forEachLine(child[stream], (line) => {
+      onEachLine(child[stream], (line) => {
         const text = stripVTControlCharacters(line);
         tail.add(stream, `${text}\n`);
         this.output(host, stream, text);
@@ -233,7 +233,7 @@ class LogFile {
     this.#watcher = watcher;
     this.#follower = this.#read(['sh', '-c', FOLLOW], '');
     this.#follower.child.on('exit', (code) => code === 0 || (this.#problem ??= 'its reader has died'));
-    forEachLine(this.#follower.child.stderr, (line) => {
+    onEachLine(this.#follower.child.stderr, (line) => {
       if (line === 'opened') watcher.write(name, '');
       else if (line.endsWith('file truncated')) onTruncated();
       else if (line.includes('tail:')) this.#problem ??= `it needs GNU tail (${line})`;

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { killAfterThisProcess, treeOf, unlessExited } from '../../support/processes.ts';
 
 /** Everything needed to spawn a process. */
-export interface Launch {
+export interface SpawnRequest {
   readonly argv: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly cwd: string;
@@ -31,9 +31,9 @@ export interface Helper {
 }
 
 /** The machine on which a host's processes run. The processes are killed when the driver exits. */
-export interface Machine {
+export interface LiveMachine {
   /** Starts a process. When it exits, the rest of its process group is killed. */
-  spawn(launch: Launch): ServerProcess;
+  spawn(launch: SpawnRequest): ServerProcess;
   /** Resolves once every spawned process runs. On a remote machine, each of them needs a new connection first. */
   awaitSpawned(): Promise<unknown>;
   /** Starts a helper. The program must exit when its input is closed. */
@@ -42,7 +42,7 @@ export interface Machine {
   signal(signals: readonly NodeJS.Signals[], groups: readonly number[]): Promise<void>;
 }
 
-export const THIS_MACHINE: Machine = {
+export const THIS_MACHINE: LiveMachine = {
   spawn({ argv: [program = '', ...args], quitSignal, ...options }) {
     const child = spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
     const { pid } = child;

@@ -4,14 +4,14 @@ import type { Ending } from '../../../definition/run.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { loadTest } from '../../definition/tests/load-test.ts';
 import { forgetForeignStores } from '../foreign-stores.ts';
-import { Cluster } from './cluster.ts';
-import { Journal } from './journal.ts';
-import type { Report, Request } from './messages.ts';
-import { runPhases } from './phases.ts';
+import { LiveCluster } from './cluster.ts';
+import { DriverJournal } from './journal.ts';
+import type { DriverReport, DriverRequest } from './messages.ts';
+import { runLivePhases } from './phases.ts';
 
-const send = (report: Report): void => void process.send!(report, () => undefined);
-const journal = new Journal(send);
-let cluster: Cluster | undefined;
+const send = (report: DriverReport): void => void process.send!(report, () => undefined);
+const journal = new DriverJournal(send);
+let cluster: LiveCluster | undefined;
 let hasEnded = false;
 
 async function run({
@@ -20,15 +20,15 @@ async function run({
   proxies,
   gatewayPorts,
   caveats,
-}: Extract<Request, { type: 'run' }>): Promise<Ending | undefined> {
+}: Extract<DriverRequest, { type: 'run' }>): Promise<Ending | undefined> {
   try {
     for (const text of caveats) journal.caveat(text);
     const test = await loadTest(origin);
     forgetForeignStores(process.env);
     const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });
-    cluster = new Cluster(test, plan, { proxies, gatewayPorts, journal, onFailure });
+    cluster = new LiveCluster(test, plan, { proxies, gatewayPorts, journal, onFailure });
     await cluster.start();
-    return await runPhases(test, plan, cluster, journal);
+    return await runLivePhases(test, plan, cluster, journal);
   } catch (error) {
     return { type: 'failed', message: messageOf(error) };
   }
@@ -42,7 +42,7 @@ async function end(ending: Ending | undefined): Promise<void> {
   send({ type: 'ended', ending });
 }
 
-async function handle(request: Request): Promise<void> {
+async function handle(request: DriverRequest): Promise<void> {
   if (request.type === 'run') return end(await run(request));
   if (request.type === 'stop') return end({ type: 'stopped' });
   if (request.type === 'exit') {
@@ -66,7 +66,7 @@ process.stdout.write = new Proxy(process.stdout.write, {
   },
 });
 
-process.on('message', (request: Request) => void handle(request));
+process.on('message', (request: DriverRequest) => void handle(request));
 for (const event of ['disconnect', 'SIGTERM']) process.on(event, () => process.exit());
 process.on('exit', () => void cluster?.stop());
 // Log uncaught errors and carry on. Many client libraries emit an `error` event when a connection is lost, and the

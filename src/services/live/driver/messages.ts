@@ -5,7 +5,7 @@ import type { OutputLine } from '../../../history/text/output.ts';
 import type { TestOrigin } from '../../definition/tests/test.ts';
 
 /** A message to the driver. */
-export type Request =
+export type DriverRequest =
   | {
       readonly type: 'run';
       readonly origin: TestOrigin;
@@ -19,7 +19,7 @@ export type Request =
   | { readonly type: 'exit' };
 
 /** A message from the driver. `origin` is time 0 of the history. */
-export type Report =
+export type DriverReport =
   | { readonly type: 'progress'; readonly message: string }
   | { readonly type: 'origin'; readonly nanos: number }
   | { readonly type: 'output'; readonly line: StampedLine }

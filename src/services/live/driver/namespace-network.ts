@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { OWN_PORTS, type ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { aliasesOf, allHosts, hostsOf, type Test } from '../../definition/tests/test.ts';
-import { execute, isBusy } from '../../support/processes.ts';
+import { isBusy, runProgram } from '../../support/processes.ts';
 import { tlsFront } from '../aliases.ts';
-import type { Host } from './host.ts';
-import { amountFor, type Disturbance, dropRules, type Network, randomShare, replaceTable } from './network.ts';
-import { type Endpoint, socketsOf } from './sockets.ts';
+import type { RunningHost } from './host.ts';
+import { amountFor, dropRules, type LiveDisturbance, type LiveNetwork, randomShare, replaceTable } from './network.ts';
+import { type SocketEndpoint, socketsOf } from './sockets.ts';
 
 const SUBNET = '10.77.0';
 const CLIENTS_ADDRESS = `${SUBNET}.254`;
@@ -33,7 +33,7 @@ const NO_SUCH_NAME = 0x8183;
  * A network namespace for each host, connected by a bridge in the namespace of the clients. Faults are packet filters
  * and queueing disciplines, so servers need no configuration, and each direction can be cut separately.
  */
-export class NamespaceNetwork implements Network {
+export class NamespaceNetwork implements LiveNetwork {
   readonly #hosts: readonly string[];
   readonly #folder: string;
   readonly #test: Test;
@@ -61,7 +61,7 @@ export class NamespaceNetwork implements Network {
       (name) => `${this.#addressOf(aliases.get(name) ?? name)} ${name}\n`,
     );
     writeFileSync(names, entries.join('') + readFileSync('/etc/hosts', 'utf8'));
-    await execute(['mount', '--bind', names, '/etc/hosts']);
+    await runProgram(['mount', '--bind', names, '/etc/hosts']);
     await this.#ip(CLIENTS, [
       'link set lo up',
       'link add br0 up type bridge',
@@ -77,12 +77,12 @@ export class NamespaceNetwork implements Network {
   async #serveNames(): Promise<void> {
     const settings = join(this.#folder, 'resolv.conf');
     writeFileSync(settings, `nameserver ${NAME_SERVER}\nsearch .\n`);
-    await execute(['mount', '--bind', settings, RESOLVER]);
+    await runProgram(['mount', '--bind', settings, RESOLVER]);
     await this.#ip(CLIENTS, [`addr add ${NAME_SERVER}/24 dev br0`]);
     await startNameServer(NAME_SERVER, this.#onUnknown);
   }
 
-  addressesOf(host: string): ReturnType<Network['addressesOf']> {
+  addressesOf(host: string): ReturnType<LiveNetwork['addressesOf']> {
     return { address: this.#addressOf(host), bind: this.#addressOf(host), ...OWN_PORTS };
   }
 
@@ -101,7 +101,7 @@ export class NamespaceNetwork implements Network {
     return this.#portsOf(host).some((own) => own === (port ?? own));
   }
 
-  hasSettled({ pids, groups }: Host): boolean {
+  hasSettled({ pids, groups }: RunningHost): boolean {
     const polls = (this.#idlePolls.get(groups.join()) ?? 0) + Number(!pids.some(isBusy));
     this.#idlePolls.set(groups.join(), polls);
     return polls >= IDLE_POLLS;
@@ -123,7 +123,7 @@ export class NamespaceNetwork implements Network {
     }, HOLD_POLL_MILLIS);
   }
 
-  hostAt(_caller: string, { address }: Endpoint): string | undefined {
+  hostAt(_caller: string, { address }: SocketEndpoint): string | undefined {
     return this.#hosts.find((host) => this.#addressOf(host) === address);
   }
 
@@ -134,7 +134,7 @@ export class NamespaceNetwork implements Network {
       .map(({ port }) => port);
   }
 
-  async disturb(disturbances: readonly Disturbance[]): Promise<void> {
+  async disturb(disturbances: readonly LiveDisturbance[]): Promise<void> {
     await Promise.all([
       ...[...this.#hosts, CLIENTS].map((host) => this.#filter(host, disturbances)),
       ...this.#hosts.map((host) => this.#delay(host, amountFor(host, disturbances, 'delayMicros'))),
@@ -145,7 +145,7 @@ export class NamespaceNetwork implements Network {
     await this.#on(host, [...ABORT, `dst ${SUBNET}.0/24 and not dst ${this.#addressOf(host)}`]);
   }
 
-  async #filter(host: string, disturbances: readonly Disturbance[]): Promise<void> {
+  async #filter(host: string, disturbances: readonly LiveDisturbance[]): Promise<void> {
     const senders = [...this.#hosts, CLIENTS].filter((from) => from !== host);
     const input = senders.flatMap((from) => dropRules(`ip saddr ${this.#addressOf(from)}`, [from, host], disturbances));
     const perMillion = amountFor(host, disturbances, 'lostRepliesPerMillion');
@@ -223,7 +223,7 @@ export class NamespaceNetwork implements Network {
   }
 
   #on(host: string, argv: readonly string[], input?: string): Promise<string> {
-    return execute([...this.prefixOf(host), ...argv], input);
+    return runProgram([...this.prefixOf(host), ...argv], input);
   }
 }
 

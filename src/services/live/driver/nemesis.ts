@@ -7,9 +7,9 @@ import { FaultPerformer, LEFT_OUT } from '../../runs/fault-performer.ts';
 import { whyClockIsFixed } from '../clocks.ts';
 import type { LiveKind } from '../doctor.ts';
 import type { Clients } from './clients.ts';
-import type { Cluster } from './cluster.ts';
+import type { LiveCluster } from './cluster.ts';
 import { beginFault, resolveFault } from './faults.ts';
-import type { Journal } from './journal.ts';
+import type { DriverJournal } from './journal.ts';
 
 /**
  * Clients hold off around the end of a pause. A resumed process finishes its stale work immediately, and under load
@@ -19,7 +19,12 @@ const LULL_BEFORE_MILLIS = 400;
 const LULL_AFTER_MILLIS = 100;
 
 /** Begins and ends the faults of a plan, and records both in the history. Returns at the heal, when all have ended. */
-export async function injectFaults(plan: Plan, cluster: Cluster, clients: Clients, journal: Journal): Promise<void> {
+export async function injectFaults(
+  plan: Plan,
+  cluster: LiveCluster,
+  clients: Clients,
+  journal: DriverJournal,
+): Promise<void> {
   const healMicros = plan.durationMicros!;
   const performer = performerOf(plan, cluster, journal);
   const inject = async (fault: Fault): Promise<void> => {
@@ -45,7 +50,7 @@ export async function injectFaults(plan: Plan, cluster: Cluster, clients: Client
   await Promise.all([sleep(healMicros / 1000), ...due.map(inject)]);
 }
 
-function performerOf({ seed, durationMicros }: Plan, cluster: Cluster, journal: Journal): FaultPerformer {
+function performerOf({ seed, durationMicros }: Plan, cluster: LiveCluster, journal: DriverJournal): FaultPerformer {
   const healMillis = performance.now() + durationMicros! / 1000;
   return new FaultPerformer({
     test: cluster.test,
@@ -68,7 +73,7 @@ function performerOf({ seed, durationMicros }: Plan, cluster: Cluster, journal: 
 }
 
 /** Removes clock faults if a process ignores the shifted clock. We can only detect that once it is running. */
-export function withoutFixedClocks(plan: Plan, { hosts }: Cluster, journal: Journal): Plan {
+export function withoutFixedClocks(plan: Plan, { hosts }: LiveCluster, journal: DriverJournal): Plan {
   const faults = plan.faults.filter(({ kind }) => kind !== 'clock-offset');
   const reason = faults.length < plan.faults.length ? whyClockIsFixed(hosts.flatMap(({ pids }) => pids)) : undefined;
   if (reason === undefined) return plan;

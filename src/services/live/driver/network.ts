@@ -1,13 +1,13 @@
 import type { LiveHost, ProcessCommand } from '../../definition/nodes/live-role.ts';
-import type { Host } from './host.ts';
-import type { Endpoint } from './sockets.ts';
+import type { RunningHost } from './host.ts';
+import type { SocketEndpoint } from './sockets.ts';
 
 /** A directed link. Either end may be `CLIENTS`. */
-export type Link = readonly [from: string, to: string];
+export type LiveLink = readonly [from: string, to: string];
 
 /** The effect of one fault on the network. */
-export interface Disturbance {
-  readonly cuts?: readonly Link[];
+export interface LiveDisturbance {
+  readonly cuts?: readonly LiveLink[];
   /** Hosts whose traffic the amounts below affect. */
   readonly targets?: readonly string[];
   readonly lostRepliesPerMillion?: number;
@@ -19,7 +19,7 @@ export interface Disturbance {
 }
 
 /** A run's network. It resolves host names both for this process and for the hosts' processes. */
-export interface Network {
+export interface LiveNetwork {
   open(): Promise<void>;
   addressesOf(host: string): Omit<LiveHost, 'name' | 'data'>;
   /** The command prefix that runs a process on a host. */
@@ -29,7 +29,7 @@ export interface Network {
   /** Whether others can reach a host on a TCP port; by default, on any. */
   isListening(host: string, port?: number): Promise<boolean>;
   /** Whether a Node program that isn't listening has been idle long enough to count as started. Called repeatedly. */
-  hasSettled(host: Host): boolean;
+  hasSettled(host: RunningHost): boolean;
   /** Whether a host has connected to another one since its processes started. */
   hasConnected(host: string): boolean;
   /**
@@ -38,11 +38,11 @@ export interface Network {
    */
   holdConnections?(host: string): Promise<void>;
   /** The host that a program on `caller` reaches at a real address; undefined if that is outside the test. */
-  hostAt(caller: string, endpoint: Endpoint): string | undefined;
+  hostAt(caller: string, endpoint: SocketEndpoint): string | undefined;
   /** Called when a role has started, before others use it. */
   refresh?(): Promise<void>;
   /** Replaces the active disturbances. Calls must not overlap. */
-  disturb(disturbances: readonly Disturbance[]): Promise<void>;
+  disturb(disturbances: readonly LiveDisturbance[]): Promise<void>;
   /** Aborts all connections from and to a host. */
   reset?(host: string): Promise<void>;
 }
@@ -53,8 +53,8 @@ const TABLE = 'table ip capcheck';
 /** The largest value of `field` among the disturbances that target a host, or 0 if none do. */
 export function amountFor(
   host: string,
-  disturbances: readonly Disturbance[],
-  field: Exclude<keyof Disturbance, 'cuts' | 'targets'>,
+  disturbances: readonly LiveDisturbance[],
+  field: Exclude<keyof LiveDisturbance, 'cuts' | 'targets'>,
 ): number {
   return Math.max(0, ...disturbances.map((one) => (one.targets?.includes(host) === true ? (one[field] ?? 0) : 0)));
 }
@@ -65,7 +65,11 @@ export function randomShare(perMillion: number): string {
 }
 
 /** The rules that cut a link or make it lossy. `match` selects the link's packets. */
-export function dropRules(match: string, [from, to]: Link, disturbances: readonly Disturbance[]): readonly string[] {
+export function dropRules(
+  match: string,
+  [from, to]: LiveLink,
+  disturbances: readonly LiveDisturbance[],
+): readonly string[] {
   if (disturbances.some(({ cuts = [] }) => cuts.some(([a, b]) => a === from && b === to))) return [`${match} drop`];
   const perMillion = Math.max(...[from, to].map((end) => amountFor(end, disturbances, 'lossPerMillion')));
   return perMillion === 0 ? [] : [`${match} ${randomShare(perMillion)} drop`];

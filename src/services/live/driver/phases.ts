@@ -23,10 +23,10 @@ import { runSetup } from '../../runs/run-setup.ts';
 import { hasSqliteFile } from '../../support/sqlite-files.ts';
 import { substituteHost } from '../proxies/redirect.ts';
 import { Clients } from './clients.ts';
-import { type Cluster, NotReadyError } from './cluster.ts';
-import type { Journal } from './journal.ts';
+import { type LiveCluster, NotReadyError } from './cluster.ts';
+import type { DriverJournal } from './journal.ts';
 import { injectFaults, withoutFixedClocks } from './nemesis.ts';
-import { Quiescence } from './quiescence.ts';
+import { Settler } from './quiescence.ts';
 
 /** Clients continue for this long after the heal, as in the simulation. */
 const LOAD_AFTER_HEAL_MILLIS = 500;
@@ -42,11 +42,11 @@ const MIN_TIMEOUT_MILLIS = 10_000;
  * @returns undefined if the run reached its end
  * @throws ServiceError for an invalid client; Error if a fault cannot be injected
  */
-export async function runPhases(
+export async function runLivePhases(
   test: ServiceTest,
   planned: Plan,
-  cluster: Cluster,
-  journal: Journal,
+  cluster: LiveCluster,
+  journal: DriverJournal,
 ): Promise<Ending | undefined> {
   const caveats = Object.values(test.nodes).flatMap(({ live }) => live?.caveats ?? []);
   if (test.fileSystem !== undefined)
@@ -67,7 +67,7 @@ export async function runPhases(
   if (caveats.length > 0) journal.observe('nemesis', 'caveats', caveats);
   if (test.workload.atomic !== undefined) {
     await runExperiments(
-      new ServiceUnderTest(test, test.workload.atomic, setup, environmentOf(cluster, journal)),
+      new ServiceUnderTest(test, test.workload.atomic, setup, liveEnvironmentOf(cluster, journal)),
       plan,
     );
     return undefined;
@@ -105,10 +105,10 @@ export async function runPhases(
   return undefined;
 }
 
-export function environmentOf(cluster: Cluster, journal: Journal): Environment {
+export function liveEnvironmentOf(cluster: LiveCluster, journal: DriverJournal): Environment {
   const effects: Pick<Operation, 'process' | 'f' | 'value'>[] = [];
   journal.onEffect = (process, f, value) => effects.push({ process, f, value });
-  const quiescence = new Quiescence(cluster);
+  const quiescence = new Settler(cluster);
   return {
     calls: cluster.calls,
     isSimulated: false,
@@ -128,7 +128,7 @@ export function environmentOf(cluster: Cluster, journal: Journal): Environment {
   };
 }
 
-function sqliteHostsOf({ test, hosts, disks }: Cluster): readonly string[] {
+function sqliteHostsOf({ test, hosts, disks }: LiveCluster): readonly string[] {
   const services = hosts.filter(({ role }) => !isDependency(test.nodes[role]!));
   const owners = services.filter(({ name, pids }) =>
     [disks.dataOf(name), ...pids.map((pid) => `/proc/${pid}/fd`)].some((folder) => hasSqliteFile(folder)),
@@ -140,7 +140,7 @@ function sqliteHostsOf({ test, hosts, disks }: Cluster): readonly string[] {
 }
 
 /** Waits until the cluster has recovered from the faults. Returns the run's ending if it does not. */
-async function awaitRecovery(cluster: Cluster, journal: Journal): Promise<Ending | undefined> {
+async function awaitRecovery(cluster: LiveCluster, journal: DriverJournal): Promise<Ending | undefined> {
   const abandoned: string[] = [];
 
   /**
@@ -176,7 +176,7 @@ async function awaitRecovery(cluster: Cluster, journal: Journal): Promise<Ending
 }
 
 /** Performs the queries of a test's invariants, and records their results. */
-async function performQueries(test: ServiceTest, journal: Journal): Promise<void> {
+async function performQueries(test: ServiceTest, journal: DriverJournal): Promise<void> {
   for (const planned of finalQueriesOf(test)) {
     const attempt = (): Promise<QueryResult> => performQuery(planned, Math.max(MIN_TIMEOUT_MILLIS, test.timeoutMillis));
     let result = await attempt();
@@ -188,10 +188,10 @@ async function performQueries(test: ServiceTest, journal: Journal): Promise<void
 
 /** Reads the test's `replicas` until they agree, and records their reports. */
 async function recordReplicas(
-  cluster: Cluster,
+  cluster: LiveCluster,
   { settings }: Plan,
   clients: Clients,
-  journal: Journal,
+  journal: DriverJournal,
   setup: unknown,
 ): Promise<void> {
   const { test } = cluster;

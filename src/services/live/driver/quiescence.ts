@@ -4,7 +4,7 @@ import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Patience } from '../../runs/patience.ts';
 import { treeOf, unlessExited } from '../../support/processes.ts';
-import type { Cluster } from './cluster.ts';
+import type { LiveCluster } from './cluster.ts';
 
 /** A node that cannot be watched counts as quiescent after this time without traffic or output. */
 const SILENCE_MILLIS = 20;
@@ -25,15 +25,15 @@ const buffer = Buffer.alloc(65_536);
 type State = 'busy' | 'moved' | 'still';
 
 /** Implements `Environment.settle`. This process runs the proxies and the client, so it must be idle too. */
-export class Quiescence {
-  readonly #cluster: Cluster;
+export class Settler {
+  readonly #cluster: LiveCluster;
   readonly #threads = new ThreadWatch();
   readonly #patience = new Patience(MIN_SETTLE_MILLIS, MAX_SETTLE_MILLIS);
   #groups = '';
   /** Concurrent callers share one wait. Two separate waits would each see the other as activity in the event loop. */
   #settling: Promise<void> | undefined;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: LiveCluster) {
     this.#cluster = cluster;
     avoidDelayedAcknowledgements();
   }

@@ -2,11 +2,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Socket } from 'node:net';
 import type { SocketCounts } from '../../definition/nodes/node-implementation.ts';
-import type { Endpoint } from './sockets.ts';
+import type { SocketEndpoint } from './sockets.ts';
 
 export interface SocketUse extends SocketCounts {
   /** The endpoints that the client has written to, by `ADDRESS:PORT`. */
-  readonly peers: Map<string, Endpoint>;
+  readonly peers: Map<string, SocketEndpoint>;
 }
 
 const current = new AsyncLocalStorage<SocketUse>();

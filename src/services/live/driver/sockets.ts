@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 
 const STATES: Readonly<Record<string, TcpSocket['state']>> = { '01': 'established', '0A': 'listening' };
 
-export interface Endpoint {
+export interface SocketEndpoint {
   /**
    * An IPv4 address or `::1`. Other IPv6 addresses are reduced to their last four bytes, which is correct for wildcard
    * and IPv4-mapped addresses.
@@ -11,8 +11,8 @@ export interface Endpoint {
   readonly port: number;
 }
 
-export interface TcpSocket extends Endpoint {
-  readonly peer: Endpoint;
+export interface TcpSocket extends SocketEndpoint {
+  readonly peer: SocketEndpoint;
   readonly state: 'listening' | 'established' | 'other';
   readonly inode: string;
 }
@@ -35,7 +35,7 @@ export function socketsOf(pid: number | 'self', onlyOpen = false): readonly TcpS
   );
 }
 
-function parseEndpoint(text: string): Endpoint {
+function parseEndpoint(text: string): SocketEndpoint {
   const [address = '', port = ''] = text.split(':');
   const ipv4 = [...Buffer.from(address.slice(-8), 'hex')].reverse().join('.');
   return { address: ipv4 === '0.0.0.1' ? '::1' : ipv4, port: Number.parseInt(port, 16) };

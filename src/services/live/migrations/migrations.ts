@@ -22,11 +22,11 @@ import { type Image, readImage, writeImage } from '../../support/folder-image.ts
 import { findProgram } from '../../support/machine.ts';
 import { trustFor } from '../aliases.ts';
 import type { Disks } from '../driver/disks.ts';
-import type { Host } from '../driver/host.ts';
-import type { Journal } from '../driver/journal.ts';
-import type { Launch } from '../driver/machine.ts';
-import type { Network } from '../driver/network.ts';
-import { Trace } from './trace.ts';
+import type { RunningHost } from '../driver/host.ts';
+import type { DriverJournal } from '../driver/journal.ts';
+import type { SpawnRequest } from '../driver/machine.ts';
+import type { LiveNetwork } from '../driver/network.ts';
+import { MigrationTrace } from './trace.ts';
 
 /**
  * How long migrated data stays cached. The limit exists because fixtures may expire. Tests already have to tolerate
@@ -44,12 +44,12 @@ const INCIDENTAL =
 interface Hosts {
   readonly test: Test;
   readonly proxies: boolean;
-  readonly network: Network;
+  readonly network: LiveNetwork;
   readonly disks: Disks;
-  host(name: string): Host;
-  awaitHost(host: Host): Promise<void>;
+  host(name: string): RunningHost;
+  awaitHost(host: RunningHost): Promise<void>;
   startOf(name: string, isFirstStart: boolean): StartContext;
-  launchesOf(name: string, isFirstStart: boolean, commands: readonly ProcessCommand[]): readonly Launch[];
+  launchesOf(name: string, isFirstStart: boolean, commands: readonly ProcessCommand[]): readonly SpawnRequest[];
 }
 
 interface Migrated {
@@ -62,15 +62,15 @@ interface Migrated {
 /** Runs the migrations of a live test, or restores their result from the cache. */
 export class Migrations {
   readonly #cluster: Hosts;
-  readonly #journal: Journal;
+  readonly #journal: DriverJournal;
   /** The first host of each role with migrations. */
-  readonly #migrators: readonly Host[];
+  readonly #migrators: readonly RunningHost[];
   /** The stores whose data can be cached. */
-  readonly #stores: readonly Host[];
+  readonly #stores: readonly RunningHost[];
 
-  constructor(cluster: Hosts, journal: Journal) {
+  constructor(cluster: Hosts, journal: DriverJournal) {
     const { test } = cluster;
-    const firstHost = (role: string): Host => cluster.host(hostsOf(test, role)[0]!);
+    const firstHost = (role: string): RunningHost => cluster.host(hostsOf(test, role)[0]!);
     this.#cluster = cluster;
     this.#journal = journal;
     this.#migrators = migratingRolesOf(test).map(firstHost);
@@ -104,7 +104,7 @@ export class Migrations {
   }
 
   /** Opens the migration cache, or returns the reason why caching is impossible. */
-  #openCache(): { entry: TracedEntry<Migrated>; traces: ReadonlyMap<Host, Trace> } | string {
+  #openCache(): { entry: TracedEntry<Migrated>; traces: ReadonlyMap<RunningHost, MigrationTrace> } | string {
     const { test, disks, proxies } = this.#cluster;
     if (process.env['CAPCHECK_LIVE_CACHE'] === 'off') return 'CAPCHECK_LIVE_CACHE is off';
     if (test.live.machines !== undefined) return 'they run on another machine';
@@ -121,17 +121,20 @@ export class Migrations {
         [test.file, test.exportName, proxies ? 'proxies' : 'namespaces'],
         [days, ...keys],
       );
-      return { entry, traces: new Map(this.#migrators.map((host) => [host, new Trace(join(disks.root, host.name))])) };
+      return {
+        entry,
+        traces: new Map(this.#migrators.map((host) => [host, new MigrationTrace(join(disks.root, host.name))])),
+      };
     } catch (error) {
       return `the files that they read cannot be recorded: ${(error as Error).message}`;
     }
   }
 
-  #commandsOf({ name, role }: Host): readonly ProcessCommand[] {
+  #commandsOf({ name, role }: RunningHost): readonly ProcessCommand[] {
     return this.#cluster.test.nodes[role]!.live!.migrations!(this.#cluster.startOf(name, true));
   }
 
-  async #run(traces?: ReadonlyMap<Host, Trace>): Promise<void> {
+  async #run(traces?: ReadonlyMap<RunningHost, MigrationTrace>): Promise<void> {
     for (const host of this.#migrators)
       for (const command of this.#commandsOf(host)) {
         const step = `running ${describeMigration(command.argv)}`;
@@ -148,7 +151,11 @@ export class Migrations {
   }
 
   /** Saves the result immediately, so that it is kept even if a later node fails to start. */
-  async #save(entry: TracedEntry<Migrated>, traces: ReadonlyMap<Host, Trace>, millis: number): Promise<void> {
+  async #save(
+    entry: TracedEntry<Migrated>,
+    traces: ReadonlyMap<RunningHost, MigrationTrace>,
+    millis: number,
+  ): Promise<void> {
     const { test, disks, network } = this.#cluster;
     const trusted = Object.values(trustFor(test));
     // Ignore the run's own files, except for other hosts' data folders. The cache key doesn't cover those folders, so
@@ -178,7 +185,7 @@ export class Migrations {
     entry.write({ millis, data }, inputs.flat());
   }
 
-  #whyUncacheable(host: Host, trace: Trace): string | undefined {
+  #whyUncacheable(host: RunningHost, trace: MigrationTrace): string | undefined {
     const { test, disks, network } = this.#cluster;
     const { sent, unixSockets, written } = trace;
     if (!trace.isComplete) return 'one of their processes cannot be traced';
@@ -204,13 +211,13 @@ export class Migrations {
     return value && `they store ${value}, a path or an address that differs in each run`;
   }
 
-  #otherDataFolders(host: Host): readonly string[] {
+  #otherDataFolders(host: RunningHost): readonly string[] {
     const { test, disks } = this.#cluster;
     return allHosts(test).flatMap((name) => (name === host.name ? [] : disks.dataOf(name)));
   }
 
   /** The strings in a host's commands that will be different in the next run. */
-  #valuesOfRun(host: Host): readonly string[] {
+  #valuesOfRun(host: RunningHost): readonly string[] {
     const { test, disks, proxies } = this.#cluster;
     if (!proxies) return [];
     const stable = JSON.stringify([
@@ -237,7 +244,7 @@ export class Migrations {
    * Calls `use` with a host's data folder and the names of the files to cache. A store is stopped first and restarted
    * afterwards. Saving and restoring both restart it, so a run starts the same way on a cache hit and on a miss.
    */
-  async #whileStopped(host: Host, use: (folder: string, names: readonly string[]) => unknown): Promise<void> {
+  async #whileStopped(host: RunningHost, use: (folder: string, names: readonly string[]) => unknown): Promise<void> {
     const { test } = this.#cluster;
     const { keptData } = test.nodes[host.role]!.live!;
     const described = this.#cluster.startOf(host.name, true).host;

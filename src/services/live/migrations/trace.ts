@@ -1,9 +1,16 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fingerprintOf, type Input, listingOf, statusOf, TICK_MILLIS, VOLATILE } from '../../runs/traced-cache.ts';
+import {
+  fingerprintOf,
+  KERNEL_TICK_MILLIS,
+  listingOf,
+  statusOf,
+  type TracedInput,
+  VOLATILE,
+} from '../../runs/traced-cache.ts';
 import { compileCached } from '../../support/compile-c.ts';
-import type { Endpoint } from '../driver/sockets.ts';
+import type { SocketEndpoint } from '../driver/sockets.ts';
 
 /** Compile caches and npm logs, which don't affect the data. Runtimes validate cached code against its source. */
 const DISPOSABLE = /\/(?:__pycache__|cache\/bootsnap|node-compile-cache|\.npm\/_logs)(?:\/|$)/;
@@ -15,10 +22,10 @@ const MAX_SENT_BYTES = 2 ** 28;
 const DNS_PORT = 53;
 
 /** The files and connections that the migrations of one host use. `trace.c` describes the records. */
-export class Trace {
+export class MigrationTrace {
   /** The command prefix that runs a program under the tracer. */
   readonly prefix: readonly [program: string, records: string, sent: string];
-  readonly #startMillis = Date.now() - TICK_MILLIS;
+  readonly #startMillis = Date.now() - KERNEL_TICK_MILLIS;
 
   /**
    * @param path the path prefix for the trace's files
@@ -52,7 +59,7 @@ export class Trace {
   }
 
   /** Outgoing connections, excluding name lookups (which also connect to port 0 to sort their results). */
-  get connections(): readonly Endpoint[] {
+  get connections(): readonly SocketEndpoint[] {
     return this.#records('c')
       .map((text) => ({ port: Number.parseInt(text, 10), address: text.replace(/^\d+ (?:::ffff:)?/, '') }))
       .filter(({ port }) => port !== 0 && port !== DNS_PORT);
@@ -74,18 +81,18 @@ export class Trace {
    *
    * @returns undefined if another process changed a path in the meantime, so either version may have been read
    */
-  inputs(isOfRun: (path: string) => boolean): readonly Input[] | undefined {
+  inputs(isOfRun: (path: string) => boolean): readonly TracedInput[] | undefined {
     const listed = new Set(this.#paths('l'));
     const existing = new Set(this.#paths('r'));
     const missing = new Set(this.#paths('m'));
     const written = new Set(this.#paths('w'));
     const inputs = this.#paths('lrmw')
       .filter((path) => !isOfRun(path) && !(written.has(path) && path.endsWith('.log')))
-      .map((path): Input => [path, listed.has(path), fingerprintOf(path, listed.has(path))]);
+      .map((path): TracedInput => [path, listed.has(path), fingerprintOf(path, listed.has(path))]);
     const isOwn = (path: string): boolean =>
       DISPOSABLE.test(path) || written.has(path) || (path !== '/' && isOwn(join(path, '..')));
     const isNew = (path: string): boolean => (statusOf(path)?.ctimeMs ?? 0) >= this.#startMillis && !isOwn(path);
-    const hasChanged = ([path, isListed]: Input): boolean => {
+    const hasChanged = ([path, isListed]: TracedInput): boolean => {
       const status = statusOf(path);
       if ((status === undefined ? existing : missing).has(path)) return !isOwn(path);
       if (status?.isDirectory() !== true) return isNew(path);

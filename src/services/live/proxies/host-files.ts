@@ -27,7 +27,7 @@ export type Notice =
   | { readonly type: 'idle' }
   | { readonly type: 'unresolved' | 'foreign'; readonly name: string };
 
-export class HostFiles {
+export class ProxiedFiles {
   readonly path: string;
 
   constructor(path: string) {

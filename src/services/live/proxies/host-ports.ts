@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { ServiceError } from '../../definition/tests/service-error.ts';
-import type { Host } from '../driver/host.ts';
-import type { Endpoint } from '../driver/sockets.ts';
+import type { RunningHost } from '../driver/host.ts';
+import type { SocketEndpoint } from '../driver/sockets.ts';
 import { PORT_ADVICE } from './advice.ts';
-import type { HostFiles } from './host-files.ts';
+import type { ProxiedFiles } from './host-files.ts';
 import { FIRST_EPHEMERAL, isFree, LOOPBACK, reservePort, WILDCARD } from './ports.ts';
 import { connectDirectly } from './redirect.ts';
 import type { OwnedSocket } from './socket-table.ts';
@@ -13,16 +13,16 @@ import type { OwnedSocket } from './socket-table.ts';
  * so that traffic never reaches an unrelated process on the same port.
  */
 export class HostPorts {
-  readonly #host: Host;
+  readonly #host: RunningHost;
   readonly #bind: string;
-  readonly #files: HostFiles;
+  readonly #files: ProxiedFiles;
   /** The real ports assigned to the host's programs. */
   readonly #assigned = new Map<number, number>();
   /** The host's listening addresses by real port, and its processes at the time of that scan. */
   #seen = { addresses: new Map<number, string>(), groups: '' };
 
   /** @throws ServiceError if one of the fixed ports is in use */
-  constructor(host: Host, bind: string, files: HostFiles, fixedPorts: readonly number[]) {
+  constructor(host: RunningHost, bind: string, files: ProxiedFiles, fixedPorts: readonly number[]) {
     this.#host = host;
     this.#bind = bind;
     this.#files = files;
@@ -60,14 +60,14 @@ export class HostPorts {
     const own = listeners.filter(
       (one) => isOwn(one) && one.address !== '::1' && (one.port < FIRST_EPHEMERAL || one.address !== LOOPBACK),
     );
-    const reached = ({ address }: Endpoint): string => (address === WILDCARD ? LOOPBACK : address);
+    const reached = ({ address }: SocketEndpoint): string => (address === WILDCARD ? LOOPBACK : address);
     const addresses = new Map(own.map((one) => [one.port, reached(one)]));
     const rival = listeners.find((one) => !isOwn(one) && addresses.get(one.port) === reached(one));
     if (rival !== undefined && !this.realPorts.includes(rival.port)) throw this.#conflict(rival.port);
     this.#seen = { addresses, groups: this.#host.groups.join() };
   }
 
-  endpointOf(port: number): Endpoint | undefined {
+  endpointOf(port: number): SocketEndpoint | undefined {
     const redirected = this.#files.readPorts().get(port);
     if (redirected !== undefined) return { address: LOOPBACK, port: redirected };
     const { addresses, groups } = this.#seen;

@@ -4,8 +4,8 @@ import { type SecureContext, TLSSocket } from 'node:tls';
 import type { CallConnection, Transport } from '../../definition/calls/call-connection.ts';
 import type { CallLayer } from '../../definition/calls/call-layer.ts';
 import type { Front } from '../../definition/nodes/live-role.ts';
-import { amountFor, type Disturbance } from '../driver/network.ts';
-import type { Endpoint } from '../driver/sockets.ts';
+import { amountFor, type LiveDisturbance } from '../driver/network.ts';
+import type { SocketEndpoint } from '../driver/sockets.ts';
 import { connectDirectly } from './redirect.ts';
 import type { WriteSources } from './write-sources.ts';
 
@@ -18,12 +18,12 @@ interface PipeOptions {
    * tracking needs it.
    */
   readonly from: () => string;
-  readonly server: Endpoint | Front;
+  readonly server: SocketEndpoint | Front;
   /** Set if the client speaks TLS, and the server does not. */
   readonly secureContext: SecureContext | undefined;
   readonly calls: CallLayer | undefined;
   readonly sources: WriteSources;
-  readonly disturbances: () => readonly Disturbance[];
+  readonly disturbances: () => readonly LiveDisturbance[];
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -136,7 +136,7 @@ export class Pipe {
     const { from, to, disturbances } = this.#options;
     const queue = this.#queues[direction];
     const isReply = direction === 'reply';
-    const isCut = ({ cuts = [] }: Disturbance): boolean =>
+    const isCut = ({ cuts = [] }: LiveDisturbance): boolean =>
       cuts.some(([a, b]) => (isReply ? a === to && b === from() : b === to && a === from()));
     while (queue.length > 0 && !this.#isClosed) {
       const active = disturbances();

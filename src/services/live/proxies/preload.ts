@@ -2,7 +2,7 @@
 import { type AddressInfo, Server } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { isMainThread } from 'node:worker_threads';
-import { HOST_FILES, HostFiles } from './host-files.ts';
+import { HOST_FILES, ProxiedFiles } from './host-files.ts';
 import { LOOPBACK } from './ports.ts';
 import { redirectConnections } from './redirect.ts';
 import { reportSources } from './write-sources.ts';
@@ -13,7 +13,7 @@ const IDLE_TICKS = 15;
 
 type Listen = (this: Server, address: string | null, port: number, family: number, ...rest: unknown[]) => void;
 
-function redirectClients(files: HostFiles): void {
+function redirectClients(files: ProxiedFiles): void {
   const { folder, addresses, address: own, guards } = files.readTable();
   for (const [name, value] of Object.entries(guards))
     if (process.env[name] === value) Reflect.deleteProperty(process.env, name);
@@ -36,7 +36,7 @@ function redirectClients(files: HostFiles): void {
   });
 }
 
-function redirectServers(files: HostFiles): void {
+function redirectServers(files: ProxiedFiles): void {
   const listen = Reflect.get(Server.prototype, '_listen2') as Listen;
   const redirected: Listen = function (address, port, family, ...rest) {
     // Don't redirect `node:cluster` workers, which already have their socket, or Unix sockets, whose port is -1.
@@ -56,7 +56,7 @@ function redirectServers(files: HostFiles): void {
   Reflect.set(Server.prototype, '_listen2', redirected);
 }
 
-function reportIdleness(files: HostFiles): void {
+function reportIdleness(files: ProxiedFiles): void {
   let last = performance.eventLoopUtilization();
   let ticks = 0;
   const timer = setInterval(() => {
@@ -71,7 +71,7 @@ function reportIdleness(files: HostFiles): void {
 const path = process.env[HOST_FILES];
 // The variable may be missing in a worker thread that was given its own environment.
 if (path !== undefined) {
-  const files = new HostFiles(path);
+  const files = new ProxiedFiles(path);
   redirectClients(files);
   redirectServers(files);
   const { hasCalls, folder } = files.readTable();

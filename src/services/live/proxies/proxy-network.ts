@@ -15,12 +15,12 @@ import { aliasesOf, roleOf, type ServiceTest } from '../../definition/tests/test
 import { PRELOAD } from '../../support/programs.ts';
 import { secureContextFor } from '../aliases.ts';
 import type { Disks } from '../driver/disks.ts';
-import type { Host } from '../driver/host.ts';
-import type { Disturbance, Network } from '../driver/network.ts';
-import type { Endpoint } from '../driver/sockets.ts';
+import type { RunningHost } from '../driver/host.ts';
+import type { LiveDisturbance, LiveNetwork } from '../driver/network.ts';
+import type { SocketEndpoint } from '../driver/sockets.ts';
 import { deadDefaults, STORE_PORTS } from '../foreign-stores.ts';
 import { ADDRESS_ADVICE, SERVER_ADVICE } from './advice.ts';
-import { HOST_FILES, HostFiles, type RouteTable } from './host-files.ts';
+import { HOST_FILES, ProxiedFiles, type RouteTable } from './host-files.ts';
 import { HostPorts } from './host-ports.ts';
 import { layOut, needsOwnAddress } from './layout.ts';
 import { abort, Pipe } from './pipe.ts';
@@ -39,7 +39,7 @@ const HTTPS = 443;
 
 interface Options {
   readonly test: ServiceTest;
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly RunningHost[];
   readonly disks: Pick<Disks, 'root' | 'dataOf'>;
   readonly calls: CallLayer | undefined;
   /** See `Gateways.ports`. */
@@ -54,7 +54,7 @@ interface Options {
 
 interface Member extends Pick<LiveHost, 'name' | 'address' | 'bind'> {
   readonly node: NodeImplementation;
-  readonly files: HostFiles;
+  readonly files: ProxiedFiles;
   readonly ports: HostPorts;
   readonly front: Front | undefined;
   readonly guards: RouteTable['guards'];
@@ -67,7 +67,7 @@ interface Member extends Pick<LiveHost, 'name' | 'address' | 'bind'> {
  * own proxy, which identifies the caller. Node processes are redirected to the proxies, and other programs get the
  * proxy ports in their command lines. A host with its own loopback address also has proxies there, on its usual ports.
  */
-export class ProxyNetwork implements Network {
+export class ProxyNetwork implements LiveNetwork {
   readonly #options: Options;
   readonly #members: readonly Member[];
   /** By host name, alias and address. */
@@ -85,7 +85,7 @@ export class ProxyNetwork implements Network {
    * be counted as that client's.
    */
   readonly #context = new AsyncResource('ProxyNetwork');
-  #disturbances: readonly Disturbance[] = [];
+  #disturbances: readonly LiveDisturbance[] = [];
   #scanning: Promise<void> | undefined;
 
   /** @throws ServiceError if a fixed port is in use */
@@ -102,7 +102,7 @@ export class ProxyNetwork implements Network {
       const { name, role } = host;
       const node = test.nodes[role]!;
       const { address, bind } = layout.get(name)!;
-      const files = new HostFiles(join(disks.root, name));
+      const files = new ProxiedFiles(join(disks.root, name));
       const ports = new HostPorts(host, bind, files, node.live?.fixedPorts ?? []);
       const front = node.live?.front?.open(disks.dataOf(name));
       const guards = { ...defaults, ...(aliasesOf(test).size > 0 && this.#openWebProxy(name)) };
@@ -131,7 +131,7 @@ export class ProxyNetwork implements Network {
     this.#watch().catch(this.#options.onFailure);
   }
 
-  addressesOf(host: string): ReturnType<Network['addressesOf']> {
+  addressesOf(host: string): ReturnType<LiveNetwork['addressesOf']> {
     const member = this.#member(host);
     const { address, bind, node, ports } = member;
     return {
@@ -170,7 +170,7 @@ export class ProxyNetwork implements Network {
     return accepts;
   }
 
-  hasSettled({ name }: Host): boolean {
+  hasSettled({ name }: RunningHost): boolean {
     const notices = this.#member(name).files.readNotices();
     return notices.some(({ type }) => type === 'idle');
   }
@@ -183,7 +183,7 @@ export class ProxyNetwork implements Network {
     this.#held.add(host);
   }
 
-  hostAt(caller: string, { address, port }: Endpoint): string | undefined {
+  hostAt(caller: string, { address, port }: SocketEndpoint): string | undefined {
     const route = Object.entries(this.#routes.get(caller)!).find(([, real]) => address === LOOPBACK && real === port);
     return this.#named.get(route?.[0].split(':')[0] ?? address)?.name;
   }
@@ -193,7 +193,7 @@ export class ProxyNetwork implements Network {
     return this.#scan();
   }
 
-  async disturb(disturbances: readonly Disturbance[]): Promise<void> {
+  async disturb(disturbances: readonly LiveDisturbance[]): Promise<void> {
     this.#disturbances = disturbances;
   }
 
@@ -366,7 +366,7 @@ export class ProxyNetwork implements Network {
       if (server === undefined || socket.destroyed || socket.readableEnded) return abort(socket);
       let sender: string | undefined;
       const from = (): string => (sender ??= findSender(socket));
-      const disturbances = (): readonly Disturbance[] => this.#disturbances;
+      const disturbances = (): readonly LiveDisturbance[] => this.#disturbances;
       const pipe = new Pipe(socket, {
         from,
         to: to.name,
@@ -386,7 +386,7 @@ export class ProxyNetwork implements Network {
   async #findServer(
     { name, node, front, ports, published }: Member,
     port: number,
-  ): Promise<Endpoint | Front | undefined> {
+  ): Promise<SocketEndpoint | Front | undefined> {
     if (port === node.live?.front?.port) return front;
     if (node.live?.server && port === node.live.storePort)
       return { address: LOOPBACK, port: this.#options.gatewayPorts[name]! };

@@ -3,11 +3,11 @@ import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readlinkSync } from 'node:fs';
 import { findProgram } from '../../support/machine.ts';
 import { unlessExited } from '../../support/processes.ts';
-import type { Host } from '../driver/host.ts';
-import { type Endpoint, socketsOf, type TcpSocket } from '../driver/sockets.ts';
+import type { RunningHost } from '../driver/host.ts';
+import { type SocketEndpoint, socketsOf, type TcpSocket } from '../driver/sockets.ts';
 import { canListen, WILDCARD } from './ports.ts';
 
-type Owner = Pick<Host, 'name' | 'pids' | 'groups'>;
+type Owner = Pick<RunningHost, 'name' | 'pids' | 'groups'>;
 
 export interface OwnedSocket extends Omit<TcpSocket, 'inode'> {
   /** Undefined if no host owns the socket. */
@@ -52,7 +52,7 @@ export async function socketsFromLsof(hosts: readonly Owner[]): Promise<readonly
   });
 }
 
-function parseEndpoint(text: string): Endpoint {
+function parseEndpoint(text: string): SocketEndpoint {
   const [, address = '', port] = /^\[?(.*?)\]?:([^:]*)$/.exec(text) ?? [];
   return { address: address === '*' ? WILDCARD : address.replace(/^::(ffff:)?(?=\d+\.)/, ''), port: Number(port) };
 }

@@ -9,7 +9,7 @@ const READY = /capcheck-ready (\d+)\n/;
 const MAX_ERROR_LENGTH = 2_000;
 
 /** Quotes words for a POSIX shell. */
-export function quote(...words: readonly (string | number)[]): string {
+export function quoteForShell(...words: readonly (string | number)[]): string {
   return words.map((word) => `'${String(word).replaceAll("'", `'\\''`)}'`).join(' ');
 }
 
@@ -19,7 +19,7 @@ export function quote(...words: readonly (string | number)[]): string {
  * `ssh` joins its arguments and passes them to a shell, whereas `docker exec` and `kubectl exec` keep them separate. No
  * quoting works for both, so the only argument is `sh`, and everything else is sent on standard input.
  */
-export class Connection {
+export class AgentConnection {
   /** The local process, such as `ssh`. */
   readonly child: ChildProcessWithoutNullStreams;
   /** The function's output, without anything that login scripts have printed. */
@@ -43,9 +43,9 @@ export class Connection {
     this.closed = new Promise((resolve) => child.on('close', resolve));
     this.ready = within(CONNECT_MILLIS, this.#awaitReady());
     const agent = readFileSync(packageFile('src/services/live/remote/agent.sh'), 'utf8');
-    const variables = `CAPCHECK_AGENT=${quote(agent)} CAPCHECK_SCRIPT=${quote(script)}`;
+    const variables = `CAPCHECK_AGENT=${quoteForShell(agent)} CAPCHECK_SCRIPT=${quoteForShell(script)}`;
     child.stdin.on('error', () => undefined);
-    child.stdin.write(`export ${variables}; set -- ${quote(...call)}; eval "$CAPCHECK_AGENT"; exit\n`);
+    child.stdin.write(`export ${variables}; set -- ${quoteForShell(...call)}; eval "$CAPCHECK_AGENT"; exit\n`);
   }
 
   /** Why the connection closed: the tail of its error output, or else its exit status. */

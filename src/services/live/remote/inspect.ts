@@ -6,7 +6,7 @@ import { describeMissing } from '../../definition/nodes/requirements.ts';
 import { roleOf, type Test } from '../../definition/tests/test.ts';
 import type { MachineSettings } from '../../definition/tests/test-definition.ts';
 import { SEARCH_PATH } from '../../support/machine.ts';
-import { CONNECT_MILLIS, quote } from './connection.ts';
+import { CONNECT_MILLIS, quoteForShell } from './connection.ts';
 
 /** A shell command, and what the machine lacks if the command fails. */
 type Probe = readonly [command: string, lack: string];
@@ -43,10 +43,10 @@ export function missingOnMachine(test: Test, host: string): readonly string[] {
     if (!('program' in requirement)) return [];
     const { program, install } = requirement;
     const lack = `${program} (${install})`;
-    if (!program.includes('/')) return [[`command -v ${quote(program)}`, lack]];
+    if (!program.includes('/')) return [[`command -v ${quoteForShell(program)}`, lack]];
     const path = resolve(directory, program);
     const isCopied = path.startsWith(`${directory}/`) && describeMissing(requirement, directory) === undefined;
-    return isCopied ? [] : [[`test -e ${quote(path)}`, lack]];
+    return isCopied ? [] : [[`test -e ${quoteForShell(path)}`, lack]];
   });
   const root = 'log in as root, end "via" with sudo, or make the container privileged';
   return probe(machine, [

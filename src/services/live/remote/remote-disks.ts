@@ -4,10 +4,10 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { NOBODY } from '../../support/machine.ts';
-import { execute } from '../../support/processes.ts';
+import { runProgram } from '../../support/processes.ts';
 import { Disks } from '../driver/disks.ts';
 import { damageFolder, type DamageRequest, type FileDamage } from '../driver/file-damage.ts';
-import { quote } from './connection.ts';
+import { quoteForShell } from './connection.ts';
 import type { RemoteMachine } from './remote-machine.ts';
 
 /** This folder exists on Linux and macOS and, unlike /tmp, is on a real disk. */
@@ -71,7 +71,9 @@ export class RemoteDisks extends Disks {
       const copy = await this.#download(host, 'find data changes -type f -newer prepared');
       const damage = await damageFolder(copy, 0, request);
       if (damage === undefined) return undefined;
-      await this.#machines.get(host)!.run(`cat > ${quote(damage.path)}`, await readFile(join(copy, damage.path)));
+      await this.#machines
+        .get(host)!
+        .run(`cat > ${quoteForShell(damage.path)}`, await readFile(join(copy, damage.path)));
       return damage;
     });
   }
@@ -92,7 +94,7 @@ export class RemoteDisks extends Disks {
     for (const folder of ['data', 'changes']) await mkdir(join(copy, folder), { recursive: true });
     // Always include the `prepared` marker file, because some versions of tar refuse to create an empty archive.
     const archive = await this.#machines.get(host)!.run(`{ echo prepared; ${list}; } | tar -cf - -T -`);
-    await execute(['tar', '-xmf', '-', '-C', copy], archive);
+    await runProgram(['tar', '-xmf', '-', '-C', copy], archive);
     return copy;
   }
 
@@ -120,10 +122,10 @@ async function pack(folder: string, ...flags: readonly string[]): Promise<Buffer
 
 /** Bind-mounts a folder within the session only. Any folders created for the mount point are removed at the end. */
 function mountScript(source: string, target: string): string {
-  const steps = [`mount --bind ${quote(source, target)}`];
+  const steps = [`mount --bind ${quoteForShell(source, target)}`];
   for (let path = target; path !== '/'; path = dirname(path))
     steps.unshift(
-      `[ -d ${quote(path)} ] || { mkdir -m 755 ${quote(path)}; on_cleanup ${quote(`rmdir ${quote(path)}`)}; }`,
+      `[ -d ${quoteForShell(path)} ] || { mkdir -m 755 ${quoteForShell(path)}; on_cleanup ${quoteForShell(`rmdir ${quoteForShell(path)}`)}; }`,
     );
   return steps.join('\n');
 }

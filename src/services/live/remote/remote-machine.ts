@@ -3,9 +3,9 @@ import { EventEmitter } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MachineSettings } from '../../definition/tests/test-definition.ts';
-import { forEachLine } from '../../support/processes.ts';
-import type { Helper, Launch, Machine, ServerProcess } from '../driver/machine.ts';
-import { Connection, quote } from './connection.ts';
+import { onEachLine } from '../../support/processes.ts';
+import type { Helper, LiveMachine, ServerProcess, SpawnRequest } from '../driver/machine.ts';
+import { AgentConnection, quoteForShell } from './connection.ts';
 
 const POLL_MILLIS = 1_000;
 /** A separate process sends the heartbeats, because a synchronous hook may block the driver for minutes. */
@@ -18,14 +18,14 @@ const STATUS = /^capcheck-status (\d+)$/;
  * A machine that is reached through a command prefix, and runs one host. A control connection carries short commands
  * and heartbeats, and each server process has another connection for its output. agent.sh is the other side.
  */
-export class RemoteMachine implements Machine {
+export class RemoteMachine implements LiveMachine {
   readonly name: string;
   readonly address: string;
   readonly #via: readonly string[];
   readonly #disk: string;
   readonly #onFailure: (error: Error) => void;
-  readonly #control: Connection;
-  readonly #connections = new Set<Connection>();
+  readonly #control: AgentConnection;
+  readonly #connections = new Set<AgentConnection>();
   /** The callers that wait for a reply on the control connection, oldest first. */
   readonly #waiting: ((reply: { status: number; output: string }) => void)[] = [];
   /** The pid of the session's first process on the machine, or 0 until the session is open. */
@@ -48,9 +48,9 @@ export class RemoteMachine implements Machine {
     this.#via = via;
     this.#disk = disk;
     this.#onFailure = onFailure;
-    this.#control = new Connection(via, ['session', disk, SILENCE_SECONDS]);
+    this.#control = new AgentConnection(via, ['session', disk, SILENCE_SECONDS]);
     const lines: string[] = [];
-    forEachLine(this.#control.stdout, (line) => {
+    onEachLine(this.#control.stdout, (line) => {
       const status = STATUS.exec(line)?.[1];
       if (status === undefined) lines.push(line);
       else this.#waiting.shift()?.({ status: Number(status), output: lines.splice(0).join('\n') });
@@ -90,7 +90,7 @@ export class RemoteMachine implements Machine {
 
   /** Like `control`, but uses a separate connection. For scripts that are slow or transfer files. */
   async run(script: string, input: Buffer = Buffer.alloc(0)): Promise<Buffer> {
-    const connection = this.#connect(['run'], `set -e; cd ${quote(this.#disk)}; ${script}`);
+    const connection = this.#connect(['run'], `set -e; cd ${quoteForShell(this.#disk)}; ${script}`);
     await connection.ready.catch(({ message }: Error) => Promise.reject(this.#lose(message)));
     connection.child.stdin.end(input);
     const output = await buffer(connection.stdout);
@@ -98,10 +98,10 @@ export class RemoteMachine implements Machine {
     return output;
   }
 
-  spawn({ argv, env, cwd }: Launch): ServerProcess {
+  spawn({ argv, env, cwd }: SpawnRequest): ServerProcess {
     const file = `${this.#disk}/server${++this.#serverCount}`;
     const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
-    const script = `cd ${quote(cwd)} && exec env ${quote(...variables, ...argv)}`;
+    const script = `cd ${quoteForShell(cwd)} && exec env ${quoteForShell(...variables, ...argv)}`;
     const connection = this.#connect(['supervise', file, this.name], script);
     const { child, stdout, ready, closed } = connection;
     this.#serversStarted = Promise.all([
@@ -126,7 +126,7 @@ export class RemoteMachine implements Machine {
   }
 
   startHelper(argv: readonly string[]): Helper {
-    return this.#connect(['run'], `exec ${quote(...argv)}`);
+    return this.#connect(['run'], `exec ${quoteForShell(...argv)}`);
   }
 
   async signal(signals: readonly NodeJS.Signals[]): Promise<void> {
@@ -140,8 +140,8 @@ export class RemoteMachine implements Machine {
     return `the machine of ${this.name} (${this.address})`;
   }
 
-  #connect(call: readonly string[], script: string): Connection {
-    const connection = new Connection(this.#via, ['enter', this.#sessionPid, ...call], script);
+  #connect(call: readonly string[], script: string): AgentConnection {
+    const connection = new AgentConnection(this.#via, ['enter', this.#sessionPid, ...call], script);
     this.#connections.add(connection);
     void connection.closed.then(() => this.#connections.delete(connection));
     if (this.#loss !== undefined) connection.child.kill();
@@ -149,11 +149,11 @@ export class RemoteMachine implements Machine {
   }
 
   /** Polls for the exit code, because a daemon that shares the server's output keeps the connection open. */
-  async #awaitExit(connection: Connection, file: string): Promise<number> {
+  async #awaitExit(connection: AgentConnection, file: string): Promise<number> {
     const closed = connection.closed.then(() => true);
     for (let isClosed = false; !isClosed && this.#loss === undefined;) {
       isClosed = await Promise.race([closed, sleep(POLL_MILLIS, false)]);
-      const code = await this.control(`cat ${quote(file)}.code`).catch(() => '');
+      const code = await this.control(`cat ${quoteForShell(file)}.code`).catch(() => '');
       if (code !== '') return Number(code);
     }
     // Reporting the lost connection closes the history, so the exit code below isn't recorded as a server crash.

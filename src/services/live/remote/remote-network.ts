@@ -1,11 +1,11 @@
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { OWN_PORTS, type ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { roleOf, type Test } from '../../definition/tests/test.ts';
-import type { Host } from '../driver/host.ts';
-import { amountFor, type Disturbance, dropRules, type Network, replaceTable } from '../driver/network.ts';
-import type { Endpoint } from '../driver/sockets.ts';
+import type { RunningHost } from '../driver/host.ts';
+import { amountFor, dropRules, type LiveDisturbance, type LiveNetwork, replaceTable } from '../driver/network.ts';
+import type { SocketEndpoint } from '../driver/sockets.ts';
 import { resolveNames } from '../proxies/redirect.ts';
-import { quote } from './connection.ts';
+import { quoteForShell } from './connection.ts';
 import type { RemoteMachine } from './remote-machine.ts';
 
 /** The handle of our qdisc. `tc` won't add it to an interface that already has a custom qdisc. */
@@ -18,8 +18,8 @@ interface Socket {
   readonly isListening: boolean;
   /** Whether the socket belongs to one of the run's processes. */
   readonly isOurs: boolean;
-  readonly local: Endpoint;
-  readonly peer: Endpoint;
+  readonly local: SocketEndpoint;
+  readonly peer: SocketEndpoint;
 }
 
 /** What we know about one machine's network. */
@@ -47,7 +47,7 @@ interface Site {
  *
  * NAT may hide the clients' address, so any peer that uses one of our server ports and isn't a host counts as a client.
  */
-export class RemoteNetwork implements Network {
+export class RemoteNetwork implements LiveNetwork {
   readonly #test: Test;
   readonly #machines: ReadonlyMap<string, RemoteMachine>;
   readonly #sites = new Map<string, Site>();
@@ -68,7 +68,7 @@ export class RemoteNetwork implements Network {
     await Promise.all(machines.map(async (machine) => this.#sites.set(machine.name, await join(machine, machines))));
   }
 
-  addressesOf(host: string): ReturnType<Network['addressesOf']> {
+  addressesOf(host: string): ReturnType<LiveNetwork['addressesOf']> {
     const { address } = this.#machines.get(host)!;
     return { address, bind: address, ...OWN_PORTS };
   }
@@ -95,7 +95,7 @@ export class RemoteNetwork implements Network {
     );
   }
 
-  hasSettled({ groups }: Host): boolean {
+  hasSettled({ groups }: RunningHost): boolean {
     const polls = (this.#polls.get(groups.join()) ?? 0) + 1;
     this.#polls.set(groups.join(), polls);
     return polls >= SETTLE_POLLS;
@@ -105,7 +105,7 @@ export class RemoteNetwork implements Network {
     return this.#sites.get(host)!.hasConnected;
   }
 
-  hostAt(_caller: string, { address }: Endpoint): string | undefined {
+  hostAt(_caller: string, { address }: SocketEndpoint): string | undefined {
     return [...this.#sites.values()].find(({ addresses }) => addresses.includes(address))?.machine.name;
   }
 
@@ -113,12 +113,12 @@ export class RemoteNetwork implements Network {
     await Promise.all([...this.#sites.keys()].map((host) => this.isListening(host)));
   }
 
-  async disturb(disturbances: readonly Disturbance[]): Promise<void> {
+  async disturb(disturbances: readonly LiveDisturbance[]): Promise<void> {
     await this.refresh();
     await Promise.all([...this.#sites.values()].map((site) => this.#filter(site, disturbances)));
   }
 
-  async #filter(site: Site, disturbances: readonly Disturbance[]): Promise<void> {
+  async #filter(site: Site, disturbances: readonly LiveDisturbance[]): Promise<void> {
     const { name } = site.machine;
     const input = ['iif lo accept', ...this.#spare(site, 'd', 's')];
     const output = ['oif lo accept', ...this.#spare(site, 's', 'd')];
@@ -132,7 +132,7 @@ export class RemoteNetwork implements Network {
       const micros = peer === CLIENTS ? 2 * oneWay : oneWay;
       if (micros > 0) output.push(`${outgoing} meta priority set ${await delayClass(site, micros)}`);
     }
-    await site.machine.control(`echo ${quote(replaceTable({ input, output }))} | nft -f -`);
+    await site.machine.control(`echo ${quoteForShell(replaceTable({ input, output }))} | nft -f -`);
   }
 
   /**
@@ -173,7 +173,7 @@ async function join(machine: RemoteMachine, all: readonly RemoteMachine[]): Prom
   const names = all.map(({ name, address }) => `${address} ${name}`).join('\n');
   // Debian maps a machine's own name to a loopback address, which would hide our entry from some resolvers.
   await machine.control(`
-    { echo ${quote(names)}; sed '/^127\\.0\\.1\\.1/d' /etc/hosts; } > hosts
+    { echo ${quoteForShell(names)}; sed '/^127\\.0\\.1\\.1/d' /etc/hosts; } > hosts
     chmod 644 hosts
     mount --bind hosts /etc/hosts`);
   const routes = await machine.control(all.map(({ address }) => `ip route get ${address}`).join('\n'));
@@ -203,7 +203,7 @@ async function socketsOn(machine: RemoteMachine): Promise<readonly Socket[]> {
   })).filter(({ isListening, local }) => !isListening || ['*', '0.0.0.0', machine.address].includes(local.address));
 }
 
-function parseEndpoint(text: string): Endpoint {
+function parseEndpoint(text: string): SocketEndpoint {
   return { address: /^\*|\d+(\.\d+){3}/.exec(text)?.[0] ?? text, port: Number(text.split(':').at(-1)) };
 }
 

@@ -6,11 +6,11 @@ import {
   ProgramFailure,
   type ProgramProcess,
   type ProgramSpec,
-  type Step,
+  type StepResult,
 } from '../../hosts/engine.ts';
 import { SupervisorError } from '../../hosts/linux/channel.ts';
-import type { Report } from '../../hosts/linux/messages.ts';
-import { type Launch, Session } from '../../hosts/linux/session.ts';
+import type { SessionReport } from '../../hosts/linux/messages.ts';
+import { type Launch, SupervisorSession } from '../../hosts/linux/session.ts';
 
 /**
  * Variables that describe the terminal or launcher. The environment affects a program's memory addresses, and so its
@@ -38,16 +38,16 @@ function signalName(number: number): string {
 }
 
 class SupervisedProcess implements ProgramProcess {
-  readonly #session: Session;
+  readonly #session: SupervisorSession;
 
-  constructor(session: Session) {
+  constructor(session: SupervisorSession) {
     this.#session = session;
   }
 
-  step({ monotonicMicros, wallMicros }: ClockReadings, input: string): Step {
+  step({ monotonicMicros, wallMicros }: ClockReadings, input: string): StepResult {
     const step: { stdout: string; stderr: string; exit?: number | string } = { stdout: '', stderr: '' };
     const limits: string[] = [];
-    const onReport = ({ type, values: [code, signal], bytes }: Report): void => {
+    const onReport = ({ type, values: [code, signal], bytes }: SessionReport): void => {
       if (type === 'exit') step.exit = signal === 0 ? code : signalName(signal);
       if (type === 'limit') limits.push(bytes.toString());
       if (type === 'limit' && limitNamed(bytes.toString()).fails)
@@ -80,7 +80,7 @@ export function openSupervisorEngine({ path, args }: ProgramSpec): Engine {
     name: 'supervisor',
     isExact: true,
     start({ seed, folder }) {
-      const session = new Session();
+      const session = new SupervisorSession();
       session.send({ type: 'seed', values: [seed] });
       session.spawn(0, { argv: [path, ...args], cwd: folder(), env: programEnvironment(folder()) });
       return new SupervisedProcess(session);

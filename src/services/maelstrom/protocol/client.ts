@@ -23,11 +23,11 @@ export type RequestBody = Body & { readonly type: string };
 
 /** A client of a program. It repeats final operations until they are answered. */
 export class MaelstromClient implements Client {
-  readonly #connection: Connection;
+  readonly #connection: NodeConnection;
   readonly #operations: Vocabulary['operations'];
   readonly #perform: Perform;
 
-  constructor(connection: Connection, operations: Vocabulary['operations'], perform: Perform) {
+  constructor(connection: NodeConnection, operations: Vocabulary['operations'], perform: Perform) {
     this.#connection = connection;
     this.#operations = operations;
     this.#perform = perform;
@@ -58,7 +58,7 @@ export class MaelstromClient implements Client {
 }
 
 /** A client's requests to one node, one at a time. */
-export class Connection {
+export class NodeConnection {
   readonly host: Host<Message>;
   readonly #wire: Wire;
   readonly #node: string;

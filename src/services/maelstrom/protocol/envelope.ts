@@ -41,9 +41,9 @@ export function bodyOf({ line }: Envelope): Body {
  * @param isKnownId whether a node, client or service has this id
  * @throws ProtocolError if the line is not a message between known ids
  */
-export function parseLine(line: string, isKnownId: (id: string) => boolean): Envelope {
+export function parseOutputLine(line: string, isKnownId: (id: string) => boolean): Envelope {
   const invalid = (problem: string, advice: string): ProtocolError =>
-    new ProtocolError(`printed ${problem}: ${abbreviate(line)}\n${advice}`);
+    new ProtocolError(`printed ${problem}: ${excerpt(line)}\n${advice}`);
   const example = 'A message looks like {"src": "n0", "dest": "c1", "body": {"type": "echo_ok", "in_reply_to": 1}}.';
   let message: unknown;
   try {
@@ -76,7 +76,7 @@ export function parseLine(line: string, isKnownId: (id: string) => boolean): Env
 }
 
 /** Shortens a text for an error message. */
-export function abbreviate(text: string): string {
+export function excerpt(text: string): string {
   return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
 }
 

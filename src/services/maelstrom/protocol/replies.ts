@@ -4,7 +4,7 @@ import { verdictOf } from '../../../checkers/core/verdict.ts';
 import { isPlainObject } from '../../../history/canonical.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { cite, sentence } from '../../../history/text/sentence.ts';
-import { abbreviate, type Body } from './envelope.ts';
+import { type Body, excerpt } from './envelope.ts';
 
 export type ErrorName =
   | 'timeout'
@@ -63,11 +63,7 @@ export class RequestFailure extends Error {
 
 /** @param expected a noun phrase */
 export function malformed(reply: Body, expected: string): RequestFailure {
-  return new RequestFailure(
-    MALFORMED_REPLY,
-    false,
-    `expected ${expected}, but got ${abbreviate(stringifyJson(reply))}`,
-  );
+  return new RequestFailure(MALFORMED_REPLY, false, `expected ${expected}, but got ${excerpt(stringifyJson(reply))}`);
 }
 
 /** The failure that a body of type `error` reports. */
@@ -75,7 +71,7 @@ export function failureOf(reply: Body): RequestFailure {
   // Treat a missing code as 0 (timeout), because Go's `omitempty` leaves out zero values.
   const code = reply['code'] ?? ERROR_CODES.timeout.code;
   if (typeof code !== 'number' || !Number.isInteger(code)) return malformed(reply, 'an integer in "code"');
-  const details = typeof reply['text'] === 'string' ? abbreviate(reply['text']) : '';
+  const details = typeof reply['text'] === 'string' ? excerpt(reply['text']) : '';
   const known = Object.entries(ERROR_CODES).find(([, entry]) => entry.code === code);
   return new RequestFailure(known?.[0] ?? `error ${code}`, known?.[1].isDefinite ?? false, details);
 }

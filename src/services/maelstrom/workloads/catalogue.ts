@@ -7,7 +7,7 @@ import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { CATALOGUE, workloadNamed } from '../../../workloads/catalogue/catalogue.ts';
 import { MAELSTROM_WORKLOADS } from '../../../workloads/catalogue/maelstrom-names.ts';
-import type { Connection, Perform } from '../protocol/client.ts';
+import type { NodeConnection, Perform } from '../protocol/client.ts';
 import type { Body } from '../protocol/envelope.ts';
 import { fieldOf, integerIn, listIn, malformed, RequestFailure } from '../protocol/replies.ts';
 import { kafkaSessions } from './kafka.ts';
@@ -186,7 +186,7 @@ function counter(name: string): ProgramWorkloadDefinition {
 }
 
 /** A client of registers. A read of a key that does not exist returns `null`. */
-function linKvSession(connection: Connection): Perform {
+function linKvSession(connection: NodeConnection): Perform {
   return function* ({ f, value }) {
     const [key, argument] = value as readonly [number, unknown];
     if (f === 'write') yield* connection.call({ type: 'write', key, value: argument });

@@ -1,6 +1,6 @@
 import type { Task } from '../../../simulation/task.ts';
 import type { Completion, PlannedOperation } from '../../../workloads/planned-operation.ts';
-import type { Connection } from '../protocol/client.ts';
+import type { NodeConnection } from '../protocol/client.ts';
 import { entriesIn, integerIn, malformed, RequestFailure } from '../protocol/replies.ts';
 import type { ProgramWorkloadDefinition } from './program-workload.ts';
 
@@ -21,7 +21,7 @@ export const kafkaSessions: ProgramWorkloadDefinition['sessions'] = () => {
 
 /** One client, which is both a producer and a consumer. */
 class Session {
-  readonly #connection: Connection;
+  readonly #connection: NodeConnection;
   /** The highest offset of each key that any client of the run had acknowledged. */
   readonly #lastOffsets: Map<string, number>;
   /** The next offset to poll, for each assigned key. */
@@ -32,7 +32,7 @@ class Session {
    */
   #isRewound = false;
 
-  constructor(connection: Connection, lastOffsets: Map<string, number>) {
+  constructor(connection: NodeConnection, lastOffsets: Map<string, number>) {
     this.#connection = connection;
     this.#lastOffsets = lastOffsets;
   }

@@ -12,7 +12,7 @@ import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import type { Client } from '../../../workloads/client-program.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import type { OperationMessages } from '../../definition/tests/test-definition.ts';
-import { Connection, MaelstromClient, type Perform, type RequestBody } from '../protocol/client.ts';
+import { MaelstromClient, NodeConnection, type Perform, type RequestBody } from '../protocol/client.ts';
 import { VALID_REPLIES } from '../protocol/replies.ts';
 import { MESSAGE_COUNTS, type MessageCounts, type Wire } from '../protocol/wire.ts';
 
@@ -51,7 +51,7 @@ export interface ProgramWorkload {
 export interface ProgramWorkloadDefinition extends Partial<Pick<ProgramWorkload, 'tradeoffs' | 'setup'>> {
   readonly workload: Workload;
   /** Called once per run. The returned function is called once per client. */
-  readonly sessions: () => (connection: Connection) => Perform;
+  readonly sessions: () => (connection: NodeConnection) => Perform;
   readonly timeoutMicros?: number;
   /** The fraction of requests that must be answered. By default, none is required until the faults end. */
   readonly availability?: number | undefined;
@@ -87,7 +87,7 @@ export function programWorkload(definition: ProgramWorkloadDefinition): ProgramW
     clients(wire) {
       const sessionOf = definition.sessions();
       return (host, { home }) => {
-        const connection = new Connection(host, wire, home, timeoutMicros);
+        const connection = new NodeConnection(host, wire, home, timeoutMicros);
         return new MaelstromClient(connection, workload.operations, sessionOf(connection));
       };
     },

@@ -1,9 +1,9 @@
 import CRC32 from 'crc-32';
 import type { StallWindow, Threads, ThreadStall } from '../../../simulation/operating-system.ts';
-import type { OutputStream, ProcessExit, StopReason } from '../../definition/nodes/node-implementation.ts';
+import type { OutputStream, ProcessExit, ShutdownCause } from '../../definition/nodes/node-implementation.ts';
 import { describeCallers, nameOfCall } from '../../hosts/linux/call-sites.ts';
-import { encodeNumber, type Message, type Report } from '../../hosts/linux/messages.ts';
-import type { Launch, Session, StepListener } from '../../hosts/linux/session.ts';
+import { encodeNumber, type SessionReport, type SupervisorMessage } from '../../hosts/linux/messages.ts';
+import type { Launch, StepListener, SupervisorSession } from '../../hosts/linux/session.ts';
 import type { Cancellable } from '../../hosts/node/process/context.ts';
 import type { BootedMachine } from '../../hosts/node/process/machine.ts';
 import type { ManagedProcess } from '../../hosts/node/process/process-manager.ts';
@@ -34,7 +34,7 @@ interface Command extends ManagedProcess {
 /** One boot of a supervised host. It steps the session whenever something arrives or a thread wakes. */
 export class BootedHost implements StepListener {
   readonly #machine: BootedMachine;
-  readonly #session: Session;
+  readonly #session: SupervisorSession;
   readonly #disk: HostDisk;
   readonly #sockets: SocketBridge;
   readonly #stalls: HostStalls;
@@ -47,7 +47,7 @@ export class BootedHost implements StepListener {
   #isStopped = false;
 
   /** @param maxPauseMicros the longest sleep that still counts as work */
-  constructor(machine: BootedMachine, session: Session, disk: HostDisk, maxPauseMicros: number) {
+  constructor(machine: BootedMachine, session: SupervisorSession, disk: HostDisk, maxPauseMicros: number) {
     this.#maxPauseMicros = maxPauseMicros;
     this.#machine = machine;
     this.#session = session;
@@ -99,7 +99,7 @@ export class BootedHost implements StepListener {
     this.#output[stream] = end > 0 ? text.slice(end) : this.#output[stream] + text;
   }
 
-  onReport(report: Report): void {
+  onReport(report: SessionReport): void {
     const { type, id, values, bytes } = report;
     if (type === 'stop') return this.#machine.logEvent(() => bytes.toString());
     this.#machine.logEvent(
@@ -115,13 +115,13 @@ export class BootedHost implements StepListener {
     this.#commands.get(id)!.end(signal === 0 ? code : SIGNALED + signal);
   }
 
-  #deliver(message: Message): void {
+  #deliver(message: SupervisorMessage): void {
     this.#session.send(message);
     this.#stepAt(this.#machine.monotonicMicros());
   }
 
   /** Delivers a sync's completion at the next tick, so that one step can handle several syncs and timers. */
-  #completeSync(message: Message): void {
+  #completeSync(message: SupervisorMessage): void {
     if (this.#isStopped) return;
     this.#session.send(message);
     this.#stepAt(this.#nextTick(this.#machine.monotonicMicros()));
@@ -154,7 +154,7 @@ export class BootedHost implements StepListener {
     this.#stepAt(this.#nextTick(wakeMicros), this.#session.isBusy || isPause);
   }
 
-  #stop(reason: StopReason): void {
+  #stop(reason: ShutdownCause): void {
     this.#isStopped = true;
     for (const stream of ['stdout', 'stderr'] as const)
       if (this.#output[stream] !== '') this.#machine.log(stream, this.#output[stream]);
@@ -171,8 +171,8 @@ export class BootedHost implements StepListener {
 /** The stalled threads of one boot of a supervised host. */
 class HostStalls implements Threads {
   readonly #machine: BootedMachine;
-  readonly #session: Session;
-  readonly #deliver: (message: Message) => void;
+  readonly #session: SupervisorSession;
+  readonly #deliver: (message: SupervisorMessage) => void;
   /** By window. */
   readonly #listeners: ((stall: ThreadStall) => void)[] = [];
   /** By thread. */
@@ -180,7 +180,7 @@ class HostStalls implements Threads {
   #isStopped = false;
 
   /** @param deliver sends a message, and runs the host */
-  constructor(machine: BootedMachine, session: Session, deliver: (message: Message) => void) {
+  constructor(machine: BootedMachine, session: SupervisorSession, deliver: (message: SupervisorMessage) => void) {
     this.#machine = machine;
     this.#session = session;
     this.#deliver = deliver;
@@ -203,7 +203,7 @@ class HostStalls implements Threads {
   }
 
   /** For the reports `stall` and `stall-ended`. */
-  handle({ type, id, values: [thread, call, site], bytes }: Report): void {
+  handle({ type, id, values: [thread, call, site], bytes }: SessionReport): void {
     if (type === 'stall-ended') return this.#end(id);
     const [threadName, ...callers] = bytes.toString().split('\0').slice(0, -1);
     const stall: ThreadStall = {

@@ -5,8 +5,14 @@ import type { DiskFile } from '../../../simulation/disk-files.ts';
 import type { DataFile } from '../../hosts/files/damage.ts';
 import { restoreContents } from '../../hosts/files/file-changes.ts';
 import { PageCache } from '../../hosts/files/page-cache.ts';
-import { decodeRange, encodeNumber, type FileRange, type Message, type Report } from '../../hosts/linux/messages.ts';
-import type { Session } from '../../hosts/linux/session.ts';
+import {
+  decodeRange,
+  encodeNumber,
+  type FileRange,
+  type SessionReport,
+  type SupervisorMessage,
+} from '../../hosts/linux/messages.ts';
+import type { SupervisorSession } from '../../hosts/linux/session.ts';
 import type { BootedMachine } from '../../hosts/node/process/machine.ts';
 import { type Image, readImage } from '../../support/folder-image.ts';
 import { type Change, isBytecode, readChanges } from './host-changes.ts';
@@ -30,11 +36,11 @@ class HeldFile implements DiskFile {
   readonly volume: number;
   /** Set once the file's last link is removed. */
   remains: (FileRange & { readonly isFolder: boolean }) | undefined = undefined;
-  readonly #session: Session;
+  readonly #session: SupervisorSession;
   readonly #id: number;
   #hasFailedPages = false;
 
-  constructor(session: Session, { id, values, bytes }: Report) {
+  constructor(session: SupervisorSession, { id, values, bytes }: SessionReport) {
     this.#session = session;
     this.#id = id;
     this.volume = values[0];
@@ -79,13 +85,18 @@ interface HostFolders {
 /** The files of a supervised host during a run. */
 export class HostDisk extends PageCache {
   readonly #name: string;
-  readonly #session: Session;
+  readonly #session: SupervisorSession;
   readonly #folders: HostFolders;
   readonly #onWipe: () => void;
   readonly #files = new Map<number, HeldFile>();
   #replacedBytes = 0;
 
-  constructor({ disk, host, logs }: BootedMachine, session: Session, folders: HostFolders, onWipe: () => void) {
+  constructor(
+    { disk, host, logs }: BootedMachine,
+    session: SupervisorSession,
+    folders: HostFolders,
+    onWipe: () => void,
+  ) {
     super(disk, host, [folders.data, folders.test]);
     this.logPaths = logs?.files.map((file) => `${folders.data}/${file}`) ?? [];
     this.#name = host.name;
@@ -103,7 +114,7 @@ export class HostDisk extends PageCache {
   }
 
   /** Returns false if the report does not concern the disk. */
-  handle(report: Report, reply: (message: Message) => void): boolean {
+  handle(report: SessionReport, reply: (message: SupervisorMessage) => void): boolean {
     const { type, id, values } = report;
     const file = this.#files.get(id)!;
     switch (type) {
@@ -190,12 +201,12 @@ export class HostDisk extends PageCache {
     withAdvice(this.#name, () => this.#session.flush());
   }
 
-  #rangeOf({ bytes }: Report): FileRange {
+  #rangeOf({ bytes }: SessionReport): FileRange {
     this.#replacedBytes += bytes.length;
     return decodeRange(Buffer.from(bytes));
   }
 
-  #move(report: Report, file: HeldFile): void {
+  #move(report: SessionReport, file: HeldFile): void {
     const [source, target, replaced] = report.values.map((id) => this.#files.get(id));
     const [oldName, newName] = report.bytes.toString().split('\0') as [string, string];
     const files = replaced === undefined ? [file] : [file, replaced];

@@ -4,7 +4,7 @@ import { NotSimulatedError, ServiceError } from '../../definition/tests/service-
 import { aliasesOf, allHosts, type Test } from '../../definition/tests/test.ts';
 import { SupervisorError } from '../../hosts/linux/channel.ts';
 import { stateFolders, temporaryEntries } from '../../hosts/linux/real-paths.ts';
-import { HOST_FOLDER, type Launch, Session, type SessionOptions } from '../../hosts/linux/session.ts';
+import { HOST_FOLDER, type Launch, type SessionOptions, SupervisorSession } from '../../hosts/linux/session.ts';
 import { parseAddress } from '../../hosts/tcp/addresses.ts';
 import { writeFiles } from '../../support/folder-image.ts';
 import { machineFiles } from './machine-files.ts';
@@ -19,11 +19,11 @@ interface HostOptions extends SessionOptions {
 }
 
 /** Starts the session of a host. `root` is the path at which this process finds the host's files. */
-export function openHost(test: Test, name: string, options: HostOptions): { session: Session; root: string } {
+export function openHost(test: Test, name: string, options: HostOptions): { session: SupervisorSession; root: string } {
   const addressOf = (host: string): string => describeHost(test, host).address;
   const mentioned = options.launches.flatMap(({ argv, env, cwd }) => [cwd, ...argv, ...Object.values(env).map(String)]);
   const links = new Map(options.launches.flatMap((launch) => Object.entries(launch.links ?? {})));
-  const session = new Session(options);
+  const session = new SupervisorSession(options);
   const root = session.isolate({
     name,
     address: parseAddress(addressOf(name)),

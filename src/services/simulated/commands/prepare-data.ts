@@ -9,7 +9,7 @@ import { DISK_MEBIBYTES } from '../../definition/nodes/live-role.ts';
 import { startOrderOf, startTimeoutOf } from '../../definition/nodes/role-life.ts';
 import { NotSimulatedError, ServiceError } from '../../definition/tests/service-error.ts';
 import { hostsOf, type Test } from '../../definition/tests/test.ts';
-import { HOST_FOLDER, type Session, type StepListener } from '../../hosts/linux/session.ts';
+import { HOST_FOLDER, type StepListener, type SupervisorSession } from '../../hosts/linux/session.ts';
 import { type Image, readImage } from '../../support/folder-image.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { inheritedEnvironment, storePreparation } from './launches.ts';
@@ -75,7 +75,7 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
  * Runs the hooks' process until it exits. Its clock starts `timeoutMicros` before a run's start time, so any timestamps
  * it writes are in the past.
  */
-function runToExit(session: Session, who: string, timeoutMicros: number): void {
+function runToExit(session: SupervisorSession, who: string, timeoutMicros: number): void {
   const state = { output: '', hasExited: false };
   const failure = (problem: string): Error =>
     new ServiceError(`${who}: ${problem}.\n${excerptOf(state.output).join('\n')}`.trimEnd());

@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import type { Route } from '../../../simulation/operating-system.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../../support/units.ts';
 import { NotSimulatedError } from '../../definition/tests/service-error.ts';
-import type { Message, Report } from '../../hosts/linux/messages.ts';
+import type { SessionReport, SupervisorMessage } from '../../hosts/linux/messages.ts';
 import type { Hardware } from '../../hosts/node/process/context.ts';
 import { formatAddress, parseAddress } from '../../hosts/tcp/addresses.ts';
 import type { Endpoint, EndpointHandler } from '../../hosts/tcp/endpoint.ts';
@@ -11,9 +11,9 @@ import type { TcpOptions } from '../../hosts/tcp/options.ts';
 /** The ways to pass a message to a supervised host. */
 interface Inbox {
   /** Lets the host run in a later event. */
-  deliver(message: Message): void;
+  deliver(message: SupervisorMessage): void;
   /** The host gets the message whenever it runs next. */
-  leave(message: Message): void;
+  leave(message: SupervisorMessage): void;
 }
 
 /** Joins the sockets of one boot of a supervised host to the simulated network. */
@@ -39,7 +39,7 @@ export class SocketBridge {
   }
 
   /** Applies the program's socket operation to the simulated network. */
-  handle({ type, id, values, bytes }: Report): void {
+  handle({ type, id, values, bytes }: SessionReport): void {
     const connection = this.#connections.get(id);
     if (type === 'data') connection?.write(bytes);
     else if (type === 'read') connection?.consume(values[0]);
@@ -53,7 +53,7 @@ export class SocketBridge {
       this.#machine.tcp.udp.send({ kind: type, ...this.#decodeRoute(values), data: bytes.toString('latin1') });
   }
 
-  #decodeRoute([address, port, localPort]: Report['values']): Route {
+  #decodeRoute([address, port, localPort]: SessionReport['values']): Route {
     const from = { address: this.#machine.tcp.address, port: localPort };
     return { from, to: { address: formatAddress(address), port } };
   }
@@ -69,7 +69,7 @@ export class SocketBridge {
       );
   }
 
-  #listen(id: number, address: string, [port, ipv6Only]: Report['values']): void {
+  #listen(id: number, address: string, [port, ipv6Only]: SessionReport['values']): void {
     // The supervisor has already checked this binding against the program's other bindings.
     const binding = { address, port, isIpv6Only: ipv6Only !== 0, isShared: true };
     const stop = this.#machine.tcp.listen(binding, (connection) => this.#accept(connection));

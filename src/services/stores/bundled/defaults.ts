@@ -5,10 +5,10 @@ import type { ClientContext, TestDefinition } from '../../definition/tests/test-
 import { waitUntil } from '../requests.ts';
 
 /** A bundled test of a store. */
-export type Setting = DefinedTest;
+export type StoreSetting = DefinedTest;
 
 /** The description of a setting, and the verdict that it implies. */
-export type Claim = Required<Pick<TestDefinition, 'description' | 'expect'>>;
+export type SettingClaim = Required<Pick<TestDefinition, 'description' | 'expect'>>;
 
 /**
  * Defines a setting with the options that all stores share. With three nodes, each has two clients.
@@ -20,7 +20,7 @@ export function defineSetting<Calls extends object>(
   name: string,
   electionMillis: number | 'measured',
   test: TestDefinition<string, Calls>,
-): Setting {
+): StoreSetting {
   const isReplicated = Object.values(test.nodes).some((node) => isCluster(implementationOf(node)));
   return defineTest({
     name,

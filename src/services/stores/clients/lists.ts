@@ -3,7 +3,7 @@ import type { IsolationLevel } from '../../../checkers/isolation/level.ts';
 import { checkOptionNames } from '../../../support/unknown-name-error.ts';
 import { listAppend, type TransactionCalls } from '../../../workloads/catalogue/transactions.ts';
 import { Random } from '../../../workloads/random.ts';
-import { outcomeOf, Refused } from '../../definition/clients/client-errors.ts';
+import { outcomeOfError, Refused } from '../../definition/clients/client-errors.ts';
 import type { ClientContext } from '../../definition/tests/test-definition.ts';
 import { sleep } from '../requests.ts';
 import type { DatabaseClient } from './database-client.ts';
@@ -42,7 +42,7 @@ export interface ListOptions {
 }
 
 /** A step of a transaction. The list of a read is null until it has been performed. */
-export type Step =
+export type ListStep =
   readonly ['append', key: number, element: number] | readonly ['r', key: number, list: readonly number[] | null];
 
 /**
@@ -102,13 +102,13 @@ export function lists(
  * Runs a transaction, and returns its steps with the read results filled in.
  * @throws Refused for any error before the commit, and for a commit error which proves that the commit failed
  */
-export async function transact(session: ListSession, steps: readonly Step[]): Promise<readonly Step[]> {
+export async function transact(session: ListSession, steps: readonly ListStep[]): Promise<readonly ListStep[]> {
   // Seed the stalls from the transaction's own steps. It then stalls in the same way in a live run, and when shrinking
   // removes other transactions.
   const random = new Random(JSON.stringify(steps));
   const stalls = random.percent(STALL_PERCENT);
   const stalledStep = random.percent(EARLY_PERCENT) ? 0 : random.below(steps.length);
-  const performed: Step[] = [];
+  const performed: ListStep[] = [];
   try {
     if (!stalls) await sleep(random.below(MAX_START_MILLIS));
     await session.begin();
@@ -123,7 +123,7 @@ export async function transact(session: ListSession, steps: readonly Step[]): Pr
   try {
     await session.commit();
   } catch (error) {
-    throw outcomeOf(error) === 'fail' ? await refuse(session, error as Error) : error;
+    throw outcomeOfError(error) === 'fail' ? await refuse(session, error as Error) : error;
   }
   return performed;
 }

@@ -31,7 +31,7 @@ export interface SqlConnection {
 }
 
 /** The differences between the protocols of PostgreSQL and MySQL. */
-export interface Dialect {
+export interface ClientDialect {
   readonly name: string;
   readonly driver: string;
   connect(host: string, options: SqlOptions): Promise<SqlConnection>;
@@ -44,7 +44,12 @@ export interface Dialect {
   readonly appended: string;
 }
 
-async function open(dialect: Dialect, host: string, options: SqlOptions, ...first: string[]): Promise<SqlConnection> {
+async function open(
+  dialect: ClientDialect,
+  host: string,
+  options: SqlOptions,
+  ...first: string[]
+): Promise<SqlConnection> {
   const db = await dialect.connect(host, options);
   try {
     for (const sql of [...(options.onConnect ?? []), ...first]) await db.query(sql);
@@ -55,7 +60,7 @@ async function open(dialect: Dialect, host: string, options: SqlOptions, ...firs
   return db;
 }
 
-function creatingTable(dialect: Dialect, role: string, options: SqlOptions, table: string) {
+function creatingTable(dialect: ClientDialect, role: string, options: SqlOptions, table: string) {
   return creatingTables(role, dialect.driver, async (host) => {
     await dialect.createDatabase?.(host, options);
     (await open(dialect, host, options, `create table if not exists ${table}`)).close();
@@ -63,7 +68,7 @@ function creatingTable(dialect: Dialect, role: string, options: SqlOptions, tabl
 }
 
 /** Lists are stored as comma-separated text, since not every database has arrays. */
-export function sqlLists(dialect: Dialect, role: string, options: SqlListOptions): ListClient {
+export function sqlLists(dialect: ClientDialect, role: string, options: SqlListOptions): ListClient {
   const name = `${dialect.name}Lists`;
   const hostOf = hostChoice(name, role, options, [...OPTIONS, 'level', 'isolation']);
   const level = parseName(`level of clients.${name}()`, options.level ?? 'serializable', LEVELS);
@@ -96,7 +101,7 @@ export function sqlLists(dialect: Dialect, role: string, options: SqlListOptions
 }
 
 /** Each operation is one statement, outside a transaction. */
-export function sqlRegisters(dialect: Dialect, role: string, options: SqlOptions): RegisterClient {
+export function sqlRegisters(dialect: ClientDialect, role: string, options: SqlOptions): RegisterClient {
   const hostOf = hostChoice(`${dialect.name}Registers`, role, options, OPTIONS);
   return {
     setup: creatingTable(dialect, role, options, 'registers (id varchar(16) primary key, val int not null)'),

@@ -4,18 +4,18 @@ import { defineFault } from '../../definition/tests/define-fault.ts';
 import { within } from '../../support/within.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { waitUntil } from '../requests.ts';
-import { CLIENT_PORT, findLeader, type Member, PEER_PORT, peerUrlOf, post, type Reply } from './gateway.ts';
+import { CLIENT_PORT, type EtcdMember, type EtcdReply, findLeader, PEER_PORT, peerUrlOf, post } from './gateway.ts';
 
 /** The mode of a host that joins a running cluster. */
 const JOINING = 'joining';
 /** Keep the timeout short: if a host is paused or cut off, we can ask another host instead. */
 const REQUEST_MILLIS = 2_000;
 
-const ask = (host: string, path: string, body: object = {}): Promise<Reply> =>
+const ask = (host: string, path: string, body: object = {}): Promise<EtcdReply> =>
   within(REQUEST_MILLIS, post(host, path, body));
 
 /** A linearizable read. Afterwards, the host has applied all earlier changes. */
-const catchUp = (host: string): Promise<Reply> => ask(host, 'kv/range', { key: btoa('x') });
+const catchUp = (host: string): Promise<EtcdReply> => ask(host, 'kv/range', { key: btoa('x') });
 
 /**
  * An etcd cluster on port 2379, with three hosts by default. `settings` are passed to `etcd` as flags.
@@ -51,7 +51,7 @@ export function etcd(options: StoreOptions = {}): NodeDefinition {
  * Looks up a host in the member list. The list isn't linearizable before etcd 3.5, so make the queried host catch up
  * first.
  */
-async function memberOf(host: LiveHost, asked: string): Promise<Member | undefined> {
+async function memberOf(host: LiveHost, asked: string): Promise<EtcdMember | undefined> {
   await catchUp(asked);
   const { members = [] } = await ask(asked, 'cluster/member/list');
   return members.find(({ peerURLs }) => peerURLs.includes(peerUrlOf(host)));

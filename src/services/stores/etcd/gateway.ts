@@ -6,13 +6,13 @@ import { classified, findHost } from '../requests.ts';
 export const CLIENT_PORT = 2379;
 export const PEER_PORT = 2380;
 
-export interface Member {
+export interface EtcdMember {
   readonly ID: string;
   readonly peerURLs: readonly string[];
 }
 
-export interface Reply {
-  readonly members?: readonly Member[];
+export interface EtcdReply {
+  readonly members?: readonly EtcdMember[];
   readonly kvs?: readonly { readonly value: string }[];
   readonly succeeded?: boolean;
   readonly leader?: string;
@@ -20,7 +20,7 @@ export interface Reply {
 }
 
 /** Sends a request to etcd's JSON gateway, which needs no client library. */
-export async function post(host: string, path: string, body: object, port: number = CLIENT_PORT): Promise<Reply> {
+export async function post(host: string, path: string, body: object, port: number = CLIENT_PORT): Promise<EtcdReply> {
   // Use `node:http`, because loading `fetch` in every simulated process would cost more than running etcd itself.
   const { request } = await importPackage<typeof Http>('node:http');
   const sent = new Promise<{ status: number | undefined; text: string }>((resolve, reject) => {
@@ -35,7 +35,7 @@ export async function post(host: string, path: string, body: object, port: numbe
   });
   const { status, text } = await classified(sent);
   if (status !== 200) throw new Error(`${status}: ${text}`);
-  return JSON.parse(text) as Reply;
+  return JSON.parse(text) as EtcdReply;
 }
 
 export function peerUrlOf({ address }: LiveHost): string {

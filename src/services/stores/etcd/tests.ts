@@ -1,8 +1,8 @@
-import { type Claim, defineSetting, type Setting } from '../bundled/defaults.ts';
+import { defineSetting, type SettingClaim, type StoreSetting } from '../bundled/defaults.ts';
 import { etcdRegisters } from './client.ts';
 import { etcd } from './etcd.ts';
 
-function setting(isLocal: boolean, claim: Claim): Setting {
+function setting(isLocal: boolean, claim: SettingClaim): StoreSetting {
   return defineSetting('etcd', 'measured', {
     ...claim,
     // Without pre-vote, which is off before etcd 3.5, a member that returns with an old log can spoil several elections.
@@ -15,12 +15,12 @@ function setting(isLocal: boolean, claim: Claim): Setting {
   });
 }
 
-export const linearizable: Setting = setting(false, {
+export const linearizable: StoreSetting = setting(false, {
   description: 'reads go through the leader and a quorum',
   expect: 'holds',
 });
 
-export const serializable: Setting = setting(true, {
+export const serializable: StoreSetting = setting(true, {
   description: 'each node serves reads from its local state',
   expect: 'violated',
 });

@@ -2,7 +2,7 @@ import { defineNode, implementationOf, type NodeDefinition } from '../../definit
 import { NotSimulatedError } from '../../definition/tests/service-error.ts';
 import { commandStore, formatFlags, requireNamespaces, type StoreOptions } from '../command-store.ts';
 import { query } from '../mariadb/connection.ts';
-import { createData, REQUIREMENTS, serverArgv } from '../mariadb/mariadb.ts';
+import { createData, REQUIRED_PROGRAMS, serverArgv } from '../mariadb/mariadb.ts';
 import { mysqlProtocol } from '../mariadb/protocol.ts';
 
 const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
@@ -56,7 +56,7 @@ export function galera(options: StoreOptions = {}): NodeDefinition {
     // Without a primary component, the cluster must be bootstrapped by hand.
     assumesSingleFaults: true,
     requires: [
-      ...REQUIREMENTS,
+      ...REQUIRED_PROGRAMS,
       { program: PROVIDER, install: 'apt-get install galera-4' },
       { program: 'rsync', install: 'apt-get install rsync' },
     ],

@@ -12,7 +12,7 @@ export interface Gateway {
   /** Whether the server would let the URL's user change things outside the database. */
   readonly isPrivileged: boolean;
   /** Relays one connection to the database, whatever its user, password and database name are. */
-  serve(client: Link): Promise<void>;
+  serve(client: MessageStream): Promise<void>;
   /** Removes the database. */
   close(): Promise<void>;
 }
@@ -51,7 +51,7 @@ export function oneDatabase(): (name: string) => void {
 }
 
 /** A connection that is read message by message. */
-export class Link {
+export class MessageStream {
   readonly socket: Socket;
   #input: Buffer = Buffer.alloc(0);
   #failure: Error | undefined;
@@ -72,8 +72,11 @@ export class Link {
   }
 
   /** Connects and logs in. */
-  static async open({ host, port }: ServerAddress, logIn: (server: Link) => Promise<unknown>): Promise<Link> {
-    const link = new Link(connect({ host, port, noDelay: true }));
+  static async open(
+    { host, port }: ServerAddress,
+    logIn: (server: MessageStream) => Promise<unknown>,
+  ): Promise<MessageStream> {
+    const link = new MessageStream(connect({ host, port, noDelay: true }));
     const timer = setTimeout(() => link.socket.destroy(new Error('the login timed out')), LOGIN_MILLIS);
     try {
       await logIn(link);
@@ -110,7 +113,7 @@ export class Link {
   }
 
   /** Forwards this server's output to a client, and the client's requests to the server, until either side closes. */
-  async relay(client: Link, nextRequest: () => Promise<Buffer>): Promise<never> {
+  async relay(client: MessageStream, nextRequest: () => Promise<Buffer>): Promise<never> {
     client.write(this.#input);
     this.socket.removeAllListeners('data').on('data', (bytes: Buffer) => client.socket.write(bytes));
     this.socket.on('close', () => client.socket.end());

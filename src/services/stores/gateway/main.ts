@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { GatewayReport, RunningServer } from '../../definition/nodes/live-role.ts';
 import { within } from '../../support/within.ts';
 import { GATEWAYS } from '../catalogue.ts';
-import { ConnectionClosed, type Gateway, Link } from './gateway.ts';
+import { ConnectionClosed, type Gateway, MessageStream } from './gateway.ts';
 
 const TIMEOUT_MILLIS = 120_000;
 
@@ -17,7 +17,7 @@ async function serve(gateway: Gateway): Promise<void> {
   const clients = new Set<Socket>();
   const listener = createServer({ noDelay: true }, (socket) => {
     clients.add(socket.on('close', () => clients.delete(socket)));
-    gateway.serve(new Link(socket)).then(
+    gateway.serve(new MessageStream(socket)).then(
       () => socket.end(),
       // Don't answer the client, so that the run ends with this error rather than a follow-on error.
       (error: Error) => (error instanceof ConnectionClosed ? socket.end() : report({ error: error.message })),

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { HostContext } from '../../definition/nodes/live-role.ts';
 import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
-import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
+import { commandStore, formatConfigFile, type StoreOptions } from '../command-store.ts';
 import { administer, PORT } from './client.ts';
 
 const CONTROLLER_PORT = 9093;
@@ -44,7 +44,7 @@ function buildFiles({ host, hosts }: HostContext, { settings }: StoreOptions): R
   };
   const directory = randomBytes(16).toString('base64url');
   return {
-    'server.properties': formatLines({ ...config, ...settings }, '='),
+    'server.properties': formatConfigFile({ ...config, ...settings }, '='),
     // `kafka-storage.sh format` would write this file, but takes seconds to start.
     'data/meta.properties': `version=1\ncluster.id=${CLUSTER_ID}\nnode.id=${id}\ndirectory.id=${directory}\n`,
   };

@@ -1,5 +1,5 @@
 import { kafka } from '../../../workloads/catalogue/messaging.ts';
-import { type Claim, contactHost, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
+import { contactHost, defineSetting, type SettingClaim, type StoreSetting, withTables } from '../bundled/defaults.ts';
 import { administer, kafkaClient, localLogsOf, TOPIC } from './client.ts';
 import { kafkaCluster } from './kafka.ts';
 
@@ -18,7 +18,7 @@ const records = kafka({ partitions: PARTITIONS, onlyFinalReads: true });
 /** The clients send no transactions, and commit no offsets. */
 const UNTESTED = ['atomic-transactions', 'complete-polls', 'committed-offsets'];
 
-function setting(acks: number, claim: Claim): Setting {
+function setting(acks: number, claim: SettingClaim): StoreSetting {
   return defineSetting('kafka', 4_000, {
     ...claim,
     nodes: { n: withTables(kafkaCluster(), createTopic) },
@@ -29,12 +29,12 @@ function setting(acks: number, claim: Claim): Setting {
   });
 }
 
-export const acksAll: Setting = setting(-1, {
+export const acksAll: StoreSetting = setting(-1, {
   description: 'all in-sync replicas, at least two, acknowledge each record',
   expect: 'holds',
 });
 
-const acks1: Setting = setting(1, {
+const acks1: StoreSetting = setting(1, {
   description: 'only the leader acknowledges each record',
   expect: 'violated',
 });

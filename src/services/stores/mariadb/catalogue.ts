@@ -1,20 +1,20 @@
 import { groupBy } from '../../../support/group-by.ts';
 import type { Catalogue, Relation } from '../sql/footprint.ts';
 import { sqlRequest } from '../sql/statement.ts';
-import { type Named, pathOf, type Session } from './session.ts';
+import { qualifiedName, type SchemaObject, type Session } from './session.ts';
 
 /** A foreign key. */
-export interface Reference {
-  readonly child: Named;
-  readonly parent: Named;
+export interface ForeignKeyConstraint {
+  readonly child: SchemaObject;
+  readonly parent: SchemaObject;
   readonly columns: readonly (readonly [child: string, parent: string])[];
   /** Whether an update or a deletion of the parent changes the child. */
   readonly cascades: boolean;
 }
 
-export async function readReferences({ query, isTested }: Session): Promise<Reference[]> {
-  type Part = Named & Record<'id' | 'field' | 'parentDb' | 'parent' | 'parentField', string>;
-  const idOf = (key: Named & { id: string }): string => pathOf(key) + key.id;
+export async function readReferences({ query, isTested }: Session): Promise<ForeignKeyConstraint[]> {
+  type Part = SchemaObject & Record<'id' | 'field' | 'parentDb' | 'parent' | 'parentField', string>;
+  const idOf = (key: SchemaObject & { id: string }): string => qualifiedName(key) + key.id;
   const parts =
     await query<Part>(`select table_schema as db, table_name as name, constraint_name as id, column_name as field,
       referenced_table_schema as parentDb, referenced_table_name as parent, referenced_column_name as parentField
@@ -34,10 +34,12 @@ export async function readReferences({ query, isTested }: Session): Promise<Refe
 /** Defaults and checks cannot call stored functions, so only triggers and views run code. */
 export async function readCatalogue(
   { query, isTested }: Session,
-  references: readonly Reference[],
+  references: readonly ForeignKeyConstraint[],
 ): Promise<Catalogue> {
   const names = async (column: string, from: string): Promise<string[]> =>
-    (await query<Named>(`select lower(${column}) as name from information_schema.${from}`)).map(({ name }) => name);
+    (await query<SchemaObject>(`select lower(${column}) as name from information_schema.${from}`)).map(
+      ({ name }) => name,
+    );
   const functions = await names('routine_name', `routines where routine_schema ${isTested}`);
   const tables = await names('table_name', `tables where table_schema ${isTested}`);
   const triggered = await names('event_object_table', `triggers where trigger_schema ${isTested}`);
@@ -48,7 +50,7 @@ export async function readCatalogue(
   const views = await query<{ name: string; body: string }>(
     `select lower(table_name) as name, lower(view_definition) as body from information_schema.views where table_schema ${isTested}`,
   );
-  const keyParts = await query<Named & { id: string; field: string }>(
+  const keyParts = await query<SchemaObject & { id: string; field: string }>(
     `select table_schema as db, table_name as name, index_name as id, column_name as field from information_schema.statistics
     where table_schema ${isTested} and non_unique = 0 order by seq_in_index`,
   );
@@ -70,7 +72,7 @@ export async function readCatalogue(
         return { name, parts: reads, runsCodeOn: runsCode ? 'access' : null };
       }),
     ],
-    uniqueKeys: [...groupBy(keyParts, (part) => pathOf(part) + part.id).values()].map((key) => ({
+    uniqueKeys: [...groupBy(keyParts, (part) => qualifiedName(part) + part.id).values()].map((key) => ({
       table: key[0]!.name.toLowerCase(),
       columns: key.map(({ field }) => field),
     })),

@@ -1,17 +1,17 @@
 import type * as Mysql from 'mysql2/promise';
 import type { ListClient } from '../clients/lists.ts';
 import type { RegisterClient } from '../clients/registers.ts';
-import { type Dialect, type SqlListOptions, sqlLists, type SqlOptions, sqlRegisters } from '../clients/sql.ts';
+import { type ClientDialect, type SqlListOptions, sqlLists, type SqlOptions, sqlRegisters } from '../clients/sql.ts';
 import { connect } from './connection.ts';
 
 /** Server settings that cope with timed-out clients, which abandon their connections while still holding locks. */
-export const LIMITS = { 'max-connections': 1_000, 'idle-transaction-timeout': 3, 'innodb-lock-wait-timeout': 1 };
+export const SERVER_LIMITS = { 'max-connections': 1_000, 'idle-transaction-timeout': 3, 'innodb-lock-wait-timeout': 1 };
 
 const DATABASE = 'test';
 
 const loginOf = ({ port = 3306, user = 'root', password = '' }: SqlOptions) => ({ port, user, password });
 
-const DIALECT: Dialect = {
+const DIALECT: ClientDialect = {
   name: 'mysql',
   driver: 'mysql2/promise',
   setLevel: 'set session transaction isolation level',

@@ -1,7 +1,7 @@
 // capcheck uses triggers to pause a call, but MariaDB and MySQL run triggers only for rows that are already locked, and
 // never at a commit. A call therefore cannot be paused just after it releases a lock. This module detects calls that
 // could race at that point, so that their tests are not reported as passing.
-import type { Call } from '../../definition/calls/call.ts';
+import type { ServiceCall } from '../../definition/calls/call.ts';
 import { keywords, type Token, tokenize } from '../sql/tokens.ts';
 import type { Session } from './session.ts';
 
@@ -29,7 +29,10 @@ export function readRoutines({ query, isTested }: Session): Promise<readonly Rou
  * Whether a call writes after a row lock has been released, or releases a named lock inside a transaction. The SQL is
  * scanned from top to bottom, as if every branch ran.
  */
-export function releasesLockEarly(call: Pick<Call, 'name' | 'transaction'>, routines: readonly Routine[]): boolean {
+export function releasesLockEarly(
+  call: Pick<ServiceCall, 'name' | 'transaction'>,
+  routines: readonly Routine[],
+): boolean {
   let isInTransaction = call.transaction !== undefined;
   let hasLockedRow = false;
   let hasReleasedRow = false;

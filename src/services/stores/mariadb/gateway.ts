@@ -1,13 +1,13 @@
 import { createHash, publicEncrypt } from 'node:crypto';
 import type { ServerAddress } from '../../definition/nodes/live-role.ts';
-import { type Gateway, Link, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
+import { type Gateway, MessageStream, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
 import { isServerWide, nestedStatements } from '../sql/server-wide.ts';
 import { withoutPrefix } from '../sql/statement.ts';
 import { identifierOf, tablesOf } from '../sql/tables.ts';
-import { keywords, statementsOf, type Token, tokenize } from '../sql/tokens.ts';
-import { nameOf } from '../sql/wording.ts';
+import { keywords, splitStatements, type Token, tokenize } from '../sql/tokens.ts';
+import { statementName } from '../sql/wording.ts';
 import { companionOf } from './session.ts';
-import { CAPABILITY, COMMAND, encodePacket, HEADER, type Packet, readPacket, UNREADABLE } from './wire.ts';
+import { CAPABILITY, COMMAND, encodePacket, HEADER, readPacket, UNREADABLE, type WirePacket } from './wire.ts';
 
 /** The database of a `mariadb()` node. */
 const DEFAULT_ALIAS = 'test';
@@ -73,7 +73,7 @@ export async function openMariadb(address: ServerAddress): Promise<Gateway> {
     database: own.join(' and '),
     isPrivileged,
     async serve(client) {
-      const server = await Link.open(address, async (link) =>
+      const server = await MessageStream.open(address, async (link) =>
         addAlias(await logIn(link, { ...address, database }, client)),
       );
       let isUploading = false;
@@ -109,7 +109,7 @@ export async function openMariadb(address: ServerAddress): Promise<Gateway> {
 export function confine(sql: string, { database, aliases, others }: DatabaseNames, mayLackEscapes = false): string {
   const hasTrigger = /\bfor\s+each\s+row\b/i.test(sql);
   const isAlias = (token: Token): boolean => aliases.has(identifier(token));
-  const renamed = statementsOf(tokenize(sql, 'mysql').tokens).flatMap((tokens) => {
+  const renamed = splitStatements(tokenize(sql, 'mysql').tokens).flatMap((tokens) => {
     const isLookup = tokens.some(({ text }) => /^`?information_schema`?$/i.test(text));
     const isLookedUp = (i: number): boolean =>
       isLookup && tokens[i]!.type === 'literal' && /schema(_name)?`?$/i.test(tokens[i - 2]?.text ?? '');
@@ -124,7 +124,7 @@ export function confine(sql: string, { database, aliases, others }: DatabaseName
   );
   const readings = mayLackEscapes ? [result, result.replaceAll('\\', ' ')] : [result];
   for (const tokens of readings.flatMap((text) => [...nestedStatements(text, 'mysql')])) {
-    if (isServerWide(withoutPrefix(tokens), 'mysql')) throw new RefusedRequest(nameOf(tokens));
+    if (isServerWide(withoutPrefix(tokens), 'mysql')) throw new RefusedRequest(statementName(tokens));
     const isQuery = /^(SELECT|SHOW|\()$/.test(tokens[0]!.key);
     const foreign = tokens.map(identifier).find((name, i) => {
       if (name === database || name === companionOf(database)) return false;
@@ -132,7 +132,7 @@ export function confine(sql: string, { database, aliases, others }: DatabaseName
       if (/^information_schema$/i.test(name) || (isQuery && CATALOGUES.test(name))) return false;
       return others.has(name.toLowerCase()) && namesDatabase(tokens, i, hasTrigger);
     });
-    if (foreign !== undefined) throw new RefusedRequest(nameOf(tokens), `refers to the database ${foreign}`);
+    if (foreign !== undefined) throw new RefusedRequest(statementName(tokens), `refers to the database ${foreign}`);
   }
   return result;
 }
@@ -158,7 +158,7 @@ function namesDatabase(tokens: readonly Token[], i: number, hasTrigger: boolean)
 
 /** Runs a statement outside any database, and returns its first column. */
 async function query(address: ServerAddress, sql: string): Promise<string[]> {
-  const server = await Link.open(address, (link) => logIn(link, { ...address, database: '' }));
+  const server = await MessageStream.open(address, (link) => logIn(link, { ...address, database: '' }));
   try {
     server.write(encodePacket(0, Buffer.of(COMMAND.query), Buffer.from(sql)));
     if ((await readAnswer(server)).payload[0] === HEADER.ok) return [];
@@ -172,7 +172,7 @@ async function query(address: ServerAddress, sql: string): Promise<string[]> {
 }
 
 /** @throws Error if the server sends an error */
-async function readAnswer(server: Link): Promise<Packet & { readonly raw: Buffer }> {
+async function readAnswer(server: MessageStream): Promise<WirePacket & { readonly raw: Buffer }> {
   const packet = await server.read(readPacket);
   if (packet.payload[0] === HEADER.error) throw new Error(packet.payload.toString('utf8', 3).replace(/^#.{5}/, ''));
   return packet;
@@ -185,9 +185,9 @@ async function readAnswer(server: Link): Promise<Packet & { readonly raw: Buffer
  * Logs in with the credentials and the database of an address. Returns the database that the client has asked for, if any.
  */
 async function logIn(
-  server: Link,
+  server: MessageStream,
   { user, password, database }: ServerAddress,
-  client?: Link,
+  client?: MessageStream,
 ): Promise<string | undefined> {
   const greeting = await readAnswer(server);
   greeting.skip(1).word();
@@ -221,7 +221,7 @@ async function logIn(
   }
 }
 
-function parseLogin(packet: Packet): { settings: Buffer; database: string; hasSha2Token: boolean } {
+function parseLogin(packet: WirePacket): { settings: Buffer; database: string; hasSha2Token: boolean } {
   const settings = packet.bytes(SETTINGS_BYTES);
   const has = (capability: number): boolean => (settings.readInt32LE() & capability) !== 0;
   packet.word();

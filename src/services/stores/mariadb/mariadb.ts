@@ -4,7 +4,7 @@ import { checkOptions } from '../../../support/unknown-name-error.ts';
 import type { Argv, LiveHost, Requirement, RoleContext } from '../../definition/nodes/live-role.ts';
 import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { SERVER_OPTIONS, serverOptionsOf } from '../../definition/servers/server-options.ts';
-import { execute } from '../../support/processes.ts';
+import { runProgram } from '../../support/processes.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { runningStore, type UrlOption } from '../gateway/node.ts';
 import { hashSqlFiles, readSqlFiles } from '../sql/files.ts';
@@ -21,7 +21,7 @@ const URL_FORM = {
 };
 
 const DRIVER: Requirement = { package: 'mysql2', install: 'npm install mysql2' };
-export const REQUIREMENTS: readonly Requirement[] = [
+export const REQUIRED_PROGRAMS: readonly Requirement[] = [
   { program: 'mariadbd', install: 'apt-get install mariadb-server' },
   DRIVER,
 ];
@@ -50,7 +50,7 @@ export function serverArgv({ data, bind }: LiveHost): Argv {
 /** Creates the system tables and the database `test`. */
 export async function createData({ hosts: [first, ...others] }: RoleContext): Promise<void> {
   const db = join(first!.data, 'db');
-  await execute(['mariadb-install-db', '--no-defaults', `--datadir=${db}`, `--tmpdir=${first!.data}`, SMALL_LOG]);
+  await runProgram(['mariadb-install-db', '--no-defaults', `--datadir=${db}`, `--tmpdir=${first!.data}`, SMALL_LOG]);
   // Remove `db.opt`, so that the database inherits the server's character set.
   rmSync(join(db, 'test', 'db.opt'), { force: true });
   for (const { data } of others) cpSync(db, join(data, 'db'), { recursive: true });
@@ -98,7 +98,7 @@ export function mariadb(options: MariadbOptions = {}): NodeDefinition {
       refusesRoot: true,
       protocol: mysqlProtocol,
       save: saveTables,
-      requires: REQUIREMENTS,
+      requires: REQUIRED_PROGRAMS,
       tools: ['mariadb-install-db', 'mariadb'],
       async prepare(context) {
         const files = readSqlFiles('mariadb', [schema].flat(), context.directory);

@@ -1,8 +1,8 @@
 import { quote } from '../../definition/calls/abbreviate.ts';
-import type { ClientPart, Conversation, Protocol, Request, ServerPart } from '../../definition/calls/protocol.ts';
+import type { ClientPart, Conversation, ParsedRequest, Protocol, ServerPart } from '../../definition/calls/protocol.ts';
 import { type Column, SqlReply } from '../sql/reply.ts';
 import { sqlRequest } from '../sql/statement.ts';
-import { CAPABILITY, COMMAND, HEADER, type Packet, readPacket, UNREADABLE } from './wire.ts';
+import { CAPABILITY, COMMAND, HEADER, readPacket, UNREADABLE, type WirePacket } from './wire.ts';
 
 /** The commands that are answered with one packet, such as a change of the database, a ping and the resets. */
 const SIMPLE_COMMANDS = new Set([2, 7, 8, 9, 12, 13, 14, 26, 27, 31]);
@@ -53,12 +53,12 @@ interface Statement {
  *
  * Yields `upload` if the client must send a file. Returns the server's status flags, if any.
  */
-type Response<T = number | undefined> = Generator<'upload' | undefined, T, Packet>;
+type Response<T = number | undefined> = Generator<'upload' | undefined, T, WirePacket>;
 
 interface Pending {
   readonly response: Response;
   readonly reply: SqlReply;
-  readonly request?: Request;
+  readonly request?: ParsedRequest;
   /** The line that reports show for the response, if the command is not a call. */
   readonly text?: 'connected' | 'prepared' | 'OK';
 }
@@ -91,7 +91,7 @@ class MysqlConversation implements Conversation {
     return { length, ...this.#readCommand(packet, this.#features) };
   }
 
-  #logIn({ payload }: Packet, offer: readonly [number, number]): string {
+  #logIn({ payload }: WirePacket, offer: readonly [number, number]): string {
     const agreed = payload.readUInt32LE() & offer[0];
     if (agreed & UNREADABLE) throw new Error('encrypted or compressed');
     this.#features = {
@@ -102,7 +102,7 @@ class MysqlConversation implements Conversation {
     return `connect as ${payload.toString('utf8', 32, payload.indexOf(0, 32))}`;
   }
 
-  #readCommand(packet: Packet, features: Features): Omit<ClientPart, 'length'> {
+  #readCommand(packet: WirePacket, features: Features): Omit<ClientPart, 'length'> {
     const command = packet.integer(1);
     switch (command) {
       case COMMAND.query:
@@ -143,11 +143,15 @@ class MysqlConversation implements Conversation {
     }
   }
 
-  #readStatement(packet: Packet): Statement {
+  #readStatement(packet: WirePacket): Statement {
     return this.#statements.get(packet.integer(4)) ?? statementOf('EXECUTE unknown');
   }
 
-  #call(sql: string, values: readonly string[], read: (reply: SqlReply) => Response): { readonly request: Request } {
+  #call(
+    sql: string,
+    values: readonly string[],
+    read: (reply: SqlReply) => Response,
+  ): { readonly request: ParsedRequest } {
     let request = sqlRequest(sql, 'mysql', values);
     // With autocommit off, any use of a table begins a transaction, and turning autocommit back on commits it.
     if (!(this.#status & STATUS.autocommit)) {
@@ -182,7 +186,7 @@ class MysqlConversation implements Conversation {
     return { length, text: this.#answer(), isInTransaction };
   }
 
-  #readGreeting({ payload }: Packet): string {
+  #readGreeting({ payload }: WirePacket): string {
     if (payload[0] !== PROTOCOL_VERSION) throw new Error('not a greeting');
     // The fields of fixed size follow the name of the server's version.
     const fields = payload.subarray(payload.indexOf(0) + 1);
@@ -190,7 +194,7 @@ class MysqlConversation implements Conversation {
     return 'greeting';
   }
 
-  #readError(packet: Packet): ServerPart {
+  #readError(packet: WirePacket): ServerPart {
     const { length } = packet;
     const code = packet.skip(1).integer(2);
     if (code === PROGRESS) return { length };
@@ -218,7 +222,7 @@ function statementOf(sql: string): Statement {
   return { sql, parameters: [], columns: [], longData: new Set() };
 }
 
-function readParameters(packet: Packet, statement: Statement): string[] {
+function readParameters(packet: WirePacket, statement: Statement): string[] {
   const { parameters, longData } = statement;
   if (parameters.length === 0) return [];
   // Skip the flags and the iteration count.
@@ -231,7 +235,7 @@ function readParameters(packet: Packet, statement: Statement): string[] {
 }
 
 /** Shows each parameter with its values in all executions, as `{1 | 2}`. */
-function readBulk(packet: Packet, statement: Statement): string[] {
+function readBulk(packet: WirePacket, statement: Statement): string[] {
   if (packet.integer(2) & SENDS_TYPES) statement.parameters = statement.parameters.map(() => packet.integer(2));
   const { parameters } = statement;
   const rows: string[][] = [];
@@ -283,7 +287,12 @@ function* readResults(features: Features, reply: SqlReply, statement?: Statement
   }
 }
 
-function* readResultSet(first: Packet, features: Features, reply: SqlReply, statement?: Statement): Response<number> {
+function* readResultSet(
+  first: WirePacket,
+  features: Features,
+  reply: SqlReply,
+  statement?: Statement,
+): Response<number> {
   const count = first.count();
   const isCached = features.cachesMetadata && first.integer(1) === 0;
   const columns = isCached ? statement!.columns : yield* readColumns(count);
@@ -316,13 +325,13 @@ function* readColumns(count: number): Response<Column[]> {
   return columns;
 }
 
-function readOk(packet: Packet): { readonly rows: number; readonly status: number } {
+function readOk(packet: WirePacket): { readonly rows: number; readonly status: number } {
   const rows = packet.skip(1).count();
   packet.count(); // the generated id
   return { rows, status: packet.integer(2) };
 }
 
-function statusOfEof(packet: Packet, { omitsEof }: Features): number {
+function statusOfEof(packet: WirePacket, { omitsEof }: Features): number {
   return omitsEof ? readOk(packet).status : packet.skip(3).integer(2);
 }
 
@@ -331,7 +340,7 @@ function showCount(rows: number): string {
 }
 
 /** Reads the definition of a column. Its type gets the same bit for UNSIGNED as the type of a parameter. */
-function columnOf(packet: Packet): Column {
+function columnOf(packet: WirePacket): Column {
   // The catalog, the schema, the table's alias and name, and the column's alias and name.
   const [, , , , alias, name] = Array.from({ length: 6 }, () => packet.bytes(packet.count()).toString());
   const { payload } = packet;
@@ -343,7 +352,7 @@ function hasBit(bitmap: Buffer, index: number): boolean {
   return (bitmap[index >> 3]! & (1 << (index % 8))) !== 0;
 }
 
-function showRow(packet: Packet, columns: readonly Column[], isBinary: boolean): string[] {
+function showRow(packet: WirePacket, columns: readonly Column[], isBinary: boolean): string[] {
   if (!isBinary) return columns.map(() => showString(packet, ''));
   // The first two bits are reserved.
   const nulls = packet.skip(1).bytes(Math.ceil((columns.length + 2) / 8));
@@ -351,7 +360,7 @@ function showRow(packet: Packet, columns: readonly Column[], isBinary: boolean):
 }
 
 /** Reads and shows a value of the binary protocol. */
-function showBinary(packet: Packet, typeWithSign: number, mark: string): string {
+function showBinary(packet: WirePacket, typeWithSign: number, mark: string): string {
   const type = typeWithSign & 0xff;
   const size = INTEGER_BYTES[type];
   if (size !== undefined) {
@@ -376,7 +385,7 @@ function showBinary(packet: Packet, typeWithSign: number, mark: string): string 
   }
 }
 
-function showString(packet: Packet, mark: string): string {
+function showString(packet: WirePacket, mark: string): string {
   const bytes = packet.string();
   return bytes === undefined ? 'NULL' : quote(bytes, mark);
 }

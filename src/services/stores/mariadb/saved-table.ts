@@ -2,8 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import { groupBy } from '../../../support/group-by.ts';
 import type { Row } from '../../atomicity/checker/trial.ts';
 import type { TableVersions } from '../../definition/nodes/snapshot.ts';
-import type { Reference } from './catalogue.ts';
-import { aggregate, type Named, pathOf, quote, type Session } from './session.ts';
+import type { ForeignKeyConstraint } from './catalogue.ts';
+import { aggregate, qualifiedName, quoteName, type SchemaObject, type Session } from './session.ts';
 
 /**
  * A place identifies rows in a table, normally as an SQL tuple of their locator values (see `chooseLocator`). This
@@ -18,8 +18,9 @@ const MAX_LOCATOR = { columns: 3, bytes: 1_020 };
  */
 const MAX_REWRITTEN_ROWS = 100;
 
-type Table = Named & { readonly engine: string; readonly isPartitioned: number };
-type Column = Named & Readonly<Record<'field' | 'type', string> & Record<'isKey' | 'isComputed' | 'canLocate', number>>;
+type Table = SchemaObject & { readonly engine: string; readonly isPartitioned: number };
+type Column = SchemaObject &
+  Readonly<Record<'field' | 'type', string> & Record<'isKey' | 'isComputed' | 'canLocate', number>>;
 
 /** A table, and the SQL that compares it with its copy. */
 export interface SavedTable extends Table {
@@ -43,7 +44,7 @@ export function listTables({ query, isTested }: Session): Promise<Table[]> {
 }
 
 /** @param cascades the foreign keys along which the copies will be searched */
-export async function copyTables(session: Session, cascades: readonly Reference[]): Promise<SavedTable[]> {
+export async function copyTables(session: Session, cascades: readonly ForeignKeyConstraint[]): Promise<SavedTable[]> {
   const { query, isTested, own } = session;
   const columnsOf = groupBy(
     await query<Column>(`select table_schema as db, table_name as name, column_name as field, data_type as type,
@@ -51,18 +52,18 @@ export async function copyTables(session: Session, cascades: readonly Reference[
         column_key <> '' and is_nullable = 'NO' and coalesce(character_octet_length, 0) <= ${MAX_LOCATOR.bytes}
           and data_type regexp '^((tiny|small|medium|big)?int|decimal|(var)?(char|binary)|uuid|date|datetime)$' as canLocate
       from information_schema.columns where table_schema ${isTested} order by ordinal_position`),
-    pathOf,
+    qualifiedName,
   );
   const tables = await listTables(session);
   const saved: SavedTable[] = [];
   for (const [i, table] of tables.entries()) {
-    const path = pathOf(table);
+    const path = qualifiedName(table);
     const columns = columnsOf.get(path)!;
     const rowCount = await aggregate(session, 'count(*)', path);
     const locator = chooseLocator(columns, rowCount);
     const copy = rowCount === 0 ? undefined : `${own}.t${i}`;
-    const references = cascades.filter(({ child }) => pathOf(child) === path);
-    const indexes = [namesOf(locator), ...references.map((key) => key.columns.map(([name]) => quote(name)).join())]
+    const references = cascades.filter(({ child }) => qualifiedName(child) === path);
+    const indexes = [namesOf(locator), ...references.map((key) => key.columns.map(([name]) => quoteName(name)).join())]
       .flatMap((names) => (names === '' ? [] : `index (${names})`))
       .join();
     if (copy) await query(`create table ${copy} ${indexes && `(${indexes})`} select ${namesOf(columns)} from ${path}`);
@@ -89,7 +90,7 @@ function describe(
   const key = columns.flatMap(({ isKey, field }) => (isKey ? [field] : []));
   const stored = columns.filter(({ isComputed }) => !isComputed);
   const names = namesOf(stored);
-  const values = stored.map((column) => `${valueOf(column)} as ${quote(column.field)}`).join();
+  const values = stored.map((column) => `${valueOf(column)} as ${quoteName(column.field)}`).join();
   const isAt: SavedTable['isAt'] = (places) =>
     places.has(EVERYWHERE) ? 'true' : `(${namesOf(locator)}) in (${[...places].join()})`;
   return {
@@ -114,7 +115,7 @@ function describe(
 }
 
 function namesOf(columns: readonly Column[]): string {
-  return columns.map(({ field }) => quote(field)).join();
+  return columns.map(({ field }) => quoteName(field)).join();
 }
 
 /**
@@ -122,12 +123,12 @@ function namesOf(columns: readonly Column[]): string {
  * digits.
  */
 function valueOf({ field, type }: Column): string {
-  return type === 'float' ? `(${quote(field)} + 0e0)` : quote(field);
+  return type === 'float' ? `(${quoteName(field)} + 0e0)` : quoteName(field);
 }
 
 /** Returns an SQL expression that formats a column's value as an SQL literal. */
 function literalOf(row: string, { field, type }: Column): string {
-  const value = `${row}.${quote(field)}`;
+  const value = `${row}.${quoteName(field)}`;
   if (/int|decimal/.test(type)) return value;
   if (type.endsWith('binary')) return `concat("x'", hex(${value}), "'")`;
   return `concat("_utf8mb4 x'", hex(convert(${value} using utf8mb4)), "'")`;

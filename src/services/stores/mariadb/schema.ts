@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Argv } from '../../definition/nodes/live-role.ts';
-import { execute, forEachLine, killAfterThisProcess } from '../../support/processes.ts';
+import { killAfterThisProcess, onEachLine, runProgram } from '../../support/processes.ts';
 import { errorIn, type SqlFile } from '../sql/files.ts';
 import { lexemeAt } from '../sql/tokens.ts';
 import { connect } from './connection.ts';
@@ -22,7 +22,7 @@ export async function loadSchema(files: readonly SqlFile[], serverArgv: Argv, so
   try {
     const log: string[] = [];
     await new Promise<void>((resolve, reject) => {
-      forEachLine(server.stderr, (line) => (line.includes('ready for connections') ? resolve() : log.push(line)));
+      onEachLine(server.stderr, (line) => (line.includes('ready for connections') ? resolve() : log.push(line)));
       exit.then(() => reject(new Error(`${program} did not start:\n${log.join('\n')}`)), reject);
     });
     for (const file of files) await loadFile(file, socket);
@@ -36,7 +36,10 @@ async function loadFile({ path, content, isDump }: SqlFile, socket: string): Pro
   // The binary mode also disables the client's own commands, except for DELIMITER.
   const flags = ['--no-defaults', `--socket=${socket}`, '--binary-mode', '--default-character-set=utf8mb4', MAX_PACKET];
   try {
-    await execute(['mariadb', ...flags, 'test'], isDump ? translateCollations(withoutReplication(content)) : content);
+    await runProgram(
+      ['mariadb', ...flags, 'test'],
+      isDump ? translateCollations(withoutReplication(content)) : content,
+    );
   } catch (error) {
     const { message } = error as Error;
     const [, code, line, problem] = /^ERROR (\d+) \(\w+\) at line (\d+): (.*)/ms.exec(message) ?? [];

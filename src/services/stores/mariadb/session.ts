@@ -10,13 +10,13 @@ export interface Session {
 }
 
 /** A table, sequence or trigger. */
-export interface Named {
+export interface SchemaObject {
   readonly db: string;
   readonly name: string;
 }
 
-export const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
-export const pathOf = ({ db, name }: Named): string => `${quote(db)}.${quote(name)}`;
+export const quoteName = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
+export const qualifiedName = ({ db, name }: SchemaObject): string => `${quoteName(db)}.${quoteName(name)}`;
 
 /** On a server that capcheck didn't start: the database that holds copies of `database`'s tables. */
 export const companionOf = (database: string): string => `${database}_saved`;

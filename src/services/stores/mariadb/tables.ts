@@ -4,11 +4,20 @@ import { hasSteps } from '../../definition/nodes/capabilities.ts';
 import { compareTables, describeNewTable, type Snapshot } from '../../definition/nodes/snapshot.ts';
 import { inspect } from '../sql/footprint.ts';
 import { type Sequence, Sequences } from '../sql/sequences.ts';
-import { readCatalogue, readReferences, type Reference } from './catalogue.ts';
+import { type ForeignKeyConstraint, readCatalogue, readReferences } from './catalogue.ts';
 import { connect } from './connection.ts';
 import { readRoutines, releasesLockEarly } from './early-release.ts';
 import { copyTables, EVERYWHERE, listTables, type SavedTable } from './saved-table.ts';
-import { aggregate, companionOf, ERROR, type Named, pathOf, quote, type Session, unlessRefused } from './session.ts';
+import {
+  aggregate,
+  companionOf,
+  ERROR,
+  qualifiedName,
+  quoteName,
+  type SchemaObject,
+  type Session,
+  unlessRefused,
+} from './session.ts';
 import { passGate, stallAtTables, stallInTriggers, waitsAtGate } from './stall.ts';
 
 const SYSTEM = "('mysql', 'sys', 'information_schema', 'performance_schema', 'capcheck')";
@@ -75,7 +84,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
       ...(hasTriggers && { preemption: { stall: () => stallInTriggers(session) } }),
       limits: {
         async gapsIn(calls) {
-          const created = (await listTables(session)).filter((table) => !paths.includes(pathOf(table)));
+          const created = (await listTables(session)).filter((table) => !paths.includes(qualifiedName(table)));
           const gaps = created.map(({ name }) => describeNewTable(name));
           const early = calls.find((call) => hasSteps(call) && releasesLockEarly(call, routines));
           if (!hasTriggers && calls.some(hasSteps))
@@ -130,14 +139,14 @@ async function hasLockWait(session: Session): Promise<boolean> {
 async function followSequences({ query, isTested }: Session): Promise<() => Promise<Sequences['issuedRanges']>> {
   const tables = `from information_schema.tables where table_schema ${isTested}`;
   const objects = (
-    await query<Named>(`select table_schema as db, table_name as name ${tables} and table_type = 'SEQUENCE'`)
-  ).map(pathOf);
+    await query<SchemaObject>(`select table_schema as db, table_name as name ${tables} and table_type = 'SEQUENCE'`)
+  ).map(qualifiedName);
   const columns = await query<
-    Named & Sequence
+    SchemaObject & Sequence
   >(`select table_schema as db, table_name as name, @@auto_increment_increment as increment,
       ~0 >> (case data_type when 'tinyint' then 57 when 'smallint' then 49 when 'mediumint' then 41 when 'int' then 33 else 1 end) as max
     from information_schema.columns where table_schema ${isTested} and extra like '%auto_increment%' order by 1, 2`);
-  const all = columns.map((column): Sequence => ({ ...column, id: pathOf(column) }));
+  const all = columns.map((column): Sequence => ({ ...column, id: qualifiedName(column) }));
   for (const id of objects) {
     // Disable the cache, or values could be handed out without us seeing it.
     await query(`alter sequence ${id} nocache`);
@@ -148,10 +157,10 @@ async function followSequences({ query, isTested }: Session): Promise<() => Prom
   }
 
   const readPositions = async (): Promise<Record<string, string>> => {
-    const rows = await query<Named & Sequence>(
+    const rows = await query<SchemaObject & Sequence>(
       `select table_schema as db, table_name as name, auto_increment as next ${tables}`,
     );
-    const positions = Object.fromEntries(rows.map((row) => [pathOf(row), row.next]));
+    const positions = Object.fromEntries(rows.map((row) => [qualifiedName(row), row.next]));
     for (const id of objects)
       positions[id] = (await query<Sequence>(`select next_not_cached_value as next from ${id}`))[0]!.next;
     return positions;
@@ -187,7 +196,7 @@ async function followSequences({ query, isTested }: Session): Promise<() => Prom
 async function watchChanges(
   session: Session,
   tables: readonly SavedTable[],
-  cascades: readonly Reference[],
+  cascades: readonly ForeignKeyConstraint[],
   hasTriggers: boolean,
 ): Promise<() => Promise<Places>> {
   const { query, own } = session;
@@ -233,15 +242,15 @@ function add(places: Places, table: SavedTable, place: string): boolean {
 async function followCascades(
   { query }: Session,
   tables: readonly SavedTable[],
-  cascades: readonly Reference[],
+  cascades: readonly ForeignKeyConstraint[],
   found: Places,
 ): Promise<void> {
   const pending: Places = new Map([...found].map(([table, places]) => [table, new Set(places)]));
   for (const [parent, places] of pending) {
     pending.delete(parent);
-    for (const key of cascades.filter((one) => pathOf(one.parent) === parent.path)) {
-      const child = tables.find(({ path }) => path === pathOf(key.child))!;
-      const [from, to] = [0, 1].map((side) => key.columns.map((pair) => quote(pair[side]!)).join());
+    for (const key of cascades.filter((one) => qualifiedName(one.parent) === parent.path)) {
+      const child = tables.find(({ path }) => path === qualifiedName(key.child))!;
+      const [from, to] = [0, 1].map((side) => key.columns.map((pair) => quoteName(pair[side]!)).join());
       const selects = (['copy', 'path'] as const)
         .filter((version) => child[version] && parent[version])
         .map(
@@ -297,7 +306,7 @@ async function watchChecksums(session: Session, tables: readonly SavedTable[]): 
 async function addTriggers(
   session: Session,
   tables: readonly SavedTable[],
-  cascades: readonly Reference[],
+  cascades: readonly ForeignKeyConstraint[],
 ): Promise<boolean> {
   const { query, own } = session;
   // Ids come from `uuid_short()`, because an AUTO_INCREMENT lock would stop statements from overlapping.
@@ -305,10 +314,11 @@ async function addTriggers(
     `create table ${own}.log (id bigint unsigned primary key, owner int, place text, cascades bool) engine InnoDB`,
   );
   for (const [i, table] of tables.entries()) {
-    const referenced = cascades.flatMap(({ parent, columns }) => (pathOf(parent) === table.path ? columns : []));
+    const referenced = cascades.flatMap(({ parent, columns }) => (qualifiedName(parent) === table.path ? columns : []));
     const changesKey =
-      referenced.map(([, name]) => `not (binary old.${quote(name)} <=> binary new.${quote(name)})`).join(' or ') ||
-      'false';
+      referenced
+        .map(([, name]) => `not (binary old.${quoteName(name)} <=> binary new.${quoteName(name)})`)
+        .join(' or ') || 'false';
     const entry = (row: string, mayCascade: string): string =>
       `(uuid_short(), ${i}, ${table.placeOf(row)}, ${mayCascade})`;
     const entries = {
@@ -317,7 +327,7 @@ async function addTriggers(
       delete: entry('old', 'true'),
     };
     const triggers = Object.entries(entries).map(
-      ([event, values]) => `create trigger ${quote(table.db)}.capcheck_${event}_${i} after ${event} on ${table.path}
+      ([event, values]) => `create trigger ${quoteName(table.db)}.capcheck_${event}_${i} after ${event} on ${table.path}
         for each row if @capcheck is null then insert into ${own}.log values ${values}; ${passGate(session)}; end if`,
     );
     if (!(await unlessRefused(query(triggers.join(';')), ERROR.lockWaitTimeout, ERROR.triggerNeedsSuper))) return false;
@@ -331,18 +341,20 @@ async function addTriggers(
  */
 async function bypassTriggers({ query, isTested }: Session): Promise<void> {
   const triggers =
-    await query<Named>(`select trigger_schema as db, trigger_name as name from information_schema.triggers
+    await query<SchemaObject>(`select trigger_schema as db, trigger_name as name from information_schema.triggers
     where trigger_schema ${isTested} order by action_order`);
   for (const trigger of triggers) {
     // Use SHOW CREATE TRIGGER, because `information_schema` drops the escapes in the body's strings. The definer is
     // removed below, since it is invalid without grant tables.
-    const [row] = await query<Record<string, string>>(`show create trigger ${pathOf(trigger)}`);
+    const [row] = await query<Record<string, string>>(`show create trigger ${qualifiedName(trigger)}`);
     const original = row!['SQL Original Statement']!;
     const start = original
       .replace(/;\s*$/, '')
       .replace(/^.*?\strigger\b/is, 'create trigger')
       .replace(/\bfor\s+each\s+row\b/i, '$& if @capcheck is null then ');
-    await query(`use ${quote(trigger.db)}; set sql_mode = '${row!['sql_mode']}'; drop trigger ${pathOf(trigger)}`);
+    await query(
+      `use ${quoteName(trigger.db)}; set sql_mode = '${row!['sql_mode']}'; drop trigger ${qualifiedName(trigger)}`,
+    );
     await query(`${start}\n; end if`);
   }
 }

@@ -41,7 +41,7 @@ export const CAPABILITY = {
 export const UNREADABLE: number = CAPABILITY.compress | CAPABILITY.tls | CAPABILITY.zstd | CAPABILITY.queryAttributes;
 
 /** A message, and a position in its payload. */
-export class Packet {
+export class WirePacket {
   readonly payload: Buffer;
   /** The number of bytes on the wire, including the headers. */
   readonly length: number;
@@ -95,14 +95,15 @@ export class Packet {
 }
 
 /** Returns undefined if the first message is incomplete. */
-export function readPacket(input: Buffer): Packet | undefined {
+export function readPacket(input: Buffer): WirePacket | undefined {
   const pieces: Buffer[] = [];
   for (let offset = 0; offset + HEADER_BYTES <= input.length;) {
     const size = input.readUIntLE(offset, 3);
     offset += HEADER_BYTES + size;
     if (offset > input.length) break;
     pieces.push(input.subarray(offset - size, offset));
-    if (size < MAX_PAYLOAD_BYTES) return new Packet(pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces), offset);
+    if (size < MAX_PAYLOAD_BYTES)
+      return new WirePacket(pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces), offset);
   }
   return undefined;
 }

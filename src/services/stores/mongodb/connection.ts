@@ -13,7 +13,7 @@ export async function connect(host: string, w: Mongo.W = 'majority'): Promise<Mo
 }
 
 /** Runs a command on a connection of its own. */
-export async function run(host: string, request: Mongo.Document): Promise<Mongo.Document> {
+export async function runCommand(host: string, request: Mongo.Document): Promise<Mongo.Document> {
   const client = await connect(host);
   const admin = client.db('admin');
   return admin.command(request).finally((): unknown => client.close());

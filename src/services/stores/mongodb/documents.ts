@@ -29,11 +29,11 @@ function plain(value: unknown): unknown {
 }
 
 /** A decoded value in the notation of MongoDB's shell. */
-export function textOf(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(textOf).join(', ')}]`;
+export function shellText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(shellText).join(', ')}]`;
   if (!isPlainObject(value))
     return JSON.stringify(typeof value === 'string' ? abbreviate(value, MAX_VALUE_LENGTH) : value);
-  const fields = Object.entries(value).map(([name, item]) => `${name}: ${textOf(item)}`);
+  const fields = Object.entries(value).map(([name, item]) => `${name}: ${shellText(item)}`);
   return `{${fields.join(', ')}}`;
 }
 

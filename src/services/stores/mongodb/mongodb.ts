@@ -2,7 +2,7 @@ import type { RoleContext } from '../../definition/nodes/live-role.ts';
 import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
-import { PORT, run } from './connection.ts';
+import { PORT, runCommand } from './connection.ts';
 import { mongodbProtocol } from './protocol.ts';
 import { saveCollections } from './snapshot.ts';
 
@@ -13,16 +13,17 @@ const refuseReplicas = (): Promise<never> =>
   Promise.reject(new Error('an atomicity test does not control replication; use mongodb({ count: 1 }).'));
 
 // Every version supports `isMaster`. Its newer name, `hello`, requires 4.2.10 or later.
-const isPrimary = async (host: string): Promise<boolean> => (await run(host, { isMaster: 1 }))['ismaster'] === true;
+const isPrimary = async (host: string): Promise<boolean> =>
+  (await runCommand(host, { isMaster: 1 }))['ismaster'] === true;
 
 async function initiate({ hosts }: RoleContext): Promise<void> {
   const members = hosts.map(({ address }, _id) => ({ _id, host: `${address}:${PORT}` }));
   const settings = { electionTimeoutMillis: 2_000, heartbeatIntervalMillis: 500 };
-  await run(hosts[0]!.name, { replSetInitiate: { _id: 'rs', members, settings } });
+  await runCommand(hosts[0]!.name, { replSetInitiate: { _id: 'rs', members, settings } });
   await waitUntil('a primary is elected and all members replicate', async () => {
     const primary = await findHost(hosts, isPrimary);
     const write = { appendOplogNote: 1, data: { msg: 'initiated' }, writeConcern: { w: hosts.length } };
-    return primary !== undefined && run(primary, write);
+    return primary !== undefined && runCommand(primary, write);
   });
 }
 
@@ -55,7 +56,12 @@ export function mongodb(options: StoreOptions = {}): NodeDefinition {
       { package: 'mongodb', install: 'npm install mongodb' },
     ],
     async ready({ host }) {
-      const { isreplicaset: isUninitiated, primary, secondary, ismaster } = await run(host.name, { isMaster: 1 });
+      const {
+        isreplicaset: isUninitiated,
+        primary,
+        secondary,
+        ismaster,
+      } = await runCommand(host.name, { isMaster: 1 });
       return isUninitiated === true || (primary !== undefined && (secondary === true || ismaster === true));
     },
     afterReady: initiate,

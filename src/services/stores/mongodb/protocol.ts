@@ -2,9 +2,9 @@ import CRC32 from 'crc-32';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { abbreviate, MAX_CALL_LENGTH, MAX_LINE_LENGTH } from '../../definition/calls/abbreviate.ts';
 import type { CallKind, CallReply } from '../../definition/calls/call.ts';
-import type { Conversation, Request } from '../../definition/calls/protocol.ts';
-import { bson, decode, type Document, shapeOf, textOf } from './documents.ts';
-import { stepsOf } from './stall.ts';
+import type { Conversation, ParsedRequest } from '../../definition/calls/protocol.ts';
+import { bson, decode, type Document, shapeOf, shellText } from './documents.ts';
+import { stallFieldsOf } from './stall.ts';
 import { assignedBy, collectionsIn, INPUT_STAGES, type Statement, statementsOf } from './statements.ts';
 
 /**
@@ -59,7 +59,7 @@ interface Message {
 
 export function mongodbProtocol(): Conversation {
   /** Pending requests, keyed by the header's `requestID`. A reply carries the same number in `responseTo`. */
-  const unanswered = new Map<number, Request>();
+  const unanswered = new Map<number, ParsedRequest>();
   return {
     readClient(input) {
       const frame = firstFrame(input);
@@ -93,7 +93,7 @@ function sessionOf({ lsid }: Document): string {
 }
 
 /** Converts a command to a call. Returns undefined for commands that don't count as calls. */
-function requestOf(command: Document): Request | undefined {
+function requestOf(command: Document): ParsedRequest | undefined {
   const verb = Object.keys(command)[0]!;
   if (HOUSEKEEPING.test(verb)) return undefined;
   const { pipeline, txnNumber, autocommit } = command;
@@ -116,7 +116,7 @@ function requestOf(command: Document): Request | undefined {
     ...(assigns.length > 0 && { assigns }),
     // Commands in a transaction get no stall points: they read from a snapshot, and their partial effects are
     // invisible.
-    ...(autocommit === false ? { transactionKey: key } : stepsOf(verb, statements, sessionOf(command))),
+    ...(autocommit === false ? { transactionKey: key } : stallFieldsOf(verb, statements, sessionOf(command))),
     ...(autocommit !== false && txnNumber !== undefined && { retryId: key }),
   };
 }
@@ -128,7 +128,7 @@ function nameStatement(statement: Statement): string {
 function showStatement(statement: Statement): string {
   const { verb, database, collection, document } = statement;
   const place = collection === undefined ? [] : `${database}.${collection}`;
-  return [verb, place, document ? textOf(document) : clausesOf(statement, textOf)].flat().join(' ');
+  return [verb, place, document ? shellText(document) : clausesOf(statement, shellText)].flat().join(' ');
 }
 
 function clausesOf({ filter, update, pipeline, upsert }: Statement, show: (value: unknown) => string): string[] {
@@ -172,7 +172,7 @@ export function replyOf(body: Body, isWrite: boolean): CallReply {
  */
 function listing(documents: readonly unknown[], label = countOf(documents.length, 'document')): CallReply {
   if (documents.length === 0) return { text: label, rows: 0 };
-  const shown = documents.slice(0, MAX_SHOWN_DOCUMENTS).map(textOf);
+  const shown = documents.slice(0, MAX_SHOWN_DOCUMENTS).map(shellText);
   if (documents.length > shown.length) shown.push('…');
   const text = abbreviate(`${label}: ${shown.join(', ')}`, MAX_LINE_LENGTH);
   return { text, rows: documents.length, checksum: CRC32.str(JSON.stringify(documents)) };

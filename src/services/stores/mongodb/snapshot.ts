@@ -1,9 +1,9 @@
 // Saves and restores the documents of a running server. The server's hashes show which collections have changed.
 import type * as Mongo from 'mongodb';
 import type { Row, RowChange } from '../../atomicity/checker/trial.ts';
-import type { Call } from '../../definition/calls/call.ts';
+import type { ServiceCall } from '../../definition/calls/call.ts';
 import type { Footprint } from '../../definition/nodes/capabilities.ts';
-import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
+import { changesOfTable, type Snapshot } from '../../definition/nodes/snapshot.ts';
 import { importPackage } from '../../support/machine.ts';
 import { connect } from './connection.ts';
 import { bson, decode } from './documents.ts';
@@ -121,7 +121,7 @@ async function listCollections(client: Mongo.MongoClient): Promise<ReadonlyMap<s
 }
 
 /** Implements `catalogue.footprintOf`. */
-function footprintOf(call: Call, listings: Iterable<Listing>): Footprint {
+function footprintOf(call: ServiceCall, listings: Iterable<Listing>): Footprint {
   const views = [...listings].filter(({ isView }) => isView);
   const reads = new Set(call.reads);
   for (const name of reads)
@@ -180,7 +180,7 @@ function compare(old: Saved, now: Documents, all: readonly Saved[]): readonly Ro
   const rowsOf = (bytes: Buffer | undefined): readonly Row[] => (bytes ? [{ ...place, ...decode(bytes) }] : []);
   const key = [...Object.keys(place), '_id'];
   return changedIds(old.documents, now)
-    .flatMap((id) => compareRows(collectionName, key, rowsOf(old.documents.get(id)), rowsOf(now.get(id))))
+    .flatMap((id) => changesOfTable(collectionName, key, rowsOf(old.documents.get(id)), rowsOf(now.get(id))))
     .map((change) => (change.before === null ? withExpiry(change, old.indexes) : change));
 }
 

@@ -1,7 +1,7 @@
 // Pauses a MongoDB command partway through. Outside a transaction, only single-document changes are atomic, so other
 // commands can run in between. We use fail points, the hooks that MongoDB has for its own tests.
 import type * as Mongo from 'mongodb';
-import type { Call } from '../../definition/calls/call.ts';
+import type { ServiceCall } from '../../definition/calls/call.ts';
 import type { StatementStall } from '../../definition/nodes/capabilities.ts';
 import { collectionsIn, type Statement } from './statements.ts';
 
@@ -32,8 +32,12 @@ interface Stretch {
   readonly count: number;
 }
 
-/** Returns the `Call` fields that describe where the command can be paused. */
-export function stepsOf(command: string, statements: readonly Statement[], comment: string): Partial<Call> {
+/** Returns the `ServiceCall` fields that describe where the command can be paused. */
+export function stallFieldsOf(
+  command: string,
+  statements: readonly Statement[],
+  comment: string,
+): Partial<ServiceCall> {
   const stretches: Stretch[] = [];
   const add = (failPoint: string | undefined, skip: number, count: number): void => {
     if (failPoint !== undefined && count > 0) stretches.push({ failPoint, data: { comment }, skip, count });
@@ -52,7 +56,11 @@ export function stepsOf(command: string, statements: readonly Statement[], comme
   return { stallPoints: stretches, ...(isCompound ? { isCompound } : { commitsEachRow: true }) };
 }
 
-export async function stallCommand(admin: Mongo.Db, call: Call, point: number): Promise<StatementStall | undefined> {
+export async function stallCommand(
+  admin: Mongo.Db,
+  call: ServiceCall,
+  point: number,
+): Promise<StatementStall | undefined> {
   let rest = point - 1;
   for (const stretch of (call.stallPoints ?? []) as readonly Stretch[]) {
     if (rest < stretch.count) return stallAt(admin, { ...stretch, skip: stretch.skip + rest });

@@ -1,9 +1,9 @@
 import type * as Mongo from 'mongodb';
 import { set } from '../../../workloads/catalogue/objects.ts';
-import { type Claim, contactHost, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
+import { contactHost, defineSetting, type SettingClaim, type StoreSetting, withTables } from '../bundled/defaults.ts';
 import { lists } from '../clients/lists.ts';
 import { registers } from '../clients/registers.ts';
-import { connect, run } from './connection.ts';
+import { connect, runCommand } from './connection.ts';
 import { mongodb } from './mongodb.ts';
 
 const ELECTION_MILLIS = 4_000;
@@ -17,7 +17,7 @@ interface Document {
 
 /** Asks a replica set member for the current primary, and connects to that primary. */
 async function connectToPrimary(member: string, w?: Mongo.W) {
-  const { primary } = await run(member, { isMaster: 1 });
+  const { primary } = await runCommand(member, { isMaster: 1 });
   if (typeof primary !== 'string') throw new Error(`${member} knows no primary`);
   const client = await connect(primary.split(':')[0]!, w);
   const documents = client.db('test').collection<Document>(COLLECTION);
@@ -42,7 +42,7 @@ const replicaSet = mongodb({ settings: { transactionLifetimeLimitSeconds: 3 } })
 /** The timeout includes the setup of a client, which opens several connections. */
 const BASE = { timeoutMillis: 2_500, nodes: { n: withTables(replicaSet, createCollection) } };
 
-function onRegisters(level: Mongo.ReadConcernLevel, claim: Claim): Setting {
+function onRegisters(level: Mongo.ReadConcernLevel, claim: SettingClaim): StoreSetting {
   return defineSetting('mongodb', ELECTION_MILLIS, {
     ...BASE,
     ...claim,
@@ -65,17 +65,17 @@ function onRegisters(level: Mongo.ReadConcernLevel, claim: Claim): Setting {
   });
 }
 
-export const majority: Setting = onRegisters('linearizable', {
+export const majority: StoreSetting = onRegisters('linearizable', {
   description: 'write concern `majority`, read concern `linearizable`',
   expect: 'holds',
 });
 
-export const localReads: Setting = onRegisters('local', {
+export const localReads: StoreSetting = onRegisters('local', {
   description: 'with the default read concern, a primary that is cut off serves stale and uncommitted data',
   expect: 'violated',
 });
 
-export const w1: Setting = defineSetting('mongodb', ELECTION_MILLIS, {
+export const w1: StoreSetting = defineSetting('mongodb', ELECTION_MILLIS, {
   ...BASE,
   description: 'with write concern 1, a primary that is cut off acknowledges writes, and later rolls them back',
   expect: 'violated',
@@ -96,7 +96,7 @@ export const w1: Setting = defineSetting('mongodb', ELECTION_MILLIS, {
   },
 });
 
-export const snapshot: Setting = defineSetting('mongodb', ELECTION_MILLIS, {
+export const snapshot: StoreSetting = defineSetting('mongodb', ELECTION_MILLIS, {
   ...BASE,
   description: 'transactions with read concern `snapshot` and write concern `majority`',
   expect: 'holds',

@@ -2,7 +2,7 @@ import type { StreamInfo } from '@nats-io/jetstream';
 import type { DefinedFault, FaultContext, HostContext } from '../../definition/nodes/live-role.ts';
 import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { defineFault } from '../../definition/tests/define-fault.ts';
-import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
+import { commandStore, formatConfigFile, type StoreOptions } from '../command-store.ts';
 import { waitUntil } from '../requests.ts';
 import { ADMIN, administer, describeStreams, manage, PORT, serverNameOf } from './connection.ts';
 
@@ -20,7 +20,7 @@ function formatConfig({ host: { name, bind, address }, hosts }: HostContext, { s
     `listen: "${bind}:${PORT}"`,
     `cluster { name: main, listen: "${bind}:${ROUTE_PORT}", cluster_advertise: "${address}:${ROUTE_PORT}", routes: [${routes}] }`,
     `accounts { $SYS { users: [{ user: ${ADMIN}, password: ${ADMIN} }] } }`,
-    `jetstream {\n${formatLines({ store_dir: 'jetstream', ...settings }, ': ')}}\n`,
+    `jetstream {\n${formatConfigFile({ store_dir: 'jetstream', ...settings }, ': ')}}\n`,
   ].join('\n');
 }
 

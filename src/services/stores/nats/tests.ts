@@ -1,5 +1,5 @@
 import { set } from '../../../workloads/catalogue/objects.ts';
-import { type Claim, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
+import { defineSetting, type SettingClaim, type StoreSetting, withTables } from '../bundled/defaults.ts';
 import { connect, describeStreams, localStreamsOf, manage } from './connection.ts';
 import { nats } from './nats.ts';
 
@@ -10,7 +10,7 @@ function createStream(host: string): Promise<unknown> {
   return manage(host, (streams) => streams.add({ name: STREAM, subjects: [STREAM], num_replicas: 3 }));
 }
 
-function setting(syncsAlways: boolean, claim: Claim): Setting {
+function setting(syncsAlways: boolean, claim: SettingClaim): StoreSetting {
   return defineSetting('nats', 8_000, {
     ...claim,
     nodes: { n: withTables(nats(syncsAlways ? { settings: { sync_interval: 'always' } } : {}), createStream) },
@@ -38,12 +38,12 @@ function setting(syncsAlways: boolean, claim: Claim): Setting {
   });
 }
 
-export const syncAlways: Setting = setting(true, {
+export const syncAlways: StoreSetting = setting(true, {
   description: 'each message is synced before it is acknowledged (nats-server 2.10 or later)',
   expect: 'holds',
 });
 
-const periodicSync: Setting = setting(false, {
+const periodicSync: StoreSetting = setting(false, {
   description: 'a stream with three replicas syncs to disk every two minutes',
   expect: 'violated',
 });

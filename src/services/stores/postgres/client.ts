@@ -2,10 +2,10 @@ import type * as Pg from 'pg';
 import { importPackage } from '../../support/machine.ts';
 import type { ListClient } from '../clients/lists.ts';
 import type { RegisterClient } from '../clients/registers.ts';
-import { type Dialect, type SqlListOptions, sqlLists, type SqlOptions, sqlRegisters } from '../clients/sql.ts';
+import { type ClientDialect, type SqlListOptions, sqlLists, type SqlOptions, sqlRegisters } from '../clients/sql.ts';
 import { PORT, POSTGRES } from './engine.ts';
 
-const DIALECT: Dialect = {
+const DIALECT: ClientDialect = {
   name: 'postgres',
   driver: 'pg',
   setLevel: 'set session characteristics as transaction isolation level',

@@ -1,5 +1,5 @@
 import { serialize } from 'pg-protocol';
-import type { DemotableSession, Peer, Session } from '../../hosts/tcp/session.ts';
+import type { DemotableSession, Peer, StoreSession } from '../../hosts/tcp/session.ts';
 import { encode, endsRequest, messageReader } from './wire.ts';
 
 const NAME = 'capcheck read-only';
@@ -19,7 +19,7 @@ const MAKE_READ_ONLY = Buffer.concat([
  */
 export function openDemotable(
   peer: Peer,
-  open: (peer: Peer) => Session,
+  open: (peer: Peer) => StoreSession,
   onGreeting: (pid: number) => void,
 ): DemotableSession {
   const read = messageReader();

@@ -1,5 +1,5 @@
 import type { Machine } from '../../definition/nodes/node-implementation.ts';
-import type { Peer, Session } from '../../hosts/tcp/session.ts';
+import type { Peer, StoreSession } from '../../hosts/tcp/session.ts';
 import type { LockWait } from './lock-waits.ts';
 import type { Rows } from './wire.ts';
 
@@ -33,7 +33,7 @@ export interface PostgresEngine<Kept = unknown> {
 
 export interface PostgresServer {
   /** Opens a session for the parameters of a startup message. It receives whole messages. */
-  open(peer: Peer, parameters: Readonly<Record<string, string>>): Session;
+  open(peer: Peer, parameters: Readonly<Record<string, string>>): StoreSession;
   /** Handles a CancelRequest message. */
   cancel(request: Buffer): void;
 }

@@ -2,20 +2,20 @@ import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { serialize } from 'pg-protocol';
 import { memoized } from '../../../support/memoized.ts';
 import type { ServerAddress } from '../../definition/nodes/live-role.ts';
-import { type Gateway, Link, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
+import { type Gateway, MessageStream, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
 import { isServerWide, nestedStatements } from '../sql/server-wide.ts';
-import { nameOf } from '../sql/wording.ts';
+import { statementName } from '../sql/wording.ts';
 import { POSTGRES } from './engine.ts';
 import {
   asksForEncryption,
   encode,
-  type Message,
   messageAt,
+  messageSize,
   parametersOf,
   REQUEST,
   rowsOf,
-  sizeOf,
   sqlOf,
+  type WireMessage,
 } from './wire.ts';
 
 const AUTHENTICATED = encode({ type: 'R', body: Buffer.alloc(4) });
@@ -45,7 +45,7 @@ export async function openPostgres(address: ServerAddress): Promise<Gateway> {
       while (asksForEncryption((startup = await readMessage(client, 0)))) client.write(Buffer.from('N'));
       const { raw, body } = startup;
       if (body.readInt32BE() === REQUEST.cancel) {
-        await Link.open(address, async ({ socket }) => socket.end(raw));
+        await MessageStream.open(address, async ({ socket }) => socket.end(raw));
         return;
       }
       const { user = POSTGRES, database: alias = user, ...settings } = parametersOf(startup);
@@ -56,7 +56,7 @@ export async function openPostgres(address: ServerAddress): Promise<Gateway> {
       await server.relay(client, async () => {
         const message = await readMessage(client);
         for (const tokens of nestedStatements(sqlOf(message) ?? '', 'postgres'))
-          if (isServerWide(tokens, 'postgres')) throw new RefusedRequest(nameOf(tokens));
+          if (isServerWide(tokens, 'postgres')) throw new RefusedRequest(statementName(tokens));
         return message.raw;
       });
     },
@@ -78,26 +78,26 @@ async function execute(address: ServerAddress, sql: string): Promise<boolean> {
   }
 }
 
-function readMessage(link: Link, typeLength?: number): Promise<Message & { readonly raw: Buffer }> {
+function readMessage(link: MessageStream, typeLength?: number): Promise<WireMessage & { readonly raw: Buffer }> {
   return link.read((input) => {
     const message = messageAt(input, 0, typeLength);
-    return message && { ...message, length: sizeOf(message) };
+    return message && { ...message, length: messageSize(message) };
   });
 }
 
 /** @throws DatabaseError if the server sends an error */
-async function readAnswer(server: Link): Promise<Message> {
+async function readAnswer(server: MessageStream): Promise<WireMessage> {
   const message = await readMessage(server);
   if (message.type === 'E') rowsOf(message.raw);
   return message;
 }
 
 /** Opens a session as the user of an address, and reads up to AuthenticationOk. */
-function logIn(address: ServerAddress, parameters: Readonly<Record<string, string>>): Promise<Link> {
+function logIn(address: ServerAddress, parameters: Readonly<Record<string, string>>): Promise<MessageStream> {
   const { password } = address;
   const user = address.user || POSTGRES;
   const greeting = `n=*,r=${randomBytes(18).toString('base64')}`;
-  return Link.open(address, async (server) => {
+  return MessageStream.open(address, async (server) => {
     server.write(serialize.startup({ ...parameters, user }));
     for (;;) {
       const { body } = await readAnswer(server);

@@ -9,7 +9,7 @@ import type {
   Machine,
   SupervisedRole,
 } from '../../definition/nodes/node-implementation.ts';
-import { handlerFor, type Peer, type Session } from '../../hosts/tcp/session.ts';
+import { handlerFor, type Peer, type StoreSession } from '../../hosts/tcp/session.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { formatFlags, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
@@ -18,7 +18,7 @@ import { readSqlFiles } from '../sql/files.ts';
 import { openSession, query } from './connection.ts';
 import { openDemotable } from './demotion.ts';
 import { PORT, POSTGRES } from './engine.ts';
-import { initdb, initdbFromCache, pathOf } from './programs.ts';
+import { initdb, initdbFromCache, programPath } from './programs.ts';
 import { type Queries, runQueries } from './query.ts';
 import { createRelay, relayToSocket } from './relay.ts';
 import { sendSchema } from './schema.ts';
@@ -41,7 +41,7 @@ const demote = ({ data }: LiveHost, isDemoted: boolean): Promise<string> =>
 
 type Connect = (handler: ConnectionHandler) => Peer;
 
-export const isPrimary = async (host: string): Promise<boolean> =>
+export const isPostgresPrimary = async (host: string): Promise<boolean> =>
   (await query(host, 'select pg_is_in_recovery()')) === 'f';
 
 /**
@@ -75,7 +75,7 @@ async function promote({ hosts }: RoleContext): Promise<void> {
 function serverOf({ data }: LiveHost, { count = 1, settings }: StoreOptions, fixed?: ServerSettings): ProcessCommand {
   const flags = formatFlags({ ...SETTINGS, ...(count > 1 && REPLICATION), ...settings, ...fixed });
   return {
-    argv: [pathOf('postgres'), '-D', 'postgres', '-k', data, ...flags],
+    argv: [programPath('postgres'), '-D', 'postgres', '-k', data, ...flags],
     env: {},
     cwd: 'data',
     refusesRoot: true,
@@ -98,7 +98,7 @@ export function supervisedPostgres(options: StoreOptions): SupervisedRole {
 export function livePostgres(schema: readonly string[], options: StoreOptions): LiveRole {
   const { count = 1 } = options;
   return {
-    requires: [{ program: pathOf('postgres'), install: 'apt-get install postgresql' }],
+    requires: [{ program: programPath('postgres'), install: 'apt-get install postgresql' }],
     prepare({ hosts: [primary, ...standbys], directory }) {
       readSqlFiles('postgres', schema, directory);
       // A simulation needs a byte-identical data directory on every machine, so only live runs with proxies use the
@@ -121,7 +121,8 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
       open: relayToSocket,
     },
     noSyncFlags: formatFlags({ fsync: 'off', full_page_writes: 'off' }),
-    ready: async ({ host }) => (await isPrimary(host.address)) || (await query(host.address, RECEIVER)) === 'streaming',
+    ready: async ({ host }) =>
+      (await isPostgresPrimary(host.address)) || (await query(host.address, RECEIVER)) === 'streaming',
     afterReady: (context) => loadSchema(schema, context),
     terminateSessions: ({ data }, probability) =>
       query(
@@ -129,7 +130,7 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
         `select pg_terminate_backend(pid) from pg_stat_activity where ${CLIENT_SESSIONS} and random() < ${probability}`,
       ),
     ...(count === 1 && { demote, storePort: PORT }),
-    ...(count > 1 && { promote, leader: ({ hosts }: RoleContext) => findHost(hosts, isPrimary) }),
+    ...(count > 1 && { promote, leader: ({ hosts }: RoleContext) => findHost(hosts, isPostgresPrimary) }),
   };
 }
 
@@ -147,7 +148,7 @@ function serveFront(machine: Machine, serverPort: number): BootedStore {
   const startup = new Startup({
     cancel: (request) => relay.cancel(request),
     open(peer, parameters) {
-      const open = (client: Peer): Session => relay.open(client, parameters);
+      const open = (client: Peer): StoreSession => relay.open(client, parameters);
       return 'replication' in parameters ? open(peer) : addSession(sessions, peer, open, connect);
     },
   });
@@ -159,7 +160,12 @@ function serveFront(machine: Machine, serverPort: number): BootedStore {
  * Registers a session that faults can terminate. Closing the connection wouldn't stop a running statement, so
  * termination calls `pg_terminate_backend`, and the client stays connected until the server ends the session.
  */
-function addSession(sessions: SessionTable, peer: Peer, open: (client: Peer) => Session, connect: Connect): Session {
+function addSession(
+  sessions: SessionTable,
+  peer: Peer,
+  open: (client: Peer) => StoreSession,
+  connect: Connect,
+): StoreSession {
   let pid: number | undefined;
   let isTerminating = false;
   const write = (bytes: Uint8Array): void => peer.write(bytes);

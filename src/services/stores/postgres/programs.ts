@@ -14,7 +14,7 @@ const INITDB_FLAGS = ['-A', 'trust', '-U', 'postgres', '--no-sync', '-E', 'UTF8'
  * Path of a PostgreSQL program: beside the `postgres` on the PATH, or in the folder of the newest installed server. Just its
  * name if there is no server.
  */
-export function pathOf(program: string): string {
+export function programPath(program: string): string {
   const folders = [
     ...SEARCH_PATH.split(delimiter).filter((folder) => folder !== ''),
     ...INSTALLATIONS.flatMap((folder) => versionedPrograms(folder, /^(pgsql-)?\d/)),
@@ -29,7 +29,7 @@ export function pathOf(program: string): string {
  * @param prefix the start of the command line
  */
 export function initdb(data: string, prefix: readonly string[] = []): void {
-  const { argv, ...user } = spawnAsNobody([...prefix, pathOf('initdb'), '-D', data, ...INITDB_FLAGS]);
+  const { argv, ...user } = spawnAsNobody([...prefix, programPath('initdb'), '-D', data, ...INITDB_FLAGS]);
   execFileSync(argv[0]!, argv.slice(1), { ...user, cwd: dirname(data), stdio: ['ignore', 'ignore', 'pipe'] });
 }
 
@@ -37,7 +37,7 @@ export function initdb(data: string, prefix: readonly string[] = []): void {
 export function initdbFromCache(data: string, prefix: readonly string[] = []): void {
   const folder = optionalCacheFolder('initdb');
   if (folder === undefined) return initdb(data, prefix);
-  const server = pathOf('postgres');
+  const server = programPath('postgres');
   const { size, mtimeMs } = statSync(server);
   const image = cached(cacheEntryAt(join(folder, 'cluster'), [server, `${size} ${mtimeMs}`, ...INITDB_FLAGS]), () => {
     initdb(data, prefix);

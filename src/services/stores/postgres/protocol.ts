@@ -1,17 +1,17 @@
 import type { BufferReader } from 'pg-protocol/dist/buffer-reader.js';
 import { quote } from '../../definition/calls/abbreviate.ts';
-import type { ClientPart, Conversation, Protocol, Request, ServerPart } from '../../definition/calls/protocol.ts';
+import type { ClientPart, Conversation, ParsedRequest, Protocol, ServerPart } from '../../definition/calls/protocol.ts';
 import { type Column, SqlReply } from '../sql/reply.ts';
 import { sqlRequest, touchesData } from '../sql/statement.ts';
 import {
   asksForEncryption,
   encode,
   endsRequest,
-  type Message,
   messageAt,
+  messageSize,
   parametersOf,
   readerOf,
-  sizeOf,
+  type WireMessage,
 } from './wire.ts';
 
 const FLUSH = encode({ type: 'H', body: Buffer.alloc(0) });
@@ -69,7 +69,7 @@ interface Pending {
   readonly resultFormats?: readonly number[];
   /** The current result's columns, for a simple Query, which has no prepared statement to store them in. */
   columns?: readonly Column[];
-  call?: { readonly request: Request; readonly reply: SqlReply } | undefined;
+  call?: { readonly request: ParsedRequest; readonly reply: SqlReply } | undefined;
 }
 
 class PostgresConversation implements Conversation {
@@ -86,9 +86,9 @@ class PostgresConversation implements Conversation {
 
   readClient(input: Buffer): ClientPart | undefined {
     if (this.#phase !== 'session') return this.#phase === 'startup' ? this.#readStartup(input) : undefined;
-    const preparations: Message[] = [];
+    const preparations: WireMessage[] = [];
     for (let length = 0, message; (message = messageAt(input, length)) !== undefined; preparations.push(message)) {
-      length += sizeOf(message);
+      length += messageSize(message);
       if (PREPARATIONS.includes(message.type)) continue;
       // Wait for the next message, which shows whether this Execute is part of a batch. The server wouldn't reply
       // before then anyway.
@@ -109,7 +109,7 @@ class PostgresConversation implements Conversation {
     if (input[0] !== 0 || (input[1] ?? 0) !== 0) throw new Error('not the length of a startup message');
     const message = messageAt(input, 0, 0);
     if (message === undefined) return undefined;
-    const length = sizeOf(message);
+    const length = messageSize(message);
     this.#phase = asksForEncryption(message) ? 'negotiation' : 'session';
     if (this.#phase === 'negotiation') return { length, text: 'request encryption' };
     this.#pending.push({ type: 'sync' });
@@ -118,7 +118,7 @@ class PostgresConversation implements Conversation {
   }
 
   /** Returns the SQL of a Parse. */
-  #prepare(message: Message): string | undefined {
+  #prepare(message: WireMessage): string | undefined {
     const reader = readerOf(message);
     const name = reader.cstring();
     if (message.type === 'P') {
@@ -159,7 +159,7 @@ class PostgresConversation implements Conversation {
   }
 
   /** @param next the type of the following message */
-  #readRequest(message: Message, next: string): Request | undefined {
+  #readRequest(message: WireMessage, next: string): ParsedRequest | undefined {
     if (endsRequest(message)) this.#isInBatch = false;
     switch (message.type) {
       case 'Q':
@@ -189,7 +189,7 @@ class PostgresConversation implements Conversation {
     }
   }
 
-  #expect(pending: Pending, request: Request): Request {
+  #expect(pending: Pending, request: ParsedRequest): ParsedRequest {
     pending.call = { request, reply: new SqlReply() };
     if (this.#isSkipping) request.reply = { text: SKIPPED, isError: true };
     else this.#pending.push(pending);
@@ -204,7 +204,7 @@ class PostgresConversation implements Conversation {
     }
     const message = messageAt(input, 0);
     if (message === undefined) return undefined;
-    const length = sizeOf(message);
+    const length = messageSize(message);
     if (message.type === 'A') return { length, text: this.#readAnswer(message), isPush: true };
     if (message.type !== 'Z') return { length, text: this.#readAnswer(message), isInterim: message.type === 'G' };
     answer(this.#pending.shift());
@@ -212,7 +212,7 @@ class PostgresConversation implements Conversation {
   }
 
   /** Returns the line that reports show for the message. */
-  #readAnswer(message: Message): string | undefined {
+  #readAnswer(message: WireMessage): string | undefined {
     const first = this.#pending[0];
     const reader = readerOf(message);
     switch (message.type) {
@@ -261,7 +261,7 @@ class PostgresConversation implements Conversation {
     return line;
   }
 
-  #fail({ body }: Message): string {
+  #fail({ body }: WireMessage): string {
     const fields = new Map(
       body
         .toString()
@@ -301,7 +301,7 @@ function answer(pending: Pending | undefined): void {
 }
 
 /** The columns in a RowDescription or NoData message. */
-function columnsOf(message: Message): Column[] {
+function columnsOf(message: WireMessage): Column[] {
   const reader = readerOf(message);
   // Each name is followed by the table, the column number, the type, its size, its modifier and the format.
   return message.type === 'n'

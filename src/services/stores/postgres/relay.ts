@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { serialize } from 'pg-protocol';
 import type { Front } from '../../definition/nodes/live-role.ts';
 import type { ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
-import type { Peer, Session } from '../../hosts/tcp/session.ts';
+import type { Peer, StoreSession } from '../../hosts/tcp/session.ts';
 import { POSTGRES, type PostgresServer, SOCKET } from './engine.ts';
 import { type Queries, runQueries } from './query.ts';
 import { Startup } from './startup.ts';
@@ -28,7 +28,7 @@ export function createRelay(connect: (handler: ConnectionHandler) => Peer): Post
     const server = connect({ onData: ignore, onEnd: () => server.close(), onError: ignore });
     server.write(request);
   };
-  const open = (client: Peer, { user = POSTGRES, ...parameters }: Readonly<Record<string, string>>): Session => {
+  const open = (client: Peer, { user = POSTGRES, ...parameters }: Readonly<Record<string, string>>): StoreSession => {
     const early: Buffer[] = [];
     let server: Peer | undefined;
     let isClosed = false;

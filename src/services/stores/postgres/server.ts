@@ -16,13 +16,13 @@ import { serialize } from 'pg-protocol';
 import { EPOCH_MICROS } from '../../../simulation/clock.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { LockstepServer } from '../../hosts/lockstep/lockstep-server.ts';
-import { obstacleTo, type Program, Workspace } from '../../hosts/lockstep/workspace.ts';
+import { obstacleTo, type ServerProgram, Workspace } from '../../hosts/lockstep/workspace.ts';
 import { compileLibrary } from '../../support/compile-c.ts';
 import { type Image, readImage, writeImage } from '../../support/folder-image.ts';
 import { formatFlags } from '../command-store.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { readLockWaits } from './lock-waits.ts';
-import { initdbFromCache, pathOf } from './programs.ts';
+import { initdbFromCache, programPath } from './programs.ts';
 import { encodeQuery, messageReader, rowsOf } from './wire.ts';
 
 /** The mtime that we give to copied files. A file that still has it after a run is unchanged. */
@@ -55,7 +55,10 @@ const STOPPED_CLOCKS = {
   after: () => ({ cancel: () => undefined }),
 };
 
-const serverProgram = (): Program => ({ program: pathOf('postgres'), install: 'apt-get install postgresql' });
+const serverProgram = (): ServerProgram => ({
+  program: programPath('postgres'),
+  install: 'apt-get install postgresql',
+});
 
 export function hasRealPostgres(): boolean {
   return obstacleTo(serverProgram()) === undefined;

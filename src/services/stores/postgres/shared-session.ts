@@ -1,5 +1,5 @@
 import { serialize } from 'pg-protocol';
-import type { Peer, Session } from '../../hosts/tcp/session.ts';
+import type { Peer, StoreSession } from '../../hosts/tcp/session.ts';
 import { type InspectableServer, POSTGRES, type Query } from './engine.ts';
 import type { LockWait } from './lock-waits.ts';
 import { bodiesOf, needsServer, refuseUnsupported } from './unsupported.ts';
@@ -7,12 +7,12 @@ import {
   encode,
   endsRequest,
   fatalError,
-  type Message,
   messageReader,
   readerOf,
   rowsOf,
   sqlOf,
   stringsOf,
+  type WireMessage,
 } from './wire.ts';
 
 /** The process id of the first connection. */
@@ -33,7 +33,7 @@ interface Client {
   readonly pid: number;
   readonly state: SessionState;
   /** Messages that wait for the session. */
-  readonly inbox: Message[];
+  readonly inbox: WireMessage[];
   /** The last SQL text that the client sent. */
   statement?: string;
 }
@@ -67,7 +67,7 @@ export class SharedSession implements InspectableServer {
     this.#query(`select setseed(${seed})`);
   }
 
-  open(peer: Peer, parameters: Readonly<Record<string, string>>): Session {
+  open(peer: Peer, parameters: Readonly<Record<string, string>>): StoreSession {
     const client: Client = {
       peer,
       pid: FIRST_PID + this.#connections++,
@@ -125,7 +125,7 @@ export class SharedSession implements InspectableServer {
     }
   }
 
-  #serve(client: Client, request: readonly Message[]): void {
+  #serve(client: Client, request: readonly WireMessage[]): void {
     const { state } = client;
     if (this.#activeSettings !== state.settings) this.#query(`reset role; reset all; ${state.settings}`);
     this.#activeSettings = state.settings;
@@ -154,7 +154,7 @@ export class SharedSession implements InspectableServer {
     this.#hasUnlistened ||= tag === 'UNLISTEN';
   }
 
-  #notify(notification: Message): void {
+  #notify(notification: WireMessage): void {
     const reader = readerOf(notification);
     reader.int32();
     const channel = reader.cstring();
@@ -189,14 +189,14 @@ export class SharedSession implements InspectableServer {
 }
 
 /** Replaces the process id with which a BackendKeyData or NotificationResponse message begins. */
-function withPid({ type, body }: Message, pid: number): Message {
+function withPid({ type, body }: WireMessage, pid: number): WireMessage {
   const copy = Buffer.from(body);
   copy.writeInt32BE(pid);
   return { type, body: copy };
 }
 
 /** Renames the prepared statement of a Parse, Bind, Describe or Close message. */
-function withPrefix({ type, body }: Message, prefix: string): Message {
+function withPrefix({ type, body }: WireMessage, prefix: string): WireMessage {
   const isAboutStatement = (type === 'D' || type === 'C') && body.toString('latin1', 0, 1) === 'S';
   const at = type === 'P' ? 0 : type === 'B' ? body.indexOf(0) + 1 : isAboutStatement ? 1 : undefined;
   if (at === undefined || body[at] === 0) return { type, body };

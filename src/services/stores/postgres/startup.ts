@@ -1,7 +1,15 @@
 import { ServiceError } from '../../definition/tests/service-error.ts';
-import type { Peer, Session } from '../../hosts/tcp/session.ts';
+import type { Peer, StoreSession } from '../../hosts/tcp/session.ts';
 import { POSTGRES, type PostgresServer } from './engine.ts';
-import { asksForEncryption, encode, fatalError, type Message, messageReader, parametersOf, REQUEST } from './wire.ts';
+import {
+  asksForEncryption,
+  encode,
+  fatalError,
+  messageReader,
+  parametersOf,
+  REQUEST,
+  type WireMessage,
+} from './wire.ts';
 
 /**
  * Handles the beginning of connections, so that a service's own URL works: TLS is declined, no password is asked for,
@@ -15,9 +23,9 @@ export class Startup {
     this.#server = server;
   }
 
-  accept(peer: Peer): Session {
+  accept(peer: Peer): StoreSession {
     const read = messageReader({ fromStartup: true });
-    let session: Session | undefined;
+    let session: StoreSession | undefined;
     return {
       receive: (bytes) => {
         const messages = read(bytes);
@@ -29,7 +37,7 @@ export class Startup {
     };
   }
 
-  #begin(peer: Peer, message: Message): Session | undefined {
+  #begin(peer: Peer, message: WireMessage): StoreSession | undefined {
     const { user, database = user, ...settings } = parametersOf(message);
     if (asksForEncryption(message)) peer.write(Buffer.from('N'));
     else if (message.body.length >= 12 && message.body.readInt32BE() === REQUEST.cancel) {

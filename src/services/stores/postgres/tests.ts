@@ -1,11 +1,11 @@
 import type { ClientContext } from '../../definition/tests/test-definition.ts';
-import { type Claim, defineSetting, type Setting, withPackage } from '../bundled/defaults.ts';
+import { defineSetting, type SettingClaim, type StoreSetting, withPackage } from '../bundled/defaults.ts';
 import { readingLocally } from '../clients/database-client.ts';
 import type { SqlListOptions } from '../clients/sql.ts';
 import type { StoreOptions } from '../command-store.ts';
 import { findHost } from '../requests.ts';
 import { postgresLists } from './client.ts';
-import { isPrimary } from './live.ts';
+import { isPostgresPrimary } from './live.ts';
 import { postgres } from './postgres.ts';
 
 const SETTINGS = {
@@ -20,7 +20,7 @@ const SYNCHRONOUS = { synchronous_standby_names: 'ANY 1 (*)' };
 const ON_STANDBY: SqlListOptions = { level: 'repeatable read', isolation: 'snapshot-isolation' };
 
 async function findPrimary({ hosts }: ClientContext): Promise<string> {
-  const primary = await findHost(hosts('db'), isPrimary);
+  const primary = await findHost(hosts('db'), isPostgresPrimary);
   if (primary === undefined) throw new Error('no node accepts writes');
   return primary;
 }
@@ -28,8 +28,8 @@ async function findPrimary({ hosts }: ClientContext): Promise<string> {
 function setting(
   { count = 1, settings }: StoreOptions,
   level: Required<SqlListOptions>['level'],
-  claim: Claim,
-): Setting {
+  claim: SettingClaim,
+): StoreSetting {
   const isReplicated = count > 1;
   const db = postgres({ count, settings: { ...SETTINGS, ...settings } });
   return defineSetting('postgres', 1_500, {
@@ -45,27 +45,27 @@ function setting(
   });
 }
 
-export const serializable: Setting = setting({}, 'serializable', {
+export const serializable: StoreSetting = setting({}, 'serializable', {
   description: 'one server, serializable transactions',
   expect: 'holds',
 });
 
-export const repeatableRead: Setting = setting({}, 'repeatable read', {
+export const repeatableRead: StoreSetting = setting({}, 'repeatable read', {
   description: 'repeatable read is snapshot isolation, which allows write skew',
   expect: 'violated',
 });
 
-export const readCommitted: Setting = setting({}, 'read committed', {
+export const readCommitted: StoreSetting = setting({}, 'read committed', {
   description: "read committed, PostgreSQL's default, allows lost updates",
   expect: 'violated',
 });
 
-export const synchronousStandby: Setting = setting({ count: 3, settings: SYNCHRONOUS }, 'serializable', {
+export const synchronousStandby: StoreSetting = setting({ count: 3, settings: SYNCHRONOUS }, 'serializable', {
   description: 'a commit waits for one of two standbys, and the primary is lost',
   expect: 'holds',
 });
 
-export const asynchronousStandby: Setting = setting({ count: 3 }, 'serializable', {
+export const asynchronousStandby: StoreSetting = setting({ count: 3 }, 'serializable', {
   description: 'commits do not wait for a standby, and the primary is lost',
   expect: 'violated',
 });

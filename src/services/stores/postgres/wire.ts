@@ -4,7 +4,7 @@ import { BufferReader } from 'pg-protocol/dist/buffer-reader.js';
 import type { BackendMessage, DataRowMessage } from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
 
-export interface Message {
+export interface WireMessage {
   /** One letter; empty for the messages that open a connection. */
   readonly type: string;
   /** The bytes after the length. */
@@ -14,12 +14,12 @@ export interface Message {
 /** The first four bytes of a message that opens a connection, unless they are a protocol version. */
 export const REQUEST = { cancel: 80_877_102, ssl: 80_877_103, gss: 80_877_104 } as const;
 
-export function asksForEncryption({ type, body }: Message): boolean {
+export function asksForEncryption({ type, body }: WireMessage): boolean {
   return type === '' && body.length === 4 && [REQUEST.ssl, REQUEST.gss].some((code) => code === body.readInt32BE());
 }
 
 /** Returns undefined if the message is incomplete. */
-export function messageAt(input: Buffer, offset: number, typeLength: number = 1): Message | undefined {
+export function messageAt(input: Buffer, offset: number, typeLength: number = 1): WireMessage | undefined {
   const start = offset + typeLength;
   if (input.length < start + 4) return undefined;
   const end = start + Math.max(4, input.readInt32BE(start));
@@ -27,7 +27,7 @@ export function messageAt(input: Buffer, offset: number, typeLength: number = 1)
   return { type: typeLength === 0 ? '' : String.fromCharCode(input[offset]!), body: input.subarray(start + 4, end) };
 }
 
-export function sizeOf({ type, body }: Message): number {
+export function messageSize({ type, body }: WireMessage): number {
   return type.length + 4 + body.length;
 }
 
@@ -38,14 +38,14 @@ export function sizeOf({ type, body }: Message): number {
  */
 export function messageReader({ fromStartup = false }: { fromStartup?: boolean } = {}): (
   bytes: Uint8Array,
-) => Message[] {
+) => WireMessage[] {
   let rest: Buffer = Buffer.alloc(0);
   let typeLength = fromStartup ? 0 : 1;
   return (bytes) => {
-    const messages: Message[] = [];
+    const messages: WireMessage[] = [];
     rest = Buffer.concat([rest, bytes]);
     let offset = 0;
-    for (let message; (message = messageAt(rest, offset, typeLength)) !== undefined; offset += sizeOf(message)) {
+    for (let message; (message = messageAt(rest, offset, typeLength)) !== undefined; offset += messageSize(message)) {
       messages.push(message);
       if (!asksForEncryption(message)) typeLength = 1;
     }
@@ -55,12 +55,12 @@ export function messageReader({ fromStartup = false }: { fromStartup?: boolean }
 }
 
 /** Whether the server answers this message of a client with ReadyForQuery. */
-export function endsRequest({ type }: Message): boolean {
+export function endsRequest({ type }: WireMessage): boolean {
   return type === 'Q' || type === 'S';
 }
 
-export function encode(...messages: readonly Message[]): Buffer {
-  const bytes = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + sizeOf(message), 0));
+export function encode(...messages: readonly WireMessage[]): Buffer {
+  const bytes = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + messageSize(message), 0));
   let offset = 0;
   for (const { type, body } of messages) {
     if (type !== '') bytes[offset++] = type.charCodeAt(0);
@@ -71,25 +71,25 @@ export function encode(...messages: readonly Message[]): Buffer {
   return bytes;
 }
 
-export function readerOf({ body }: Message): BufferReader {
+export function readerOf({ body }: WireMessage): BufferReader {
   const reader = new BufferReader();
   reader.setBuffer(0, body);
   return reader;
 }
 
 /** Reads the null-terminated strings at the start of a message. */
-export function stringsOf({ body }: Message, count: number): string[] {
+export function stringsOf({ body }: WireMessage, count: number): string[] {
   return body.toString().split('\0', count);
 }
 
 /** The SQL text of a Query or Parse message. */
-export function sqlOf(message: Message): string | undefined {
+export function sqlOf(message: WireMessage): string | undefined {
   if (message.type === 'Q') return stringsOf(message, 1)[0];
   return message.type === 'P' ? stringsOf(message, 2)[1] : undefined;
 }
 
 /** The parameters of a startup message, such as `user` and `database`. */
-export function parametersOf({ body }: Message): Record<string, string> {
+export function parametersOf({ body }: WireMessage): Record<string, string> {
   const pairs = body.toString('utf8', 4).matchAll(/([^\0]+)\0([^\0]*)\0/g);
   return Object.fromEntries([...pairs].map(([, name = '', value = '']) => [name, value]));
 }

@@ -1,5 +1,5 @@
 import { set } from '../../../workloads/catalogue/objects.ts';
-import { type Claim, contactHost, defineSetting, type Setting } from '../bundled/defaults.ts';
+import { contactHost, defineSetting, type SettingClaim, type StoreSetting } from '../bundled/defaults.ts';
 import { connect } from '../redis/connection.ts';
 import { classified } from '../requests.ts';
 import { findFirstMaster, redisCluster } from './redis-cluster.ts';
@@ -16,7 +16,7 @@ async function openReplica(host: string) {
   return { read, close: () => client.disconnect() };
 }
 
-function setting(waits: boolean, claim: Claim): Setting {
+function setting(waits: boolean, claim: SettingClaim): StoreSetting {
   return defineSetting('redis-cluster', 3_000, {
     ...claim,
     nodes: { n: redisCluster() },
@@ -39,12 +39,12 @@ function setting(waits: boolean, claim: Claim): Setting {
   });
 }
 
-export const wait: Setting = setting(true, {
+export const wait: StoreSetting = setting(true, {
   description: 'a write counts only when `WAIT` confirms that the only replica has it',
   expect: 'holds',
 });
 
-const asynchronous: Setting = setting(false, {
+const asynchronous: StoreSetting = setting(false, {
   description: 'a master acknowledges writes before its replica has them',
   expect: 'violated',
 });

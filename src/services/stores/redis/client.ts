@@ -1,5 +1,5 @@
 import { type ConnectionOptions, hostChoice } from '../clients/database-client.ts';
-import { type ListClient, listChecks, type ListOptions, type Step } from '../clients/lists.ts';
+import { listChecks, type ListClient, type ListOptions, type ListStep } from '../clients/lists.ts';
 import { type RegisterClient, registers } from '../clients/registers.ts';
 import { classified } from '../requests.ts';
 import { connect } from './connection.ts';
@@ -60,7 +60,7 @@ export function redisLists(role: string, options: ConnectionOptions & ListOption
             if (f === 'append') transaction.rpush(String(key), element);
             else transaction.lrange(String(key), 0, -1);
           const replies = await classified(transaction.exec());
-          return steps.map((step, i): Step => {
+          return steps.map((step, i): ListStep => {
             const [error, reply] = replies?.[i] ?? [new Error('no reply')];
             if (error !== null) throw error;
             return step[0] === 'append' ? step : ['r', step[1], (reply as readonly string[]).map(Number)];

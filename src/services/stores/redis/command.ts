@@ -4,7 +4,7 @@ import { keyPositionsOf } from '../../../support/redis-keys.ts';
 import { abbreviate, MAX_CALL_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
 import type { CallKind } from '../../definition/calls/call.ts';
 import { isIdentifier } from '../../definition/calls/identifiers.ts';
-import type { Request } from '../../definition/calls/protocol.ts';
+import type { ParsedRequest } from '../../definition/calls/protocol.ts';
 
 const MAX_WORDS = 100;
 const MAX_NAMED_KEYS = 3;
@@ -37,12 +37,12 @@ const KINDS = new Map(
 );
 
 /** Describes a command. Its text is as it is typed in redis-cli. */
-export function redisRequest(words: readonly Buffer[]): Request {
+export function redisRequest(words: readonly Buffer[]): ParsedRequest {
   const [first = '', ...args] = words.map(String);
   const command = first.toLowerCase();
   const effect = KINDS.get(command) ?? effectOf(command);
   const exact = effect === 'other' ? [] : keysOf(command, args);
-  const keys = [...new Set(exact.map(patternOf))];
+  const keys = [...new Set(exact.map(keyPatternOf))];
   const detail = detailOf(command, args[0] ?? '');
   // Give EVAL and EVALSHA the same name, since clients send a script with EVAL the first time and with EVALSHA
   // afterwards.
@@ -71,7 +71,7 @@ function detailOf(command: string, first: string): string {
   if (command.startsWith('evalsha')) return first.slice(0, SHOWN_DIGITS);
   if (command.startsWith('eval')) return createHash('sha1').update(first).digest('hex').slice(0, SHOWN_DIGITS);
   if (command.startsWith('fcall')) return first;
-  if (command.endsWith('publish')) return patternOf(first);
+  if (command.endsWith('publish')) return keyPatternOf(first);
   return WITH_SUBCOMMANDS.test(command) ? first.toUpperCase() : '';
 }
 
@@ -105,7 +105,7 @@ function showCommand(command: string, words: readonly Buffer[]): string {
  * Replaces the ids in a key with wildcards, so `order:17:items` becomes `order:*:items`. The pattern plays the role of
  * a table name.
  */
-export function patternOf(key: string): string {
+export function keyPatternOf(key: string): string {
   // Keep a word that precedes an identifier, as in `cart_17`, unless the word could be hexadecimal.
   return key.replaceAll(/[^:/|{}]+/g, (part) =>
     isIdentifier(part) ? `${/^(?![a-f]+-)[a-z]{3,}[-_.](?=[\da-f-]+$)/.exec(part)?.[0] ?? ''}*` : part,

@@ -1,7 +1,7 @@
 // Emulates a demoted primary for a single connection. Redis has no read-only connections, but a server with too few
 // replicas rejects the same commands as a replica does, even in scripts and transactions. So `min-replicas-to-write` is
 // raised for the duration of each request.
-import type { DemotableSession, Peer, Session } from '../../hosts/tcp/session.ts';
+import type { DemotableSession, Peer, StoreSession } from '../../hosts/tcp/session.ts';
 
 /** The reply of a replica to a write, without its code. */
 export const READ_ONLY_TEXT = "You can't write against a read only replica.";
@@ -9,8 +9,8 @@ export const READ_ONLY_TEXT = "You can't write against a read only replica.";
 const NO_REPLICAS = /(?<=(?:^|\r\n)-(?:EXECABORT [^\r]*)?)NOREPLICAS Not enough good replicas to write\./g;
 
 /** Makes the sessions of a real server demotable. `open` must answer each request before it returns. */
-export function withDemotion(open: (peer: Peer) => Session, password: string): (peer: Peer) => DemotableSession {
-  const requireReplicas = (admin: Session, count: number): void =>
+export function withDemotion(open: (peer: Peer) => StoreSession, password: string): (peer: Peer) => DemotableSession {
+  const requireReplicas = (admin: StoreSession, count: number): void =>
     admin.receive(encodeCommand('CONFIG', 'SET', 'min-replicas-to-write', String(count)));
   return (peer) => {
     let isDemoted = false;

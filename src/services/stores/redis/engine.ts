@@ -6,11 +6,11 @@ export interface RedisEngine {
   /** The engine's name and version. */
   readonly name: string;
   /** Starts a server that lives until the machine stops. Returns a function that opens a session. */
-  start(machine: Machine, options: StartOptions): (peer: Peer) => DemotableSession;
+  start(machine: Machine, options: RedisStartOptions): (peer: Peer) => DemotableSession;
   close?(): void;
 }
 
-export interface StartOptions {
+export interface RedisStartOptions {
   readonly password: string | undefined;
   /** The initial data: a prefix of the records of earlier servers. */
   readonly records: readonly string[];

@@ -1,6 +1,6 @@
 import { exists, hasFlag } from '@ioredis/commands';
 import type { ServerAddress } from '../../definition/nodes/live-role.ts';
-import { type Gateway, Link, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
+import { type Gateway, MessageStream, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
 import { SNAPSHOT_PASSWORD } from './connection.ts';
 import { readCommand } from './protocol.ts';
 import { parseValue } from './resp.ts';
@@ -22,8 +22,8 @@ const WATCHES = / cmd=(NULL|auth|hello|select|ping|info|dbsize|command\S*|client
 export async function openRedis(address: ServerAddress): Promise<Gateway> {
   const database = String(Number(address.database));
   const { user, password } = address;
-  const connect = (): Promise<Link> =>
-    Link.open(address, async (server) => {
+  const connect = (): Promise<MessageStream> =>
+    MessageStream.open(address, async (server) => {
       const credentials = [user || [], password].flat().map((text) => Buffer.from(text).toString('latin1'));
       if (password) await call(server, 'AUTH', ...credentials);
       await call(server, 'SELECT', database);
@@ -63,7 +63,7 @@ export async function openRedis(address: ServerAddress): Promise<Gateway> {
  * Claims the database for this run. The connection stays open, and its client name tells other runs that the database
  * is taken.
  */
-async function claim(server: Link, database: string): Promise<void> {
+async function claim(server: MessageStream, database: string): Promise<void> {
   const name = newDatabaseName();
   await call(server, 'CLIENT', 'SETNAME', name);
   const isUsed = (await call(server, 'CLIENT', 'LIST', 'TYPE', 'normal'))
@@ -113,7 +113,7 @@ function encode(words: Words): Buffer {
   return Buffer.from(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`, 'latin1');
 }
 
-async function call(server: Link, ...words: Words): Promise<string> {
+async function call(server: MessageStream, ...words: Words): Promise<string> {
   server.write(encode(words));
   const { type, bytes } = await server.read((input) => {
     const value = parseValue(input, 0);

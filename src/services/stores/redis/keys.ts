@@ -3,11 +3,11 @@ import type * as Net from 'node:net';
 import { isUtf8 } from 'node:buffer';
 import { sameValue } from '../../../history/canonical.ts';
 import type { Row, RowChange } from '../../atomicity/checker/trial.ts';
-import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
+import { changesOfTable, type Snapshot } from '../../definition/nodes/snapshot.ts';
 import { importPackage } from '../../support/machine.ts';
-import { patternOf } from './command.ts';
+import { keyPatternOf } from './command.ts';
 import { PORT } from './connection.ts';
-import { parseValue, type Value } from './resp.ts';
+import { parseValue, type RespValue } from './resp.ts';
 
 /**
  * Keys that expire within this time are treated as already gone. Otherwise an experiment's result would depend on how
@@ -100,8 +100,10 @@ type StreamEntry = readonly [id: string, fields: Words];
  */
 function rowsOfHash(content: Words): readonly Row[] {
   const pairs = pairsOf(content);
-  const columns = pairs.filter(([field]) => patternOf(field) === field);
-  const others = pairs.flatMap(([field, value]) => (patternOf(field) === field ? [] : [{ '(field)': field, value }]));
+  const columns = pairs.filter(([field]) => keyPatternOf(field) === field);
+  const others = pairs.flatMap(([field, value]) =>
+    keyPatternOf(field) === field ? [] : [{ '(field)': field, value }],
+  );
   return columns.length === 0 ? others : [Object.fromEntries(columns), ...others];
 }
 
@@ -123,7 +125,7 @@ export async function saveKeys(host: string, password: string | undefined): Prom
     .flatMap((entries) => [...entries])
     .filter(([, { ttlMillis }]) => ttlMillis >= 0)
     .sort(([, a], [, b]) => a.ttlMillis - b.ttlMillis);
-  const lifetimes = new Map(expiring.map(([key, entry]) => [patternOf(decode(key)), restoredTtlOf(entry)]));
+  const lifetimes = new Map(expiring.map(([key, entry]) => [keyPatternOf(decode(key)), restoredTtlOf(entry)]));
   return {
     capabilities: { expiry: { lifetimes } },
     async restore(isKept) {
@@ -188,8 +190,8 @@ function compareEntries(
           '(expires)': expiryOf(entry),
         }));
   const { column } = TYPES[(now ?? old)!.type] ?? OTHER_TYPE;
-  const changes = compareRows(
-    patternOf(decode(name)),
+  const changes = changesOfTable(
+    keyPatternOf(decode(name)),
     [...Object.keys(place), ...(column ? [column] : [])],
     rowsOf(old),
     rowsOf(now),
@@ -233,7 +235,7 @@ async function streamCommands(send: Send, key: string, entries: readonly StreamE
 async function openSession(host: string): Promise<Send> {
   const { connect } = await importPackage<typeof Net>('node:net');
   const socket = connect({ port: PORT, host, noDelay: true });
-  const waiting: ((reply: Value | Error) => void)[] = [];
+  const waiting: ((reply: RespValue | Error) => void)[] = [];
   let rest: Buffer = Buffer.alloc(0);
   socket.on('data', (bytes: Buffer) => {
     rest = Buffer.concat([rest, bytes]);
@@ -251,11 +253,11 @@ async function openSession(host: string): Promise<Send> {
 }
 
 /** The reply to EXEC has the errors of its commands as items. */
-function errorIn(value: Value): Error | undefined {
+function errorIn(value: RespValue): Error | undefined {
   const failure = [value, ...(value.items ?? [])].find(({ type }) => type === '-');
   return failure && new Error(String(failure.bytes));
 }
 
-function toData({ items, bytes }: Value): unknown {
+function toData({ items, bytes }: RespValue): unknown {
   return items?.map(toData) ?? bytes?.toString('latin1') ?? null;
 }

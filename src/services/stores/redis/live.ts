@@ -1,8 +1,8 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { KeptData, LiveHost, LiveRole, ProcessCommand } from '../../definition/nodes/live-role.ts';
-import { execute } from '../../support/processes.ts';
-import { formatLines, type ServerSettings, type StoreOptions } from '../command-store.ts';
+import { runProgram } from '../../support/processes.ts';
+import { formatConfigFile, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { waitUntil } from '../requests.ts';
 import { PORT, REDIS_SERVER } from './connection.ts';
 import { formatSentinelConfig, SENTINEL_HOOKS } from './sentinel.ts';
@@ -30,7 +30,7 @@ const launch = (...argv: readonly string[]): ProcessCommand => ({ argv, env: {},
 export function configure({ data, bind, address }: LiveHost, settings: ServerSettings): void {
   const network = { bind, 'protected-mode': 'no', 'replica-announce-ip': address };
   const config = { ...network, save: '""', 'repl-diskless-sync-delay': 0, ...settings };
-  writeFileSync(join(data, 'redis.conf'), formatLines(config, ' '));
+  writeFileSync(join(data, 'redis.conf'), formatConfigFile(config, ' '));
 }
 
 /** The installed Redis as a command, with the options of `redis()`. */
@@ -42,7 +42,7 @@ export function liveRedis(options: LiveOptions): LiveRole {
   const port = Number(options.settings?.['port'] ?? PORT);
   const administer = ({ data }: LiveHost, ...words: readonly string[]): Promise<string> => {
     const login = password === '' ? [] : ['--no-auth-warning', '-a', password];
-    return execute(['redis-cli', '-e', '-s', resolve(data, settings.unixsocket), ...login, ...words]);
+    return runProgram(['redis-cli', '-e', '-s', resolve(data, settings.unixsocket), ...login, ...words]);
   };
   const keptData: KeptData = {
     entries: ['dump.rdb', 'appendonlydir', 'appendonly.aof'],

@@ -1,7 +1,7 @@
 import { abbreviate, MAX_LINE_LENGTH } from '../../definition/calls/abbreviate.ts';
-import type { ClientPart, Conversation, Protocol, Request, ServerPart } from '../../definition/calls/protocol.ts';
+import type { ClientPart, Conversation, ParsedRequest, Protocol, ServerPart } from '../../definition/calls/protocol.ts';
 import { redisRequest } from './command.ts';
-import { parseValue, showReply, type Value } from './resp.ts';
+import { parseValue, type RespValue, showReply } from './resp.ts';
 
 const SUBSCRIPTION = /^([ps]?)(un)?subscribe$/;
 const MESSAGE = /^[ps]?message$/;
@@ -11,7 +11,7 @@ export const redisProtocol: Protocol = () => new RedisConversation();
 
 class RedisConversation implements Conversation {
   /** Requests awaiting a reply. We track the argument count because pub/sub commands get one reply per argument. */
-  readonly #unanswered: { readonly request: Request; argumentCount: number }[] = [];
+  readonly #unanswered: { readonly request: ParsedRequest; argumentCount: number }[] = [];
   /** The channels, patterns and shard channels, by the prefix of their commands. */
   readonly #subscriptions = new Map(['', 'p', 's'].map((prefix) => [prefix, new Set<string>()]));
   #usesPushes = false;
@@ -48,7 +48,7 @@ class RedisConversation implements Conversation {
     return { length: value.end, text };
   }
 
-  #endsReply({ type, items }: Value): boolean {
+  #endsReply({ type, items }: RespValue): boolean {
     if (type !== '*' && type !== '>') return type !== '|';
     const first = this.#unanswered[0];
     const event = String(items?.[0]?.bytes);

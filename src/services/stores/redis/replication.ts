@@ -1,8 +1,8 @@
 // Asynchronous replication of records. On each connection, the replica first sends all records that it has, as one line
 // of JSON. The primary then sends each record that the replica lacks, as one line.
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../../support/units.ts';
-import type { Part, Protocol } from '../../definition/calls/protocol.ts';
-import type { Connection, Machine } from '../../definition/nodes/node-implementation.ts';
+import type { Protocol, StreamPart } from '../../definition/calls/protocol.ts';
+import type { Machine, TcpConnection } from '../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { AppendOnlyFile } from './append-only-file.ts';
 
@@ -13,7 +13,7 @@ const HANDSHAKE_TIMEOUT_MICROS = 5 * MICROS_PER_SECOND;
 /** Runs a replica, which keeps the records of its primary on its disk. */
 export function bootReplica(machine: Machine): void {
   const file = new AppendOnlyFile(machine, 'everysec');
-  let primary: Connection | undefined;
+  let primary: TcpConnection | undefined;
   machine.listen(PORT, (connection) => {
     // In-flight records from the old primary must not arrive after the new primary's records.
     primary?.reset();
@@ -33,7 +33,7 @@ export class ReplicaLink {
   readonly #machine: Machine;
   readonly #replica: string;
   #records: string[] = [];
-  #connection: Connection | undefined = undefined;
+  #connection: TcpConnection | undefined = undefined;
   #takeOver: ((records: readonly string[]) => void) | undefined;
 
   /**
@@ -76,7 +76,7 @@ export class ReplicaLink {
     });
   }
 
-  #resume(connection: Connection, replicated: string[]): void {
+  #resume(connection: TcpConnection, replicated: string[]): void {
     this.#connection = connection;
     for (const record of this.#records.slice(replicated.length)) writeLine(connection, record);
     const takeOver = this.#takeOver;
@@ -93,12 +93,12 @@ export const replicationProtocol: Protocol = () => ({
   readServer: (input) => describeLine(input, (line) => `replica has ${(JSON.parse(line) as string[]).length} writes`),
 });
 
-function describeLine(input: Buffer, describe: (line: string) => string): Part | undefined {
+function describeLine(input: Buffer, describe: (line: string) => string): StreamPart | undefined {
   const length = input.indexOf('\n') + 1;
   return length === 0 ? undefined : { length, text: describe(input.toString('latin1', 0, length)) };
 }
 
-function writeLine(connection: Connection, value: unknown): void {
+function writeLine(connection: TcpConnection, value: unknown): void {
   connection.write(Buffer.from(`${JSON.stringify(value)}\n`, 'latin1'));
 }
 

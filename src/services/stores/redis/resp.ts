@@ -2,17 +2,17 @@
 import { MAX_LINE_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
 
 /** A value of RESP2 or RESP3. */
-export interface Value {
+export interface RespValue {
   readonly type: string;
   /** The bytes of a scalar; undefined for a null or an aggregate. */
   readonly bytes?: Buffer;
-  readonly items?: readonly Value[];
+  readonly items?: readonly RespValue[];
   /** Offset of the first byte after it. */
   readonly end: number;
 }
 
 /** Returns undefined if the value is incomplete. */
-export function parseValue(input: Buffer, start: number): Value | undefined {
+export function parseValue(input: Buffer, start: number): RespValue | undefined {
   const lineEnd = input.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;
   const type = input.toString('latin1', start, start + 1);
@@ -25,7 +25,7 @@ export function parseValue(input: Buffer, start: number): Value | undefined {
       ? undefined
       : { type, bytes: input.subarray(end, end + length), end: end + length + 2 };
   if (!'*~>%|'.includes(type)) return { type, bytes: line, end };
-  const items: Value[] = [];
+  const items: RespValue[] = [];
   while (items.length < ('%|'.includes(type) ? 2 * length : length)) {
     const item = parseValue(input, end);
     if (item === undefined) return undefined;
@@ -36,7 +36,7 @@ export function parseValue(input: Buffer, start: number): Value | undefined {
 }
 
 /** Shows a reply as `OK`, `1`, `"text"`, `nil`, `[…]` or `(error) …`. Items that no line has room for are left out. */
-export function showReply({ type, bytes, items }: Value): string {
+export function showReply({ type, bytes, items }: RespValue): string {
   const shown = items?.slice(0, MAX_LINE_LENGTH / 2).map(showReply);
   if (shown !== undefined && type === '%')
     return `{${shown.flatMap((key, i) => (i % 2 === 0 ? [`${key}: ${shown[i + 1]}`] : [])).join(', ')}}`;

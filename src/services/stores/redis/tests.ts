@@ -1,4 +1,4 @@
-import { type Claim, contactHost, defineSetting, type Setting } from '../bundled/defaults.ts';
+import { contactHost, defineSetting, type SettingClaim, type StoreSetting } from '../bundled/defaults.ts';
 import { readingLocally } from '../clients/database-client.ts';
 import { redisLists } from './client.ts';
 import { redis } from './redis.ts';
@@ -6,7 +6,7 @@ import { askSentinel } from './sentinel.ts';
 
 const MIN_REPLICAS = { 'min-replicas-to-write': 1, 'min-replicas-max-lag': 1 };
 
-function setting(requiresReplica: boolean, claim: Claim): Setting {
+function setting(requiresReplica: boolean, claim: SettingClaim): StoreSetting {
   return defineSetting('redis', 3_000, {
     ...claim,
     ...redisLists('n', { isolation: 'strict-serializable', host: (context) => askSentinel(contactHost(context)) }),
@@ -17,12 +17,12 @@ function setting(requiresReplica: boolean, claim: Claim): Setting {
   });
 }
 
-export const minReplicas: Setting = setting(true, {
+export const minReplicas: StoreSetting = setting(true, {
   description: 'a master without a replica rejects writes, but only after a second',
   expect: 'violated',
 });
 
-const asynchronous: Setting = setting(false, {
+const asynchronous: StoreSetting = setting(false, {
   description: 'the master acknowledges writes before they are replicated',
   expect: 'violated',
 });

@@ -1,6 +1,6 @@
 import { SESSION_DEMOTED, SESSION_TERMINATED, type StoreSessions } from '../../../simulation/operating-system.ts';
 import type { Machine } from '../../definition/nodes/node-implementation.ts';
-import type { DemotableSession, Peer, Session } from '../../hosts/tcp/session.ts';
+import type { DemotableSession, Peer, StoreSession } from '../../hosts/tcp/session.ts';
 
 const MILLION = 1_000_000;
 
@@ -18,7 +18,7 @@ export class SessionTable implements StoreSessions {
   }
 
   /** Opens a session for a client. */
-  add(peer: Peer, open: (peer: Peer) => DemotableSession): Session {
+  add(peer: Peer, open: (peer: Peer) => DemotableSession): StoreSession {
     let isClosed = false;
     const session = open({
       write: (bytes) => peer.write(bytes),

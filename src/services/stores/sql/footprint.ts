@@ -1,7 +1,7 @@
 import { groupBy } from '../../../support/group-by.ts';
-import type { Call } from '../../definition/calls/call.ts';
-import type { Capabilities, Footprint } from '../../definition/nodes/capabilities.ts';
-import { isBuiltIn } from './functions.ts';
+import type { ServiceCall } from '../../definition/calls/call.ts';
+import type { Footprint, StoreCapabilities } from '../../definition/nodes/capabilities.ts';
+import { isBuiltInFunction } from './functions.ts';
 
 /** The schema of a database. Names are in lower case, and lack their schema. */
 export interface Catalogue {
@@ -36,7 +36,7 @@ export interface ForeignKey {
 }
 
 /** Implements the capability `catalogue`. */
-export function inspect(catalogue: Catalogue): Capabilities['catalogue'] {
+export function inspect(catalogue: Catalogue): StoreCapabilities['catalogue'] {
   return {
     footprintOf: footprintsIn(catalogue),
     uniqueKeysOf: (name) => catalogue.uniqueKeys.flatMap(({ table, columns }) => (table === name ? [columns] : [])),
@@ -44,7 +44,7 @@ export function inspect(catalogue: Catalogue): Capabilities['catalogue'] {
 }
 
 /** Implements `catalogue.footprintOf`. */
-function footprintsIn(catalogue: Catalogue): (call: Call) => Footprint {
+function footprintsIn(catalogue: Catalogue): (call: ServiceCall) => Footprint {
   const relations = groupBy(catalogue.relations, ({ name }) => name);
   const keysFrom = groupBy(catalogue.foreignKeys, ({ child }) => child);
   const keysTo = groupBy(catalogue.foreignKeys, ({ parent }) => parent);
@@ -79,7 +79,7 @@ function footprintsIn(catalogue: Catalogue): (call: Call) => Footprint {
       for (const { parts, consults = [] } of named(table))
         for (const other of [...parts, ...consults]) reads.add(other);
     const runsCode =
-      (call.functions ?? []).some((name) => !isBuiltIn(name) || catalogue.functions.includes(name)) ||
+      (call.functions ?? []).some((name) => !isBuiltInFunction(name) || catalogue.functions.includes(name)) ||
       [...reads].flatMap(named).some(({ runsCodeOn }) => runsCodeOn === 'access') ||
       [...writes].flatMap(named).some(({ runsCodeOn }) => runsCodeOn !== null);
     return { reads: rootsOf(reads), writes: rootsOf(writes), runsCode };
@@ -91,7 +91,7 @@ type Change = Readonly<Record<'adds' | 'removes', (columns: readonly string[] | 
 
 const ANY_CHANGE: Change = { adds: () => true, removes: () => true };
 
-function changeOf({ kind, reads, inserts, assigns, isCompound }: Call): Change {
+function changeOf({ kind, reads, inserts, assigns, isCompound }: ServiceCall): Change {
   if (isCompound || kind !== 'write') return ANY_CHANGE;
   if (assigns === undefined) return { adds: () => inserts === true, removes: () => reads.length > 0 };
   const sets: Change['adds'] = (columns) => columns === null || lower(assigns).some((name) => columns.includes(name));

@@ -51,7 +51,7 @@ const BEFORE_OTHER_NAMES = keywords(':: as copy into insert');
 export const HIDDEN_CODE = '?';
 
 /** Whether a function is a known built-in. Any other function may be application code, which could do anything. */
-export function isBuiltIn(name: string): boolean {
+export function isBuiltInFunction(name: string): boolean {
   return BUILT_IN.has(name.toUpperCase()) || BUILT_IN_FAMILIES.some((family) => family.test(name));
 }
 

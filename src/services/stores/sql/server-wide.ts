@@ -1,7 +1,7 @@
 // Recognizes statements whose effect reaches beyond their database. It guards against accidents: SQL that the server
 // assembles at run time escapes it.
 import { tablesOf } from './tables.ts';
-import { type Dialect, keywords, statementsOf, type Token, tokenize } from './tokens.ts';
+import { type Dialect, keywords, splitStatements, type Token, tokenize } from './tokens.ts';
 
 /** Prefixes of server-wide statements. Each token is followed by a space. */
 const STATEMENTS = {
@@ -31,7 +31,7 @@ const BEFORE_CODE = keywords('do execute immediate');
 
 /** The statements of a text, and those in its quoted bodies and dynamic SQL. */
 export function* nestedStatements(sql: string, dialect: Dialect): Generator<readonly Token[]> {
-  for (const tokens of statementsOf(tokenize(sql, dialect).tokens)) {
+  for (const tokens of splitStatements(tokenize(sql, dialect).tokens)) {
     yield tokens;
     const verb = tokens[0]!.key;
     for (const [i, { type, text }] of tokens.entries()) {

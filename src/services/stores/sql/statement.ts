@@ -1,9 +1,9 @@
 import type { CallKind } from '../../definition/calls/call.ts';
-import type { Request } from '../../definition/calls/protocol.ts';
-import { functionsOf, HIDDEN_CODE, isBuiltIn } from './functions.ts';
+import type { ParsedRequest } from '../../definition/calls/protocol.ts';
+import { functionsOf, HIDDEN_CODE, isBuiltInFunction } from './functions.ts';
 import { identifierOf, isVerbAt, tablesOf } from './tables.ts';
-import { closingOf, type Dialect, keywords, statementsOf, type Token, tokenize } from './tokens.ts';
-import { nameOf, templateOf, withShortColumnLists } from './wording.ts';
+import { closingOf, type Dialect, keywords, splitStatements, type Token, tokenize } from './tokens.ts';
+import { statementName, templateOf, withShortColumnLists } from './wording.ts';
 
 /** The cache needs a limit, since some drivers put the values into the SQL, which makes each text different. */
 const MAX_CACHED_CHARACTERS = 4_000_000;
@@ -20,14 +20,14 @@ const SOURCE_TAG = /\b(?:file|source_location|line)[=:]'?([^',*\s]+)/;
 const LIST_ENDS = keywords('where from returning order limit when ) ;');
 
 interface Analysis {
-  readonly facts: Omit<Request, 'text'>;
+  readonly facts: Omit<ParsedRequest, 'text'>;
   readonly show: (values: readonly string[]) => string;
 }
 
 const FLAGS = ['locks', 'skipsLocked', 'inserts', 'isCompound'] as const;
 
-type Lists = Pick<Request, 'reads' | 'writes' | 'assigns' | 'functions' | 'fullNames'>;
-type Statement = Pick<Request, 'name' | 'kind'> & Lists & Partial<Record<(typeof FLAGS)[number], boolean>>;
+type Lists = Pick<ParsedRequest, 'reads' | 'writes' | 'assigns' | 'functions' | 'fullNames'>;
+type Statement = Pick<ParsedRequest, 'name' | 'kind'> & Lists & Partial<Record<(typeof FLAGS)[number], boolean>>;
 
 const caches = { postgres: new Map<string, Analysis>(), mysql: new Map<string, Analysis>() };
 let cachedCharacters = 0;
@@ -37,7 +37,7 @@ let cachedCharacters = 0;
  *
  * @param values its parameters as they are shown
  */
-export function sqlRequest(sql: string, dialect: Dialect, values: readonly string[] = []): Request {
+export function sqlRequest(sql: string, dialect: Dialect, values: readonly string[] = []): ParsedRequest {
   let analysis = caches[dialect].get(sql);
   if (analysis === undefined) {
     if ((cachedCharacters += sql.length) > MAX_CACHED_CHARACTERS) {
@@ -51,7 +51,7 @@ export function sqlRequest(sql: string, dialect: Dialect, values: readonly strin
 
 function analyze(sql: string, dialect: Dialect): Analysis {
   const { tokens, comments } = tokenize(sql, dialect);
-  const statements = statementsOf(tokens).map((group) => describeStatement(group, dialect));
+  const statements = splitStatements(tokens).map((group) => describeStatement(group, dialect));
   const bounds = statements.filter(({ kind }) => kind === 'begin' || kind === 'commit' || kind === 'rollback');
   const first = bounds[0];
   const last = bounds.at(-1);
@@ -90,12 +90,12 @@ function analyze(sql: string, dialect: Dialect): Analysis {
   };
 }
 
-export function touchesData({ kind }: Pick<Request, 'kind'>): boolean {
+export function touchesData({ kind }: Pick<ParsedRequest, 'kind'>): boolean {
   return kind === 'read' || kind === 'write';
 }
 
 function describeStatement(whole: readonly Token[], dialect: Dialect): Statement {
-  const name = nameOf(withShortColumnLists(whole));
+  const name = statementName(withShortColumnLists(whole));
   const tokens = dialect === 'mysql' ? withoutPrefix(whole) : whole;
   const verb = tokens[0]!.key;
   const control = controlKindOf(tokens, dialect) ?? (WITHOUT_DATA.has(verb) ? 'other' : undefined);
@@ -110,7 +110,7 @@ function describeStatement(whole: readonly Token[], dialect: Dialect): Statement
   // CASCADE also empties all referring tables, even those whose foreign keys do not cascade.
   if (verb === 'TRUNCATE' && tokens.at(-1)!.key === 'CASCADE') functions.push(HIDDEN_CODE);
   if (verb === 'FETCH') return { name, kind: 'read', reads, writes, functions };
-  const runsCode = !functions.every(isBuiltIn);
+  const runsCode = !functions.every(isBuiltInFunction);
   const isWrite = !isQuery || runsCode || writes.length > 0 || functions.includes('pg_notify');
   const keepsResult = code.some((_, i) => keepsResultAt(code, i));
   const isSilent = keepsResult || SILENT_QUERIES.has(verb) || code.some(({ key }) => key === 'INTO');
@@ -123,7 +123,7 @@ function describeStatement(whole: readonly Token[], dialect: Dialect): Statement
     functions,
     fullNames: [
       ...qualified.filter((table) => !table.startsWith('pg_')),
-      ...functions.filter((one) => !isBuiltIn(one)),
+      ...functions.filter((one) => !isBuiltInFunction(one)),
     ].map((one) => one.replace(/^public\./, '')),
     assigns: assignedColumns(code, dialect),
     locks,

@@ -95,7 +95,7 @@ export function keywords(list: string): ReadonlySet<string | undefined> {
 }
 
 /** Splits at semicolons, and omits empty statements. */
-export function statementsOf(tokens: readonly Token[]): Token[][] {
+export function splitStatements(tokens: readonly Token[]): Token[][] {
   const groups: Token[][] = [[]];
   for (const token of tokens)
     if (token.key === ';') groups.push([]);

@@ -42,7 +42,7 @@ function isValue(token: Token | undefined): boolean {
 }
 
 /** Returns a statement's name: its text, with values and generated identifiers replaced by `?`. */
-export function nameOf(tokens: readonly Token[]): string {
+export function statementName(tokens: readonly Token[]): string {
   const words: string[] = [];
   let isNaming = NAMING_VERBS.has(tokens[0]?.key);
   /** The token ranges of rows and items after the first, from the comma to the last token. */

@@ -1,8 +1,8 @@
-import { type Claim, defineSetting, type Setting } from '../bundled/defaults.ts';
+import { defineSetting, type SettingClaim, type StoreSetting } from '../bundled/defaults.ts';
 import { zookeeperRegisters } from './client.ts';
 import { zookeeper } from './zookeeper.ts';
 
-function setting(writesBeforeRead: boolean, claim: Claim): Setting {
+function setting(writesBeforeRead: boolean, claim: SettingClaim): StoreSetting {
   return defineSetting('zookeeper', 4_000, {
     ...claim,
     nodes: { n: zookeeper() },
@@ -10,12 +10,12 @@ function setting(writesBeforeRead: boolean, claim: Claim): Setting {
   });
 }
 
-export const writeBeforeRead: Setting = setting(true, {
+export const writeBeforeRead: StoreSetting = setting(true, {
   description: 'a client writes before each read, which brings its server up to date',
   expect: 'holds',
 });
 
-const localReads: Setting = setting(false, {
+const localReads: StoreSetting = setting(false, {
   description: 'each server serves reads from its local state',
   expect: 'violated',
 });

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import type { HostContext } from '../../definition/nodes/live-role.ts';
 import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { importPackage } from '../../support/machine.ts';
-import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
+import { commandStore, formatConfigFile, type StoreOptions } from '../command-store.ts';
 import { findHost } from '../requests.ts';
 import { PORT, ZooKeeperSession } from './client.ts';
 
@@ -27,7 +27,7 @@ function buildFiles({ host, hosts }: HostContext, { settings }: StoreOptions): R
     ...Object.fromEntries(addresses.map((address, i) => [`server.${i + 1}`, `${address}:2888:3888`])),
   };
   const id = hosts.findIndex(({ name }) => name === host.name) + 1;
-  return { 'zoo.cfg': formatLines({ ...config, ...settings }, '='), 'data/myid': `${id}\n` };
+  return { 'zoo.cfg': formatConfigFile({ ...config, ...settings }, '='), 'data/myid': `${id}\n` };
 }
 
 async function isLeader(host: string): Promise<boolean> {

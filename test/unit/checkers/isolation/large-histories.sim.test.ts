@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, SerialOrderCertificate } from '../../../../src/checkers/core/verdict.ts';
 import { checkIsolation, type IsolationOptions } from '../../../../src/checkers/isolation/check-isolation.ts';
-import { orderOf } from '../../../../src/checkers/isolation/level.ts';
+import { respectedOrderOf } from '../../../../src/checkers/isolation/level.ts';
 import { History } from '../../../../src/history/history.ts';
 import { replaySerialOrder } from '../../../helpers/isolation/replay-serial-order.ts';
 import {
@@ -19,7 +19,7 @@ function expectSerialOrder(history: History, options: IsolationOptions): void {
   const verdict = checkIsolation(history, { stepBudget, ...options });
   if (verdict.verdict !== 'holds') throw new Error(`the verdict is ${verdict.verdict}`);
   const { operations } = verdict.certificate as SerialOrderCertificate;
-  expect(replaySerialOrder(history, operations, orderOf(options.level) === 'realtime')).toBeUndefined();
+  expect(replaySerialOrder(history, operations, respectedOrderOf(options.level) === 'realtime')).toBeUndefined();
 }
 
 function firstAnomaly(history: History, options: IsolationOptions): Anomaly {

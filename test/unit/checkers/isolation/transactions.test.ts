@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
 import {
-  ReadListsBuilder,
   elementOf,
   isPrefix,
   lastElement,
-  listOf,
+  listReadBy,
+  ReadListsBuilder,
   shows,
 } from '../../../../src/checkers/isolation/transactions.ts';
 import { History } from '../../../../src/history/history.ts';
@@ -27,7 +27,7 @@ function collect(...lists: readonly (readonly unknown[])[]) {
 describe('lists in a column', () => {
   it('round-trip unchanged', () => {
     const lists = collect([], ELEMENTS, ELEMENTS.toReversed());
-    expect([0, 1, 2].map((read) => listOf({ lists }, read))).toEqual([[], ELEMENTS, ELEMENTS.toReversed()]);
+    expect([0, 1, 2].map((read) => listReadBy({ lists }, read))).toEqual([[], ELEMENTS, ELEMENTS.toReversed()]);
     expect([1, 2].map((read) => lastElement(lists, read))).toEqual([{ a: 1 }, 0]);
   });
 
@@ -55,7 +55,7 @@ describe('lists in a column', () => {
   it('outgrow their first column', () => {
     const long = Array.from({ length: 5_000 }, (_, i) => (i % 3 === 0 ? `e${i}` : i));
     const lists = collect(long.slice(0, 700), long);
-    expect(listOf({ lists }, 1)).toEqual(long);
+    expect(listReadBy({ lists }, 1)).toEqual(long);
     expect(isPrefix(lists, 0, 1)).toBe(true);
   });
 });

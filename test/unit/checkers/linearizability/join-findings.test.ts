@@ -4,11 +4,14 @@ import { verdictOn } from '../../../../src/checkers/linearizability/check-linear
 import { joinFindings } from '../../../../src/checkers/linearizability/parts.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 import { columnsOf } from '../../../../src/history/columns.ts';
-import type { Part } from '../../../../src/checkers/linearizability/partition.ts';
+import type { HistoryPart } from '../../../../src/checkers/linearizability/partition.ts';
 import type { LinearizabilityResult } from '../../../../src/checkers/linearizability/result.ts';
 import { prose } from '../../../helpers/anomalies.ts';
 
-const part = (...rows: readonly number[]): Part => ({ columns: columnsOf(historyOf()), rows: Int32Array.from(rows) });
+const part = (...rows: readonly number[]): HistoryPart => ({
+  columns: columnsOf(historyOf()),
+  rows: Int32Array.from(rows),
+});
 
 const findings = (changed: Partial<LinearizabilityResult>): LinearizabilityResult => ({
   exercised: {},

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { readJson } from '../../../../src/history/json/read-json.ts';
+import { readJsonArray } from '../../../../src/history/json/read-json.ts';
 import { rejectionOf } from '../../../helpers/error-of.ts';
 import { streamBytes, streamText } from '../../../helpers/text-stream.ts';
 
 async function read(text: string, chunkBytes = 64): Promise<[unknown, number][]> {
   const records: [unknown, number][] = [];
-  await readJson(streamText(text, chunkBytes), (record, line) => records.push([record, line]));
+  await readJsonArray(streamText(text, chunkBytes), (record, line) => records.push([record, line]));
   return records;
 }
 
@@ -47,7 +47,7 @@ describe('readJson', () => {
   ])('rejects invalid UTF-8: %s', async (_, text, bytes, line) => {
     const stream = streamBytes(Buffer.from([...Buffer.from(text), ...bytes]), 2);
     const error = `HistoryError: line ${line}: is not UTF-8, on this line or a later one`;
-    expect(await rejectionOf(readJson(stream, () => undefined))).toBe(error);
+    expect(await rejectionOf(readJsonArray(stream, () => undefined))).toBe(error);
   });
 
   test('an element that is not JSON is reported with its line', async () => {

@@ -6,10 +6,10 @@ import { INVENTORY } from '../../../../src/models/inventory/system.ts';
 import { STRIPE } from '../../../../src/models/stripe/system.ts';
 import { SYNOD } from '../../../../src/models/synod/system.ts';
 import {
+  type CheckedSchedule,
   ExhaustiveTally,
   NotSmallError,
   runEverySchedule,
-  type Schedule,
   type SmallScope,
 } from '../../../../src/search/campaign/exhaustive.ts';
 import { simulate } from '../../../helpers/bundled.ts';
@@ -17,7 +17,7 @@ import { errorOf } from '../../../helpers/error-of.ts';
 
 const SMALL: SmallScope = { servers: 3, operations: 1, deviations: 2 };
 
-function allOf(variant: string | null, scope: SmallScope): Schedule[] {
+function allOf(variant: string | null, scope: SmallScope): CheckedSchedule[] {
   return [...runEverySchedule(SYNOD, variant, scope)];
 }
 
@@ -64,7 +64,7 @@ describe('runEverySchedule', () => {
 
   test('finds that clients notice forgetful acceptors, with two faults and no fewer', () => {
     // An invariant fails after one power loss. Schedules come in the order of their number of faults.
-    let found: Schedule | undefined;
+    let found: CheckedSchedule | undefined;
     for (found of runEverySchedule(SYNOD, 'forgets-accepted', { servers: 3, operations: 2, deviations: 2 })) {
       const { verdict } = found.claimResult.guarantees.find(({ name }) => name === 'linearizable-registers')!;
       if (verdict.verdict === 'violated') break;
@@ -84,7 +84,7 @@ describe('runEverySchedule', () => {
   });
 
   test('rejects a system with too many schedules, and estimates their number', () => {
-    const all = (): Schedule[] => [...runEverySchedule(STRIPE, null, { ...SMALL, operations: 2 })];
+    const all = (): CheckedSchedule[] => [...runEverySchedule(STRIPE, null, { ...SMALL, operations: 2 })];
     expect(all).toThrow(NotSmallError);
     const [, places, schedules] =
       /has (\d+) choice points, which gives about (\d+) schedules with at most 2 faults/.exec(errorOf(all) ?? '') ?? [];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { PlanRequest } from '../../../../src/definition/plan.ts';
 import { runCampaign } from '../../../../src/search/campaign/run-campaign.ts';
-import { type Engine, inPlaceEngine, LostBatchError } from '../../../../src/search/engine/engine.ts';
+import { type Executor, inPlaceExecutor, LostBatchError } from '../../../../src/search/engine/engine.ts';
 import type { RunOutcome } from '../../../../src/search/engine/run-batch.ts';
 import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 import { outcome, sampleSeedResult } from '../../../helpers/campaign/sample-outcomes.ts';
@@ -20,8 +20,8 @@ function requests(first: number, last: number): readonly PlanRequest[] {
   }));
 }
 
-/** An engine whose batches complete when `perform` resolves. */
-function engineOf(perform: Engine['perform'], width = 2, batchRuns = 3): Engine {
+/** An executor whose batches complete when `perform` resolves. */
+function engineOf(perform: Executor['perform'], width = 2, batchRuns = 3): Executor {
   return { width, batchRuns, perform, close: () => Promise.resolve() };
 }
 
@@ -29,7 +29,7 @@ function seedsOf(outcomes: readonly RunOutcome[]): readonly number[] {
   return outcomes.map((one) => ('result' in one ? one.result.seed : one.broken.request.seed)).sort((a, b) => a - b);
 }
 
-const pass: Engine['perform'] = (batch) => Promise.resolve(batch.map((one) => outcome(sampleSeedResult(one))));
+const pass: Executor['perform'] = (batch) => Promise.resolve(batch.map((one) => outcome(sampleSeedResult(one))));
 
 test('in the calling thread, every run has an outcome; a broken one is reported with its request, and the others continue', async () => {
   const [first, ...rest] = requests(1, 3);
@@ -37,7 +37,7 @@ test('in the calling thread, every run has an outcome; a broken one is reported 
   const bad = { ...first, outsideFaultModel: 'nothing' };
   const outcomes: RunOutcome[] = [];
   const onOutcome = (one: RunOutcome): number => outcomes.push(one);
-  await runCampaign([bad, ...rest], { engine: inPlaceEngine(ALL_SYSTEMS), signal: NEVER, onOutcome });
+  await runCampaign([bad, ...rest], { executor: inPlaceExecutor(ALL_SYSTEMS), signal: NEVER, onOutcome });
   expect(seedsOf(outcomes)).toEqual([1, 2, 3]);
   expect(outcomes.filter((one) => 'broken' in one)).toEqual([
     {
@@ -50,19 +50,19 @@ test('in the calling thread, every run has an outcome; a broken one is reported 
   ]);
 });
 
-test("fills the engine's width with batches of its size, and runs each once", async () => {
+test("fills the executor's width with batches of its size, and runs each once", async () => {
   let busy = 0;
   let busiest = 0;
   const sizes: number[] = [];
   const outcomes: RunOutcome[] = [];
-  const engine = engineOf(async (batch, signal) => {
+  const executor = engineOf(async (batch, signal) => {
     busiest = Math.max(busiest, ++busy);
     sizes.push(batch.length);
     await new Promise(setImmediate);
     busy--;
     return pass(batch, signal);
   });
-  await runCampaign(requests(1, 10), { engine, signal: NEVER, onOutcome: (one) => outcomes.push(one) });
+  await runCampaign(requests(1, 10), { executor, signal: NEVER, onOutcome: (one) => outcomes.push(one) });
   expect(busiest).toBe(2);
   expect(sizes).toEqual([3, 3, 3, 1]);
   expect(seedsOf(outcomes)).toEqual(requests(1, 10).map(({ seed }) => seed));
@@ -75,30 +75,30 @@ test('on abort, finishes running batches and starts no more', async () => {
     outcomes.push(one);
     controller.abort();
   };
-  await runCampaign(requests(1, 100), { engine: engineOf(pass), signal: controller.signal, onOutcome });
+  await runCampaign(requests(1, 100), { executor: engineOf(pass), signal: controller.signal, onOutcome });
   expect(seedsOf(outcomes)).toEqual([1, 2, 3, 4, 5, 6]);
 });
 
 test('retries a batch that kills its worker run by run, and marks only the culprit as broken', async () => {
   const outcomes: RunOutcome[] = [];
-  const engine = engineOf((batch, signal) => {
+  const executor = engineOf((batch, signal) => {
     if (batch.some(({ seed }) => seed === 5)) return Promise.reject(new LostBatchError('out of memory'));
     return pass(batch, signal);
   });
-  await runCampaign(requests(1, 9), { engine, signal: NEVER, onOutcome: (one) => outcomes.push(one) });
+  await runCampaign(requests(1, 9), { executor, signal: NEVER, onOutcome: (one) => outcomes.push(one) });
   expect(seedsOf(outcomes)).toEqual(requests(1, 9).map(({ seed }) => seed));
   expect(outcomes.filter((one) => 'broken' in one)).toEqual([
     { broken: { request: requests(5, 5)[0], message: 'out of memory' } },
   ]);
 });
 
-test('an engine error ends the campaign once running batches have finished', async () => {
+test('an executor error ends the campaign once running batches have finished', async () => {
   let performed = 0;
-  const engine = engineOf((batch, signal) => {
+  const executor = engineOf((batch, signal) => {
     if (++performed === 3) return Promise.reject(new Error('the connection is gone'));
     return pass(batch, signal);
   });
-  const campaign = runCampaign(requests(1, 100), { engine, signal: NEVER, onOutcome: () => undefined });
+  const campaign = runCampaign(requests(1, 100), { executor, signal: NEVER, onOutcome: () => undefined });
   expect(await rejectionOf(campaign)).toBe('Error: the connection is gone');
   expect(performed).toBeLessThanOrEqual(4);
 });

@@ -13,14 +13,14 @@ test('an address is shown without its password', () => {
 
 test('reports an unescaped percent sign', () => {
   expect(errorOf(() => parseRedisUrl('redis://:a%zz@x'))).toBe(
-    'EngineError: the password in the queue URL contains an unescaped "%": write it as %25.',
+    'QueueError: the password in the queue URL contains an unescaped "%": write it as %25.',
   );
 });
 
 test('rejects an invalid Redis URL without echoing it', () => {
   for (const given of ['', 'localhost:6379', 'http://me:secret@x', 'redis://', 'redis:secret', 'secret'])
     expect(errorOf(() => parseRedisUrl(given))).toBe(
-      'EngineError: invalid queue URL: expected redis://HOST[:PORT][/DATABASE] or rediss://….',
+      'QueueError: invalid queue URL: expected redis://HOST[:PORT][/DATABASE] or rediss://….',
     );
 });
 

@@ -3,7 +3,7 @@ import v8 from 'node:v8';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { PlanRequest } from '../../../../src/definition/plan.ts';
 import { runCampaign } from '../../../../src/search/campaign/run-campaign.ts';
-import { threadEngine } from '../../../../src/search/engine/engine.ts';
+import { threadExecutor } from '../../../../src/search/engine/engine.ts';
 import type { RunOutcome } from '../../../../src/search/engine/run-batch.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 
@@ -13,11 +13,11 @@ test('a run that kills its thread is broken, and those queued with it complete',
   const requests = Array.from({ length: 12 }, (_, i): PlanRequest => {
     return { system: 'dynamo', variant: null, seed: i, preset: 'none', outsideFaultModel: null, operations: 10 };
   });
-  const engine = threadEngine([], 2, undefined, DEADLY);
+  const executor = threadExecutor([], 2, undefined, DEADLY);
   const outcomes: RunOutcome[] = [];
   const { signal } = new AbortController();
-  await runCampaign(requests, { engine, signal, onOutcome: (outcome) => outcomes.push(outcome) });
-  await engine.close();
+  await runCampaign(requests, { executor, signal, onOutcome: (outcome) => outcomes.push(outcome) });
+  await executor.close();
   const reported = outcomes
     .flatMap((outcome) => ('broken' in outcome ? [outcome.broken] : []))
     .sort((a, b) => a.request.seed - b.request.seed)

@@ -2,7 +2,7 @@ import { beforeAll, expect, test } from 'vitest';
 import type { Plan } from '../../../../src/definition/plan.ts';
 import { probe, type ProbeTask } from '../../../../src/search/shrink/probe.ts';
 import type { Prober } from '../../../../src/search/shrink/prober.ts';
-import { keyOf, type ShrinkOptions, shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
+import { planKey, type ShrinkOptions, shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
 import type { Shrunk } from '../../../../src/search/shrink/shrunk-from.ts';
 import { findAnomaly, type Signature } from '../../../../src/search/shrink/signature.ts';
 import { drawPlan, simulatePlan, systemNamed } from '../../../helpers/bundled.ts';
@@ -82,7 +82,7 @@ test('resumes from the journal with the same result, without repeating its runs'
   expect(failures.size).toBeGreaterThan(0);
   const prober = outOfOrder(1);
   expect(await search(original, { prober, failures })).toEqual(minimal);
-  expect(prober.requested.filter(({ plan }) => failures.has(keyOf(plan)))).toEqual([]);
+  expect(prober.requested.filter(({ plan }) => failures.has(planKey(plan)))).toEqual([]);
 });
 
 test('stops early on abort, with the best plan so far', async () => {
@@ -94,7 +94,7 @@ test('stops early on abort, with the best plan so far', async () => {
     },
   });
   expect(shrunk?.end).toBe('interrupted');
-  expect(keyOf(shrunk?.plan ?? original)).not.toBe(keyOf(original));
+  expect(planKey(shrunk?.plan ?? original)).not.toBe(planKey(original));
 });
 
 test('returns undefined for a plan without the anomaly', async () => {

@@ -3,13 +3,16 @@ import type { Row, RowChange } from '../../../../src/services/atomicity/checker/
 import type { JobQueue } from '../../../../src/services/atomicity/queues/job-queue.ts';
 import { Queues } from '../../../../src/services/atomicity/queues/queues.ts';
 import { atomic } from '../../../../src/services/atomicity/workload.ts';
-import type { Call } from '../../../../src/services/definition/calls/call.ts';
+import type { ServiceCall } from '../../../../src/services/definition/calls/call.ts';
 import { redisRequest } from '../../../../src/services/stores/redis/command.ts';
 import { sqlRequest } from '../../../../src/services/stores/sql/statement.ts';
 
 const ENDS = { from: 'api', to: 'db', connection: 1 };
-const sql = (text: string): Call => ({ ...ENDS, ...sqlRequest(text, 'postgres') });
-const redis = (text: string): Call => ({ ...ENDS, ...redisRequest(text.split(' ').map((word) => Buffer.from(word))) });
+const sql = (text: string): ServiceCall => ({ ...ENDS, ...sqlRequest(text, 'postgres') });
+const redis = (text: string): ServiceCall => ({
+  ...ENDS,
+  ...redisRequest(text.split(' ').map((word) => Buffer.from(word))),
+});
 const inserted = (table: string, after: Row = { value: '1' }): RowChange => ({ table, key: [], before: null, after });
 const declare = (...queues: JobQueue[]): Queues => new Queues(atomic({ pay() {} }, { queues }).atomic.queues);
 

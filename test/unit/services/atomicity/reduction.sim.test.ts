@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Experiment } from '../../../../src/services/atomicity/checker/experiment.ts';
 import { shareData } from '../../../../src/services/atomicity/experiments/conflicts.ts';
 import type { Experimenter } from '../../../../src/services/atomicity/experiments/experimenter.ts';
-import { requestOf } from '../../../../src/services/atomicity/search/operations.ts';
+import { requestActorOf } from '../../../../src/services/atomicity/search/operations.ts';
 import { Races } from '../../../../src/services/atomicity/search/races.ts';
 import { type GeneratedService, generatedService } from '../../../helpers/generated-services.ts';
 import { ModelDatabase } from '../../../helpers/model-database.ts';
@@ -71,7 +71,7 @@ async function explore(service: GeneratedService, isExhaustive: boolean) {
     },
   };
   if (!isExhaustive && !shareData(callsOf(0, 0), callsOf(1, 1))) return found;
-  const contest = { before: [], first: requestOf('a', 0), between: [], second: requestOf('b', 1) };
+  const contest = { before: [], first: requestActorOf('a', 0), between: [], second: requestActorOf('b', 1) };
   const races = new Races(experimenter as unknown as Experimenter, contest, {
     isExhaustive,
     timestampWrites: new Set(),

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { adviseOn } from '../../../../src/services/init/advice.ts';
-import { parseStores, type Start } from '../../../../src/services/init/service.ts';
+import { parseStores, type StartCommand } from '../../../../src/services/init/service.ts';
 
-test.for<[NodeJS.Platform, Start['factory'], string, RegExp]>([
+test.for<[NodeJS.Platform, StartCommand['factory'], string, RegExp]>([
   ['linux', 'node', 'postgres', /capcheck run/],
   ['linux', 'command', 'none', /because ptrace is forbidden:\n.*capcheck live/],
   ['darwin', 'node', 'postgres', /capcheck live/],

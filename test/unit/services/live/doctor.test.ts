@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { command } from '../../../../src/services/definition/nodes/command.ts';
-import { examine } from '../../../../src/services/live/doctor.ts';
+import { examineMachine } from '../../../../src/services/live/doctor.ts';
 import { counterTest } from '../../../helpers/live/fake-runner.ts';
 
 test("the doctor lists a test's missing requirements, how to install them, and its variants", () => {
@@ -11,7 +11,7 @@ test("the doctor lists a test's missing requirements, how to install them, and i
   ];
   const plain = counterTest({ nodes: { db: command(['server'], { requires }) } });
   const safe = { ...plain, description: 'each write is synced', expect: 'holds' } as const;
-  const lines = examine([new Map(Object.entries({ default: plain, safe }))]);
+  const lines = examineMachine([new Map(Object.entries({ default: plain, safe }))]);
   expect(lines[0]).toMatch(/^network namespaces: (yes$|no, )/);
   expect(lines.slice(-3)).toEqual([
     'tally: no, missing no-such-server (apt-get install no-such-server), package no-such-client (npm install no-such-client)',

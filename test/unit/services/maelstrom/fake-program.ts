@@ -7,7 +7,7 @@ import { maelstromNode } from '../../../../src/services/definition/nodes/maelstr
 import { contentOf } from '../../../../src/services/definition/tests/define-test.ts';
 import { completeTest } from '../../../../src/services/definition/tests/load-test.ts';
 import type { MaelstromSettings } from '../../../../src/services/definition/tests/test-definition.ts';
-import type { ClockReadings, Engine, StartOptions, Step } from '../../../../src/services/hosts/engine.ts';
+import type { ClockReadings, Engine, StartOptions, StepResult } from '../../../../src/services/hosts/engine.ts';
 import { maelstromSystem } from '../../../../src/services/maelstrom/maelstrom-system.ts';
 
 export interface Received {
@@ -24,7 +24,11 @@ export class FakeProcess {
   isKilled = false;
   pauses = 0;
   /** The result of the current step. */
-  result: { -readonly [Field in keyof Step]: Step[Field] } = { stdout: '', stderr: '', wakeMicros: Infinity };
+  result: { -readonly [Field in keyof StepResult]: StepResult[Field] } = {
+    stdout: '',
+    stderr: '',
+    wakeMicros: Infinity,
+  };
 
   constructor(options: StartOptions) {
     this.options = options;

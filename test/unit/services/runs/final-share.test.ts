@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { command } from '../../../../src/services/definition/nodes/command.ts';
 import { implementationOf } from '../../../../src/services/definition/nodes/node-definition.ts';
 import { finalShareOf } from '../../../../src/services/runs/final-share.ts';
-import { listChecks, type Step } from '../../../../src/services/stores/clients/lists.ts';
+import { listChecks, type ListStep } from '../../../../src/services/stores/clients/lists.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 
 const OPERATIONS = 400;
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
-const keysOf = ([, steps]: readonly unknown[]): number[] => (steps as readonly Step[]).map(([, key]) => key);
+const keysOf = ([, steps]: readonly unknown[]): number[] => (steps as readonly ListStep[]).map(([, key]) => key);
 
 test.each([
   [1, 10],

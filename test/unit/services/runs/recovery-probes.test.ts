@@ -3,7 +3,7 @@ import { PROBE } from '../../../../src/checkers/recovery/probes.ts';
 import { RECOVERY } from '../../../../src/checkers/recovery/recovery.ts';
 import { node } from '../../../../src/services/definition/nodes/node.ts';
 import { buildTestTopology } from '../../../../src/services/definition/tests/describe-test.ts';
-import { type Probe, probeOptionsOf, RecoveryProbes } from '../../../../src/services/runs/recovery-probes.ts';
+import { probeOptionsOf, type RecoveryProbe, RecoveryProbes } from '../../../../src/services/runs/recovery-probes.ts';
 import { lock, set } from '../../../../src/workloads/catalogue/objects.ts';
 import { listAppend } from '../../../../src/workloads/catalogue/transactions.ts';
 import { defineWorkload } from '../../../../src/workloads/define-workload.ts';
@@ -21,7 +21,7 @@ const ORDERS = defineWorkload({
   pay: { rejections: ['paid'], input: ({ earlier }) => String(earlier('create')) },
 });
 
-type Service = (probe: Probe, count: number) => Completion;
+type Service = (probe: RecoveryProbe, count: number) => Completion;
 
 /** The verdict after a run in which all operations have succeeded on two hosts. `count` is that of the earlier probes. */
 function recoveryOf(workload: Workload, service: Service): string {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { attributeMessages, type Exchange } from '../../../../src/services/simulated/describe-traffic.ts';
+import { attributeMessages, type DecodedMessage } from '../../../../src/services/simulated/describe-traffic.ts';
 import type { TracedCall } from '../../../../src/simulation/trace.ts';
 
 /** The time of sending, the sender, the receiver, the call, and the kernel's operation. A call's second message is its reply. */
@@ -8,7 +8,7 @@ type Step = readonly [micros: number, from: string, to: string, call: string, op
 /** The operation of each call to the database, with a question mark if it is guessed. Each message takes 1 µs. */
 function attribute(...steps: readonly Step[]): readonly string[] {
   const calls = new Map<string, readonly TracedCall[]>();
-  const messages = steps.map(([sentMicros, from, to, text, operation]): Exchange => {
+  const messages = steps.map(([sentMicros, from, to, text, operation]): DecodedMessage => {
     const arrivals = [{ micros: sentMicros + 1, isLost: false }];
     const message = { sentMicros, from, to, text, operation, arrivals, copies: 1, connection: text };
     if (calls.has(text)) return { ...message, kind: 'response', answers: calls.get(text)! };

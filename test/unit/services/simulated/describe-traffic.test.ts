@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Part } from '../../../../src/services/definition/calls/protocol.ts';
+import type { StreamPart } from '../../../../src/services/definition/calls/protocol.ts';
 import { describeTraffic } from '../../../../src/services/simulated/describe-traffic.ts';
 import type { TracedMessage } from '../../../../src/simulation/trace.ts';
 
@@ -27,7 +27,10 @@ test("the server's protocol reads each segment once", () => {
   ];
   const numbering = (server: string) => () => {
     let count = 0;
-    const read = (bytes: Buffer): Part => ({ length: bytes.length, text: `${server} ${++count} ${bytes.toString()}` });
+    const read = (bytes: Buffer): StreamPart => ({
+      length: bytes.length,
+      text: `${server} ${++count} ${bytes.toString()}`,
+    });
     return { readClient: read, readServer: read };
   };
   expect(describeTraffic(messages, numbering, '/shop').map(({ kind, text, source }) => [kind, text, source])).toEqual([

@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { isRejection, Refused } from '../../../../src/services/definition/clients/client-errors.ts';
 import { asServiceTest, loadTests } from '../../../../src/services/definition/tests/load-test.ts';
 import { STORE_NAMES, storeFile } from '../../../../src/services/stores/catalogue.ts';
-import { type ListSession, type Step, transact } from '../../../../src/services/stores/clients/lists.ts';
+import { type ListSession, type ListStep, transact } from '../../../../src/services/stores/clients/lists.ts';
 import { postgresLists } from '../../../../src/services/stores/postgres/client.ts';
 import { MAIN_STORE_CASES, OTHER_STORE_CASES } from '../../../helpers/live/store-cases.ts';
 
@@ -55,7 +55,7 @@ test.each([
 });
 
 describe('a transaction on lists', () => {
-  const STEPS: readonly Step[] = [
+  const STEPS: readonly ListStep[] = [
     ['append', 1, 7],
     ['r', 1, null],
   ];
@@ -82,7 +82,7 @@ describe('a transaction on lists', () => {
     onTestFinished(() => void vi.useRealTimers());
     const stallOf = async (element: number): Promise<number> => {
       const times: number[] = [];
-      const step: Step = ['append', 1, element];
+      const step: ListStep = ['append', 1, element];
       await Promise.all([
         transact({ ...session, append: async () => times.push(Date.now()) }, [step, step]),
         vi.runAllTimersAsync(),

@@ -1,6 +1,6 @@
 import { deserialize, type Document, Double, serialize } from 'bson';
 import { expect, test } from 'vitest';
-import type { Call } from '../../../../src/services/definition/calls/call.ts';
+import type { ServiceCall } from '../../../../src/services/definition/calls/call.ts';
 import { CallLayer } from '../../../../src/services/definition/calls/call-layer.ts';
 import { implementationOf } from '../../../../src/services/definition/nodes/node-definition.ts';
 import { mongodb } from '../../../../src/services/stores/mongodb/mongodb.ts';
@@ -18,7 +18,7 @@ function frameOf(command: Document, opcode = 2013): Buffer {
 /** Sends each frame byte by byte, on a connection of its own. */
 function send(...frames: Buffer[]) {
   const layer = new CallLayer({ nodes: { db: implementationOf(mongodb({ count: 1 })) } });
-  const calls: Call[] = [];
+  const calls: ServiceCall[] = [];
   const received: Buffer[] = [];
   const ignore = () => undefined;
   layer.intercept((held) => {
@@ -55,7 +55,7 @@ test('a transaction follows its session across connections, up to a repeated com
   ]);
 });
 
-test.for<[Document, Partial<Call>]>([
+test.for<[Document, Partial<ServiceCall>]>([
   [
     { aggregate: 'a', pipeline: [{ $facet: { f: [{ $lookup: { from: 'b', pipeline: [{ $unionWith: 'c' }] } }] } }] },
     { kind: 'read', reads: ['a', 'b', 'c'] },

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type {
-  Connection,
   ConnectionHandler,
   QueryResult,
+  TcpConnection,
 } from '../../../../src/services/definition/nodes/node-implementation.ts';
 import { type Queries, runQueries } from '../../../../src/services/stores/postgres/query.ts';
 import { encode } from '../../../../src/services/stores/postgres/wire.ts';
@@ -22,9 +22,9 @@ test.each([
 ])('no row of %s is dropped silently', (_, reply, expected) => {
   const handlers: ConnectionHandler[] = [];
   const results: QueryResult[] = [];
-  const connect = (_port: number, handler: ConnectionHandler): Connection => {
+  const connect = (_port: number, handler: ConnectionHandler): TcpConnection => {
     handlers.push(handler);
-    return { write: () => undefined, close: () => undefined } as unknown as Connection;
+    return { write: () => undefined, close: () => undefined } as unknown as TcpConnection;
   };
   runQueries(connect, select(), (result) => results.push(result));
   handlers[0]!.onData(encode(READY, ...reply, READY));

@@ -1,6 +1,6 @@
 // The errors of `fetch` do not say which request has failed. undici's diagnostics channels do.
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { textOf } from '../client-functions.ts';
+import { errorText } from '../client-functions.ts';
 
 /** A message of either channel. */
 interface Report {
@@ -25,7 +25,7 @@ export async function namingFailedRequest<T>(action: () => T | Promise<T>): Prom
 }
 
 function withRequest(thrown: unknown, reports: readonly Report[]): unknown {
-  const text = textOf(thrown);
+  const text = errorText(thrown);
   for (const { request, error } of reports) {
     // The query is left out, since it may hold a credential.
     const path = request.path.split('?')[0]!;

@@ -10,7 +10,7 @@ export function invalidType(name: string, expected: string, value: unknown): Err
   return codedError('ERR_INVALID_ARG_TYPE', message, TypeError);
 }
 
-export function invalidValue(name: string, value: unknown, problem = 'is invalid'): Error {
+export function invalidArgumentValue(name: string, value: unknown, problem = 'is invalid'): Error {
   return codedError(
     'ERR_INVALID_ARG_VALUE',
     `The argument '${name}' ${problem}. Received ${inspect(value)}`,

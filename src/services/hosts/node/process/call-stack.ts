@@ -24,7 +24,7 @@ export function applicationFrames(): string {
 }
 
 /** An error as Node prints it, without the frames of the platform and of Node's internals. */
-export function describeError(error: unknown): string {
+export function formatUncaught(error: unknown): string {
   const places = [CODE_ROOT.href, fileURLToPath(CODE_ROOT), 'node:internal/', 'node:async_hooks'];
   // If the error has extra fields, `inspect` puts their opening brace at the end of the last frame. Keep that brace.
   return stripVTControlCharacters(inspect(error)).replaceAll(/\n +at (.*?)(?= \{$|$)/gm, (frame, place: string) =>

@@ -1,4 +1,4 @@
-// The class `Module` of a process. As in Node, `require` goes through its properties, so that programs can hook into it.
+// The class `ModuleObject` of a process. As in Node, `require` goes through its properties, so that programs can hook into it.
 import type * as Fs from 'node:fs';
 import RealModule from 'node:module';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
@@ -14,13 +14,13 @@ import { readSource } from './compile.ts';
 import { outside, type ProcessContext } from './context.ts';
 
 /** The `module` variable of a file. */
-export interface Module {
+export interface ModuleObject {
   id: string;
   filename: string;
   path: string;
   paths: string[];
-  children: Module[];
-  parent: Module | null | undefined;
+  children: ModuleObject[];
+  parent: ModuleObject | null | undefined;
   exports: unknown;
   loaded: boolean;
   require(specifier: string): unknown;
@@ -29,16 +29,16 @@ export interface Module {
 }
 
 /** Hooks often pass a plain object as the parent. */
-type Parent = Partial<Module> | null | undefined;
+type Parent = Partial<ModuleObject> | null | undefined;
 
 interface ResolveOptions {
   readonly paths?: readonly string[];
 }
 
 export interface ModuleClass {
-  new (id?: string, parent?: Parent): Module;
-  _cache: Record<string, Module>;
-  _extensions: Record<string, (module: Module, file: string) => void>;
+  new (id?: string, parent?: Parent): ModuleObject;
+  _cache: Record<string, ModuleObject>;
+  _extensions: Record<string, (module: ModuleObject, file: string) => void>;
   _load(specifier: string, parent: Parent, isMain?: boolean): unknown;
   _resolveFilename(specifier: string, parent: Parent, isMain?: boolean, options?: ResolveOptions): string;
   _nodeModulePaths(folder: string): string[];
@@ -50,8 +50,8 @@ interface Loading {
   /** The file for a specifier, after the `replace` of the node. `find` resolves it as written. */
   substitute(specifier: string, from: string, find: () => string | undefined): string | undefined;
   /** The module of a file, from the cache or newly loaded. */
-  open(file: string, parent: Module | undefined): Module;
-  evaluate(module: Module, source: string, file: string): unknown;
+  open(file: string, parent: ModuleObject | undefined): ModuleObject;
+  evaluate(module: ModuleObject, source: string, file: string): unknown;
 }
 
 const standardPaths = memoized((folder: string) => (RealModule as unknown as ModuleClass)._nodeModulePaths(folder));
@@ -68,19 +68,23 @@ export function notFound(specifier: string, from: string, code = 'MODULE_NOT_FOU
 }
 
 /** The text of a module, which the host may have written itself. */
-export function sourceOf(process: ProcessContext, file: string): string {
+export function moduleSource(process: ProcessContext, file: string): string {
   return mountOf(process).isChanged(file)
     ? process.builtin<typeof Fs>('fs').readFileSync(file, 'utf8')
     : outside(() => readSource(file));
 }
 
 /** A module that stands for a file in resolution, and is never loaded. */
-export function placeholderOf(Module: ModuleClass, file: string): Module {
+export function placeholderModule(Module: ModuleClass, file: string): ModuleObject {
   return Object.assign(new Module(file), { filename: file, paths: Module._nodeModulePaths(dirname(file)) });
 }
 
 /** The `require` variable of a module. */
-export function requireOf(Module: ModuleClass, module: Module, main: Module | undefined): (id: string) => unknown {
+export function requireOf(
+  Module: ModuleClass,
+  module: ModuleObject,
+  main: ModuleObject | undefined,
+): (id: string) => unknown {
   const require = (specifier: string): unknown => module.require(specifier);
   const find = (specifier: string, options?: ResolveOptions): string =>
     Module._resolveFilename(specifier, module, false, options);
@@ -96,12 +100,12 @@ export function requireOf(Module: ModuleClass, module: Module, main: Module | un
 export function createModuleClass(
   process: ProcessContext,
   loading: Loading,
-  main: () => Module | undefined,
+  main: () => ModuleObject | undefined,
 ): ModuleClass {
   const { sharedModules = {}, env = {} } = process.options;
   const mount = mountOf(process);
   // Not a class, since packages also call it without `new`, and replace its prototype's methods.
-  const Module = function Module(this: Module, id = '', parent?: Module) {
+  const Module = function Module(this: ModuleObject, id = '', parent?: ModuleObject) {
     this.id = id;
     this.path = dirname(id);
     this.exports = {};
@@ -135,16 +139,16 @@ export function createModuleClass(
   const statics: Omit<ModuleClass, never> = {
     _cache: Object.create(null) as ModuleClass['_cache'],
     _extensions: Object.assign(Object.create(null) as object, {
-      '.js': (module: Module, file: string) => void module._compile(sourceOf(process, file), file),
-      '.json'(module: Module, file: string) {
+      '.js': (module: ModuleObject, file: string) => void module._compile(moduleSource(process, file), file),
+      '.json'(module: ModuleObject, file: string) {
         try {
-          module.exports = JSON.parse(sourceOf(process, file).replace(/^\uFEFF/, ''));
+          module.exports = JSON.parse(moduleSource(process, file).replace(/^\uFEFF/, ''));
         } catch (error) {
           throw Object.assign(error as Error, { message: `${file}: ${(error as Error).message}` });
         }
       },
       // Packages catch this error to fall back to JavaScript, so it fails the run only if it is uncaught.
-      '.node'(_: Module, file: string) {
+      '.node'(_: ModuleObject, file: string) {
         throw new NotSimulatedError(
           `a native add-on cannot be simulated: ${file}. Use the "replace" option, or ${USE_COMMAND}.`,
         );
@@ -172,15 +176,15 @@ export function createModuleClass(
       }
       const file = Module._resolveFilename(specifier, parent, isMain);
       if (RealModule.isBuiltin(file)) return process.builtin(file.replace(/^node:/, ''));
-      return loading.open(file, (parent ?? undefined) as Module | undefined).exports;
+      return loading.open(file, (parent ?? undefined) as ModuleObject | undefined).exports;
     },
     createRequire(from) {
       const file = String(from).startsWith('file:') ? fileURLToPath(from) : String(from);
-      return requireOf(Module, placeholderOf(Module, /[\\/]$/.test(file) ? join(file, '[file]') : file), main());
+      return requireOf(Module, placeholderModule(Module, /[\\/]$/.test(file) ? join(file, '[file]') : file), main());
     },
   };
 
-  const methods: Pick<Module, 'require' | 'load' | '_compile'> & ThisType<Module> = {
+  const methods: Pick<ModuleObject, 'require' | 'load' | '_compile'> & ThisType<ModuleObject> = {
     require(specifier) {
       return Module._load(specifier, this, false);
     },

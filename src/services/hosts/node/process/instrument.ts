@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import type * as Acorn from 'acorn';
 import type { AnyNode, Options, Program } from 'acorn';
-import { nodesOf } from '../../../../support/syntax-tree.ts';
+import { walkTree } from '../../../../support/syntax-tree.ts';
 import { JOB_STEPS, STEP_FUNCTION } from './steps.ts';
 
 /** The function that replaces `import()`. jiti's output uses the same name. */
@@ -28,7 +28,7 @@ export interface Edit {
 export function instrument(source: string, isAsync: boolean): string {
   if (!MAY_NEED_CHANGES.test(source)) return source;
   const program = parse(source, { allowReturnOutsideFunction: true, allowAwaitOutsideFunction: isAsync });
-  return applyEdits(source, stepEdits(nodesOf(program)));
+  return applyEdits(source, stepEdits(walkTree(program)));
 }
 
 export function parse(source: string, options: Partial<Options>): Program {

@@ -9,13 +9,13 @@ import type { Node } from '../../../../simulation/node.ts';
 import type { Threads } from '../../../../simulation/operating-system.ts';
 import { describeLimit, limitNamed } from '../../../definition/limits.ts';
 import type {
-  Connection,
   ConnectionHandler,
   OutputStream,
   ProcessExit,
   ProcessOptions,
+  ShutdownCause,
   SimulatedProcess,
-  StopReason,
+  TcpConnection,
 } from '../../../definition/nodes/node-implementation.ts';
 import type { LogWatcher } from '../../../definition/servers/log-watcher.ts';
 import { ANY_IPV6 } from '../../tcp/addresses.ts';
@@ -60,7 +60,7 @@ export class BootedMachine implements Hardware {
   readonly #chassis: Chassis;
   /** Notifications of the TCP stack that wait for a paused or busy program. */
   readonly #inbox: (() => void)[] = [];
-  readonly #stopListeners: ((reason: StopReason) => void)[] = [];
+  readonly #stopListeners: ((reason: ShutdownCause) => void)[] = [];
   readonly #readEffects = effectReader((f, value) => this.host.observe(f, value));
   #failure: Error | undefined = undefined;
   #isInEvent = false;
@@ -131,11 +131,11 @@ export class BootedMachine implements Hardware {
     return kernel.random.bits(this.#randomKey, ++this.#draws);
   }
 
-  listen(port: number, accept: (connection: Connection) => ConnectionHandler): () => void {
+  listen(port: number, accept: (connection: TcpConnection) => ConnectionHandler): () => void {
     return this.tcp.listen({ address: ANY_IPV6, port }, (endpoint) => (endpoint.handler = accept(endpoint)));
   }
 
-  connect(host: string, port: number, handler: ConnectionHandler): Connection {
+  connect(host: string, port: number, handler: ConnectionHandler): TcpConnection {
     return this.tcp.connect(host, port, handler);
   }
 
@@ -185,12 +185,12 @@ export class BootedMachine implements Hardware {
     this.#failure ??= error;
   }
 
-  onStop(listener: (reason: StopReason) => void): void {
+  onStop(listener: (reason: ShutdownCause) => void): void {
     this.#stopListeners.push(listener);
   }
 
   /** Ends this boot. Further calls have no effect. */
-  stop(reason: StopReason): void {
+  stop(reason: ShutdownCause): void {
     // Drain the list, since a listener may register more listeners.
     for (let listener; (listener = this.#stopListeners.shift()) !== undefined;) listener(reason);
   }

@@ -5,7 +5,14 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { PURE_REPLACEMENTS, USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { isModuleFile, isTypeScript } from '../../../support/modules/project.ts';
 import { type Loader, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';
-import { createModuleClass, type Module, type ModuleClass, notFound, placeholderOf, requireOf } from './commonjs.ts';
+import {
+  createModuleClass,
+  type ModuleClass,
+  type ModuleObject,
+  notFound,
+  placeholderModule,
+  requireOf,
+} from './commonjs.ts';
 import { BOUND_GLOBALS, compileModule, MODULE_WORK_MICROS } from './compile.ts';
 import { outside, type ProcessContext } from './context.ts';
 import { EsmLoader, needsJiti } from './esm/esm-loader.ts';
@@ -27,16 +34,16 @@ export class ModuleRegistry {
    * most TypeScript, with all that they import.
    */
   #followsJiti: boolean;
-  readonly #esModules = new Set<Module>();
+  readonly #esModules = new Set<ModuleObject>();
   /** The modules that are loaded by `import`, and so may wait at their top level. */
-  readonly #imported = new Set<Module>();
+  readonly #imported = new Set<ModuleObject>();
   /** The evaluations of imported modules that haven't finished yet. */
-  readonly #evaluations = new Map<Module, Promise<unknown>>();
+  readonly #evaluations = new Map<ModuleObject, Promise<unknown>>();
   /** The files that are being loaded, outermost first. */
   readonly #loading: string[] = [];
   /** The latest error that has ended a load, and the files that were being loaded when it was thrown. */
   #failure: { readonly error: unknown; readonly files: readonly string[] } | undefined = undefined;
-  #main: Module | undefined = undefined;
+  #main: ModuleObject | undefined = undefined;
 
   constructor(process: ProcessContext) {
     this.#process = process;
@@ -89,13 +96,13 @@ export class ModuleRegistry {
   }
 
   /** Whether `module` is among the importers of `file`. If so, awaiting `module` from `file` would deadlock. */
-  #isImportedBy(file: string, module: Module): boolean {
-    for (let importer: Module['parent'] = this.Module._cache[file]; importer; importer = importer.parent)
+  #isImportedBy(file: string, module: ModuleObject): boolean {
+    for (let importer: ModuleObject['parent'] = this.Module._cache[file]; importer; importer = importer.parent)
       if (importer === module) return true;
     return false;
   }
 
-  #namespaceOf(module: Module, importer: string): Exports {
+  #namespaceOf(module: ModuleObject, importer: string): Exports {
     const exports = Object(module.exports) as Exports;
     // TypeScript compiled to CommonJS honours the `__esModule` marker, but Node doesn't.
     const isEsm =
@@ -116,13 +123,13 @@ export class ModuleRegistry {
     const { Module } = this;
     const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
     if (conditions === 'require')
-      return Module._resolveFilename(path, Module._cache[from] ?? placeholderOf(Module, from));
+      return Module._resolveFilename(path, Module._cache[from] ?? placeholderModule(Module, from));
     const file = this.#substitute(path, from, 'import', () => outside(() => resolveModule(path, from, 'import')));
     if (file === undefined) throw notFound(specifier, from, 'ERR_MODULE_NOT_FOUND');
     return file;
   }
 
-  #import(specifier: string, from: string, loader: Loader): Module {
+  #import(specifier: string, from: string, loader: Loader): ModuleObject {
     const { Module } = this;
     const isProvided =
       Object.hasOwn(this.#process.options.sharedModules ?? {}, specifier) || TYPESCRIPT_HOOK.test(specifier);
@@ -131,7 +138,7 @@ export class ModuleRegistry {
     return Object.assign(new Module(file), { exports: Module._load(file, Module._cache[from]) });
   }
 
-  #open(file: string, parent: Module | undefined, loader: Loader): Module {
+  #open(file: string, parent: ModuleObject | undefined, loader: Loader): ModuleObject {
     const known = this.Module._cache[file];
     if (known !== undefined) return known;
     const module = new this.Module(file, parent);
@@ -162,7 +169,7 @@ export class ModuleRegistry {
     }
   }
 
-  #evaluate(module: Module, source: string, file: string): unknown {
+  #evaluate(module: ModuleObject, source: string, file: string): unknown {
     const { globals, options } = this.#process;
     const loader = this.#imported.has(module) ? 'import' : 'require';
     const isProgram = options.entry !== undefined;
@@ -192,7 +199,7 @@ export class ModuleRegistry {
     return result;
   }
 
-  #adopt(module: Module, linked: SourceModule): void {
+  #adopt(module: ModuleObject, linked: SourceModule): void {
     linked.link();
     this.#esModules.add(module);
     module.exports = linked.namespace();
@@ -200,7 +207,7 @@ export class ModuleRegistry {
     if (evaluation !== undefined) this.#track(module, evaluation);
   }
 
-  #track(module: Module, evaluation: Promise<unknown>): void {
+  #track(module: ModuleObject, evaluation: Promise<unknown>): void {
     this.#evaluations.set(
       module,
       evaluation.then(() => this.#evaluations.delete(module)),

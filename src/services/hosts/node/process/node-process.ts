@@ -13,7 +13,7 @@ import { createBuiltin } from '../platform/builtins.ts';
 import { claimNewGlobals, createGlobals } from '../platform/globals.ts';
 import { rejectionError } from '../platform/node-errors.ts';
 import { watchSharedObjects } from '../platform/shared-objects.ts';
-import { applicationFrames, describeError } from './call-stack.ts';
+import { applicationFrames, formatUncaught } from './call-stack.ts';
 import { type Cancellable, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
 import { drain } from './drain.ts';
 import { ModuleRegistry } from './module-registry.ts';
@@ -201,7 +201,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     if (!this.isAlive) return;
     const advice = this.#modules.adviceOnAddOn(error);
     if (error instanceof ServiceError) return this.#fail(advice ?? error.message, error);
-    if (advice !== undefined) return this.#fail(`${advice}\n${describeError(error)}`);
+    if (advice !== undefined) return this.#fail(`${advice}\n${formatUncaught(error)}`);
     const events = this.builtin<EventEmitter>('process');
     try {
       if (promise !== undefined && events.emit('unhandledRejection', error, promise)) return;
@@ -244,7 +244,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
 
   #exit(exit: ProcessExit): void {
     if (!this.isAlive) return;
-    if ('error' in exit) outside(() => this.machine.log('stderr', `${describeError(exit.error)}\n`));
+    if ('error' in exit) outside(() => this.machine.log('stderr', `${formatUncaught(exit.error)}\n`));
     let { code } = exit;
     if (!this.#isExiting) {
       this.#isExiting = true;

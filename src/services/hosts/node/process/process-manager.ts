@@ -3,7 +3,7 @@ import { type Exit, isOrderly, oneLine, OutputTail } from '../../../../history/t
 import { excerptOf } from '../../../../history/text/output.ts';
 import type { OutputStream, ProcessExit, ProcessOptions } from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { describeError } from './call-stack.ts';
+import { formatUncaught } from './call-stack.ts';
 import type { Hardware } from './context.ts';
 
 const RESTART_MICROS = 500_000;
@@ -113,7 +113,7 @@ export class ProcessManager {
     { entry = 'its process' }: ProcessOptions,
     { code, error }: ProcessExit,
   ): ServiceError {
-    const details = error === undefined ? excerptOf(this.#output.text).join('\n') : describeError(error);
+    const details = error === undefined ? excerptOf(this.#output.text).join('\n') : formatUncaught(error);
     const summary = `${host.name}: cannot start ${entry}: it exited with code ${code}.`;
     return new ServiceError(`${summary}\n${details}`.trimEnd(), { cause: error });
   }

@@ -12,7 +12,7 @@ export interface StartRequest {
 
 export const Phase = { requested: 0, started: 1, ended: 2 } as const;
 
-export type ProcessCommand = 'pause' | 'resume' | 'kill' | { readonly stdin: string };
+export type WorkerCommand = 'pause' | 'resume' | 'kill' | { readonly stdin: string };
 
 export type ProcessEvent =
   | { readonly kind: 'stdout' | 'stderr' | 'error'; readonly text: string }

@@ -2,7 +2,7 @@
 // simulation blocks the event loop of its own thread.
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { parentPort } from 'node:worker_threads';
-import { Phase, type ProcessCommand, type ProcessEvent, type StartRequest } from './messages.ts';
+import { Phase, type ProcessEvent, type StartRequest, type WorkerCommand } from './messages.ts';
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
 
@@ -68,7 +68,7 @@ function start({ program, folder, port, phase }: StartRequest): void {
   // Report the exit on `close`, which unlike `exit` fires only after all output has been read.
   child.on('close', (code, signal) => report({ kind: 'exit', exit: code ?? signal! }));
 
-  port.on('message', (command: ProcessCommand) => {
+  port.on('message', (command: WorkerCommand) => {
     // The pid of an exited process may have been reused.
     if (Atomics.load(phase, 0) === Phase.ended) return;
     if (typeof command === 'object') stdin.write(command.stdin);

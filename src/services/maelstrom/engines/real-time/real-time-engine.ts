@@ -6,10 +6,10 @@ import {
   ProgramFailure,
   type ProgramProcess,
   type ProgramSpec,
-  type Step,
+  type StepResult,
 } from '../../../hosts/engine.ts';
 import { SERVICE_PROGRAMS } from '../../../support/programs.ts';
-import { Phase, type ProcessCommand, type ProcessEvent, type StartRequest } from './messages.ts';
+import { Phase, type ProcessEvent, type StartRequest, type WorkerCommand } from './messages.ts';
 
 /** The interval at which a process's output is collected. */
 const POLL_MICROS = 1000;
@@ -48,7 +48,7 @@ class RealTimeProcess implements ProgramProcess {
     this.#folder = folder;
   }
 
-  step({ monotonicMicros }: ClockReadings, input: string): Step {
+  step({ monotonicMicros }: ClockReadings, input: string): StepResult {
     if (this.#port === undefined) {
       this.#start();
       this.#offsetMicros = realMicros() - monotonicMicros;
@@ -90,7 +90,7 @@ class RealTimeProcess implements ProgramProcess {
     this.#awaitEndOf(Phase.requested);
   }
 
-  #send(command: ProcessCommand): void {
+  #send(command: WorkerCommand): void {
     this.#port?.postMessage(command);
   }
 

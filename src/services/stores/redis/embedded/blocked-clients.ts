@@ -1,5 +1,5 @@
 import type { RedisDatabase, RedisDataTypeName } from 'js-redis-server/core';
-import { bytesOf } from './call.ts';
+import { textAsBuffer } from './call.ts';
 import { splitRead } from './streams.ts';
 
 interface BlockingCommand {
@@ -18,7 +18,7 @@ function read(name: string): BlockingCommand['byKey'] {
     const { options, streams } = splitRead(name, args);
     return streams.map(([key, id]) => {
       // `$` is the last entry at the time when the client blocks.
-      const { ms = 0, seq = 0 } = (id === '$' && db.getStream(bytesOf(key))?.lastId) || {};
+      const { ms = 0, seq = 0 } = (id === '$' && db.getStream(textAsBuffer(key))?.lastId) || {};
       return [key, [...options, key, id === '$' ? `${ms}-${seq}` : id]];
     });
   };
@@ -37,7 +37,7 @@ const BLOCKING_COMMANDS: Readonly<Record<string, BlockingCommand>> = {
 };
 
 /** A client's wait for one key, and the command that may serve it. */
-export interface Waiter<Client> {
+export interface KeyWaiter<Client> {
   readonly client: Client;
   readonly name: string;
   readonly args: readonly Buffer[];
@@ -54,7 +54,7 @@ export interface Waiter<Client> {
  * in the order they blocked.
  */
 export class BlockedClients<Client> {
-  readonly #waiters = new Map<Client, readonly Waiter<Client>[]>();
+  readonly #waiters = new Map<Client, readonly KeyWaiter<Client>[]>();
   readonly #changed = new Set<string>();
 
   has(client: Client): boolean {
@@ -71,12 +71,12 @@ export class BlockedClients<Client> {
     const command = BLOCKING_COMMANDS[name];
     if (command === undefined) return false;
     const texts = rawArgs.map((bytes) => bytes.toString('latin1'));
-    const waiters = command.byKey(texts, db).map(([text, args]): Waiter<Client> => {
-      const key = bytesOf(text);
+    const waiters = command.byKey(texts, db).map(([text, args]): KeyWaiter<Client> => {
+      const key = textAsBuffer(text);
       return {
         client,
         name,
-        args: args.map(bytesOf),
+        args: args.map(textAsBuffer),
         id: idOf(db, key),
         hasValue: () => db.getType(key) === command.type,
         canExpire: () => db.getExpiration(key).kind !== 'persistent',
@@ -97,7 +97,7 @@ export class BlockedClients<Client> {
   }
 
   /** The waiters of changed keys, including keys that change during the iteration. */
-  *woken(): Generator<Waiter<Client>> {
+  *woken(): Generator<KeyWaiter<Client>> {
     for (const id of this.#changed) {
       this.#changed.delete(id);
       for (const waiters of this.#waiters.values()) {

@@ -1,7 +1,7 @@
 import type * as Library from 'js-redis-server/core';
 
 /** One execution of a command. Texts have one character for each byte, so that binary data is unchanged. */
-export interface Call {
+export interface CommandCall {
   readonly library: typeof Library;
   readonly context: Library.RedisExecutionContext;
   /** In lower case. */
@@ -23,22 +23,25 @@ export interface Call {
  * Overrides, keyed by command name, that make js-redis-server behave like Redis. A thrown `RedisCommandError` becomes
  * the reply.
  */
-export type Corrections = Readonly<Record<string, (call: Call) => Library.RedisValue | Library.CommandExecutionResult>>;
+export type Corrections = Readonly<
+  Record<string, (call: CommandCall) => Library.RedisValue | Library.CommandExecutionResult>
+>;
 
 /** A hook around each command. The package does not export this type. */
 export type Policy = ReturnType<typeof Library.createAuthPolicy>;
 
 /** For commands that give the same reply for a missing key whatever the other arguments are, even invalid ones. */
 export function ifKeyIsMissing(reply: Library.RedisValue): Corrections[string] {
-  return ({ args: [key = ''], context, proceed }) => (context.db.getType(bytesOf(key)) === null ? reply : proceed());
+  return ({ args: [key = ''], context, proceed }) =>
+    context.db.getType(textAsBuffer(key)) === null ? reply : proceed();
 }
 
-export function bytesOf(text: string): Buffer {
+export function textAsBuffer(text: string): Buffer {
   return Buffer.from(text, 'latin1');
 }
 
 export function bulk(text: string): Library.RedisValue {
-  return { kind: 'bulk-string', value: bytesOf(text) };
+  return { kind: 'bulk-string', value: textAsBuffer(text) };
 }
 
 export function array(items: readonly Library.RedisValue[]): Library.RedisValue {

@@ -1,24 +1,24 @@
 // Corrections of commands on strings, lists, sets and sorted sets.
 import type { CommandExecutionResult, RedisValue } from 'js-redis-server/core';
-import { bytesOf, type Call, type Corrections, ifKeyIsMissing, integer, textOf } from './call.ts';
+import { type CommandCall, type Corrections, ifKeyIsMissing, integer, textAsBuffer, textOf } from './call.ts';
 
 /** A stored result replaces its destination, whatever type and time to live that had. */
-function store({ name, args: [destination = '', ...rest], context: { db }, run }: Call): RedisValue {
+function store({ name, args: [destination = '', ...rest], context: { db }, run }: CommandCall): RedisValue {
   // The destination can also be a source, so the result is computed elsewhere.
   const scratch = '\0result';
   const size = run(name, scratch, ...rest);
-  const value = db.get(bytesOf(scratch));
-  db.delete(bytesOf(scratch));
-  if (value === null) db.delete(bytesOf(destination));
-  else db.set(bytesOf(destination), value);
+  const value = db.get(textAsBuffer(scratch));
+  db.delete(textAsBuffer(scratch));
+  if (value === null) db.delete(textAsBuffer(destination));
+  else db.set(textAsBuffer(destination), value);
   return size;
 }
 
 /** A list that is rotated never becomes empty, so it keeps its time to live. */
-function move({ args: [source = '', destination], context: { db }, proceed }: Call): CommandExecutionResult {
-  const expiration = db.getExpiration(bytesOf(source));
+function move({ args: [source = '', destination], context: { db }, proceed }: CommandCall): CommandExecutionResult {
+  const expiration = db.getExpiration(textAsBuffer(source));
   const result = proceed();
-  if (source === destination && expiration.kind === 'expires') db.expire(bytesOf(source), expiration.expiresAt);
+  if (source === destination && expiration.kind === 'expires') db.expire(textAsBuffer(source), expiration.expiresAt);
   return result;
 }
 
@@ -27,19 +27,23 @@ function smove({
   args: [source = '', destination, member = ''],
   run,
   proceed,
-}: Call): RedisValue | CommandExecutionResult {
+}: CommandCall): RedisValue | CommandExecutionResult {
   return source === destination ? run('sismember', source, member) : proceed();
 }
 
 /** Redis clamps an end offset that is before the start of the string to the first byte. */
-function getRange({ name, args: [key = '', start = '', end = ''], run }: Call): RedisValue {
+function getRange({ name, args: [key = '', start = '', end = ''], run }: CommandCall): RedisValue {
   const part = run(name, key, start, end);
   const isEmpty = Number(start) < 0 && Number(start) > Number(end);
   return !isEmpty && Number(end) < -Number(textOf(run('strlen', key))) ? run(name, key, start, '0') : part;
 }
 
 /** Setting a bit to its current value must not trigger WATCH. */
-function setbit({ args: [key = '', offset = '', bit], run, proceed }: Call): RedisValue | CommandExecutionResult {
+function setbit({
+  args: [key = '', offset = '', bit],
+  run,
+  proceed,
+}: CommandCall): RedisValue | CommandExecutionResult {
   const old = run('getbit', key, offset);
   return textOf(old) === bit && Number(offset) < 8 * Number(textOf(run('strlen', key))) ? old : proceed();
 }

@@ -4,7 +4,7 @@ import type { Machine } from '../../../definition/nodes/node-implementation.ts';
 import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
 import type { DemotableSession, Peer } from '../../../hosts/tcp/session.ts';
 import { READ_ONLY_TEXT } from '../demotion.ts';
-import type { StartOptions } from '../engine.ts';
+import type { RedisStartOptions } from '../engine.ts';
 import { BlockedClients } from './blocked-clients.ts';
 import type { Policy } from './call.ts';
 import { ChangedKeys, restoreRecords } from './changed-keys.ts';
@@ -68,7 +68,7 @@ export class EventLoop {
   #lastTurn: Promise<void> = Promise.resolve();
   #isSweepScheduled = false;
 
-  constructor(library: typeof Library, machine: Machine, { password, records, onRecord }: StartOptions) {
+  constructor(library: typeof Library, machine: Machine, { password, records, onRecord }: RedisStartOptions) {
     this.#library = library;
     this.#machine = machine;
     this.#state = new library.RedisServerState({

@@ -1,5 +1,5 @@
 import type * as Library from 'js-redis-server/core';
-import { bytesOf, type Call, type Corrections, type Policy } from './call.ts';
+import { type CommandCall, type Corrections, type Policy, textAsBuffer } from './call.ts';
 import { DATA_CORRECTIONS } from './data.ts';
 import { FLOAT_CORRECTIONS } from './floats.ts';
 import { SCAN_CORRECTIONS } from './scans.ts';
@@ -50,7 +50,7 @@ const ARITY = new Map(
   ),
 );
 
-interface ExecutorOptions extends Pick<Call, 'refuse'> {
+interface ExecutorOptions extends Pick<CommandCall, 'refuse'> {
   readonly policies: readonly Policy[];
   readonly now: () => number;
 }
@@ -77,7 +77,7 @@ export function correctedExecutor(
     name: string,
     args: readonly Buffer[],
   ): Library.CommandExecutionResult {
-    const proceed: Call['proceed'] = (texts) => execute(context, name, texts?.map(bytesOf) ?? args);
+    const proceed: CommandCall['proceed'] = (texts) => execute(context, name, texts?.map(textAsBuffer) ?? args);
     const correct = CORRECTIONS[name];
     if (correct === undefined) return proceed();
     const result = correct({
@@ -89,7 +89,7 @@ export function correctedExecutor(
       nowMillis: now(),
       args: args.map((bytes) => bytes.toString('latin1')),
       run(other, ...texts) {
-        const reply = execute(context, other, texts.map(bytesOf));
+        const reply = execute(context, other, texts.map(textAsBuffer));
         if (reply instanceof library.RedisResult) return reply.value;
         throw new Error(`${other} did not complete at once`);
       },
@@ -109,7 +109,7 @@ export function correctedExecutor(
       definition: { ...definition, execute: (_, context) => executeCorrected(context, name, rawArgs) },
       args: undefined,
       flags: definition.flags,
-      rawCommand: bytesOf(name),
+      rawCommand: textAsBuffer(name),
       rawArgs,
       get keys() {
         try {

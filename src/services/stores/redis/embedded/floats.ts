@@ -1,5 +1,5 @@
 // Redis adds floats as `long double`, which has 64 significant bits on x86-64, and prints 17 decimals. So 0.1 + 0.2 is 0.3.
-import { bulk, bytesOf, type Call, type Corrections, textOf } from './call.ts';
+import { bulk, type CommandCall, type Corrections, textAsBuffer, textOf } from './call.ts';
 
 const SIGNIFICANT_BITS = 64;
 const DECIMALS = 17;
@@ -39,7 +39,7 @@ function format(value: bigint): string {
 
 /** Passes the sum to `store`. Without two valid numbers, js-redis-server reports the error. */
 function increment(
-  call: Call,
+  call: CommandCall,
   current: string | undefined,
   store: (sum: Buffer) => void,
 ): ReturnType<Corrections[string]> {
@@ -47,7 +47,7 @@ function increment(
   const right = parse(call.args.at(-1)!);
   if (left === undefined || right === undefined) return call.proceed();
   const sum = format(toLongDouble(left + right));
-  store(bytesOf(sum));
+  store(textAsBuffer(sum));
   return bulk(sum);
 }
 
@@ -55,14 +55,14 @@ export const FLOAT_CORRECTIONS: Corrections = {
   incrbyfloat(call) {
     const [key = ''] = call.args;
     return increment(call, textOf(call.run('get', key)), (sum) =>
-      call.context.db.setString(bytesOf(key), sum, { keepTtl: true }),
+      call.context.db.setString(textAsBuffer(key), sum, { keepTtl: true }),
     );
   },
   hincrbyfloat(call) {
     const [key = '', field = ''] = call.args;
     return increment(call, textOf(call.run('hget', key, field)), (sum) =>
-      call.context.db.updateHash(bytesOf(key), (hash) =>
-        hash.setField(bytesOf(field), sum, { forceDirty: true, keepTtl: true }),
+      call.context.db.updateHash(textAsBuffer(key), (hash) =>
+        hash.setField(textAsBuffer(field), sum, { forceDirty: true, keepTtl: true }),
       ),
     );
   },

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { LuaReplyValue } from 'js-redis-server/core';
 import type { Machine } from '../../../definition/nodes/node-implementation.ts';
-import { bytesOf } from './call.ts';
+import { textAsBuffer } from './call.ts';
 import { refuseFeature } from './event-loop.ts';
 import { REFUSAL, withLongIntegers } from './lua-integers.ts';
 
@@ -82,7 +82,7 @@ export async function preloadLua(lua: LuaPackage): Promise<(machine: Machine) =>
 
   function evalWithArgs(script: Buffer, keys: Buffer[], args: Buffer[]): LuaReplyValue {
     if (script.toString('latin1', 0, 2) === '#!') refuseFeature(current.machine, 'a script that begins with "#!"');
-    const corrected = bytesOf(withLongIntegers(script.toString('latin1')));
+    const corrected = textAsBuffer(withLongIntegers(script.toString('latin1')));
     const reply = engine.evalWithArgs(Buffer.concat([PROLOGUE, corrected, EPILOGUE]), keys, args);
     if (reply === null || typeof reply !== 'object' || !('meta' in reply) || reply.meta === undefined) return reply;
     for (const [feature, pattern] of Object.entries(LIMITS))

@@ -2,7 +2,7 @@
 // others. This version orders elements by hash, and uses the lowest unvisited hash as the cursor.
 import type { RedisValue } from 'js-redis-server/core';
 import { hashText } from '../../../../simulation/hash.ts';
-import { array, bulk, type Call, type Corrections, itemsOf, textOf } from './call.ts';
+import { array, bulk, type CommandCall, type Corrections, itemsOf, textOf } from './call.ts';
 
 const DEFAULT_COUNT = 10;
 const MAX_COMPACT_BYTES = 64;
@@ -16,7 +16,7 @@ const IS_COMPACT: Readonly<Record<string, (texts: readonly string[]) => boolean>
   zscan: (texts) => texts.length <= 2 * 128 && areShort(texts),
 };
 
-function scan({ name, args, run }: Call): RedisValue {
+function scan({ name, args, run }: CommandCall): RedisValue {
   // Run the original command only to validate the arguments.
   run(name, ...args);
   const key = name === 'scan' ? [] : args.slice(0, 1);

@@ -3,13 +3,13 @@ import type { RedisStreamData, RedisValue } from 'js-redis-server/core';
 import {
   array,
   bulk,
-  bytesOf,
-  type Call,
+  type CommandCall,
   type Corrections,
   ifKeyIsMissing,
   indexOfKeyword,
   integer,
   itemsOf,
+  textAsBuffer,
   textOf,
 } from './call.ts';
 
@@ -21,12 +21,12 @@ const DEFAULT_CLAIM_COUNT = 100;
 type Group = RedisStreamData['groups'] extends Map<string, infer Value> ? Value : never;
 
 function hexOf(text: string): string {
-  return bytesOf(text).toString('hex');
+  return textAsBuffer(text).toString('hex');
 }
 
 /** Returns the stored consumer group (not a copy), or undefined if the key or the group is missing. */
-function groupOf({ context: { db } }: Call, key: string, name: string): Group | undefined {
-  return db.updateStream(bytesOf(key), ({ value }) => value.groups.get(hexOf(name)));
+function groupOf({ context: { db } }: CommandCall, key: string, name: string): Group | undefined {
+  return db.updateStream(textAsBuffer(key), ({ value }) => value.groups.get(hexOf(name)));
 }
 
 /** The parts of XREAD and XREADGROUP: the words up to STREAMS, and each key with its id. */
@@ -44,7 +44,7 @@ function withoutNegativeCount(name: string, args: readonly string[]): readonly s
 }
 
 /** Reads the options of trimming that begin at `args[start]`. Returns the position after them, and how to apply them. */
-function parseTrim({ args, run }: Call, start: number): { end: number; trim: () => RedisValue } {
+function parseTrim({ args, run }: CommandCall, start: number): { end: number; trim: () => RedisValue } {
   const [key = ''] = args;
   const [strategy = '', operator = ''] = args.slice(start);
   const thresholdAt = start + (operator === '~' || operator === '=' ? 2 : 1);
@@ -64,10 +64,10 @@ function parseTrim({ args, run }: Call, start: number): { end: number; trim: () 
   return { end, trim };
 }
 
-function range({ library, name, args, context, run }: Call): RedisValue {
+function range({ library, name, args, context, run }: CommandCall): RedisValue {
   if (!args.slice(1, 3).every((id) => /^([-+]|\(?\d+(-\d+)?)$/.test(id))) throw new library.InvalidStreamIdError();
   const entries = run(name, ...args);
-  return Number(args[4]) <= 0 && context.db.getType(bytesOf(args[0]!)) !== null ? { kind: 'null-array' } : entries;
+  return Number(args[4]) <= 0 && context.db.getType(textAsBuffer(args[0]!)) !== null ? { kind: 'null-array' } : entries;
 }
 
 export const STREAM_CORRECTIONS: Corrections = {
@@ -114,7 +114,7 @@ export const STREAM_CORRECTIONS: Corrections = {
 
   xgroup({ library, name, args, context, run }) {
     const [subcommand = '', key] = args;
-    if (key !== undefined && subcommand.toLowerCase() !== 'create' && context.db.getType(bytesOf(key)) === null)
+    if (key !== undefined && subcommand.toLowerCase() !== 'create' && context.db.getType(textAsBuffer(key)) === null)
       throw new library.RedisCommandError('XGROUP requires the key to exist');
     return run(name, ...args);
   },

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildGraph, EdgeList, findComponents, type Graph } from '../../../../../src/checkers/core/graph/graph.ts';
 import { IncrementalOrder } from '../../../../../src/checkers/core/graph/incremental-order.ts';
-import { PathFinder, sourceOf } from '../../../../../src/checkers/core/graph/path.ts';
+import { edgeSource, PathFinder } from '../../../../../src/checkers/core/graph/path.ts';
 
 const NODES = 7;
 const UNLIMITED = { stepsLeft: Infinity };
@@ -65,7 +65,7 @@ describe('paths', () => {
         const path = new PathFinder(graph).find(from, to, mask, UNLIMITED);
         expect(path?.length ?? Infinity).toBe(distances(list, mask)[from]![to]);
         path?.forEach((e, i) => {
-          expect(sourceOf(graph, e)).toBe(i === 0 ? from : graph.targets[path[i - 1]!]);
+          expect(edgeSource(graph, e)).toBe(i === 0 ? from : graph.targets[path[i - 1]!]);
           expect(graph.labels[e]! & mask).not.toBe(0);
         });
         if (path !== undefined) expect(graph.targets[path.at(-1)!]).toBe(to);

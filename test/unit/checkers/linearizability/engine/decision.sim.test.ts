@@ -3,7 +3,7 @@ import { generate, registers, type Workload } from '../../../../../bench/lineari
 import { registerCases, textCases } from '../../../../../bench/linearizability/timeout-cases.ts';
 import { checkLinearizabilityOfColumns } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import { Decision } from '../../../../../src/checkers/linearizability/engine/decision.ts';
-import { Search } from '../../../../../src/checkers/linearizability/engine/search.ts';
+import { LinearizationSearch } from '../../../../../src/checkers/linearizability/engine/search.ts';
 import { problemOf } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
 import { subhistoryOfHistory } from '../../../../helpers/linearizability/subhistory-of-history.ts';
 
@@ -50,7 +50,7 @@ test('an order that needs most crashed calls is found, although the exact search
   const problem = problemOf(subhistoryOfHistory(columns, 'cas-register'));
   const decision = new Decision(problem);
   expect(decision.decide(STEPS, Infinity)).toBe('linearizable');
-  expect(new Search(problem).decide(decision.steps, Infinity)).toBe('searching');
+  expect(new LinearizationSearch(problem).decide(decision.steps, Infinity)).toBe('searching');
   const order = decision.order();
   let [state, latestInvocation] = [problem.model.initial, -1];
   const misplaced = order.filter((row) => {

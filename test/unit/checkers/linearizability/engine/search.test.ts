@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { generate, registers } from '../../../../../bench/linearizability/histories.ts';
 import { checkLinearizability } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { Search } from '../../../../../src/checkers/linearizability/engine/search.ts';
+import { LinearizationSearch } from '../../../../../src/checkers/linearizability/engine/search.ts';
 import { timelineOf } from '../../../../../src/checkers/linearizability/engine/timeline.ts';
 import { problemOf, type Subhistory } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
 import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
@@ -42,7 +42,7 @@ test.each([3, 4])('a breadth-first search that drops old entries still reconstru
   const subhistory = subhistoryOfHistory(columns, 'cas-register');
   const { model, calls } = subhistory;
   const problem = problemOf(subhistory);
-  const search = new Search(problem, timelineOf(problem));
+  const search = new LinearizationSearch(problem, timelineOf(problem));
   expect(search.run('wide', Infinity, Infinity)).toBe('linearizable');
   const order = search.order();
   expect(order).toHaveLength(calls.length);
@@ -62,7 +62,7 @@ function draftFrom(name: SpecName, ...lines: readonly string[]): Subhistory {
 
 function decide(subhistory: Subhistory): string {
   const problem = problemOf(subhistory);
-  return new Search(problem, timelineOf(problem)).run('deep', Infinity, Infinity);
+  return new LinearizationSearch(problem, timelineOf(problem)).run('deep', Infinity, Infinity);
 }
 
 test('a crashed call that enabled a read is needed, even if later calls do not observe it', () => {

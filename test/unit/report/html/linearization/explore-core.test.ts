@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Core, CoreOperation } from '../../../../../src/checkers/linearizability/certificate.ts';
-import { register } from '../../../../../src/checkers/linearizability/specs/register.ts';
+import { registerSpec } from '../../../../../src/checkers/linearizability/specs/register.ts';
 import { exploreCore } from '../../../../../src/report/html/linearization/linearization.ts';
 
 function write(index: number, value: number, call: number, ret: number | undefined): CoreOperation {
@@ -18,7 +18,7 @@ const coreOf = (...operations: readonly CoreOperation[]): Core => ({
 });
 
 describe('a read of a value that was overwritten before it began', () => {
-  const explored = exploreCore(coreOf(write(0, 1, 0, 1), write(1, 2, 2, 3), read(2, 1, 4, 5)), register);
+  const explored = exploreCore(coreOf(write(0, 1, 0, 1), write(1, 2, 2, 3), read(2, 1, 4, 5)), registerSpec);
 
   test('both writes can be ordered, the read cannot follow', () => {
     expect(explored?.orders[0]).toEqual({
@@ -45,12 +45,12 @@ describe('a read of a value that was overwritten before it began', () => {
 });
 
 test('a write of unknown outcome may have taken effect or not', () => {
-  const explored = exploreCore(coreOf(write(0, 1, 0, 1), write(1, 2, 2, undefined), write(2, 3, 3, 4)), register);
+  const explored = exploreCore(coreOf(write(0, 1, 0, 1), write(1, 2, 2, undefined), write(2, 3, 3, 4)), registerSpec);
   expect(explored?.prefixes.map(({ states }) => states)).toEqual([[1], [3, 2]]);
 });
 
 test('concurrent writes leave either value', () => {
-  const explored = exploreCore(coreOf(write(0, 1, 0, 2), write(1, 2, 1, 3)), register);
+  const explored = exploreCore(coreOf(write(0, 1, 0, 2), write(1, 2, 1, 3)), registerSpec);
   for (const { states } of explored?.prefixes ?? []) expect(new Set(states)).toEqual(new Set([1, 2]));
   expect(explored?.prefixes).toHaveLength(2);
 });
@@ -59,13 +59,13 @@ test('optional operations do not block others', () => {
   const skippable = { ...write(0, 1, 0, 1), skippable: true };
   const explored = exploreCore(
     { begin: 1, configurations: [{ state: 7, done: [] }], operations: [skippable, read(1, 7, 2, 3)] },
-    register,
+    registerSpec,
   );
   expect(explored?.prefixes.at(-1)).toEqual({ operation: 1, states: [7] });
 });
 
 test("a core too large to explore falls back to the checker's message", () => {
   const many = Array.from({ length: 13 }, (_, i) => write(i, i, i, 100));
-  expect(exploreCore(coreOf(...many), register)).toBeUndefined();
-  expect(exploreCore(coreOf(), register)).toBeUndefined();
+  expect(exploreCore(coreOf(...many), registerSpec)).toBeUndefined();
+  expect(exploreCore(coreOf(), registerSpec)).toBeUndefined();
 });

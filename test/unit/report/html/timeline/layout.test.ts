@@ -4,14 +4,14 @@ import {
   packRows,
   panelsOf,
   positionIn,
+  type ShownWindow,
   ticksOf,
-  type Window,
   windowsAround,
 } from '../../../../../src/report/html/timeline/layout.ts';
 
 const MILLI = 1_000_000;
 
-function stretch(fromMillis: number, toMillis: number): Window {
+function stretch(fromMillis: number, toMillis: number): ShownWindow {
   return { fromNanos: fromMillis * MILLI, toNanos: toMillis * MILLI };
 }
 

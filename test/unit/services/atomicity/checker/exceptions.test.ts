@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { EXCEPTIONS } from '../../../../../src/services/atomicity/checker/exceptions.ts';
-import { candidatesOf, keyOf } from '../../../../../src/services/atomicity/checker/orders.ts';
+import { candidatesOf, orderKey } from '../../../../../src/services/atomicity/checker/orders.ts';
 import type { RowChange, Trial, TrialCall } from '../../../../../src/services/atomicity/checker/trial.ts';
 import {
   checkTrials,
@@ -221,7 +221,8 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
 function check(runs: readonly Trial[], trial: Trial) {
   const others = candidatesOf(trial)
     .filter(
-      ({ order }) => order.actors.length > 0 && runs.every(({ experiment }) => keyOf(experiment) !== keyOf(order)),
+      ({ order }) =>
+        order.actors.length > 0 && runs.every(({ experiment }) => orderKey(experiment) !== orderKey(order)),
     )
     .map(({ order }) => ({ ...scripted(order.actors, [], [row('unrelated')]), experiment: order }));
   const trials = [...runs, ...others, trial].flatMap((one) => [{ ...one }, { ...one }, { ...one }]);

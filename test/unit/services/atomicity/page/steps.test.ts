@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { shortText } from '../../../../../src/report/html/case/short-sql.ts';
 import type { Finding } from '../../../../../src/services/atomicity/checker/findings.ts';
 import type { TrialCall } from '../../../../../src/services/atomicity/checker/trial.ts';
-import { stepsOf } from '../../../../../src/services/atomicity/page/steps.ts';
+import { callRowsOf } from '../../../../../src/services/atomicity/page/steps.ts';
 
 function call(actor: number, kind: TrialCall['kind'], table = '', transaction?: number): TrialCall {
   const text = `${actor} ${kind} ${table}`.trim();
@@ -30,7 +30,7 @@ test('a long trial shows only the calls that lead to its difference, with their 
     ...[call(0, 'write', 'orders'), call(0, 'read', 'orders')],
   ];
   const finding = { trial: { calls, reads: ['orders'] }, differences: [{ table: 'orders' }], diagnosis: { calls: [] } };
-  const steps = stepsOf(finding as unknown as Finding);
+  const steps = callRowsOf(finding as unknown as Finding);
   expect(steps.flatMap((step) => step.calls)).toEqual(calls);
   expect(steps.map((step) => (step.isRelevant ? step.calls[0]!.text : step.calls.length))).toEqual([
     20,

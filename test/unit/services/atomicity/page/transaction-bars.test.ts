@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { barsOf, type Step } from '../../../../../src/services/atomicity/page/steps.ts';
+import { barsOf, type CallRow } from '../../../../../src/services/atomicity/page/steps.ts';
 import { statement } from '../../../../helpers/made-up-trials.ts';
 
 /** One step for each pair of an actor and a transaction. */
-function steps(...owners: readonly (readonly [actor: number, transaction: number])[]): readonly Step[] {
+function steps(...owners: readonly (readonly [actor: number, transaction: number])[]): readonly CallRow[] {
   return owners.map(([actor, transaction]) => ({
     actor,
     calls: [statement(actor, 'SELECT 1', { transaction })],

@@ -6,7 +6,11 @@ import {
   STALL_MILLIS,
   STEP_MILLIS,
 } from '../../../../../src/services/atomicity/experiments/timing.ts';
-import type { ActiveActor, ActiveCall, Origin } from '../../../../../src/services/atomicity/scheduler/active-actor.ts';
+import type {
+  ActiveActor,
+  ActiveCall,
+  ActorOrigin,
+} from '../../../../../src/services/atomicity/scheduler/active-actor.ts';
 import type { Scheduler } from '../../../../../src/services/atomicity/scheduler/scheduler.ts';
 import {
   lockWaitOf,
@@ -22,7 +26,7 @@ const IDLE: Toy = { operations: { idle() {} } };
 
 /** The circumstances of a quiet actor. By default, it is the only request of a simulated trial, and has no reply yet. */
 interface Situation {
-  readonly origin?: Origin;
+  readonly origin?: ActorOrigin;
   readonly outcome?: Reply['outcome'];
   /** An unanswered call. */
   readonly call?: { readonly to: 'db' | 'provider'; readonly fate?: 'blocked' };
@@ -108,7 +112,14 @@ describe('waitForActivity', () => {
 
   // The times are virtual. An effect is noticed at the end of a slice, and each slice about doubles the wait.
   test.for<
-    [name: string, (context: ToyContext) => unknown, afterMillis: number, Origin, hasSign: boolean, range: number[]]
+    [
+      name: string,
+      (context: ToyContext) => unknown,
+      afterMillis: number,
+      ActorOrigin,
+      hasSign: boolean,
+      range: number[],
+    ]
   >([
     ['ends with a call', call, 1_000, 'request', true, [1_000, 1_000]],
     ['ends soon after an effect', effect, 100, 'queue', true, [100, 200 + STEP_MILLIS]],

@@ -3,7 +3,7 @@ import { shareData } from '../../../../../src/services/atomicity/experiments/con
 import { httpProtocol } from '../../../../../src/services/definition/calls/http-protocol.ts';
 import type { HeldCall, HeldMessage } from '../../../../../src/services/definition/calls/interceptor.ts';
 import { postgresProtocol } from '../../../../../src/services/stores/postgres/protocol.ts';
-import { patternOf } from '../../../../../src/services/stores/redis/command.ts';
+import { keyPatternOf } from '../../../../../src/services/stores/redis/command.ts';
 import { redisProtocol } from '../../../../../src/services/stores/redis/protocol.ts';
 import { expectSameInPieces, RecordedCalls, replay, type Traffic } from '../../../../helpers/recorded-calls.ts';
 
@@ -222,5 +222,5 @@ describe('Redis', () => {
     ['sess:xKqPbnRTwzLm', 'sess:*'],
     ['job:abcdefab-1234-4abc-8abc-0123456789ab', 'job:*'],
     ['user:ann@example.com', 'user:*'],
-  ])('the key %s belongs to %s', (key, pattern) => expect(patternOf(key)).toBe(pattern));
+  ])('the key %s belongs to %s', (key, pattern) => expect(keyPatternOf(key)).toBe(pattern));
 });

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { expect, test } from 'vitest';
-import { outcomeOf, Refused } from '../../../../../src/services/definition/clients/client-errors.ts';
+import { outcomeOfError, Refused } from '../../../../../src/services/definition/clients/client-errors.ts';
 
 /** An error with the class name, message and fields that were observed from a library. */
 function errorOf(className: string, message: string, fields: object = {}): Error {
@@ -110,12 +110,12 @@ test.each([
     new Error('step failed: Transaction error: cannot commit - no transaction is active'),
   ],
 ])('%s: %s', (outcome, _what, error) => {
-  expect(outcomeOf(error)).toBe(outcome);
+  expect(outcomeOfError(error)).toBe(outcome);
 });
 
 test('a refused connection is definite', async () => {
   const error = await new Promise((resolve) => connect(1, '127.0.0.1').on('error', resolve));
-  expect(outcomeOf(error)).toBe('fail');
+  expect(outcomeOfError(error)).toBe('fail');
 });
 
 test('a refused connection is not definite if fetch followed a redirect to it', async () => {
@@ -129,5 +129,5 @@ test('a refused connection is not definite if fetch followed a redirect to it', 
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const error: unknown = await fetch(url, { method: 'POST' }).catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ cause: { syscall: 'connect' } });
-  expect([posts, outcomeOf(error)]).toEqual([1, 'info']);
+  expect([posts, outcomeOfError(error)]).toEqual([1, 'info']);
 });

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { recorder, Refused } from '../../../../../src/api/index.ts';
 import { checkLinearizability } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { register } from '../../../../../src/checkers/linearizability/specs/register.ts';
+import { registerSpec } from '../../../../../src/checkers/linearizability/specs/register.ts';
 
 const refuse = (): Promise<never> => Promise.reject(new Refused('no'));
 const lose = (): Promise<never> => Promise.reject(new Error('socket hang up'));
@@ -64,7 +64,7 @@ test('a read without resultOf is recorded with its response, so a value from now
   await client.record({ f: 'write', value: 1, perform: async () => 'OK' });
   await client.record({ f: 'read', value: null, isRead: true, perform: async () => 42 });
   expect(record.operations.map(({ value }) => value)).toEqual([1, 1, null, 42]);
-  expect(checkLinearizability(record.history(), { spec: register }).verdict).toBe('violated');
+  expect(checkLinearizability(record.history(), { spec: registerSpec }).verdict).toBe('violated');
 });
 
 test('an error whose cause is null is recorded', async () => {
@@ -80,5 +80,5 @@ test('the history works with any checker', async () => {
   const writer = record.client();
   await writer.record({ f: 'write', value: 1, perform: async () => undefined });
   await record.client().record({ f: 'read', value: null, perform: async () => null, resultOf: (value) => value });
-  expect(checkLinearizability(record.history(), { spec: register }).verdict).toBe('violated');
+  expect(checkLinearizability(record.history(), { spec: registerSpec }).verdict).toBe('violated');
 });

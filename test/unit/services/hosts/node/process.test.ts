@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Cluster } from '../../../../../src/services/simulated/cluster.ts';
+import { SimulatedCluster } from '../../../../../src/services/simulated/cluster.ts';
 import { Simulation } from '../../../../../src/simulation/simulation.ts';
 import { during, on, outputOf, runHosts, runPrograms } from '../../../../helpers/service-run.ts';
 
@@ -129,7 +129,7 @@ describe('the life of a simulated process', () => {
 
   it('cannot run inside a promise job', async () => {
     await Promise.resolve();
-    expect(() => new Cluster(new Simulation(1)).run(() => undefined)).toThrow('inside a promise job');
+    expect(() => new SimulatedCluster(new Simulation(1)).run(() => undefined)).toThrow('inside a promise job');
   });
 });
 

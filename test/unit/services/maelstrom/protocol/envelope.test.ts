@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { bodyOf, parseLine, ProtocolError } from '../../../../../src/services/maelstrom/protocol/envelope.ts';
+import { bodyOf, parseOutputLine, ProtocolError } from '../../../../../src/services/maelstrom/protocol/envelope.ts';
 
-const parse = (line: string) => parseLine(line, (id) => ['n0', 'n1', 'c1'].includes(id));
+const parse = (line: string) => parseOutputLine(line, (id) => ['n0', 'n1', 'c1'].includes(id));
 
 test('a message keeps its text, so that numbers arrive unchanged', () => {
   const line = '{"dest": "n1", "src": "n0", "body": {"type": "tick", "nanos": 1700000000000000001, "rate": 1.0}}';

@@ -4,7 +4,7 @@ import { constants } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { types } from 'node:util';
 import { runningProcess } from '../../process/context.ts';
-import { checkSignal, checkType, integerOf, invalidType, invalidValue } from '../node-errors.ts';
+import { checkSignal, checkType, integerOf, invalidArgumentValue, invalidType } from '../node-errors.ts';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = constants;
 const MAX_INT32 = 2 ** 31 - 1;
@@ -23,7 +23,7 @@ export function optionsOf(given: unknown): Options {
   const options = (typeof given === 'string' ? { encoding: given } : given) as Options;
   const { encoding } = options;
   if (encoding && encoding !== 'buffer' && !Buffer.isEncoding(encoding))
-    throw invalidValue('encoding', encoding, 'is invalid encoding');
+    throw invalidArgumentValue('encoding', encoding, 'is invalid encoding');
   checkSignal(options.signal);
   return options;
 }
@@ -47,7 +47,8 @@ export function pathOf(given: unknown, name = 'path'): string {
     path = bufferOf(given).toString();
   } else if (typeof given === 'object' && given !== null && 'href' in given) path = fileURLToPath(given as URL);
   if (typeof path !== 'string') throw invalidType(name, 'string or an instance of Buffer or URL', given);
-  if (path.includes('\0')) throw invalidValue(name, path, 'must be a string, Uint8Array, or URL without null bytes');
+  if (path.includes('\0'))
+    throw invalidArgumentValue(name, path, 'must be a string, Uint8Array, or URL without null bytes');
   return path;
 }
 
@@ -58,7 +59,7 @@ export function descriptorOf(given: unknown): number {
 export function flagsOf(given: unknown): number {
   const flags = given ?? 'r';
   if (typeof flags === 'number') return integerOf('flags', flags, -MAX_INT32 - 1, MAX_INT32);
-  if (typeof flags !== 'string' || !FLAGS.test(flags)) throw invalidValue('flags', flags);
+  if (typeof flags !== 'string' || !FLAGS.test(flags)) throw invalidArgumentValue('flags', flags);
   const flagIf = (letter: string, flag: number): number => (flags.includes(letter) ? flag : 0);
   const access = flagIf('+', O_RDWR) || (flags.includes('r') ? 0 : O_WRONLY);
   return (
@@ -73,12 +74,12 @@ export function flagsOf(given: unknown): number {
 export function modeOf(given: unknown): number {
   if (typeof given !== 'string') return integerOf('mode', given, 0, MAX_UINT32);
   if (!/^[0-7]+$/.test(given))
-    throw invalidValue('mode', given, 'must be a 32-bit unsigned integer or an octal string');
+    throw invalidArgumentValue('mode', given, 'must be a 32-bit unsigned integer or an octal string');
   return modeOf(Number.parseInt(given, 8));
 }
 
 /** Converts a `utimes` argument (seconds or a Date) to microseconds. */
-export function microsOf(time: unknown): number {
+export function fileTimeMicros(time: unknown): number {
   if (types.isDate(time)) return 1000 * time.getTime();
   if ((typeof time !== 'string' && typeof time !== 'number') || !Number.isFinite(Number(time)))
     throw invalidType('time', 'Date or Time in seconds', time);
@@ -96,18 +97,21 @@ export function buffersOf(views: unknown): Buffer[] {
   return views.map((view) => bufferOf(view));
 }
 
-export function bytesOf(data: unknown, encoding: unknown): Buffer {
+export function dataAsBuffer(data: unknown, encoding: unknown): Buffer {
   if (typeof data !== 'string') return bufferOf(data, 'data');
   return Buffer.from(data, typeof encoding === 'string' && Buffer.isEncoding(encoding) ? encoding : 'utf8');
 }
 
 /** Parses a file position argument. Returns undefined to mean the current position. */
-export function positionOf(given: unknown): number | undefined {
+export function filePositionOf(given: unknown): number | undefined {
   return Number.isSafeInteger(given) && Number(given) >= 0 ? Number(given) : undefined;
 }
 
 /** Parses the remaining arguments of `read` or `write` into a buffer range and a file position. */
-export function rangeOf(view: unknown, [first, second, third]: readonly unknown[]): [part: Buffer, position: unknown] {
+export function bufferRangeOf(
+  view: unknown,
+  [first, second, third]: readonly unknown[],
+): [part: Buffer, position: unknown] {
   const buffer = bufferOf(view);
   const isObject = typeof first === 'object' && first !== null;
   const { offset, length, position } = isObject

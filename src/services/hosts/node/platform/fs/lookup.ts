@@ -1,7 +1,7 @@
 // The resolution of paths, as in path_resolution(7).
 import { isAbsolute, resolve, sep } from 'node:path';
 import { Directory, type Inode, SymbolicLink } from '../../../files/inode.ts';
-import type { Place, Volume } from '../../../files/volume.ts';
+import type { NameInDirectory, Volume } from '../../../files/volume.ts';
 import { Errno } from './errors.ts';
 
 const SEPARATOR = sep === '/' ? '/' : /[\\/]/;
@@ -10,10 +10,10 @@ const MAX_NAME_BYTES = 255;
 const MAX_PATH_BYTES = 4095;
 
 /** The result of resolving a path. `name` is the last component, and may be `.` or `..`. */
-export interface Location extends Place {
+export interface Location extends NameInDirectory {
   readonly inode: Inode | undefined;
   /** The path from the root, with links and dots resolved. */
-  readonly trail: readonly Place[];
+  readonly trail: readonly NameInDirectory[];
   readonly endsWithSlash: boolean;
 }
 
@@ -23,12 +23,12 @@ const namesOf = (path: string): string[] => path.split(SEPARATOR).filter((name) 
  * @param follows whether to follow a link in the last part
  * @throws Errno unless all but the last part are directories
  */
-export function locate(volume: Volume, cwd: string, path: string, follows: boolean): Location {
+export function locatePath(volume: Volume, cwd: string, path: string, follows: boolean): Location {
   if (path === '') throw new Errno('ENOENT');
   if (Buffer.byteLength(path) > MAX_PATH_BYTES) throw new Errno('ENAMETOOLONG');
   const names = namesOf(isAbsolute(path) ? path : cwd + sep + path);
-  const trail: Place[] = [];
-  let place: Place = { parent: volume.root, name: '.' };
+  const trail: NameInDirectory[] = [];
+  let place: NameInDirectory = { parent: volume.root, name: '.' };
   let inode: Inode | undefined = volume.root;
   let endsWithSlash = path.endsWith('/');
   for (let name, links = 0; (name = names.shift()) !== undefined;) {
@@ -66,7 +66,7 @@ export function canonicalPath({ trail }: Location): string {
 /** The file or directory at an absolute path, if it exists. */
 export function findInode(volume: Volume, path: string): Inode | undefined {
   try {
-    return locate(volume, '/', path, true).inode;
+    return locatePath(volume, '/', path, true).inode;
   } catch (error) {
     if (error instanceof Errno) return undefined;
     throw error;

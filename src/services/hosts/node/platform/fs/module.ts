@@ -13,7 +13,7 @@ import { contentOperations, type Form } from './operations/contents.ts';
 import { copyOperations } from './operations/copying.ts';
 import { Dir, listingOperations } from './operations/listing.ts';
 import { nameOperations } from './operations/names.ts';
-import type { Operations } from './steps.ts';
+import type { FileOperations } from './steps.ts';
 
 const ADVICE = 'Turn the feature off, or swap out its module with the "replace" option of node()';
 /** The exports that never touch a disk. */
@@ -22,7 +22,7 @@ const HARMLESS = /^(constants|Stats|Dirent|_toUnixTimestamp|[FRWX]_OK)$/;
 type Callable = (...args: unknown[]) => unknown;
 type Functions = Record<string, Callable>;
 
-function operationsOf(system: FileSystem, form: Form): Operations {
+function operationsOf(system: FileSystem, form: Form): FileOperations {
   return {
     ...contentOperations(system, form),
     ...attributeOperations(system, form),
@@ -42,9 +42,9 @@ function refuseAll(process: ProcessContext, name: string, real: object): object 
   );
 }
 
-function blockingFunctions(system: FileSystem, nativeRealpath: Operations[string]): Functions {
+function blockingFunctions(system: FileSystem, nativeRealpath: FileOperations[string]): Functions {
   const convert =
-    (operation: Operations[string]): Callable =>
+    (operation: FileOperations[string]): Callable =>
     (...args) =>
       system.runner.runBlocking(operation(...args));
   const functions: Functions = {};
@@ -62,7 +62,7 @@ function blockingFunctions(system: FileSystem, nativeRealpath: Operations[string
   return functions;
 }
 
-function withCallback({ runner }: FileSystem, name: string, operation: Operations[string]): Callable {
+function withCallback({ runner }: FileSystem, name: string, operation: FileOperations[string]): Callable {
   const fields = TRANSFERS[name];
   const start: Callable = (file, ...given) => {
     const index = given.findLastIndex((arg) => typeof arg === 'function');
@@ -86,7 +86,7 @@ function rethrow(error: Error | null): void {
   if (error !== null) throw error;
 }
 
-function callbackFunctions(system: FileSystem, nativeRealpath: Operations[string]): Functions {
+function callbackFunctions(system: FileSystem, nativeRealpath: FileOperations[string]): Functions {
   const functions: Functions = {};
   for (const [name, operation] of Object.entries(operationsOf(system, 'callback')))
     functions[name] = withCallback(system, name, operation);
@@ -108,7 +108,7 @@ function callbackFunctions(system: FileSystem, nativeRealpath: Operations[string
   };
 }
 
-function promiseFunctions({ runner }: FileSystem, operations: Operations, fs: typeof realFs): Functions {
+function promiseFunctions({ runner }: FileSystem, operations: FileOperations, fs: typeof realFs): Functions {
   const perform = async (name: string, ...args: readonly unknown[]): Promise<unknown> =>
     runner.promise(operations[name]!(...args));
   const functions: Functions = {};

@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
 import { assertRule, type DiskFile, PAGE_BYTES, pagesOf } from '../../../../../simulation/disk-files.ts';
 import type { DataFile } from '../../../files/damage.ts';
-import type { Range } from '../../../files/file-changes.ts';
+import type { ByteRange } from '../../../files/file-changes.ts';
 import { Directory, File, type Inode } from '../../../files/inode.ts';
 import { PageCache, type Sync } from '../../../files/page-cache.ts';
-import type { Entry } from '../../../files/unsynced-names.ts';
-import { type Place, Volume, type VolumeStorage } from '../../../files/volume.ts';
+import type { DirectoryEntry } from '../../../files/unsynced-names.ts';
+import { type NameInDirectory, Volume, type VolumeStorage } from '../../../files/volume.ts';
 import { currentProcess, type Hardware } from '../../process/context.ts';
 import { Errno } from './errors.ts';
 import { canonicalPath, findInode, type Location } from './lookup.ts';
@@ -122,7 +122,7 @@ export class NodeDisk extends PageCache {
   /** Records that an inode gained a name, lost one, or both. The locations were resolved before the change. */
   recordMove(inode: Inode, from: Location | undefined, to: Location | undefined): void {
     const { volume } = this;
-    const entryOf = (location: Location): Entry => ({
+    const entryOf = (location: Location): DirectoryEntry => ({
       folder: this.#cache(location.parent, dirname(canonicalPath(location))),
       name: location.name,
     });
@@ -146,7 +146,7 @@ export class NodeDisk extends PageCache {
     this.#haltIfCrashing();
   }
 
-  sync(path: string, inode: Inode, descriptor: number, range?: Range): Sync {
+  sync(path: string, inode: Inode, descriptor: number, range?: ByteRange): Sync {
     const sync = this.beginSync([this.#cache(inode, path)], descriptor, range);
     this.#haltIfCrashing();
     return sync;
@@ -196,7 +196,7 @@ export class NodeDisk extends PageCache {
 }
 
 /** Undoes the creation of a name. If it names a folder, everything in the folder is lost too, even if it was synced. */
-function removeTree(volume: Volume, place: Place): void {
+function removeTree(volume: Volume, place: NameInDirectory): void {
   const parent = volume.find(place);
   if (parent instanceof Directory) for (const name of volume.list(parent)) removeTree(volume, { parent, name });
   volume.remove(place);

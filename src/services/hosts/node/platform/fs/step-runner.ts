@@ -4,7 +4,7 @@ import { CALL_STEPS, step } from '../../process/steps.ts';
 import { settingsOf } from '../environment.ts';
 import { Errno } from './errors.ts';
 import { mountOf } from './mount.ts';
-import { AfterSync, type Step, type Steps } from './steps.ts';
+import { AfterSync, type FileStep, type Steps } from './steps.ts';
 
 const DEFAULT_THREADS = 4;
 /**
@@ -20,15 +20,15 @@ const USUAL_SPREAD_MICROS = 128;
 const LONG_SPREAD_MICROS = 4096;
 const LONG_ONE_IN = 8;
 
-export type Outcome = { readonly value: unknown } | { readonly error: unknown };
-type Listener = (outcome: Outcome) => void;
+export type FileOutcome = { readonly value: unknown } | { readonly error: unknown };
+type Listener = (outcome: FileOutcome) => void;
 
 interface Job {
   readonly call: () => unknown;
   readonly done: Listener;
 }
 
-function attempt(action: () => unknown): Outcome {
+function attempt(action: () => unknown): FileOutcome {
   try {
     return { value: action() };
   } catch (error) {
@@ -36,7 +36,7 @@ function attempt(action: () => unknown): Outcome {
   }
 }
 
-function resume<T>(steps: Steps<T>, outcome: Outcome): IteratorResult<Step, T> {
+function resume<T>(steps: Steps<T>, outcome: FileOutcome): IteratorResult<FileStep, T> {
   return 'error' in outcome ? steps.throw(outcome.error) : steps.next(outcome.value);
 }
 
@@ -70,7 +70,7 @@ export class StepRunner {
 
   /** @throws for an invalid argument. All other errors go to `done`, which is never called before this returns. */
   start(steps: Steps<unknown>, done: Listener): void {
-    const proceed = (outcome: Outcome): void => {
+    const proceed = (outcome: FileOutcome): void => {
       let next;
       try {
         next = resume(steps, outcome);
@@ -91,7 +91,7 @@ export class StepRunner {
     );
   }
 
-  #performBlocking(next: Step): unknown {
+  #performBlocking(next: FileStep): unknown {
     // A `finally` block that runs after the end of the process must not change the disk.
     if (!this.#process.isAlive) this.#process.halt();
     step(CALL_STEPS);
@@ -109,7 +109,7 @@ export class StepRunner {
     return result.result;
   }
 
-  #perform(next: Step, done: Listener): void {
+  #perform(next: FileStep, done: Listener): void {
     if ('call' in next) {
       const context = new AsyncResource('SimulatedFileCall');
       return this.#submit({ call: next.call, done: (outcome) => context.runInAsyncScope(done, undefined, outcome) });
@@ -117,7 +117,7 @@ export class StepRunner {
     if ('sleepMillis' in next)
       return void this.#process.after(1000 * next.sleepMillis, () => done({ value: undefined }));
     const value = 'awaited' in next ? next.awaited : Promise.all(next.concurrently.map((steps) => this.promise(steps)));
-    const settle = (outcome: Outcome): void => this.#process.invoke(() => done(outcome));
+    const settle = (outcome: FileOutcome): void => this.#process.invoke(() => done(outcome));
     Promise.resolve(value).then(
       (result) => settle({ value: result }),
       (error: unknown) => settle({ error }),
@@ -149,7 +149,7 @@ export class StepRunner {
     });
   }
 
-  #finish(job: Job, outcome: Outcome): void {
+  #finish(job: Job, outcome: FileOutcome): void {
     this.#delay(() => {
       const next = this.#queue.shift();
       if (next === undefined) this.#idleThreads!++;

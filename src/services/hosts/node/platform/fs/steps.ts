@@ -14,7 +14,7 @@ export class AfterSync<T> {
   }
 }
 
-export type Step =
+export type FileStep =
   | { readonly call: () => unknown }
   | { readonly concurrently: readonly Steps<unknown>[] }
   /** A value supplied by the program. It is awaited, except in blocking calls. */
@@ -24,10 +24,10 @@ export type Step =
 /**
  * An `fs` operation as a generator. The code before its first `yield` runs synchronously and validates the arguments.
  */
-export type Steps<T = void> = Generator<Step, T, unknown>;
+export type Steps<T = void> = Generator<FileStep, T, unknown>;
 
 /** Functions of `fs` by name, with the parameters of their blocking form. */
-export type Operations = Readonly<Record<string, (...args: unknown[]) => Steps<unknown>>>;
+export type FileOperations = Readonly<Record<string, (...args: unknown[]) => Steps<unknown>>>;
 
 /** One system call. `name` and `paths` are used in its error. */
 export function* systemCall<T>(name: string, paths: readonly string[], call: () => T | AfterSync<T>): Steps<T> {

@@ -9,7 +9,7 @@ import { DEFAULT_OPTIONS, SEND_BUFFER_BYTES } from '../../../tcp/options.ts';
 import { sources } from '../../process/call-stack.ts';
 import { IMMEDIATE_MICROS } from '../timers.ts';
 import { stopIdleTimer } from './idle-timer.ts';
-import { canonical, Handle, hiddenField, setReadResult, statusOf } from './internals.ts';
+import { canonical, Handle, hiddenField, libuvStatus, setReadResult } from './internals.ts';
 
 /** The idle time of Linux before the first keep-alive probe. */
 const DEFAULT_KEEP_ALIVE_SECONDS = 7200;
@@ -68,7 +68,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
 
   bind(address: string, port = 0): number {
     this.#bound = { address: canonical(address), port };
-    return statusOf(this.process.machine.tcp.listeners.check(this.#bound));
+    return libuvStatus(this.process.machine.tcp.listeners.check(this.#bound));
   }
 
   bind6(address: string, port?: number): number {
@@ -77,9 +77,9 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
 
   connect(request: Request, address: string, port: number): number {
     const { tcp } = this.process.machine;
-    if (this.#endpoint !== undefined) return statusOf(this.#connecting ? 'EALREADY' : 'EISCONN');
+    if (this.#endpoint !== undefined) return libuvStatus(this.#connecting ? 'EALREADY' : 'EISCONN');
     const error = tcp.checkRoute(this.#bound, { address: canonical(address), port });
-    if (error !== undefined || !this.process.isAlive) return statusOf(error);
+    if (error !== undefined || !this.process.isAlive) return libuvStatus(error);
     this.#connecting = request;
     this.attach(tcp.connect(canonical(address), port, this, this.#bound), isIpv6(address));
     return 0;
@@ -205,7 +205,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     const request = this.#connecting!;
     this.#connecting = undefined;
     this.updateActivity();
-    this.enter(() => request.oncomplete(statusOf(error), this, request, true, true));
+    this.enter(() => request.oncomplete(libuvStatus(error), this, request, true, true));
   }
 
   #fillSendBuffer(endpoint: Endpoint, source?: string): void {
@@ -235,7 +235,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     }
     if (!this.#isReading || !this.#isReadable()) return;
     this.readStop();
-    this.#report(statusOf(this.#hasPeerEnded ? 'EOF' : this.#error));
+    this.#report(libuvStatus(this.#hasPeerEnded ? 'EOF' : this.#error));
   }
 
   #report(countOrStatus: number, bytes?: ArrayBufferLike): void {

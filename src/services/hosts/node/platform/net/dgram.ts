@@ -6,7 +6,7 @@ import { sources } from '../../process/call-stack.ts';
 import { outside, type ProcessContext } from '../../process/context.ts';
 import { stepForWrite } from '../../process/steps.ts';
 import { copyModule } from '../patch.ts';
-import { canonical, Handle, hiddenField, statusOf } from './internals.ts';
+import { canonical, Handle, hiddenField, libuvStatus } from './internals.ts';
 
 /** Flags of `uv_udp_bind`. */
 const IPV6_ONLY = 1;
@@ -40,7 +40,7 @@ class DatagramHandle extends Handle {
   }
 
   bind(address: string, port: unknown, flags: number): number {
-    if (isIpv6(address) !== this.isIpv6) return statusOf('EINVAL');
+    if (isIpv6(address) !== this.isIpv6) return libuvStatus('EINVAL');
     const { ports } = this.process.machine.tcp.udp;
     const socket = {
       address: canonical(address),
@@ -50,7 +50,7 @@ class DatagramHandle extends Handle {
       receive: (datagram: Datagram) => this.#receive(datagram),
     };
     const error = isGroup(socket.address) ? undefined : ports.check(socket);
-    if (error !== undefined) return statusOf(error);
+    if (error !== undefined) return libuvStatus(error);
     if (flags & REUSE_PORT) this.process.machine.noteLimit('udp-shared-port');
     ports.sockets.add((this.#socket = socket));
     this.#unregister = this.process.onEnd(() => this.close());
@@ -58,12 +58,12 @@ class DatagramHandle extends Handle {
   }
 
   connect(address: string, port: number): number {
-    if (isIpv6(address) !== this.isIpv6) return statusOf('EINVAL');
+    if (isIpv6(address) !== this.isIpv6) return libuvStatus('EINVAL');
     const { tcp } = this.process.machine;
     const peer = { address: canonical(address), port };
     const error = tcp.checkRoute(this.#socket!, peer);
     if (error === undefined) this.#socket!.peer = tcp.route(this.#socket!, peer).to;
-    return statusOf(error);
+    return libuvStatus(error);
   }
 
   disconnect(): number {
@@ -75,15 +75,15 @@ class DatagramHandle extends Handle {
   send(_request: object, parts: Buffer[], _count: number, port: number, address?: string): number {
     const { machine } = this.process;
     const socket = this.#socket;
-    if (socket === undefined) return statusOf('EBADF');
-    if (address !== undefined && isIpv6(address) !== this.isIpv6) return statusOf('EINVAL');
+    if (socket === undefined) return libuvStatus('EBADF');
+    if (address !== undefined && isIpv6(address) !== this.isIpv6) return libuvStatus('EINVAL');
     const to: SocketAddress = address === undefined ? socket.peer! : { address: canonical(address), port };
     const data = Buffer.concat(parts).toString('latin1');
     stepForWrite(data.length);
-    if (data.length > MAX_BYTES[isIpv6(to.address) ? 'ipv6' : 'ipv4']) return statusOf('EMSGSIZE');
+    if (data.length > MAX_BYTES[isIpv6(to.address) ? 'ipv6' : 'ipv4']) return libuvStatus('EMSGSIZE');
     if (isGroup(to.address)) return (machine.noteLimit('multicast'), data.length + 1);
     const error = machine.tcp.checkRoute(socket, to);
-    if (error !== undefined) return statusOf(error);
+    if (error !== undefined) return libuvStatus(error);
     this.process.sockets.writes++;
     const source = machine.findsSources() ? sources.current() : undefined;
     machine.tcp.udp.send({ kind: 'datagram', ...machine.tcp.route(socket, to), data, ...(source && { source }) });
@@ -92,7 +92,7 @@ class DatagramHandle extends Handle {
 
   getsockname(result: object): number {
     const socket = this.#socket;
-    if (socket === undefined) return statusOf('EBADF');
+    if (socket === undefined) return libuvStatus('EBADF');
     return this.describe(socket.peer ? this.process.machine.tcp.route(socket, socket.peer).from : socket, result);
   }
 
@@ -109,7 +109,7 @@ class DatagramHandle extends Handle {
 
   /** There are no routers between the hosts, so any valid hop count works. */
   setTTL(hops: number): number {
-    return hops >= 1 && hops <= 255 ? 0 : statusOf('EINVAL');
+    return hops >= 1 && hops <= 255 ? 0 : libuvStatus('EINVAL');
   }
 
   getSendQueueSize(): number {
@@ -149,7 +149,7 @@ class DatagramHandle extends Handle {
       if (this.#socket === undefined) return;
       const sender = {};
       this.describe(from, sender);
-      const result = kind === 'datagram' ? data.length : statusOf('ECONNREFUSED');
+      const result = kind === 'datagram' ? data.length : libuvStatus('ECONNREFUSED');
       this.enter(() => this.onmessage(result, this, Buffer.alloc(data.length, data, 'latin1'), sender));
     });
   }

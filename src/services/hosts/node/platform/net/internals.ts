@@ -12,7 +12,7 @@ const MAPPED = '::ffff:';
 const STATUSES = new Map([...getSystemErrorMap()].map(([status, [code]]) => [code, status]));
 
 /** The negative number of an error in libuv, or 0 for none. */
-export function statusOf(code: string | undefined): number {
+export function libuvStatus(code: string | undefined): number {
   return code === undefined ? 0 : STATUSES.get(code)!;
 }
 
@@ -94,7 +94,7 @@ export abstract class Handle {
 
   /** Writes an address, family and port to `result`. An IPv6 socket reports IPv4 addresses in mapped form. */
   protected describe(name: SocketAddress | undefined, result: object): number {
-    if (name === undefined) return statusOf('ENOTCONN');
+    if (name === undefined) return libuvStatus('ENOTCONN');
     const address = this.isIpv6 && !isIpv6(name.address) ? MAPPED + name.address : name.address;
     Object.assign(result, { address, family: this.isIpv6 ? 'IPv6' : 'IPv4', port: name.port });
     return 0;

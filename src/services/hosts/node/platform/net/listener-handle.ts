@@ -3,10 +3,10 @@ import type { Server } from 'node:net';
 import { MICROS_PER_MILLI } from '../../../../../support/units.ts';
 import { isIpv6 } from '../../../tcp/addresses.ts';
 import type { Endpoint } from '../../../tcp/endpoint.ts';
-import type { Binding } from '../../../tcp/port-table.ts';
+import type { PortBinding } from '../../../tcp/port-table.ts';
 import type { Cancellable, ProcessContext } from '../../process/context.ts';
 import { ConnectionHandle } from './connection-handle.ts';
-import { canonical, Handle, hiddenField, statusOf } from './internals.ts';
+import { canonical, Handle, hiddenField, libuvStatus } from './internals.ts';
 
 interface Parser {
   readonly incoming: http.IncomingMessage | null;
@@ -22,12 +22,12 @@ interface ConnectionList {
 export class ListenerHandle extends Handle {
   /** Set by Node. */
   declare onconnection: (status: number, handle: ConnectionHandle) => void;
-  readonly #binding: Binding;
+  readonly #binding: PortBinding;
   readonly #server: Server;
   #timeouts: RequestTimeouts | undefined = undefined;
   #stop: (() => void) | undefined = undefined;
 
-  constructor(process: ProcessContext, server: Server, wanted: Binding) {
+  constructor(process: ProcessContext, server: Server, wanted: PortBinding) {
     super(process);
     const port = wanted.port || process.machine.tcp.listeners.allocate();
     this.isIpv6 = isIpv6(wanted.address);
@@ -38,7 +38,7 @@ export class ListenerHandle extends Handle {
   listen(backlog: number): number {
     const { tcp } = this.process.machine;
     const error = tcp.listeners.check(this.#binding);
-    if (error !== undefined) return statusOf(error);
+    if (error !== undefined) return libuvStatus(error);
     this.#stop = tcp.listen(this.#binding, (endpoint) => this.#accept(endpoint), backlog);
     this.#timeouts = new RequestTimeouts(this.process, this.#server);
     this.process.onEnd(this.#stop);

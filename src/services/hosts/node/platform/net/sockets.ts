@@ -8,7 +8,7 @@ import { stepForWrite } from '../../process/steps.ts';
 import { type Patch, patchMethod } from '../patch.ts';
 import { ConnectionHandle } from './connection-handle.ts';
 import { IDLE_TIMER_PATCHES } from './idle-timer.ts';
-import { hiddenField, hiddenKey, statusOf } from './internals.ts';
+import { hiddenField, hiddenKey, libuvStatus } from './internals.ts';
 import { ListenerHandle } from './listener-handle.ts';
 
 /** Node 20 reports success for a write that `destroy` has cut short. */
@@ -77,7 +77,7 @@ const WRITE_PATCHES: readonly Patch[] = [
         this._unrefTimer();
       }
       if (code === undefined || (this.destroyed && HIDES_CANCELLATION)) done();
-      else done(Object.assign(new Error(`write ${code}`), { errno: statusOf(code), code, syscall: 'write' }));
+      else done(Object.assign(new Error(`write ${code}`), { errno: libuvStatus(code), code, syscall: 'write' }));
     });
     hasWaited = handle.writeQueueSize > 0;
     if (hasWaited) setPendingBytes(this, bytes.length);

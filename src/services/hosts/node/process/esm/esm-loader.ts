@@ -9,7 +9,7 @@ import { resolveAsTypeScript, TYPESCRIPT_HOOK } from '../../../../support/module
 import { File } from '../../../files/inode.ts';
 import { mountOf } from '../../platform/fs/mount.ts';
 import { codedError } from '../../platform/node-errors.ts';
-import { sourceOf } from '../commonjs.ts';
+import { moduleSource } from '../commonjs.ts';
 import { BOUND_GLOBALS, type CompiledModule, compileModule, MODULE_WORK_MICROS } from '../compile.ts';
 import { outside, type ProcessContext } from '../context.ts';
 import { CommonJsModule, commonJsNames, UncheckedModule, ValueModule } from './foreign-modules.ts';
@@ -148,7 +148,7 @@ export class EsmLoader {
       );
     if (needsJiti(file) || TYPESCRIPT_HOOK.test(file)) return unchecked();
     const isData = file.startsWith('data:');
-    const source = isData ? textOfDataUrl(file) : sourceOf(this.#process, file);
+    const source = isData ? textOfDataUrl(file) : moduleSource(this.#process, file);
     if (isJson(target)) return new ValueModule(isData ? JSON.parse(source) : registry.require(file));
     const compiled = outside(() =>
       compileModule(isData ? '/[data].mjs' : file, source, { rules: 'node', isProgram: true }),

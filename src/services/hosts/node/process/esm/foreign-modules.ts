@@ -5,7 +5,7 @@ import type * as Lexer from 'cjs-module-lexer';
 import { cached, cacheEntry } from '../../../../support/disk-cache.ts';
 import { resolveModule } from '../../../../support/modules/resolve.ts';
 import { readSource, translatorVersion } from '../compile.ts';
-import { type Binding, ModuleRecord } from './module-record.ts';
+import { type ExportBinding, ModuleRecord } from './module-record.ts';
 
 const known = new Map<string, { readonly source: string; readonly names: ReadonlySet<string> }>();
 
@@ -15,14 +15,14 @@ type Exports = Record<string, unknown>;
 const WHOLE_COMMONJS = Number.parseInt(process.versions.node) >= 23 ? ['default', 'module.exports'] : ['default'];
 
 abstract class ForeignModule extends ModuleRecord {
-  readonly #bindings = new Map<string, Binding | undefined>();
+  readonly #bindings = new Map<string, ExportBinding | undefined>();
 
-  resolveExport(name: string): Binding | undefined {
+  resolveExport(name: string): ExportBinding | undefined {
     if (!this.#bindings.has(name)) this.#bindings.set(name, this.createBinding(name));
     return this.#bindings.get(name);
   }
 
-  protected abstract createBinding(name: string): Binding | undefined;
+  protected abstract createBinding(name: string): ExportBinding | undefined;
 }
 
 /** A built-in module, whose properties are named exports too, or JSON. */
@@ -51,7 +51,7 @@ export class ValueModule extends ForeignModule {
     for (const name of this.#imported.keys()) this.#imported.set(name, (this.#value as Exports)[name]);
   }
 
-  protected createBinding(name: string): Binding | undefined {
+  protected createBinding(name: string): ExportBinding | undefined {
     if (name === 'default') return () => this.#value;
     if (!this.#names.includes(name)) return undefined;
     const property = Object.getOwnPropertyDescriptor(this.#value, name) ?? {};
@@ -94,7 +94,7 @@ export class CommonJsModule extends ForeignModule {
     );
   }
 
-  protected createBinding(name: string): Binding | undefined {
+  protected createBinding(name: string): ExportBinding | undefined {
     if (WHOLE_COMMONJS.includes(name)) return () => this.#result?.exports;
     if (!this.#findNames().has(name)) return undefined;
     return (): unknown => {
@@ -125,7 +125,7 @@ export class UncheckedModule extends ForeignModule {
     return undefined;
   }
 
-  protected createBinding(name: string): Binding {
+  protected createBinding(name: string): ExportBinding {
     return () => this.#exports[name];
   }
 }

@@ -1,8 +1,8 @@
 /** A getter for an export's current value. Bindings to the same variable are the same function object. */
-export type Binding = () => unknown;
+export type ExportBinding = () => unknown;
 
 /** A name is ambiguous if two `export *` statements resolve it to different variables. */
-export type Resolution = Binding | 'ambiguous' | 'circular' | undefined;
+export type Resolution = ExportBinding | 'ambiguous' | 'circular' | undefined;
 
 /** The exports that are being resolved, to detect a cycle of re-exports. */
 export type Resolving = readonly (readonly [ModuleRecord, string])[];

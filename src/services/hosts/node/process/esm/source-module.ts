@@ -1,10 +1,13 @@
 // Linking and evaluation, after the section "Source Text Module Records" of the ECMAScript specification.
 import { codedError } from '../../platform/node-errors.ts';
-import { type Binding, ModuleRecord, type Resolution, type Resolving } from './module-record.ts';
+import { type ExportBinding, ModuleRecord, type Resolution, type Resolving } from './module-record.ts';
 import type { Imported, ModuleInterface, ModuleRequest } from './translate.ts';
 
 /** The translated code of a module calls this before its first statement. */
-export type Declare = (variables: readonly Binding[], setImports: (imports: readonly Binding[]) => void) => void;
+export type Declare = (
+  variables: readonly ExportBinding[],
+  setImports: (imports: readonly ExportBinding[]) => void,
+) => void;
 
 interface Source {
   readonly file: string;
@@ -19,8 +22,8 @@ interface Source {
 export class SourceModule extends ModuleRecord {
   readonly #source: Source;
   readonly #run: () => unknown;
-  #variables!: readonly Binding[];
-  #setImports!: (imports: readonly Binding[]) => void;
+  #variables!: readonly ExportBinding[];
+  #setImports!: (imports: readonly ExportBinding[]) => void;
   #dependencies: readonly ModuleRecord[] = [];
   /** Maps each name to the `export *` modules that provide it. */
   #stars: Map<string, ModuleRecord[]> | undefined = undefined;
@@ -124,7 +127,7 @@ export class SourceModule extends ModuleRecord {
     return name === undefined ? module.namespace : module.resolveExport(name, resolving);
   }
 
-  #bind(imported: Imported): Binding {
+  #bind(imported: Imported): ExportBinding {
     const found = this.#resolve(imported);
     if (typeof found === 'function') return found;
     const { request, name = '' } = imported;

@@ -4,7 +4,7 @@
 import { createRequire } from 'node:module';
 import type { AnyNode, ExportDefaultDeclaration, Identifier, ImportAttribute, Literal, Program } from 'acorn';
 import type * as EslintScope from 'eslint-scope';
-import { nodesOf } from '../../../../../support/syntax-tree.ts';
+import { walkTree } from '../../../../../support/syntax-tree.ts';
 import { applyEdits, type Edit, parse, stepEdits } from '../instrument.ts';
 
 /** The parameter through which the generator gets `declare` and `import.meta`. */
@@ -44,7 +44,7 @@ const nameOf = (node: Identifier | Literal): string => (node.type === 'Identifie
 /** Keeps the line numbers. @throws SyntaxError with a field `loc` */
 export function translateModule(source: string): { script: string; isAsync: boolean; linking: ModuleInterface } {
   const program = parseModule(source);
-  const nodes = nodesOf(program);
+  const nodes = walkTree(program);
   const { analyze } = createRequire(import.meta.url)('eslint-scope') as typeof EslintScope;
   const scopes = analyze(program as never, { ecmaVersion: 2025, sourceType: 'module', ignoreEval: true });
   const { variables } = scopes.acquire(program as never, true)!;
@@ -56,7 +56,7 @@ export function translateModule(source: string): { script: string; isAsync: bool
   const imported = [...module.imports.keys()].join();
   const getters = module.variables.map((name) => `()=>${name}`).join();
   const head = `"use strict";let[${imported}]=[];${HOST}.declare([${getters}],(${HOST})=>[${imported}]=${HOST});${module.prologue}yield;`;
-  const topLevel = nodesOf(program, ({ type }) => !type.includes('Function'));
+  const topLevel = walkTree(program, ({ type }) => !type.includes('Function'));
   const { requests, imports, exports, stars } = module;
   return {
     script: head + applyEdits(source, edits),

@@ -5,10 +5,10 @@ import { hashText } from '../../../../../../simulation/hash.ts';
 import { type Attributes, Directory, File, type Inode, SymbolicLink } from '../../../../files/inode.ts';
 import type { ProcessContext } from '../../../process/context.ts';
 import { integerOf } from '../../node-errors.ts';
-import { descriptorOf, microsOf, modeOf, type Options, pathOf } from '../arguments.ts';
+import { descriptorOf, fileTimeMicros, modeOf, type Options, pathOf } from '../arguments.ts';
 import type { FileSystem } from '../file-system.ts';
 import { mountOf } from '../mount.ts';
-import { ignoring, type Operations, type Steps, systemCall } from '../steps.ts';
+import { type FileOperations, ignoring, type Steps, systemCall } from '../steps.ts';
 import type { Form } from './contents.ts';
 
 const { S_IFCHR, S_IFDIR, S_IFLNK, S_IFREG } = realFs.constants;
@@ -74,9 +74,9 @@ function ownerOf(uid: unknown, gid: unknown): Attributes {
 
 const optionOf = (options: unknown, name: string): unknown => (options as Options | undefined)?.[name];
 
-export function attributeOperations({ process, names, descriptors }: FileSystem, form: Form): Operations {
+export function attributeOperations({ process, names, descriptors }: FileSystem, form: Form): FileOperations {
   /** Builds one family of functions: `stat` and friends for paths, `lstat` for links, or `fstat` for descriptors. */
-  function family(prefix: '' | 'l' | 'f'): Operations {
+  function family(prefix: '' | 'l' | 'f'): FileOperations {
     function withInode(name: string, given: unknown, use: (inode: Inode) => unknown): Steps<unknown> {
       const file = prefix === 'f' ? descriptorOf(given) : pathOf(given);
       return typeof file === 'number'
@@ -95,7 +95,7 @@ export function attributeOperations({ process, names, descriptors }: FileSystem,
       },
       [`${prefix}chown`]: (file, uid, gid) => set('chown', file, ownerOf(uid, gid)),
       [`${prefix}utimes`]: (file, atime, mtime) =>
-        set('utime', file, { accessedMicros: microsOf(atime), modifiedMicros: microsOf(mtime) }),
+        set('utime', file, { accessedMicros: fileTimeMicros(atime), modifiedMicros: fileTimeMicros(mtime) }),
       ...(prefix !== 'l' && {
         [`${prefix}chmod`]: (file, mode) => set('chmod', file, { mode: modeOf(mode) & 0o7777 }),
       }),

@@ -1,22 +1,22 @@
 // The functions of `fs` that read and write files.
 import { constants } from 'node:fs';
 import { File } from '../../../../files/inode.ts';
-import { integerOf, invalidValue, throwIfAborted } from '../../node-errors.ts';
+import { integerOf, invalidArgumentValue, throwIfAborted } from '../../node-errors.ts';
 import {
   booleanOf,
   bufferOf,
+  bufferRangeOf,
   buffersOf,
-  bytesOf,
+  dataAsBuffer,
   descriptorOf,
+  filePositionOf,
   flagsOf,
   modeOf,
   optionsOf,
   pathOf,
-  positionOf,
-  rangeOf,
 } from '../arguments.ts';
 import type { FileSystem } from '../file-system.ts';
-import { type Operations, type Steps, systemCall } from '../steps.ts';
+import { type FileOperations, type Steps, systemCall } from '../steps.ts';
 
 /** The maximum bytes per system call in `readFile` and `fs.promises.writeFile`. */
 const CHUNK_BYTES = 512 * 1024;
@@ -50,7 +50,7 @@ function* forEach(iterator: Iterator<unknown> | AsyncIterator<unknown>, use: (it
     }
 }
 
-export function contentOperations(system: FileSystem, form: Form): Operations {
+export function contentOperations(system: FileSystem, form: Form): FileOperations {
   function* readFile(file: unknown, given: unknown): Steps<Buffer | string> {
     const options = optionsOf(given);
     if (options['buffer'] !== undefined) system.process.abort('the "buffer" option of fs.readFile cannot be simulated');
@@ -81,7 +81,7 @@ export function contentOperations(system: FileSystem, form: Form): Operations {
     const chunkBytes = form === 'promise' ? CHUNK_BYTES : Infinity;
     // With a FileHandle, Node accepts the option but doesn't sync.
     const flushes = booleanOf(options, 'flush') && !(form === 'promise' && typeof file === 'number');
-    const source = (form === 'promise' ? iteratorOf(data) : undefined) ?? bytesOf(data, options.encoding);
+    const source = (form === 'promise' ? iteratorOf(data) : undefined) ?? dataAsBuffer(data, options.encoding);
     yield* checkAborted(signal);
     yield* system.using(
       fileOf(file),
@@ -89,7 +89,7 @@ export function contentOperations(system: FileSystem, form: Form): Operations {
       modeOf(options['mode'] ?? 0o666),
       function* (fd) {
         function* writeAll(part: unknown): Steps {
-          const bytes = bytesOf(part, options.encoding);
+          const bytes = dataAsBuffer(part, options.encoding);
           for (let start = 0; start < bytes.length;) {
             throwIfAborted(signal);
             start += yield* system.write(fd, [bytes.subarray(start, start + chunkBytes)]);
@@ -117,30 +117,31 @@ export function contentOperations(system: FileSystem, form: Form): Operations {
     *read(given, buffer, ...range) {
       const fd = descriptorOf(given);
       if (bufferOf(buffer).length === 0 && Number(range[1]) > 0)
-        throw invalidValue('buffer', buffer, 'is empty and cannot be written');
-      const [target, position] = rangeOf(buffer, range);
+        throw invalidArgumentValue('buffer', buffer, 'is empty and cannot be written');
+      const [target, position] = bufferRangeOf(buffer, range);
       if (target.length === 0) return 0;
       const start = integerOf('position', typeof position === 'bigint' ? Number(position) : (position ?? -1), -1);
-      return yield* system.read(fd, target, positionOf(start));
+      return yield* system.read(fd, target, filePositionOf(start));
     },
     readv(given, views, position) {
       const fd = descriptorOf(given);
       const buffers = buffersOf(views);
       return systemCall('read', [], () => {
         const all = Buffer.concat(buffers);
-        const count = system.descriptors.read(fd, all, positionOf(position));
+        const count = system.descriptors.read(fd, all, filePositionOf(position));
         return buffers.reduce((start, buffer) => start + all.copy(buffer, 0, start, count), 0);
       });
     },
     *write(fd, data, ...range) {
       if (form === 'promise' && ArrayBuffer.isView(data) && data.byteLength === 0) return 0;
-      const [bytes, position] = typeof data === 'string' ? [bytesOf(data, range[1]), range[0]] : rangeOf(data, range);
-      return yield* system.write(descriptorOf(fd), [bytes], positionOf(position));
+      const [bytes, position] =
+        typeof data === 'string' ? [dataAsBuffer(data, range[1]), range[0]] : bufferRangeOf(data, range);
+      return yield* system.write(descriptorOf(fd), [bytes], filePositionOf(position));
     },
     *writev(given, views, position) {
       const fd = descriptorOf(given);
       const buffers = buffersOf(views);
-      return buffers.length === 0 ? 0 : yield* system.write(fd, buffers, positionOf(position));
+      return buffers.length === 0 ? 0 : yield* system.write(fd, buffers, filePositionOf(position));
     },
   };
 }

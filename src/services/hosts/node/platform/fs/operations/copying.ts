@@ -8,7 +8,7 @@ import { booleanOf, type Options, pathOf } from '../arguments.ts';
 import { Errno } from '../errors.ts';
 import type { FileSystem } from '../file-system.ts';
 import { mountOf } from '../mount.ts';
-import { type AfterSync, ignoring, type Operations, type Steps, systemCall } from '../steps.ts';
+import { type AfterSync, type FileOperations, ignoring, type Steps, systemCall } from '../steps.ts';
 import { makeDirectories } from './names.ts';
 
 const { COPYFILE_EXCL, COPYFILE_FICLONE_FORCE, O_CREAT, O_EXCL, O_WRONLY } = constants;
@@ -131,7 +131,7 @@ class TreeCopy {
   }
 }
 
-export function copyOperations(system: FileSystem): Operations {
+export function copyOperations(system: FileSystem): FileOperations {
   return {
     copyFile: (from, to, mode) => copyFile(system, pathOf(from, 'src'), pathOf(to, 'dest'), copyModeOf(mode)),
     cp(from, to, options = {}) {

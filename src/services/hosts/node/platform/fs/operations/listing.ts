@@ -6,7 +6,7 @@ import { Directory, File, type Inode, SymbolicLink } from '../../../../files/ino
 import { codedError } from '../../node-errors.ts';
 import { booleanOf, encoded, type Options, optionsOf, pathOf } from '../arguments.ts';
 import type { FileSystem } from '../file-system.ts';
-import { ignoring, type Operations, type Steps, systemCall } from '../steps.ts';
+import { type FileOperations, ignoring, type Steps, systemCall } from '../steps.ts';
 
 const Dirent = realFs.Dirent as new (name: string | Buffer, type: unknown, parent: string) => realFs.Dirent;
 
@@ -101,7 +101,7 @@ export class Dir {
   }
 }
 
-export function listingOperations(system: FileSystem): Operations {
+export function listingOperations(system: FileSystem): FileOperations {
   return {
     *readdir(given, settings) {
       const path = pathOf(given);

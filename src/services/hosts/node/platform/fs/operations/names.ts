@@ -5,7 +5,7 @@ import { checkType, codedError, integerOf } from '../../node-errors.ts';
 import { booleanOf, encoded, modeOf, type Options, optionsOf, pathOf } from '../arguments.ts';
 import { Errno, fileError, hasCode } from '../errors.ts';
 import type { FileSystem } from '../file-system.ts';
-import { ignoring, type Operations, type Steps, systemCall } from '../steps.ts';
+import { type FileOperations, ignoring, type Steps, systemCall } from '../steps.ts';
 import type { Form } from './contents.ts';
 
 /** Creates a directory and its parents one by one. Returns the first that was missing. */
@@ -57,7 +57,7 @@ function* remove(system: FileSystem, path: string, options: Options): Steps {
     }
 }
 
-export function nameOperations(system: FileSystem, form: Form): Operations {
+export function nameOperations(system: FileSystem, form: Form): FileOperations {
   const { names, process } = system;
   const withTwoPaths = (name: 'rename' | 'link' | 'symlink') => (first: unknown, second: unknown) => {
     const paths = [pathOf(first), pathOf(second)] as const;
