@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { NEVER } from '../../src/checkers/linearizability/call-table.ts';
+import { proveViolation } from '../../src/checkers/linearizability/explain/counterexample.ts';
+import { problemOf } from '../../src/checkers/linearizability/explain/subhistory.ts';
+import { partitionCalls } from '../../src/checkers/linearizability/partition.ts';
 import {
   problemOfSpan,
   type Refutation,
   withCountedCrashes,
-} from '../../src/checkers/linearizability/engine/decision.ts';
-import { LinearizationSearch } from '../../src/checkers/linearizability/engine/search.ts';
-import type { Problem } from '../../src/checkers/linearizability/engine/timeline.ts';
-import { proveViolation } from '../../src/checkers/linearizability/explain/counterexample.ts';
-import { problemOf } from '../../src/checkers/linearizability/explain/subhistory.ts';
-import { partitionCalls } from '../../src/checkers/linearizability/partition.ts';
+} from '../../src/checkers/linearizability/search/decision.ts';
+import { LinearizationSearch } from '../../src/checkers/linearizability/search/search.ts';
+import type { Problem } from '../../src/checkers/linearizability/search/timeline.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
 import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { columnsOf } from '../../src/history/columns.ts';

@@ -7,7 +7,7 @@ import { formatExplanation } from '../../report/reporters/text/explanation-text.
 import { noteLines } from '../../report/reporters/text/scorecard.ts';
 import { type Terminal, exitCodeOf } from '../../report/terminal.ts';
 import { type OpenedCase, canExplain, chooseFailure } from '../../search/cases/recorded-case.ts';
-import { chooseProber } from '../../search/engine/choose-engine.ts';
+import { chooseProber } from '../../search/executors/choose-executor.ts';
 import { explainPlan } from '../../search/explain/explain-plan.ts';
 import { explanationPath } from '../../search/explain/explanation.ts';
 import { loadReference } from '../../search/explain/load-reference.ts';

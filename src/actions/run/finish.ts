@@ -24,7 +24,7 @@ import {
 } from '../../search/campaign/summary.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { CASE_FILE } from '../../search/cases/saved-run.ts';
-import type { SeedResult } from '../../search/engine/run-batch.ts';
+import type { SeedResult } from '../../search/executors/run-batch.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import type { Setting } from '../../search/plans/setting.ts';

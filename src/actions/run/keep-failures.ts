@@ -20,7 +20,7 @@ import { causeFile } from '../../search/cases/cause-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { confirmFailure, unpackRun } from '../../search/cases/confirm-failure.ts';
 import { CASE_FILE, readSavedRun, removeRun, saveCase, saveRun } from '../../search/cases/saved-run.ts';
-import type { BrokenRun, SeedResult } from '../../search/engine/run-batch.ts';
+import type { BrokenRun, SeedResult } from '../../search/executors/run-batch.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
 import { runPlan } from '../../search/plans/run-plan.ts';

@@ -6,15 +6,15 @@ import { narrateRuns } from '../../report/progress.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { systemsOf } from '../../search/campaign/choose-settings.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
-import { bullmqExecutor } from '../../search/engine/bullmq/bullmq-engine.ts';
+import { bullmqExecutor } from '../../search/executors/bullmq/bullmq-executor.ts';
 import {
   chooseQueue,
   chooseWorkers,
   executorAfterPreflight,
   type ExecutorOptions,
   localExecutor,
-} from '../../search/engine/choose-engine.ts';
-import { inPlaceExecutor, tuneV8, tuneV8ForFewRuns } from '../../search/engine/engine.ts';
+} from '../../search/executors/choose-executor.ts';
+import { inPlaceExecutor, tuneV8, tuneV8ForFewRuns } from '../../search/executors/executor.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';

@@ -7,8 +7,8 @@ import { ResultsFile } from '../../search/campaign/results-file.ts';
 import type { ResultsHead } from '../../search/campaign/results-line.ts';
 import { runCampaign } from '../../search/campaign/run-campaign.ts';
 import type { StopReason } from '../../search/campaign/summary.ts';
-import type { Executor } from '../../search/engine/engine.ts';
-import { requestOfOutcome, type RunOutcome } from '../../search/engine/run-batch.ts';
+import type { Executor } from '../../search/executors/executor.ts';
+import { requestOfOutcome, type RunOutcome } from '../../search/executors/run-batch.ts';
 import { settingKey, settingOf } from '../../search/plans/setting.ts';
 import { hasPassed } from '../../support/deadline.ts';
 

@@ -1,6 +1,6 @@
 import { ValueTable } from '../../history/canonical.ts';
 import { powerOfTwoFrom } from '../core/capacity.ts';
-import { finishHash, mixHash } from './engine/tables.ts';
+import { finishHash, mixHash } from './search/tables.ts';
 
 /** `CallTable.ret` of a call that never returned: later than every event. */
 export const NEVER = 0x7fff_ffff;

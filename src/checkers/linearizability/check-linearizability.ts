@@ -36,7 +36,7 @@ import { isDefaultInitial, isReadOnly, isSameState, keyed } from './states.ts';
  *     partition.ts       the calls on each object
  *     check-objects.ts   decides each object, by one of:
  *       fast/              polynomial checkers, where the values are unique
- *       engine/            just-in-time linearization, a search, and its approximations
+ *       search/            just-in-time linearization, a search, and its approximations
  *     verify-order.ts    replays each order that one of them has found
  *     spec-hints/        confirms the verdict on a custom spec without its hints
  *     online/            the same check for a history that is still being recorded

@@ -1,8 +1,8 @@
 import { codeVersion } from '../../search/cases/code-version.ts';
-import { describeRedisUrl } from '../../search/engine/bullmq/redis.ts';
-import { serve } from '../../search/engine/bullmq/serve.ts';
-import { chooseQueue, chooseWorkers } from '../../search/engine/choose-engine.ts';
-import { threadExecutor, tuneV8 } from '../../search/engine/engine.ts';
+import { describeRedisUrl } from '../../search/executors/bullmq/redis.ts';
+import { serve } from '../../search/executors/bullmq/serve.ts';
+import { chooseQueue, chooseWorkers } from '../../search/executors/choose-executor.ts';
+import { threadExecutor, tuneV8 } from '../../search/executors/executor.ts';
 import { UsageError } from '../../support/errors.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { TEST_NAMES } from '../options/table.ts';

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
 import type { PlanRequest } from '../../definition/plan.ts';
-import type { BatchWorkerData } from '../../search/engine/engine.ts';
-import { runBatch, type RunOutcome } from '../../search/engine/run-batch.ts';
+import type { BatchWorkerData } from '../../search/executors/executor.ts';
+import { runBatch, type RunOutcome } from '../../search/executors/run-batch.ts';
 import { performRecallTask, type RecallOutcome, type RecallTask } from '../../search/recall/recall-task.ts';
 import { loadCatalog } from '../../services/load-catalog.ts';
 import { hasPassed } from '../../support/deadline.ts';

@@ -8,7 +8,7 @@ import type {
   ReportedError,
   SettingScore,
 } from '../../search/campaign/summary.ts';
-import type { BrokenRun } from '../../search/engine/run-batch.ts';
+import type { BrokenRun } from '../../search/executors/run-batch.ts';
 import { type Setting, settingKey, settingOf } from '../../search/plans/setting.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { describeGroup, titleOf } from './text/failure-text.ts';

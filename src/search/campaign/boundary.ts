@@ -1,6 +1,6 @@
 import { completeRequest, type PlanRequest } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { runBatch } from '../engine/run-batch.ts';
+import { runBatch } from '../executors/run-batch.ts';
 import { type RunResult, violationsOf } from '../plans/run-result.ts';
 
 /** Results of one system with one fault outside its fault model, over a range of seeds. */

@@ -2,7 +2,7 @@ import { type Score, ScoreTally } from '../../checkers/core/claims/scorecard.ts'
 import { requestOf } from '../../definition/plan.ts';
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import type { BrokenRun, RunOutcome, SeedResult } from '../engine/run-batch.ts';
+import type { BrokenRun, RunOutcome, SeedResult } from '../executors/run-batch.ts';
 import { type RunResult, violationsOf } from '../plans/run-result.ts';
 import { faultsName, type SeedRange, type Setting, settingKey, settingOf } from '../plans/setting.ts';
 import type { Campaign } from './campaign.ts';

@@ -3,7 +3,7 @@ import type { Catalog } from '../../definition/catalog.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
-import type { RunOutcome } from '../engine/run-batch.ts';
+import type { RunOutcome } from '../executors/run-batch.ts';
 import type { Setting } from '../plans/setting.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formatWitness } from '../../history/text/part.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
-import type { SeedResult } from '../engine/run-batch.ts';
+import type { SeedResult } from '../executors/run-batch.ts';
 import { type RunResult, type Violation, violationsOf } from '../plans/run-result.ts';
 
 /** Failing runs with the same signature. */

@@ -1,4 +1,4 @@
-import { requestOfOutcome, type RunOutcome } from '../engine/run-batch.ts';
+import { requestOfOutcome, type RunOutcome } from '../executors/run-batch.ts';
 import { RunNumbers } from './campaign.ts';
 import type { ResultsFile } from './results-file.ts';
 import type { ResultsHead } from './results-line.ts';

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { requestOf } from '../../definition/plan.ts';
 import { causeOfFailure, WriteError, writeAtomically } from '../../support/write-atomically.ts';
-import type { RunOutcome } from '../engine/run-batch.ts';
+import type { RunOutcome } from '../executors/run-batch.ts';
 import { MAX_SEEDS } from '../plans/setting.ts';
 import { RunNumbers } from './campaign.ts';
 import { formatOutcome, isHead, outcomeOfLine, parseResultsLine, type ResultsHead } from './results-line.ts';

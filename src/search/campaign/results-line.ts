@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import type { ValidateFunction } from 'ajv';
 import { compileSchema } from '../../support/schemas.ts';
 import type { Shard } from '../../support/shard.ts';
-import type { BrokenRun, RunOutcome, SeedResult } from '../engine/run-batch.ts';
+import type { BrokenRun, RunOutcome, SeedResult } from '../executors/run-batch.ts';
 import type { Campaign } from './campaign.ts';
 
 /** The first line of a results file: the campaign and the version of the code. */

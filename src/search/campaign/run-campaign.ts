@@ -1,7 +1,7 @@
 import { once, setMaxListeners } from 'node:events';
 import { completeRequest, type PartialRequest, type PlanRequest } from '../../definition/plan.ts';
-import { type Executor, LostBatchError } from '../engine/engine.ts';
-import type { RunOutcome } from '../engine/run-batch.ts';
+import { type Executor, LostBatchError } from '../executors/executor.ts';
+import type { RunOutcome } from '../executors/run-batch.ts';
 
 /** Options of a campaign. */
 export interface CampaignOptions {

@@ -4,7 +4,7 @@ import type { ExpectedVerdict, VerdictKind } from '../../checkers/core/verdict.t
 import type { CombinationResult } from '../../definition/systems/experiments.ts';
 import { partOf } from '../../history/text/plain-text.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
-import type { BrokenRun } from '../engine/run-batch.ts';
+import type { BrokenRun } from '../executors/run-batch.ts';
 import type { RunResult } from '../plans/run-result.ts';
 import type { SeedRange, Setting } from '../plans/setting.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Module } from '../../definition/catalog.ts';
 import type { System, Variant } from '../../definition/systems/system.ts';
-import { inPlaceExecutor, type LocalExecutor, threadExecutor } from '../engine/engine.ts';
+import { inPlaceExecutor, type LocalExecutor, threadExecutor } from '../executors/executor.ts';
 import type { CleanRuns, CleanTask, Detection, DetectTask, RecallOutcome, RecallTask } from './recall-task.ts';
 
 /** Options for a recall measurement. */

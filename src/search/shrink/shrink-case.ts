@@ -10,7 +10,7 @@ import { codeVersion } from '../cases/code-version.ts';
 import { markUnreplayable } from '../cases/confirm-failure.ts';
 import type { OpenedCase } from '../cases/recorded-case.ts';
 import { saveRun } from '../cases/saved-run.ts';
-import { chooseProber, type ExecutorOptions } from '../engine/choose-engine.ts';
+import { chooseProber, type ExecutorOptions } from '../executors/choose-executor.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
 import { runPlan } from '../plans/run-plan.ts';
 import { repeatingProber } from './prober.ts';

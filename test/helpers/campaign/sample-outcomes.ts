@@ -1,7 +1,7 @@
 import type { Verdict } from '../../../src/checkers/core/verdict.ts';
 import type { Campaign } from '../../../src/search/campaign/campaign.ts';
 import type { ResultsHead } from '../../../src/search/campaign/results-line.ts';
-import type { RunOutcome, SeedResult } from '../../../src/search/engine/run-batch.ts';
+import type { RunOutcome, SeedResult } from '../../../src/search/executors/run-batch.ts';
 import type { Setting } from '../../../src/search/plans/setting.ts';
 import { prose } from '../anomalies.ts';
 import { sampleClaimResult, sampleResult } from '../report/sample-results.ts';

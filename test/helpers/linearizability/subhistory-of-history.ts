@@ -1,8 +1,8 @@
-import { MemoizedModel } from '../../../src/checkers/linearizability/engine/memoized-model.ts';
+import { ValueNumbers } from '../../../src/checkers/linearizability/call-table.ts';
 import { type Subhistory, subhistoryOf } from '../../../src/checkers/linearizability/explain/subhistory.ts';
 import { partitionCalls } from '../../../src/checkers/linearizability/partition.ts';
+import { MemoizedModel } from '../../../src/checkers/linearizability/search/memoized-model.ts';
 import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
-import { ValueNumbers } from '../../../src/checkers/linearizability/call-table.ts';
 import type { Columns } from '../../../src/history/columns.ts';
 
 /** All calls of a history on one object. */

@@ -2,8 +2,8 @@ import type { Columns } from '../../../history/columns.ts';
 import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
-import { IMPOSSIBLE, type MemoizedModel } from '../engine/memoized-model.ts';
-import type { Root } from '../engine/timeline.ts';
+import { IMPOSSIBLE, type MemoizedModel } from '../search/memoized-model.ts';
+import type { Root } from '../search/timeline.ts';
 import { citeAt, citeState, citeStates, describeCall } from './cite-call.ts';
 import { possibleAfterReturns, type Subhistory, type SubhistoryCall, valueNumbersIn } from './subhistory.ts';
 

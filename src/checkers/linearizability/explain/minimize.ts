@@ -1,8 +1,8 @@
 import { NEVER } from '../call-table.ts';
-import { type Configurations, RecordedFrontier } from '../engine/configuration.ts';
-import { type Refutation, withCountedCrashes } from '../engine/decision.ts';
-import { LinearizationSearch } from '../engine/search.ts';
-import { timelineOf } from '../engine/timeline.ts';
+import { type Configurations, RecordedFrontier } from '../search/configuration.ts';
+import { type Refutation, withCountedCrashes } from '../search/decision.ts';
+import { LinearizationSearch } from '../search/search.ts';
+import { timelineOf } from '../search/timeline.ts';
 import { type Oracle, STEPS_A_CALL } from './oracle.ts';
 import { cutAt, problemOf, startAt, type Subhistory, valueNumbersIn, withoutValues } from './subhistory.ts';
 

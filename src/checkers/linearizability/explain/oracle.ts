@@ -1,7 +1,7 @@
 import type { StepBudget } from '../../core/graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
-import { Decision } from '../engine/decision.ts';
 import type { FastOutcome } from '../fast/fast-checker.ts';
+import { Decision } from '../search/decision.ts';
 import { problemOf, type Subhistory } from './subhistory.ts';
 
 /** The cost of copying a call into a subhistory and a problem, in steps of the search. */

@@ -1,7 +1,7 @@
 import type { StepBudget } from '../../core/graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
-import type { MemoizedModel } from '../engine/memoized-model.ts';
-import type { Problem, Root } from '../engine/timeline.ts';
+import type { MemoizedModel } from '../search/memoized-model.ts';
+import type { Problem, Root } from '../search/timeline.ts';
 import { HintError } from '../states.ts';
 
 /** A call of a subhistory. */

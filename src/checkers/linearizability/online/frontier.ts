@@ -26,7 +26,7 @@ export type CallClass = readonly TrackedCall[];
 
 /**
  * Tracks every configuration that an object's calls can lead to, using breadth-first just-in-time linearization (Lowe,
- * "Testing for linearizability", 2017). Unlike the search in `engine/`, it never looks ahead or backtracks.
+ * "Testing for linearizability", 2017). Unlike the search in `../search`, it never looks ahead or backtracks.
  *
  * Configuration A dominates B if they have the same state and A's due and spent calls are subsets of B's. A then allows
  * every future that B allows, so B is dropped. Two rules make this pruning effective:

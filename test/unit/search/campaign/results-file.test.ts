@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { mergeResults, ResultsFile } from '../../../../src/search/campaign/results-file.ts';
 import { formatOutcome } from '../../../../src/search/campaign/results-line.ts';
-import type { RunOutcome } from '../../../../src/search/engine/run-batch.ts';
+import type { RunOutcome } from '../../../../src/search/executors/run-batch.ts';
 import {
   CAMPAIGN,
   CANARY,

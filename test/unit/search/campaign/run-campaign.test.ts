@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { PlanRequest } from '../../../../src/definition/plan.ts';
 import { runCampaign } from '../../../../src/search/campaign/run-campaign.ts';
-import { type Executor, inPlaceExecutor, LostBatchError } from '../../../../src/search/engine/engine.ts';
-import type { RunOutcome } from '../../../../src/search/engine/run-batch.ts';
+import { type Executor, inPlaceExecutor, LostBatchError } from '../../../../src/search/executors/executor.ts';
+import type { RunOutcome } from '../../../../src/search/executors/run-batch.ts';
 import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 import { outcome, sampleSeedResult } from '../../../helpers/campaign/sample-outcomes.ts';
 import { rejectionOf } from '../../../helpers/error-of.ts';

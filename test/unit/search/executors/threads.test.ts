@@ -3,8 +3,8 @@ import v8 from 'node:v8';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { PlanRequest } from '../../../../src/definition/plan.ts';
 import { runCampaign } from '../../../../src/search/campaign/run-campaign.ts';
-import { threadExecutor } from '../../../../src/search/engine/engine.ts';
-import type { RunOutcome } from '../../../../src/search/engine/run-batch.ts';
+import { threadExecutor } from '../../../../src/search/executors/executor.ts';
+import type { RunOutcome } from '../../../../src/search/executors/run-batch.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 
 const DEADLY = new URL('../../../helpers/campaign/deadly-worker.mjs', import.meta.url);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { generate, registers } from '../../../../../bench/linearizability/histories.ts';
 import { checkLinearizability } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { LinearizationSearch } from '../../../../../src/checkers/linearizability/engine/search.ts';
-import { timelineOf } from '../../../../../src/checkers/linearizability/engine/timeline.ts';
 import { problemOf, type Subhistory } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
+import { LinearizationSearch } from '../../../../../src/checkers/linearizability/search/search.ts';
+import { timelineOf } from '../../../../../src/checkers/linearizability/search/timeline.ts';
 import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
 import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
 import { columnsOf } from '../../../../../src/history/columns.ts';

@@ -5,7 +5,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { inPlaceProber, type Prober, threadProber } from '../shrink/prober.ts';
 import { parseRedisUrl } from './bullmq/redis.ts';
-import { BATCHES_A_THREAD, type Executor, inPlaceExecutor, type LocalExecutor, threadExecutor } from './engine.ts';
+import { BATCHES_A_THREAD, type Executor, inPlaceExecutor, type LocalExecutor, threadExecutor } from './executor.ts';
 
 /** Where runs are executed. */
 export interface ExecutorOptions {

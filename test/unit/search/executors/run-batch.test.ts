@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runBatch } from '../../../../src/search/engine/run-batch.ts';
+import { runBatch } from '../../../../src/search/executors/run-batch.ts';
 import { systemNamed } from '../../../helpers/bundled.ts';
 import { SPLIT_BRAIN } from '../../../helpers/campaign/sample-outcomes.ts';
 

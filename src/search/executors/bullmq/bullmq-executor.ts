@@ -3,7 +3,7 @@ import type { Job, Queue, QueueEvents } from 'bullmq';
 import { type PlanRequest, requestOf } from '../../../definition/plan.ts';
 import { formatOutcome, isHead, outcomeOfLine, parseResultsLine } from '../../campaign/results-line.ts';
 import { settingKey } from '../../plans/setting.ts';
-import { type Executor, LostBatchError } from '../engine.ts';
+import { type Executor, LostBatchError } from '../executor.ts';
 import type { RunOutcome } from '../run-batch.ts';
 import { explainRefusal, loadBullmq } from './redis.ts';
 

@@ -1,6 +1,6 @@
 import type { Job, Worker } from 'bullmq';
 import { MAX_OPERATIONS } from '../../../definition/plan.ts';
-import type { Executor } from '../engine.ts';
+import type { Executor } from '../executor.ts';
 import {
   type BatchJob,
   type BatchResult,
@@ -8,7 +8,7 @@ import {
   MAX_STALLS,
   queueName,
   STALLED_CHECK_MILLIS,
-} from './bullmq-engine.ts';
+} from './bullmq-executor.ts';
 import { loadBullmq } from './redis.ts';
 
 /** Options of a worker. */

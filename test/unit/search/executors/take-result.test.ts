@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { PlanRequest } from '../../../../src/definition/plan.ts';
-import { takeResult } from '../../../../src/search/engine/bullmq/bullmq-engine.ts';
-import { LostBatchError } from '../../../../src/search/engine/engine.ts';
-import { runBatch } from '../../../../src/search/engine/run-batch.ts';
+import { takeResult } from '../../../../src/search/executors/bullmq/bullmq-executor.ts';
+import { LostBatchError } from '../../../../src/search/executors/executor.ts';
+import { runBatch } from '../../../../src/search/executors/run-batch.ts';
 import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 
 const REQUESTS = [1, 2].map((seed): PlanRequest => {

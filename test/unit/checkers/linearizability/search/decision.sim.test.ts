@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { generate, registers, type Workload } from '../../../../../bench/linearizability/histories.ts';
 import { registerCases, textCases } from '../../../../../bench/linearizability/timeout-cases.ts';
 import { checkLinearizabilityOfColumns } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { Decision } from '../../../../../src/checkers/linearizability/engine/decision.ts';
-import { LinearizationSearch } from '../../../../../src/checkers/linearizability/engine/search.ts';
 import { problemOf } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
+import { Decision } from '../../../../../src/checkers/linearizability/search/decision.ts';
+import { LinearizationSearch } from '../../../../../src/checkers/linearizability/search/search.ts';
 import { subhistoryOfHistory } from '../../../../helpers/linearizability/subhistory-of-history.ts';
 
 const STEPS = 1_000_000;
