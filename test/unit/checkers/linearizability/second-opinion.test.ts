@@ -51,7 +51,7 @@ test('all objects share the step budget; a violation counts even if others are u
   expect(checkWithPorcupine(both, { ...options, stepBudget: steps }).verdict).toMatchObject({
     verdict: 'unknown',
     reason:
-      "Porcupine's step budget was exhausted on 1 of 2 objects. Raise --steps (`stepBudget`), or use the built-in engine",
+      "Porcupine's step budget was exhausted on 1 of 2 objects. Raise --steps (`stepBudget`), or use the built-in checker",
   });
   const wrong = historyOf(...calls('read x 7', 'write y 1', 'read y 1'));
   const few = checkWithPorcupine(historyOf(...calls('read x 7')), options).verdict.exercised['searchSteps']!;

@@ -1,23 +1,13 @@
-// `npm run soak -- plans` runs the same property on more plans, and writes a case for each failure.
+// Each system has a file of its own, so that the systems run in parallel.
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { hashText } from '../../src/simulation/hash.ts';
-import { buildPlan } from '../helpers/any-plan/build-plan.ts';
-import { outlineOf } from '../helpers/any-plan/outline.ts';
-import { holdsUnderAnyPlan } from '../helpers/any-plan/property.ts';
-import { systemNamed, SYSTEMS } from '../helpers/bundled.ts';
-import { expectRun, keepsClaim } from '../helpers/expect-run.ts';
-import { scaled } from '../helpers/scale.ts';
+import { outlineOf } from '../../helpers/any-plan/outline.ts';
+import { holdsUnderAnyPlan } from '../../helpers/any-plan/property.ts';
+import { systemNamed, SYSTEMS } from '../../helpers/bundled.ts';
 
-test.each(SYSTEMS)('$name keeps its claim under plans that no preset draws', (system) => {
-  // With one seed, all systems would get plans of the same few sizes.
-  const seed = hashText(`${system.name}/${fc.readConfigureGlobal().seed}`);
-  // A failure is saved as a case, which `capcheck shrink` reduces further than fast-check could.
-  const outlines = fc.sample(fc.noBias(outlineOf(system)), { seed, numRuns: scaled(80) });
-  const verdicts = outlines.map(
-    (outline) => expectRun(buildPlan(system, outline), keepsClaim).result.claimResult.verdict,
-  );
-  expect(verdicts).toContain('holds');
+test.each(SYSTEMS)('$name has a file in this folder', ({ name }) => {
+  expect(readFileSync(new URL(`${name}.test.ts`, import.meta.url), 'utf8')).toContain(`testAnyPlan('${name}')`);
 });
 
 test('the property finds a bug, and shrinks its plan', () => {

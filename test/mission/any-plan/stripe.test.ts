@@ -1,0 +1,3 @@
+import { testAnyPlan } from '../../helpers/any-plan/test-any-plan.ts';
+
+testAnyPlan('stripe');
