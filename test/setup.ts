@@ -36,6 +36,7 @@ function replayCommand(test: Readonly<RunnerTestCase>, message: string): string 
   const isProperty = message.startsWith('Property failed');
   const variables = Object.entries({
     CAPCHECK_TEST_SCALE: process.env['CAPCHECK_TEST_SCALE'],
+    CAPCHECK_TEST_RELEASE: process.env['CAPCHECK_TEST_RELEASE'],
     CAPCHECK_PROPERTY_SEED: isProperty ? propertySeed : process.env['CAPCHECK_PROPERTY_SEED'],
     CAPCHECK_SEED: test.meta.seed,
   }).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`]));

@@ -17,7 +17,7 @@ concurrency:
   cancel-in-progress: true
 
 env:
-  MODE: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && '--full' || '' }}
+  MODE: ${{ github.ref_type == 'tag' && '--release' || (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--full' || '' }}
 
 jobs:
   list:
@@ -47,7 +47,7 @@ jobs:
           cache: npm
       - name: Allow the user namespaces in which real stores run
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
-      - if: env.MODE == '--full'
+      - if: env.MODE != ''
         uses: actions/cache@v4
         with:
           path: ~/.cache/capcheck-ci

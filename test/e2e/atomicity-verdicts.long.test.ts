@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { GUARDS } from '../../bench/atomicity/guards.ts';
 import { runVariant, serverOf } from '../helpers/run-variant.ts';
+import { IS_RELEASE, releaseOnly } from '../helpers/scale.ts';
 import { simulateVariant } from '../helpers/simulate-variant.ts';
 
 const COUNTER = 'test/fixtures/services/atomicity/counter.ts';
@@ -24,9 +25,12 @@ test.for([
   expect(await simulateVariant(context, COUNTER, variant)).toMatch(expected);
 });
 
-test.for([1, 2, 3, 4, 5, 6])('random shards give no false alarm with seed %d', async (seed, context) => {
-  expect(await simulateVariant(context, COUNTER, 'shards', { seed })).toMatch(/exit [02]$/);
-});
+test.for([1, ...releaseOnly([2, 3, 4, 5, 6])])(
+  'random shards give no false alarm with seed %d',
+  async (seed, context) => {
+    expect(await simulateVariant(context, COUNTER, 'shards', { seed })).toMatch(/exit [02]$/);
+  },
+);
 
 test('a counter: a store that is not compared is named', async (context) => {
   expect(await runVariant(context, COUNTER, 'other-store', { needs: ['nats-server'] })).toContain(
@@ -71,10 +75,12 @@ describe.for([
 
 test.for([
   ['postgres-polling', 2],
-  ['postgres-waiting', 3],
   ['mariadb-polling', 4],
-  ['redis-polling', 5],
   ['redis-waiting', 6],
+  ...releaseOnly([
+    ['postgres-waiting', 3],
+    ['redis-polling', 5],
+  ]),
 ] as const)('the service %s holds', async ([variant, seed], context) => {
   const options = { seed, needs: [serverOf(variant)], env: { CAPCHECK_REDIS: 'server' } };
   expect(await runnerFor(variant)(context, SERVICES, variant, options)).toMatch(HOLDS);
@@ -82,15 +88,23 @@ test.for([
 
 // With seed 5, the worker has its lock while the data is saved.
 test.for([
-  ['postgres-locking', 1],
-  ['redis-locking', 1],
   ['redis-locking', 5],
+  ...releaseOnly([
+    ['postgres-locking', 1],
+    ['redis-locking', 1],
+  ]),
 ] as const)('a worker with the calls of requests: %s holds with seed %d', async ([variant, seed], context) => {
   const env = { OPERATIONS: 'withdraw,book,addToCart', CAPCHECK_REDIS: 'server' };
   expect(await simulateVariant(context, SERVICES, variant, { seed, needs: [serverOf(variant)], env })).toMatch(HOLDS);
 });
 
-test.for(GUARDS)('without the guard $name', async ({ name, variant, operations }, context) => {
-  const options = { needs: [serverOf(variant)], env: { WITHOUT: name, OPERATIONS: operations } };
-  expect(await runnerFor(variant)(context, SERVICES, variant, options)).toMatch(VIOLATED);
-});
+/** One for each store. */
+const SAMPLE = ['serializable', 'version-check', 'watch'];
+
+test.for(GUARDS.filter(({ name }) => IS_RELEASE || SAMPLE.includes(name)))(
+  'without the guard $name',
+  async ({ name, variant, operations }, context) => {
+    const options = { needs: [serverOf(variant)], env: { WITHOUT: name, OPERATIONS: operations } };
+    expect(await runnerFor(variant)(context, SERVICES, variant, options)).toMatch(VIOLATED);
+  },
+);

@@ -23,3 +23,19 @@ export function fullOnly<const Case>(cases: readonly Case[]): Case[] {
 export function inFullRun(declare: () => void): void {
   if (IS_FULL) declare();
 }
+
+/** Whether this is the step `release` of `.ci/run --release`, which runs the files that use the helpers below. */
+export const IS_RELEASE: boolean = process.env['CAPCHECK_TEST_RELEASE'] !== undefined;
+
+/**
+ * The cases of a table that only a release has. They repeat on a real store what the rest of the table samples, and
+ * what other tests check in memory.
+ */
+export function releaseOnly<const Case>(cases: readonly Case[]): Case[] {
+  return IS_RELEASE ? [...cases] : [];
+}
+
+/** The same for whole tests. */
+export function inRelease(declare: () => void): void {
+  if (IS_RELEASE) declare();
+}

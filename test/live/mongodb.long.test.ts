@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { runVariant } from '../helpers/run-variant.ts';
+import { releaseOnly } from '../helpers/scale.ts';
 
 const CLINIC = 'test/fixtures/services/mongodb/clinic.ts';
 const needs = ['mongod'];
@@ -19,7 +20,7 @@ const BUGS = [
   /sterilize interrupted: partial write in locks/,
 ];
 
-describe.for(['run', 'live'] as const)('%s', (command) => {
+describe.for(['run', ...releaseOnly(['live'])] as const)('%s', (command) => {
   test('finds each bug of the clinic', async (context) => {
     const output = await runVariant(context, CLINIC, 'buggy', { command, needs });
     for (const bug of BUGS) expect(output).toMatch(bug);

@@ -5,6 +5,7 @@ import { programPath } from '../../src/services/stores/postgres/programs.ts';
 import { hasProgram } from '../../src/services/support/machine.ts';
 import { type RunningServer, startMysql, startPostgres, startRedis } from '../helpers/live/running-servers.ts';
 import { runVariant } from '../helpers/run-variant.ts';
+import { releaseOnly } from '../helpers/scale.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const TESTS = 'test/fixtures/services/running/tests.ts';
@@ -37,7 +38,10 @@ describe.for([
     start: (folder: string) => startMysql(folder, 'mariadbd'),
     ...MYSQL,
   },
-  { name: 'MySQL', isInstalled: hasMysql, start: (folder: string) => startMysql(folder, 'mysqld'), ...MYSQL },
+  // It shares MariaDB's gateway.
+  ...releaseOnly([
+    { name: 'MySQL', isInstalled: hasMysql, start: (folder: string) => startMysql(folder, 'mysqld'), ...MYSQL },
+  ]),
   {
     name: 'Redis',
     isInstalled: hasProgram('redis-server'),
@@ -118,22 +122,24 @@ describe.for([
       expect(await run(context, 'procedure', server.urls.plain)).toMatch(VIOLATED);
     });
 
-    test('when a race between two reads of a procedure is found', async (context) => {
-      expect(await run(context, 'long-procedure', server.urls.admin)).toMatch(/add \+ copy.*in copies.*exit 1$/s);
-    });
+    inRelease(() => {
+      test('when a race between two reads of a procedure is found', async (context) => {
+        expect(await run(context, 'long-procedure', server.urls.admin)).toMatch(/add \+ copy.*in copies.*exit 1$/s);
+      });
 
-    test.for(['write', 'commit'])(
-      'when a procedure that unlocks before its %s does not pass',
-      async (step, context) => {
-        const output = await run(context, 'given', server.urls.admin, `call unlock_before_${step}()`);
-        // In MariaDB and MySQL, the race occurs only by chance.
-        expect(output).toMatch(name === 'PostgreSQL' ? VIOLATED : /atomicity +(unknown|violated).*exit [12]$/s);
-      },
-    );
+      test.for(['write', 'commit'])(
+        'when a procedure that unlocks before its %s does not pass',
+        async (step, context) => {
+          const output = await run(context, 'given', server.urls.admin, `call unlock_before_${step}()`);
+          // In MariaDB and MySQL, the race occurs only by chance.
+          expect(output).toMatch(name === 'PostgreSQL' ? VIOLATED : /atomicity +(unknown|violated).*exit [12]$/s);
+        },
+      );
 
-    test('when a procedure holds only if it could be held halfway', async (context) => {
-      const output = await run(context, 'given', server.urls.plain, 'call copy_twice()');
-      expect(output).toMatch(name === 'MySQL' ? /need\s+triggers.*exit 2$/s : HOLDS);
+      test('when a procedure holds only if it could be held halfway', async (context) => {
+        const output = await run(context, 'given', server.urls.plain, 'call copy_twice()');
+        expect(output).toMatch(name === 'MySQL' ? /need\s+triggers.*exit 2$/s : HOLDS);
+      });
     });
 
     test('when all kinds of changes are restored', async (context) => {
@@ -151,7 +157,7 @@ test('a service that connects to a database outside the test is told about "url"
   );
 });
 
-describe.for(['run', 'live'] as const)('capcheck %s', (command) => {
+describe.for(['run', ...releaseOnly(['live'])] as const)('capcheck %s', (command) => {
   test.for([
     ['procedure', VIOLATED],
     ['long-procedure', VIOLATED],

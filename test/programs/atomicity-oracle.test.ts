@@ -4,7 +4,7 @@ import { generateService } from '../helpers/atomicity-oracle/generate.ts';
 import { decide } from '../helpers/atomicity-oracle/interpreter.ts';
 import { QUEUES, type Routine, type Service, type Step, type Table } from '../helpers/atomicity-oracle/service.ts';
 import { serverOf } from '../helpers/run-variant.ts';
-import { IS_FULL, scaled } from '../helpers/scale.ts';
+import { IS_RELEASE } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
 import { simulateVariant } from '../helpers/simulate-variant.ts';
 
@@ -33,7 +33,7 @@ function routine(...texts: readonly `${Step['verb']} ${Table}`[]): Routine {
 
 const locked = (unlocked: Routine): Routine => ({ ...unlocked, isLocked: true });
 
-test.for([...seeds(scaled(30))])('generated service %i gets the verdict of the interpreter', (seed, context) =>
+test.for([...seeds(IS_RELEASE ? 30 : 3)])('generated service %i gets the verdict of the interpreter', (seed, context) =>
   expectSameVerdict(context, generateService(seed)),
 );
 
@@ -47,7 +47,7 @@ const REWRITINGS = (['UPDATE', 'DELETE and INSERT'] as const).flatMap((writes) =
   (['request', ...QUEUES] as const).map((start) => [writes, start] as const),
 );
 
-test.for(IS_FULL ? REWRITINGS : REWRITINGS.slice(-1))(
+test.for(IS_RELEASE ? REWRITINGS : REWRITINGS.slice(-1))(
   'a rewritten lost update is found, and its fix passes: %s, %s',
   async ([writes, start], context) => {
     const serviceWith = (work: Routine): Service =>

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { expectTwins, TWINS } from '../helpers/race-twins.ts';
 import { runVariant } from '../helpers/run-variant.ts';
-import { IS_FULL } from '../helpers/scale.ts';
+import { IS_RELEASE } from '../helpers/scale.ts';
 
 /** One for each way of scheduling. */
 const SAMPLE = [
@@ -24,7 +24,7 @@ const SAMPLE = [
   'upsert-unlocked',
 ];
 
-test.for(IS_FULL ? Object.keys(TWINS) : SAMPLE)('%s is found, and its correct twin is not', (name, context) =>
+test.for(IS_RELEASE ? Object.keys(TWINS) : SAMPLE)('%s is found, and its correct twin is not', (name, context) =>
   expectTwins(context, name),
 );
 

@@ -4,7 +4,7 @@ import { KNOWN_QUEUES } from '../../src/services/atomicity/queues/known-queues.t
 import { copyProject } from '../helpers/courses.ts';
 import { requireTools } from '../helpers/programs.ts';
 import { expectQueueTwins, runOnQueue } from '../helpers/queue-twins.ts';
-import { fullOnly, IS_FULL } from '../helpers/scale.ts';
+import { fullOnly, IS_FULL, IS_RELEASE, releaseOnly } from '../helpers/scale.ts';
 
 /** asynq has a service of its own, in Go. */
 const ALL = KNOWN_QUEUES.map(({ name }) => name).filter((name) => name !== 'asynq');
@@ -20,27 +20,33 @@ test.for(IS_FULL ? ALL : ['bull', 'graphile-worker'])(
   (QUEUE, context) => expectQueueTwins(context, { QUEUE }),
 );
 
-test.for(IS_FULL ? ALL : ['bee-queue'])('a repeated or lost job of %s is found', async (QUEUE, context) => {
+test.for(IS_RELEASE ? ALL : ['bee-queue'])('a repeated or lost job of %s is found', async (QUEUE, context) => {
   const output = await expectRepeatedMail(context, { QUEUE });
   expect(output).toContain('welcome + welcome');
   // ioredis sends a lost command again.
   if (!QUEUE.startsWith('bull')) expect(output).toContain('remind interrupted: partial write in jobs:');
 });
 
-test.for(fullOnly(['bullmq', 'pg-boss', 'rq']))('%s is recognized under another prefix', async (QUEUE, context) => {
-  expect(await runOnQueue(context, 'correct', { QUEUE, QUEUE_PREFIX: 'shop' })).toMatch(/exit 0$/);
-});
+test.for([...fullOnly(['bullmq']), ...releaseOnly(['pg-boss', 'rq'])])(
+  '%s is recognized under another prefix',
+  async (QUEUE, context) => {
+    expect(await runOnQueue(context, 'correct', { QUEUE, QUEUE_PREFIX: 'shop' })).toMatch(/exit 0$/);
+  },
+);
 
-test.for(fullOnly(['dramatiq', 'huey']))('the printed declaration of %s can be pasted', async (QUEUE, context) => {
-  // Dramatiq's acknowledgements disturb the correct twin only with some seeds.
-  const output = await runOnQueue(context, QUEUE === 'dramatiq' ? 'buggy' : 'correct', { QUEUE });
-  expect(output).toMatch(/looks like a job queue.*exit [12]$/s);
-  const env = { QUEUE, DECLARED: /queues: \[.*/.exec(output)![0] };
-  await expectQueueTwins(context, env);
-  // Huey pickles the due time into the payload, so the payload never repeats.
-  const accept = "accept: [{ table: 'jobs:huey', column: 'member', reason: 'binary' }]";
-  await expectRepeatedMail(context, { QUEUE, DECLARED: `${env.DECLARED}, ${accept}` });
-});
+test.for([...fullOnly(['dramatiq']), ...releaseOnly(['huey'])])(
+  'the printed declaration of %s can be pasted',
+  async (QUEUE, context) => {
+    // Dramatiq's acknowledgements disturb the correct twin only with some seeds.
+    const output = await runOnQueue(context, QUEUE === 'dramatiq' ? 'buggy' : 'correct', { QUEUE });
+    expect(output).toMatch(/looks like a job queue.*exit [12]$/s);
+    const env = { QUEUE, DECLARED: /queues: \[.*/.exec(output)![0] };
+    await expectQueueTwins(context, env);
+    // Huey pickles the due time into the payload, so the payload never repeats.
+    const accept = "accept: [{ table: 'jobs:huey', column: 'member', reason: 'binary' }]";
+    await expectRepeatedMail(context, { QUEUE, DECLARED: `${env.DECLARED}, ${accept}` });
+  },
+);
 
 test.for(fullOnly(['asynq']))('a race in a task of %s is found, and its twin holds', async (queue, context) => {
   requireTools(context, 'go');
