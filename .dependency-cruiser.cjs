@@ -75,7 +75,7 @@ module.exports = {
       from: { path: '^src/services/atomicity/checker/' },
       to: {
         path: '^src/',
-        pathNot: [folders(['checkers', 'history', 'support', 'services/atomicity/checker']), '/calls/call\.ts$'],
+        pathNot: [folders(['checkers', 'history', 'support', 'services/atomicity/checker']), '/calls/call\\.ts$'],
       },
     },
     {

@@ -5,7 +5,7 @@ import { programPath } from '../../src/services/stores/postgres/programs.ts';
 import { hasProgram } from '../../src/services/support/machine.ts';
 import { type RunningServer, startMysql, startPostgres, startRedis } from '../helpers/live/running-servers.ts';
 import { runVariant } from '../helpers/run-variant.ts';
-import { releaseOnly } from '../helpers/scale.ts';
+import { inRelease, releaseOnly } from '../helpers/scale.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const TESTS = 'test/fixtures/services/running/tests.ts';

@@ -106,7 +106,7 @@ export function observe(dependencies: Dependencies): ReadsAndWrites {
 }
 
 /** Whether a transaction wrote a key. */
-export function writes({ writeStart, writeKey }: ReadsAndWrites, t: number, key: number): boolean {
+function writes({ writeStart, writeKey }: ReadsAndWrites, t: number, key: number): boolean {
   const end = writeStart[t + 1]!;
   let at = writeStart[t]!;
   if (end - at > FEW_WRITES) at = firstAtLeast(writeKey, at, end, key);
