@@ -56,3 +56,16 @@ test.each(PAGES.filter(isShipped))('the links of %s also work in the installed p
   const targets = [...text!.matchAll(/\]\(([^):#]+)[)#]/g)].map(([, path]) => join(dirname(page), path!));
   expect(targets.filter((path) => !isShipped(path))).toEqual([]);
 });
+
+test('the examples of CONTRIBUTING.md import only names that exist', () => {
+  const blocks = [...readFileSync('CONTRIBUTING.md', 'utf8').matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```$/gms)];
+  const examples = new Map(blocks.map(([, path, code]) => [path!, code!]));
+  expect(examples.size).toBeGreaterThan(0);
+  for (const [path, code] of examples)
+    for (const [, names, specifier] of code.matchAll(/^import (?:type )?\{(.*)\} from '(\..*)';$/gm)) {
+      const target = join(dirname(path), specifier!);
+      const imported = examples.get(target) ?? readFileSync(target, 'utf8');
+      for (const name of names!.replaceAll('type ', '').match(/\w+/g)!)
+        expect(imported, target).toMatch(new RegExp(`^export (?:\\w+ )+${name}\\b`, 'm'));
+    }
+});
