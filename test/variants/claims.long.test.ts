@@ -10,6 +10,8 @@ import { expectRun, keepsClaim } from '../helpers/expect-run.ts';
 import { findUnreadFields } from '../helpers/models/unread-fields.ts';
 
 const SEEDS = 60;
+const DEAD_NODE_SEEDS = 12;
+const MAJORITY_SERVES = 'majority-serves';
 /** The small sample can fall below a third by chance; then this one decides. */
 const MANY_SEEDS = 300;
 /** Any change to a model changes all of its runs, and a rare mark may then need many more seeds. */
@@ -22,11 +24,13 @@ const UNREAD: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     ...fieldsOf(['add', 'delete', 'put', 'remove'], 'durableOn[]', 'checks count these servers'),
     ...fieldsOf(['cart', 'get'], 'readFrom[]', 'checks count these servers'),
   },
-  dynamodb: fieldsOf(
-    ['append', 'delete', 'put-session', 'write'],
-    'attempts',
-    'only excuses throttling, which few runs depend on',
+  kafka: fieldsOf(['process', 'send', 'txn'], 'resentAfterUnknownOutcomeAt[]', 'only explains a duplicate in reports'),
+  schemaless: fieldsOf(
+    ['find-cells', 'read-latest', 'read-row'],
+    'isDegraded',
+    'matters only on a minority side or during a lasting fault, which few runs have',
   ),
+  dynamodb: fieldsOf(['append', 'delete', 'write'], 'attempts', 'only excuses throttling, which few runs depend on'),
 };
 
 function fieldsOf(operations: readonly string[], field: string, reason: string): Readonly<Record<string, string>> {
@@ -48,12 +52,24 @@ describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
       const held = results
         .flatMap(({ claimResult }) => claimResult.guarantees)
         .filter(({ verdict }) => verdict.verdict === 'holds');
-      const names = claim.guarantees.map(({ name }) => name);
+      const names = claim.guarantees.map(({ name }) => name).filter((name) => name !== MAJORITY_SERVES);
       return names.filter((name) => 3 * held.filter((one) => one.name === name).length < results.length);
     };
     if (findRare().length > 0) while (results.length < MANY_SEEDS) results.push(run(results.length + 1).result);
     expect(findRare()).toEqual([]);
   });
+
+  // Only a fault that outlasts the failover tests this guarantee, and `everything` has mostly short ones.
+  test.each(claim.guarantees.filter(({ name }) => name === MAJORITY_SERVES))(
+    'exercises $name in at least a third of the runs with a dead node',
+    () => {
+      const verdicts = Array.from({ length: DEAD_NODE_SEEDS }, (_, at) =>
+        expectRun(drawPlan({ system, seed: at + 1, preset: 'dead-node' }), keepsClaim),
+      ).flatMap(({ result }) => result.claimResult.guarantees);
+      const held = verdicts.filter(({ name, verdict }) => name === MAJORITY_SERVES && verdict.verdict === 'holds');
+      expect(3 * held.length).toBeGreaterThanOrEqual(DEAD_NODE_SEEDS);
+    },
+  );
 
   test('still reaches every coverage mark that scripts/cases/marks.ts recorded', () => {
     let missing: readonly string[] = MARKS[system as keyof typeof MARKS];
