@@ -35,7 +35,8 @@ test.for([
   const json = async (...args: string[]): Promise<unknown> =>
     JSON.parse((await runBuiltCli([...args, '--workers', '1', '--json'], { cwd })).out);
   const variant = language === 'Java' ? ['--variant', 'java'] : [];
-  const flags = [...variant, '--seeds', '1..20', '--bail', '--no-shrink'];
+  // Go's runtime has many sites, so only about one run in twenty stalls the right one.
+  const flags = [...variant, '--seeds', '1..150', '--bail', '--no-shrink'];
   const { failures } = (await json('run', 'tests.ts', ...flags)) as RunDocument;
   const caseFile = failures[0]!.caseFile!;
   const shrunk = (await json('shrink', caseFile, '--module', 'tests.ts', '--max-runs', '20')) as ShrinkDocument;
