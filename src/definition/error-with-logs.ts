@@ -1,4 +1,4 @@
-import type { OutputLine } from '../history/text/output.ts';
+import type { OutputLine } from '../history/text/output-lines.ts';
 import { InvalidTestError } from '../support/errors.ts';
 
 /** A test error that carries the hosts' output, so that the CLI can save it. Only the CLI knows the output folder. */

@@ -1,7 +1,5 @@
 import { isPromise } from 'node:util/types';
-import type { Guarantee } from '../checkers/core/guarantee.ts';
-import { vacuousIf } from '../checkers/core/untested.ts';
-import { afterFinalLoops, LOOP_END, type LoopEnd } from '../checkers/recovery/final-loops.ts';
+import { LOOP_END, type LoopEnd } from '../checkers/recovery/final-loops.ts';
 import { isAnswer } from '../checkers/recovery/recovery.ts';
 import { show } from '../history/history-error.ts';
 import { hashText, mix } from '../simulation/hash.ts';
@@ -13,7 +11,7 @@ import { MICROS_PER_MILLI } from '../support/units.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import type { Completion } from './planned-operation.ts';
 import { Random } from './random.ts';
-import type { Caller, Inputs, InputStep, PlannedCall, Workload } from './workload.ts';
+import type { Caller, Inputs, InputStep, PlannedCall } from './workload.ts';
 
 /** The context passed to an operation's `input` function. */
 export interface InputContext<Name extends string = string> {
@@ -218,23 +216,6 @@ export class ComputedInputs implements Inputs {
       throw invalid('"until"', f, error);
     }
   }
-}
-
-/** Wraps guarantees so that they can't hold if an operation kind was skipped or a final loop didn't finish. */
-export function unlessSkipped(
-  { inputs, operations, deadlinesMillis = {} }: Pick<Workload, 'inputs' | 'operations' | 'deadlinesMillis'>,
-  guarantees: readonly Guarantee[],
-): readonly Guarantee[] {
-  if (inputs === undefined) return guarantees;
-  return guarantees.map((guarantee) =>
-    vacuousIf(afterFinalLoops(guarantee, Object.keys(deadlinesMillis)), (history) => {
-      const skipped = Object.keys(operations).find((f) => history.of(f).length === 0);
-      return (
-        skipped &&
-        `${skipped} never ran: it was never generated, or its input needs an earlier result or a setup that did not exist`
-      );
-    }),
-  );
 }
 
 /** Attempts by operation name, in the order of their completion. */

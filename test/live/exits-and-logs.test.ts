@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { ClaimResult } from '../../src/checkers/core/claims/claim-result.ts';
-import { outputOf } from '../../src/history/text/output.ts';
+import { outputOf } from '../../src/history/text/output-lines.ts';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import { drawPlan } from '../../src/search/plans/draw-plan.ts';
 import { runPlan } from '../../src/search/plans/run-plan.ts';

@@ -1,5 +1,5 @@
 import { parseJson, stringifyJson } from '../../history/json/exact-json.ts';
-import type { OutputLine } from '../../history/text/output.ts';
+import type { OutputLine } from '../../history/text/output-lines.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { ErrorWithLogs } from '../error-with-logs.ts';

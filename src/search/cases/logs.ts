@@ -1,13 +1,7 @@
 import { join } from 'node:path';
 import { ErrorWithLogs } from '../../definition/error-with-logs.ts';
-import {
-  excerptOf,
-  formatLastLines,
-  formatLogLine,
-  formatOutput,
-  isErrorLine,
-  type OutputLine,
-} from '../../history/text/output.ts';
+import { excerptOf, formatLastLines, formatOutput, isErrorLine } from '../../history/text/last-output.ts';
+import { formatLogLine, type OutputLine } from '../../history/text/output-lines.ts';
 import { hostAskedIn } from '../../history/text/request-errors.ts';
 import { InvalidTestError } from '../../support/errors.ts';
 import { groupBy } from '../../support/group-by.ts';

@@ -12,7 +12,7 @@ import type { System } from '../../definition/systems/system.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { readHistory } from '../../history/read.ts';
 import { SAVED_RUN_NAME } from '../../history/run-folder.ts';
-import { outputOf } from '../../history/text/output.ts';
+import { outputOf } from '../../history/text/output-lines.ts';
 import { countOf, fileNameOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { InvalidTestError } from '../../support/errors.ts';

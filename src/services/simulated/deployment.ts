@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import type { Plan } from '../../definition/plan.ts';
 import type { SimulateOptions } from '../../definition/run.ts';
 import { Redactor } from '../../definition/secrets/redactor.ts';
-import { LastOutput } from '../../history/text/output.ts';
+import { LastOutput } from '../../history/text/last-output.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { migratingRolesOf } from '../definition/nodes/migrations.ts';
 import type { PreparedNode } from '../definition/nodes/node-implementation.ts';

@@ -6,7 +6,7 @@ import type { Plan } from '../../definition/plan.ts';
 import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
-import { formatOutput } from '../../history/text/output.ts';
+import { formatOutput } from '../../history/text/last-output.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { InvalidTestError, ModuleError } from '../../support/errors.ts';
 import { groupBy } from '../../support/group-by.ts';

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { Ending } from '../../definition/run.ts';
 import type { Exit } from '../../history/text/exit.ts';
-import type { LastOutput } from '../../history/text/output.ts';
+import type { LastOutput } from '../../history/text/last-output.ts';
 import { type FaultKind, findFault, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
 import type { CustomKind } from '../../nemesis/faults/custom.ts';
 import { Future } from '../../simulation/future.ts';

@@ -2,7 +2,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Plan } from '../../definition/plan.ts';
 import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import type { OutputLine } from '../../history/text/output.ts';
+import type { OutputLine } from '../../history/text/output-lines.ts';
 import type { LoggedEvent } from '../../simulation/digest.ts';
 import type { TestOrigin } from '../definition/tests/test.ts';
 import type { Survey } from './timing.ts';

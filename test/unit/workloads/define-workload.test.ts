@@ -4,9 +4,10 @@ import { RECOVERY } from '../../../src/checkers/recovery/recovery.ts';
 import { invariant } from '../../../src/services/definition/invariants/invariant.ts';
 import { node } from '../../../src/services/definition/nodes/node.ts';
 import { defineTest } from '../../../src/services/definition/tests/define-test.ts';
-import { Attempts, type InputContext, unlessSkipped } from '../../../src/workloads/computed-inputs.ts';
+import { Attempts, type InputContext } from '../../../src/workloads/computed-inputs.ts';
 import { defineWorkload } from '../../../src/workloads/define-workload.ts';
 import { Random } from '../../../src/workloads/random.ts';
+import { unlessSkipped } from '../../../src/workloads/skipped-operations.ts';
 import { serviceHistory, succeeded } from '../../helpers/service-history.ts';
 
 const NOTES = defineWorkload({

@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { capabilitiesOf } from '../../../definition/runners/runner-of.ts';
 import type { History } from '../../../history/history.ts';
 import { describeExit } from '../../../history/text/exit.ts';
-import { type OutputLine, outputOf } from '../../../history/text/output.ts';
+import { type OutputLine, outputOf } from '../../../history/text/output-lines.ts';
 import { clipped, countOf, durationText, millisText, printable } from '../../../history/text/plain-text.ts';
 import { isFields } from '../../../history/text/values.ts';
 import type { TracedMessage, TracedRun } from '../../../simulation/trace.ts';

@@ -1,7 +1,7 @@
 import type { Plan } from '../../../definition/plan.ts';
 import type { Ending } from '../../../definition/run.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import type { OutputLine } from '../../../history/text/output.ts';
+import type { OutputLine } from '../../../history/text/output-lines.ts';
 import type { TestOrigin } from '../../definition/tests/test.ts';
 
 /** A message to the driver. */

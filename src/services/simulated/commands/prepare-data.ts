@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { excerptOf } from '../../../history/text/output.ts';
+import { excerptOf } from '../../../history/text/last-output.ts';
 import { EPOCH_MICROS } from '../../../simulation/clock.ts';
 import { entryFile } from '../../../support/package-files.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../../support/units.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { excerptOf, LastOutput } from '../../../../src/history/text/output.ts';
+import { excerptOf, LastOutput } from '../../../../src/history/text/last-output.ts';
 
 const lines = (count: number, line: (i: number) => string): string =>
   Array.from({ length: count }, (_, i) => line(i)).join('\n');

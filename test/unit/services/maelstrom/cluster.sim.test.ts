@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { outputOf } from '../../../../src/history/text/output.ts';
+import { outputOf } from '../../../../src/history/text/output-lines.ts';
 import { PARTITION_SHAPES } from '../../../../src/nemesis/partition-shapes.ts';
 import { caseOf, validateCase } from '../../../../src/search/cases/case-file.ts';
 import { withSkippedFaults } from '../../../../src/search/plans/skipped-faults.ts';

@@ -1,6 +1,6 @@
 import { inspect, stripVTControlCharacters } from 'node:util';
 import { type Exit, isOrderly, oneLine, OutputTail } from '../../../../history/text/exit.ts';
-import { excerptOf } from '../../../../history/text/output.ts';
+import { excerptOf } from '../../../../history/text/last-output.ts';
 import type { OutputStream, ProcessExit, ProcessOptions } from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { formatUncaught } from './call-stack.ts';
