@@ -9,6 +9,8 @@ export const STAGED = join(SITE, 'staged');
 
 /** The target of a relative Markdown link, without its fragment. */
 const LINK = /(?<=\]\()[^\s):#]+(?=[)#])/g;
+/** A whole link to anything but a Markdown page or a web address. */
+const CODE_LINK = /\[([^\]]*)\]\((?![^)]*\.md[)#])[^\s):]+\)/g;
 
 /** Stages `docs`, and a page for each file or folder of the repository that a staged page links to. */
 export function stageDocs(): void {
@@ -23,7 +25,7 @@ export function stageDocs(): void {
       if (!target.startsWith('docs/')) paths.add(target);
       return relative(dirname(page), stagedPath(target));
     };
-    writePage(page, path.endsWith('.md') ? read(path).replace(LINK, relink) : listing(path));
+    writePage(page, path.endsWith('.md') ? pageText(path).replace(LINK, relink) : listing(path));
   }
 }
 
@@ -31,6 +33,11 @@ export function stageDocs(): void {
 export function writePage(path: string, text: string): void {
   mkdirSync(dirname(join(STAGED, path)), { recursive: true });
   writeFileSync(join(STAGED, path), text);
+}
+
+/** The overviews in `src` link to most of the code, which would multiply the size of the site. */
+function pageText(path: string): string {
+  return path.startsWith('src/') ? read(path).replace(CODE_LINK, '$1') : read(path);
 }
 
 function stagedPath(path: string): string {
