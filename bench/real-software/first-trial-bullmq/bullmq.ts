@@ -14,6 +14,8 @@ interface Unsent {
 const NANOS_PER_MILLI = 1e6;
 /** The times of a job are whole milliseconds, and count from an instant within the read. */
 const TOLERANCE_NANOS = 20 * NANOS_PER_MILLI;
+/** The workers' `lockDuration`. */
+const LOCK_NANOS = 500 * NANOS_PER_MILLI;
 
 /** Whether a fault other than a graceful shutdown was active at some time of a period. */
 function hasOtherFault(history: History, fromNanos: number, toNanos: number): boolean {
@@ -33,9 +35,9 @@ const NO_JOB_LOST: Guarantee = {
     const { time, value } = read.completion!;
     const unsent = value as readonly Unsent[];
     const dropped = unsent.filter(({ fetchedAgo, givenUpAgo }) => {
-      // Each time is from the worker that sent a command. A command that is sent again keeps it, so either may be first.
-      const [fetched, givenUp] = [time - fetchedAgo * NANOS_PER_MILLI, time - givenUpAgo * NANOS_PER_MILLI];
-      const [from, to] = [Math.min(fetched, givenUp), Math.max(fetched, givenUp)];
+      // A command that is sent again keeps its first time, so a job can seem to be given up before its lock has expired.
+      const from = time - fetchedAgo * NANOS_PER_MILLI;
+      const to = Math.max(time - givenUpAgo * NANOS_PER_MILLI, from + LOCK_NANOS);
       return !hasOtherFault(history, from - TOLERANCE_NANOS, to + TOLERANCE_NANOS);
     });
     const anomalies = dropped.map(({ id, fetchedAgo }) => ({
