@@ -69,12 +69,9 @@ function checkAvailability(history: History, covers: Covers, mustAnswer: Duty): 
   if (cluster === undefined) return verdictOf([], { operations: requests.length }, 'the history records no topology');
   // Writes also need a working disk: a server with a stalled disk is right not to acknowledge them.
   const isWrite = (request: Invocation): boolean => classOf(history, request).access === 'write';
-  const reachable = withoutInterrupted(
-    history,
-    requests.filter((request) =>
-      cluster.canReachAnyone(request, isWrite(request), (server) => mustAnswer(history, request, server)),
-    ),
-  );
+  const isDue = (request: Invocation): boolean =>
+    cluster.canReachAnyone(request, isWrite(request), (server) => mustAnswer(history, request, server));
+  const reachable = withoutInterrupted(history, requests.filter(isDue));
   const states = reachable.map((request) => cluster.statesDuring(request));
   const duringPartitions = states.filter((during) => during.some(({ partitions }) => partitions > 0)).length;
   const whileServersDown = states.filter((during) => during.some(({ live }) => live.includes(0))).length;
@@ -87,6 +84,7 @@ function checkAvailability(history: History, covers: Covers, mustAnswer: Duty): 
     (request) =>
       covers(classOf(history, request)) &&
       isAnswered(history, request) &&
+      isDue(request) &&
       cluster.isCutOff(cluster.clientOf(request), cluster.statesDuring(request)),
   );
   return unlessOnlyRejected(verdict, history, cutOff, MIN_REJECTIONS);
