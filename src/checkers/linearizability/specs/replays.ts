@@ -36,38 +36,58 @@ export function replayStack(): Replay {
   };
 }
 
-/** Requires unique items. A `take` with an unknown outcome removes an item that no other `take` in `order` returns. */
+/** Counts its items, so that a replay is sound even if a checker wrongly takes them to be unique. */
+class Multiset {
+  size = 0;
+  readonly #counts = new Map<unknown, number>();
+
+  add(item: unknown): void {
+    this.#counts.set(identityOf(item), (this.#counts.get(identityOf(item)) ?? 0) + 1);
+    this.size++;
+  }
+
+  /** Removes one copy, and returns whether there was one. */
+  delete(item: unknown): boolean {
+    const count = this.#counts.get(identityOf(item)) ?? 0;
+    if (count === 0) return false;
+    this.#counts.set(identityOf(item), count - 1);
+    this.size--;
+    return true;
+  }
+}
+
+/** A `take` with an unknown outcome removes an item that no other `take` in `order` returns. */
 export function replayBag(order: Iterable<Call>): Replay {
-  const returned = new Set<unknown>();
-  for (const { f, result, known } of order) if (f === 'take' && known) returned.add(identityOf(result));
-  const awaited = new Set<unknown>();
+  const returned = new Multiset();
+  for (const { f, result, known } of order) if (f === 'take' && known) returned.add(result);
+  const awaited = new Multiset();
   let spare = 0;
   return ({ f, argument, result, known }) => {
     if (f === 'take') {
       if (!known) return spare-- > 0;
-      return result === null ? awaited.size + spare === 0 : awaited.delete(identityOf(result));
+      return result === null ? awaited.size + spare === 0 : awaited.delete(result);
     }
-    if (returned.has(identityOf(argument))) awaited.add(identityOf(argument));
+    if (returned.delete(argument)) awaited.add(argument);
     else spare++;
     return true;
   };
 }
 
-/** Requires unique items, and a known outcome for every `delete-min` in `order`. */
+/** Requires a known outcome for every `delete-min` in `order`. */
 export function replayPriorityQueue(order: Iterable<Call>): Replay {
   const priorities: Integer[] = [];
   for (const { f, argument } of order) if (f === 'insert') priorities.push(priorityOf(argument));
   const ranks = new Map(priorities.sort(compareIntegers).map((priority, rank) => [priority, rank]));
-  const items = new Set<unknown>();
+  const items = new Multiset();
   const presentRanks = new IntHeap();
   return ({ f, argument, result, known }) => {
     if (f === 'delete-min') {
       if (result === null) return items.size === 0;
-      return known && items.delete(identityOf(result)) && presentRanks.pop() === ranks.get(priorityOf(result));
+      return known && items.delete(result) && presentRanks.pop() === ranks.get(priorityOf(result));
     }
     const rank = ranks.get(priorityOf(argument))!;
     presentRanks.push(rank, rank);
-    items.add(identityOf(argument));
+    items.add(argument);
     return true;
   };
 }
