@@ -112,7 +112,8 @@ describe.for([
       test('under faults', async (context) => {
         const inject = (faults: string) =>
           run(context, 'faults', server.urls.admin, '', ['--faults', faults, '--time-limit', '5s']);
-        expect(await inject('reset')).toMatch(/exit 0$/);
+        // A reset that hits few requests counts as unnoticed, which makes the run vacuous.
+        expect(await inject('reset')).toMatch(/to and from db break.*\d+ answered after recovery.*exit [02]$/s);
         expect(await inject('terminated-session')).toMatch(/only network faults.*exit 254$/s);
       });
       return;

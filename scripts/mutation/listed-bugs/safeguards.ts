@@ -95,6 +95,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'spanner',
     bug: 'a leader applies a late reply to its fetch',
     mark: 'log: a fetch ends after an election',
+    isRare: true,
     file: 'parts/replicated-log/replicated-log.ts',
     right: 'reply === undefined || this.#leadership !== undefined',
     wrong: 'reply === undefined',
