@@ -39,7 +39,7 @@ test.for([
   const flags = [...variant, '--seeds', '1..150', '--bail', '--no-shrink'];
   const { failures } = (await json('run', 'tests.ts', ...flags)) as RunDocument;
   const caseFile = failures[0]!.caseFile!;
-  const shrunk = (await json('shrink', caseFile, '--module', 'tests.ts', '--max-runs', '20')) as ShrinkDocument;
+  const shrunk = (await json('shrink', caseFile, '--module', 'tests.ts', '--max-runs', '60')) as ShrinkDocument;
   expect(readCaseFile(resolve(cwd, shrunk.caseFile)).plan.faults).toMatchObject([{ site: expect.any(String) }]);
   expect(shrunk.headline).toContain(place);
   expect(readFileSync(resolve(cwd, shrunk.page!), 'utf8')).toContain(place);
