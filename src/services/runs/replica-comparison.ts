@@ -10,6 +10,7 @@ import {
   whyMalformed,
 } from '../../checkers/convergence/replicas-agree.ts';
 import type { Entry } from '../../checkers/core/operations/accesses.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { groupBy } from '../../support/group-by.ts';
@@ -52,7 +53,9 @@ export function* compareReplicas(
     if (attempt === PAUSES_MILLIS.length) return reports;
     const stored = entriesOfReports([...reports.values()], copies).flat();
     if ([...reports.values()].every((report) => !('error' in report)) && agree(stored)) {
-      const outdated = finalReads.filter((read) => !agree([...entriesOfRead(read, copies), ...stored]));
+      const byKey = groupBy(stored, ({ key }) => identityOf(key));
+      const isCurrent = (entry: Entry): boolean => agree([entry, ...(byKey.get(identityOf(entry.key)) ?? [])]);
+      const outdated = finalReads.filter((read) => !entriesOfRead(read, copies).every(isCurrent));
       if (outdated.length === 0) return reports;
       // A write with an unknown outcome may have taken effect since. A client reads again, so that the workload's
       // guarantees judge the new value.
