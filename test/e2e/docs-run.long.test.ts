@@ -4,6 +4,8 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { readCaseFile } from '../../src/search/cases/case-file.ts';
+import { kindsIn } from '../../src/search/shrink/faults.ts';
 import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
 import { excerptPattern } from '../helpers/docs-pages.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
@@ -137,5 +139,8 @@ test('the tutorial on services leads from `init` to the double charge and its fi
   await expectCommandsPass(firstTest!, cwd);
   writeFileSync(join(cwd, 'capcheck.ts'), blocks(text, 'ts')[0]!);
   const [failure] = await expectShownOutput(text, cwd);
+  // The whole run shows the bug in several ways, but the output must name the faults of its shrunk case.
+  const { plan } = readCaseFile(join(cwd, /\S+\.shrunk\.json/.exec(failure!)![0]));
+  expect(failure!.match(/(?<=that do not need )[\w-]+/g)).toEqual(kindsIn(plan).toSorted());
   await expectCommandsPass(fix! + /^reproduce: (.*)/m.exec(failure!)![1]!, cwd);
 });

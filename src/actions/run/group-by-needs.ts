@@ -50,13 +50,13 @@ export async function groupByNeeds(
     const failures = own.flatMap(({ setting, failures }) => failures.map((failure) => ({ ...failure, setting })));
     const hasFaults = ({ setting }: Failure): boolean => kindsOf(presetNamed(system, setting.preset)).length > 0;
     if (capabilitiesOf(system).runsExperiments || !failures.some(hasFaults)) continue;
-    const causes = shown
+    const shrunkPlans = shown
       .filter(({ result, shrunk }) => result.system === name && result.variant === variant && shrunk !== undefined)
-      .map(({ run }) => kindsIn(run.plan));
+      .map(({ run }) => run.plan);
     const known = await findNeeds(
       system,
-      causes.length === 0 ? [] : failures.filter(hasFaults),
-      causes,
+      shrunkPlans.length === 0 ? [] : failures.filter(hasFaults),
+      shrunkPlans,
       options,
       terminal,
     );
@@ -71,7 +71,7 @@ export async function groupByNeeds(
       system: name,
       variant,
       groups: groups.sort((a, b) => Number(a.needs === null) - Number(b.needs === null)),
-      whyUnknown: groups.some(({ needs }) => needs === null) ? whyUnknown(system, options, causes.length) : null,
+      whyUnknown: groups.some(({ needs }) => needs === null) ? whyUnknown(system, options, shrunkPlans.length) : null,
       leaveOut: common.flatMap((kind) => leaveOut(system, settings, kind, options) ?? []),
     });
   }
@@ -87,14 +87,17 @@ function whyUnknown(system: System, { shrink }: Options, shrunkCases: number): s
 async function findNeeds(
   system: System,
   failures: readonly Failure[],
-  causes: readonly (readonly FaultKind[])[],
+  shrunkPlans: readonly Plan[],
   { deadline = Infinity }: Options,
   terminal: Terminal,
 ): Promise<ReadonlyMap<Failure, readonly FaultKind[]>> {
   let runsLeft = MAX_RUNS[costOf(system)];
   const limit = Math.min(deadlineIn(MAX_MILLIS), deadline);
   const prepare = (failure: Failure): FailingPlan & { readonly failure: Failure } => {
-    const plan = drawPlan(system, { ...failure.setting, seed: failure.seed });
+    // The whole run may show its bug in further ways, and would then seem to need faults that its shrunk case lacks.
+    const plan =
+      shrunkPlans.find(({ preset, seed }) => preset === failure.setting.preset && seed === failure.seed) ??
+      drawPlan(system, { ...failure.setting, seed: failure.seed });
     const answers = new Map<string, boolean | undefined>([[kindsIn(plan).join(), true]]);
     const stillFails = async (variation: Plan): Promise<boolean | undefined> => {
       const key = kindsIn(variation).join();
@@ -105,7 +108,7 @@ async function findNeeds(
     };
     return { failure, plan, stillFails };
   };
-  const needs = await findNeededKinds(failures.slice(0, runsLeft).map(prepare), causes);
+  const needs = await findNeededKinds(failures.slice(0, runsLeft).map(prepare), shrunkPlans.map(kindsIn));
   return new Map([...needs].map(([{ failure }, kinds]) => [failure, kinds]));
 }
 
