@@ -18,7 +18,8 @@ export function describeCommand(command: Command, definition: CommandDefinition)
   const hasHeadings = options.includes('timeLimit') && !hidden.includes('timeLimit');
   const placeOf = (name: OptionName): number => HEADINGS.findIndex((heading) => heading === OPTIONS[name].group);
   for (const name of hasHeadings ? options.toSorted((a, b) => placeOf(a) - placeOf(b)) : options) {
-    const { flags, help, group, isRepeated } = OPTIONS[name];
+    const { flags, group, isRepeated } = OPTIONS[name];
+    const help = definition.help?.[name] ?? OPTIONS[name].help;
     const byDefault = defaults?.[name];
     const smaller = definition.slowDefaults?.[name];
     const exception = smaller === undefined ? '' : `; ${String(smaller)} for simulated commands`;

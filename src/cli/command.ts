@@ -30,6 +30,8 @@ export interface CommandDefinition<Defaulted extends OptionName = never> {
   readonly options: readonly OptionName[];
   /** Some of its `options`, which the help only mentions in a sentence. */
   readonly unlisted?: readonly Unlisted[];
+  /** Replaces the help of options whose usual help mentions cases that this command doesn't have. */
+  readonly help?: Readonly<Partial<Record<OptionName, string>>>;
   /** Values as they would be typed. */
   readonly defaults?: TypedFlags & Readonly<Record<Defaulted, string | true>>;
   /** Smaller `defaults` for runners whose runs take seconds. See `forSystems`. */

@@ -16,7 +16,7 @@ export const DETERMINISM: CommandDefinition<'seeds'> = {
   description:
     'Runs each plan in two fresh processes that differ in time zone, locale, V8 seeds and plan order, and compares ' +
     'digests of all events. A difference is an internal error (exit 255); the first differing event is shown with its ' +
-    "context in both processes. The default faults are a test's own, or the preset `everything`. Simulated commands " +
+    'context in both processes. Simulated commands ' +
     'are also compared at every system call, and the second process interrupts them at random moments.',
   argument: ['[system...]', 'a test file, or system or store names (default: all systems)'],
   options: [
@@ -27,6 +27,10 @@ export const DETERMINISM: CommandDefinition<'seeds'> = {
     ...TEST_NAMES.filter((name) => !REAL_TIME_NAMES.includes(name)),
   ],
   unlisted: [FOR_PROGRAMS],
+  help: {
+    faults: "a preset, a list of faults or a schedule, as for `run` (default: a test's own faults, or everything)",
+    exhaustive: 'in an atomicity test, try every race',
+  },
   defaults: { seeds: '1..20' },
   slowDefaults: { seeds: '1..4' },
   examples: ['capcheck determinism SYSTEM --seeds 1..5', 'capcheck determinism etcd --seeds 1..30'],

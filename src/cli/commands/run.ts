@@ -53,6 +53,7 @@ export const RUN: CommandDefinition<'seeds'> = {
   argument: ['[system...]', 'a test file, or system or store names (see `capcheck list`)'],
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS), 'maxFaults', 'updateBaseline'],
   unlisted: [FOR_CAMPAIGNS, FOR_LIVE_RUNS, FOR_PROGRAMS],
+  help: { seeds: 'inclusive range of seeds; a default run uses fewer if it has many presets or long runs' },
   defaults: { seeds: `1..${DEFAULT_SEEDS}` },
   slowDefaults: { seeds: `1..${DEFAULT_SLOW_SEEDS}` },
   examples: [

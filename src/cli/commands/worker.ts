@@ -14,6 +14,10 @@ export const WORKER: CommandDefinition = {
     'that match its own code version.',
   options: ['queue', 'workers', ...TEST_NAMES],
   unlisted: [AS_IN_THE_CAMPAIGN],
+  help: {
+    queue: 'redis://HOST:PORT, as given to the campaign (default: $CAPCHECK_QUEUE)',
+    workers: 'maximum number of threads (default: one per core)',
+  },
   examples: ['capcheck worker --queue redis://127.0.0.1:6379'],
   run: work,
 };

@@ -6,7 +6,7 @@ import { LIVE_NAMES, PROGRAM_OPTIONS } from './test-options.ts';
 
 export const FOR_PROGRAMS: Unlisted = {
   options: ['bin', ...optionNames(PROGRAM_OPTIONS)],
-  note: 'With --bin PATH, it also accepts the options of `capcheck maelstrom`.',
+  note: 'With --bin PATH, it also accepts the options under "Programs" in `capcheck maelstrom --help`.',
 };
 
 export const FOR_LIVE_RUNS: Unlisted = {
@@ -22,5 +22,5 @@ export const FOR_CAMPAIGNS: Unlisted = {
 /** A command that continues a campaign's work must load the same test, so it needs the flags that changed the test. */
 export const AS_IN_THE_CAMPAIGN: Unlisted = {
   options: TEST_NAMES.filter((name) => name !== 'module'),
-  note: 'If the runs had flags that change the test, such as --clients, repeat them.',
+  note: 'If the runs had --bin or flags for tests of real software, such as --clients, repeat them.',
 };

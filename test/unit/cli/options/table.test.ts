@@ -92,3 +92,9 @@ test.each(['report', 'merge', 'worker', 'maelstrom'])('%s lists no flag of live 
   for (const flag of ['--live', '--pace', '--proxies', '--archive-data', '--select', '--touching', '--exhaustive'])
     expect(listed).not.toContain(flag);
 });
+
+test.each(['--clients', '--time-limit', '--select'])('report refuses %s, which each case records', async (flag) => {
+  const { code, err } = await runCliHere('report', 'folder', flag, '3');
+  expect(code).toBe(254);
+  expect(err).toContain(`unknown option "${flag}"`);
+});
