@@ -68,7 +68,7 @@ export { zookeeper } from '../services/stores/zookeeper/zookeeper.ts';
 export * as clients from './clients.ts';
 export type { ConnectionOptions, DatabaseClient } from '../services/stores/clients/database-client.ts';
 export type { ListClient, ListOptions, ListSession } from '../services/stores/clients/lists.ts';
-export type { RegisterClient, RegisterSession } from '../services/stores/clients/registers.ts';
+export type { RegisterClient, RegisterReplica, RegisterSession } from '../services/stores/clients/registers.ts';
 export type { SqlListOptions, SqlOptions } from '../services/stores/clients/sql.ts';
 export type { EtcdClientOptions } from '../services/stores/etcd/client.ts';
 export type { ZookeeperClientOptions } from '../services/stores/zookeeper/client.ts';

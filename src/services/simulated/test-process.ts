@@ -11,8 +11,6 @@ import { completeTest } from '../definition/tests/load-test.ts';
 import type { ServiceTest, TestContent } from '../definition/tests/test.ts';
 import { withArrayMembers } from '../definition/tests/test-arrays.ts';
 import { formatUncaught } from '../hosts/node/process/call-stack.ts';
-import { currentProcess, outside } from '../hosts/node/process/context.ts';
-import { locatePackage, redirectImports } from '../support/machine.ts';
 
 /** The package entry points that test files import. */
 const SHARED_ENTRIES = ['capcheck', 'capcheck/unstable/checkers', 'capcheck/unstable/simulation'];
@@ -30,10 +28,6 @@ export const usedVariables: Set<string> = new Set();
  * the test file if it is bundled. Libraries that these import on demand are still loaded per process.
  */
 export async function loadSharedModules({ file }: ServiceTest): Promise<Readonly<Record<string, unknown>>> {
-  redirectImports((name) => {
-    const process = currentProcess();
-    return process?.import(outside(() => locatePackage(name, process.options.cwd)));
-  });
   const modules: Record<string, unknown> = {};
   for (const specifier of SHARED_ENTRIES)
     modules[specifier] = await import(entryFile(publicEntries()[specifier]!).href);

@@ -70,16 +70,24 @@ export function findPackage(name: string, directory: string = process.cwd()): st
   return undefined;
 }
 
-/** Returns the running simulated process's copy of a module, or undefined outside a simulated process. */
-type Importer = (name: string) => Promise<unknown> | undefined;
+/** What each simulated process has its own copy of. */
+export interface ProcessScope {
+  import(name: string): Promise<unknown>;
+  readonly globals: object;
+}
 
-let importInProcess: Importer | undefined;
+let currentScope = (): ProcessScope | undefined => undefined;
 /** A cache, since clients import their library at each connection. */
 const locations = new Map<string, string>();
 
-/** Lets `importPackage` serve the simulated processes of this thread. */
-export function redirectImports(importer: Importer): void {
-  importInProcess = importer;
+/** Lets `importPackage` and `ownGlobals` serve the simulated processes of this thread. */
+export function serveProcesses(scopeOfRunning: () => ProcessScope | undefined): void {
+  currentScope = scopeOfRunning;
+}
+
+/** The global variables of the calling process, which may be a simulated one. */
+export function ownGlobals(): object {
+  return currentScope()?.globals ?? globalThis;
 }
 
 /**
@@ -102,7 +110,7 @@ export function locatePackage(name: string, directory?: string): string {
  * @throws Error if the package isn't installed
  */
 export function importPackage<Module>(name: string): Promise<Module> {
-  return (importInProcess?.(name) ?? import(locatePackage(name))) as Promise<Module>;
+  return (currentScope()?.import(name) ?? import(locatePackage(name))) as Promise<Module>;
 }
 
 /** Privileges of this process: `root` on the machine, root only `inside` a user namespace, or a normal `user`. */

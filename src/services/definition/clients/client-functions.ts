@@ -135,7 +135,10 @@ export class ClientContract {
   #resultOf(f: string, argument: unknown, result: unknown): unknown {
     const name = functionNameOf(f);
     if (result === undefined) {
-      const { access, hasResult = access === 'read' } = this.#test.workload.operations[f]!;
+      const { access, hasResult = access === 'read', readSteps = [] } = this.#test.workload.operations[f]!;
+      // The argument of a transaction looks like a result in which every read found nothing.
+      if (Array.isArray(argument) && argument.some((step) => Array.isArray(step) && readSteps.includes(step[0])))
+        throw this.invalid(`client function ${name} returned undefined; return its steps, with what the reads found.`);
       if (!hasResult) return argument;
       throw this.invalid(`client function ${name} returned undefined; return its result, or null if there is none.`);
     }

@@ -1,9 +1,16 @@
 import { NO_LOST_COMMIT } from '../../../checkers/commits/no-lost-commit.ts';
+import { show } from '../../../history/history-error.ts';
 import { checkOptionNames } from '../../../support/unknown-name-error.ts';
-import { casRegister, type CasRegisterCalls, PRECONDITION_FAILED } from '../../../workloads/catalogue/registers.ts';
+import {
+  casRegister,
+  type CasRegisterCalls,
+  type Keyed,
+  PRECONDITION_FAILED,
+} from '../../../workloads/catalogue/registers.ts';
 import type { PaddingOptions, StoredValue } from '../../../workloads/padding.ts';
 import { Refused } from '../../definition/clients/client-errors.ts';
-import type { ClientContext } from '../../definition/tests/test-definition.ts';
+import { InvalidResultError } from '../../definition/tests/service-error.ts';
+import type { ClientContext, OpenReplica, ReplicaContext } from '../../definition/tests/test-definition.ts';
 import type { DatabaseClient } from './database-client.ts';
 
 type Opened<Session> = Session | Promise<Session>;
@@ -20,11 +27,21 @@ export interface RegisterSession<Value = number> {
   /** Returns the key's value, or null if it has none. */
   read(key: string): Promise<Value | null>;
   write(key: string, value: Value): Promise<unknown>;
-  /** Writes `to` if the key has the value `from`, and returns whether it did. */
+  /**
+   * Writes `to` if the key has the value `from`, and returns whether it did. `false` claims that the key had another
+   * value, which is checked. If the store declines for another reason, such as contention, throw `Refused`.
+   */
   cas(key: string, from: Value, to: Value): Promise<boolean>;
   /** If defined, the connection is closed and replaced after an error or a timeout. */
   close?(): unknown;
 }
+
+/**
+ * Reads one host's local state, without asking the others.
+ *
+ * @experimental
+ */
+export type RegisterReplica<Value = number> = Pick<RegisterSession<Value>, 'read' | 'close'>;
 
 /**
  * Checks that the keys `x`, `y` and `z` in any store are linearizable and lose no writes. Half the clients only read.
@@ -37,32 +54,63 @@ export interface RegisterSession<Value = number> {
  *
  * export default defineTest({
  *   nodes: { db: command(['my-store'], { count: 3 }) },
- *   ...clients.registers(({ home }) => ({
- *     read: (key) => http.get<number | null>(`http://${home('db')}:8000/${key}`),
- *     write: (key, value) => http.put(`http://${home('db')}:8000/${key}`, { value }),
- *     cas: (key, from, to) => http.patch<boolean>(`http://${home('db')}:8000/${key}`, { from, to }),
- *   })),
+ *   ...clients.registers(
+ *     ({ home }) => ({
+ *       read: (key) => http.get<number | null>(`http://${home('db')}:8000/${key}`),
+ *       write: (key, value) => http.put(`http://${home('db')}:8000/${key}`, { value }),
+ *       cas: (key, from, to) => http.patch<boolean>(`http://${home('db')}:8000/${key}`, { from, to }),
+ *     }),
+ *     { replicas: { db: ({ host }) => ({ read: (key) => http.get(`http://${host}:8000/${key}?local`) }) } },
+ *   ),
  * });
  * ```
  */
 export function registers<Padded extends boolean | number = false>(
   connect: (context: ClientContext) => Opened<RegisterSession<StoredValue<NoInfer<Padded>>>>,
-  options: PaddingOptions<Padded> = {},
+  options: PaddingOptions<Padded> & {
+    /** By role: opens a replica, or returns null for a host without data. At the end of a run, all must agree. */
+    readonly replicas?: Readonly<
+      Record<string, (context: ReplicaContext) => Opened<RegisterReplica<StoredValue<NoInfer<Padded>>> | null>>
+    >;
+  } = {},
 ): RegisterClient<StoredValue<Padded>> {
-  checkOptionNames('clients.registers()', options, ['padding']);
+  checkOptionNames('clients.registers()', options, ['padding', 'replicas']);
+  const { replicas, ...padding } = options;
+  const rejections = { [PRECONDITION_FAILED]: 'mismatch' };
   return {
-    workload: casRegister({ independent: true, readers: true, ...options }),
+    workload: casRegister({ independent: true, readers: true, rejections, ...padding }),
     guarantees: [NO_LOST_COMMIT],
     async client(context) {
       const session = await connect(context);
       return {
-        read: async ([key]) => [key, await session.read(String(key))],
+        ...reading(session),
         write: async ([key, value]) => void (await session.write(String(key), value)),
         async cas([key, [from, to]]) {
-          if (!(await session.cas(String(key), from, to))) throw new Refused(PRECONDITION_FAILED);
+          const isSwapped: unknown = await session.cas(String(key), from, to);
+          if (isSwapped === false) throw new Refused(PRECONDITION_FAILED);
+          if (isSwapped !== true)
+            throw new InvalidResultError(`clients.registers(): cas must return true or false, not ${show(isSwapped)}.`);
         },
-        ...(session.close && { close: () => session.close!() }),
       };
     },
+    ...(replicas && {
+      replicas: Object.fromEntries(Object.entries(replicas).map(([role, open]) => [role, asReplica(open)])),
+    }),
+  };
+}
+
+function asReplica<Value>(
+  open: (context: ReplicaContext) => Opened<RegisterReplica<Value> | null>,
+): OpenReplica<CasRegisterCalls<true, Value>> {
+  return async (context) => {
+    const session = await open(context);
+    return session && reading(session);
+  };
+}
+
+function reading<Value>(session: RegisterReplica<Value>) {
+  return {
+    read: async ([key]: Keyed<true, null>) => [key, await session.read(String(key))] as const,
+    ...(session.close && { close: () => session.close!() }),
   };
 }

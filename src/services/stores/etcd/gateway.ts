@@ -29,7 +29,8 @@ export async function post(host: string, path: string, body: object, port: numbe
       response.setEncoding('utf8').on('data', (part: string) => (text += part));
       response.on('error', reject).on('end', () => resolve({ status: response.statusCode, text }));
     };
-    request({ host, port, method: 'POST', path: `/v3/${path}` }, receive)
+    const headers = { 'content-type': 'application/json' };
+    request({ host, port, method: 'POST', path: `/v3/${path}`, headers }, receive)
       .on('error', reject)
       .end(JSON.stringify(body));
   });

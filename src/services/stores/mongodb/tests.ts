@@ -1,5 +1,6 @@
 import type * as Mongo from 'mongodb';
 import { set } from '../../../workloads/catalogue/objects.ts';
+import { Refused } from '../../definition/clients/client-errors.ts';
 import { contactHost, defineSetting, type SettingClaim, type StoreSetting, withTables } from '../bundled/defaults.ts';
 import { lists } from '../clients/lists.ts';
 import { registers } from '../clients/registers.ts';
@@ -46,22 +47,32 @@ function onRegisters(level: Mongo.ReadConcernLevel, claim: SettingClaim): StoreS
   return defineSetting('mongodb', ELECTION_MILLIS, {
     ...BASE,
     ...claim,
-    ...registers(async (context) => {
-      const { documents, close } = await connectToPrimary(contactHost(context));
-      return {
-        read: async (_id) => (await documents.findOne({ _id }, { readConcern: { level } }))?.value ?? null,
-        write: (_id, value) => documents.updateOne({ _id }, { $set: { value } }, { upsert: true }),
-        cas: async (_id, from, value) =>
-          (await documents.updateOne({ _id, value: from }, { $set: { value } })).matchedCount === 1,
-        close,
-      };
-    }),
-    replicas: {
-      async n({ host }) {
-        const { documents, close } = await openReplica(host);
-        return { read: async ([_id]) => [_id, (await documents.findOne({ _id }))?.value ?? null], close };
+    ...registers(
+      async (context) => {
+        const { documents, close } = await connectToPrimary(contactHost(context));
+        const read = async (_id: string) =>
+          (await documents.findOne({ _id }, { readConcern: { level } }))?.value ?? null;
+        return {
+          read,
+          write: (_id, value) => documents.updateOne({ _id }, { $set: { value } }, { upsert: true }),
+          async cas(_id, from, value) {
+            if ((await documents.updateOne({ _id, value: from }, { $set: { value } })).matchedCount === 1) return true;
+            // An update that matches nothing replicates nothing, so a deposed primary can answer it from old data.
+            if ((await read(_id)) === from) throw new Refused('the update was answered from old data');
+            return false;
+          },
+          close,
+        };
       },
-    },
+      {
+        replicas: {
+          async n({ host }) {
+            const { documents, close } = await openReplica(host);
+            return { read: async (_id) => (await documents.findOne({ _id }))?.value ?? null, close };
+          },
+        },
+      },
+    ),
   });
 }
 

@@ -69,15 +69,18 @@ export function zookeeperRegisters(role: string, options: ZookeeperClientOptions
 function connecting(hostOf: HostChoice, port: number | undefined, writesBeforeRead: boolean): RegisterClient {
   return registers(async (context) => {
     const session = await ZooKeeperSession.open(await hostOf(context), port);
+    const get = async (key: string) => {
+      if (writesBeforeRead) await session.set(BARRIER, '');
+      return session.get(`/${key}`);
+    };
     return {
       async read(key) {
-        if (writesBeforeRead) await session.set(BARRIER, '');
-        const data = (await session.get(`/${key}`))?.data ?? '';
+        const data = (await get(key))?.data ?? '';
         return data === '' ? null : Number(data);
       },
       write: (key, value) => session.set(`/${key}`, String(value)),
       async cas(key, from, to) {
-        const node = await session.get(`/${key}`);
+        const node = await get(key);
         return node?.data === String(from) && session.set(`/${key}`, String(to), node.version);
       },
       close: () => session.close(),

@@ -3,6 +3,7 @@ import { clipped } from '../../../../history/text/plain-text.ts';
 import type { Exchange } from '../../calls/call.ts';
 import { Refused } from '../client-errors.ts';
 import { CookieJar } from './cookie-jar.ts';
+import { fetchOnce } from './fetch-once.ts';
 
 /** Publishes an `Exchange` for each `http` request. A channel works even across copies of this package. */
 export const EXCHANGES: Channel = channel('capcheck:http');
@@ -62,14 +63,13 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
       ...(body !== null && { body: sent }),
     };
     EXCHANGES.publish(exchange);
-    const response = await fetch(url, {
+    const { response, status } = await fetchOnce(url, {
       method,
       headers: withCookies(headers, cookies.pairsFor(url)),
       body,
       redirect: 'manual',
     });
     cookies.store(url, response);
-    const { status } = response;
     const text = await response.text();
     exchange.response = { status, body: text };
     const reason = refusals?.[status];

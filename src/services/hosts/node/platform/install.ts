@@ -4,8 +4,9 @@ import realProcess from 'node:process';
 import { clearImmediate, clearInterval } from 'node:timers';
 import util, { type ParseArgsConfig } from 'node:util';
 import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
+import { locatePackage, type ProcessScope, serveProcesses } from '../../../support/machine.ts';
 import { applicationFrames, sources } from '../process/call-stack.ts';
-import { currentProcess, type ProcessContext } from '../process/context.ts';
+import { currentProcess, outside, type ProcessContext } from '../process/context.ts';
 import { JOB_STEPS, step, STEP_FUNCTION } from '../process/steps.ts';
 import { randomFraction } from './crypto.ts';
 import { diagnosticsChannelPatches } from './diagnostics-channel.ts';
@@ -130,6 +131,13 @@ const PROCESS_PATCHES: readonly Patch[] = [
 let patches: readonly Patch[] | undefined;
 let isInstalled = false;
 
+function scopeOfRunningProcess(): ProcessScope | undefined {
+  const process = currentProcess();
+  if (process === undefined) return undefined;
+  const locate = (name: string): string => outside(() => locatePackage(name, process.options.cwd));
+  return { import: (name) => process.import(locate(name)), globals: process.globals };
+}
+
 /**
  * Patches the built-in objects shared by all simulated processes, unless already patched. Code outside a simulated
  * process is unaffected. Returns a function that restores the objects, undoing both the patches and any changes made by
@@ -151,6 +159,7 @@ export function installPlatform(): () => void {
   const forgetOverlays = overlayGlobals();
   if (!wasInstalled) for (const patch of patches) patch.apply();
   isInstalled = true;
+  serveProcesses(scopeOfRunningProcess);
   Reflect.set(globalThis, STEP_FUNCTION, step);
   // Stack traces end up in messages, so they must not depend on the test runner's settings.
   Object.assign(Error, { stackTraceLimit: 10, prepareStackTrace: undefined });

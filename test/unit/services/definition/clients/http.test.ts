@@ -135,3 +135,40 @@ test('cookies and uploads work in the simulation, and repeat exactly', async () 
   });
   expect(await upload()).toEqual(first);
 });
+
+describe('after status 421', () => {
+  /** Sends one request with each method, to a server that answers 421. Returns the errors, and what the server got. */
+  async function misdirect({ createServer: create }: { createServer: typeof createServer }, host: string) {
+    const received: string[] = [];
+    const refusing = create(({ method }, response) => {
+      received.push(method!);
+      response.writeHead(421).end('ask n2');
+    });
+    await once(refusing.listen(0), 'listening');
+    const url = `http://${host}:${(refusing.address() as AddressInfo).port}/`;
+    const errors = [
+      await http.post(url, [1, 2]).catch(String),
+      await http.delete(url).catch(String),
+      await http.get(url, { refusals: { 421: 'not the leader', 400: 'invalid' } }).catch(String),
+    ];
+    refusing.close();
+    return { errors, received };
+  }
+
+  const expected = {
+    errors: [
+      'HttpError: POST / returned 421: ask n2',
+      'HttpError: DELETE / returned 421: ask n2',
+      'Refused: not the leader',
+    ],
+    received: ['POST', 'DELETE', 'GET'],
+  };
+
+  test('no request is sent again', async () => {
+    expect(await misdirect({ createServer }, 'localhost')).toEqual(expected);
+  });
+
+  test('no request is sent again in the simulation', async () => {
+    expect((await runClient({}, async (load) => misdirect(await load('node:http'), 'app'))).result).toEqual(expected);
+  });
+});
