@@ -1,7 +1,7 @@
 // Replication masks a single fault, so many bugs need a second fault at just the right moment. Independent timing would
 // rarely achieve that in a short run, so two consecutive turns are combined within their original time slot.
 import type { Random } from '../../workloads/random.ts';
-import { drawFault, type FaultField } from '../draw-fault.ts';
+import { drawFault, type FaultField, type Turns } from '../draw-fault.ts';
 import type { Interval } from '../fault-definition.ts';
 import { definitionOf, type Fault, type FaultKind, isCallFault } from '../faults/catalogue.ts';
 import { isAimedAtLeader } from '../faults/custom.ts';
@@ -44,7 +44,10 @@ export function combineFaults(faults: readonly Fault[], setting: Setting): reado
   for (let i = 0; i < faults.length; i++) {
     const first = faults[i]!;
     const second = faults[i + 1];
-    const isPair = second !== undefined && [first, second].every(isCombinable) && random.percent(COMBINED_PERCENT);
+    const isPair =
+      second !== undefined &&
+      [first, second].every((fault) => isCombinable(fault) && !isForCap(fault, setting.field.turns!)) &&
+      random.percent(COMBINED_PERCENT);
     result.push(...(isPair ? combine(first, second, setting) : [first]));
     if (isPair) i++;
   }
@@ -66,6 +69,17 @@ function combine(first: Fault, second: Fault, setting: Setting): readonly Fault[
 function isCombinable(fault: Fault): boolean {
   if (fault.kind === 'partition') return fault.shape !== 'swizzle';
   return definitionOf(fault.kind).isOnce !== true && !isCallFault(fault.kind);
+}
+
+/**
+ * Whether a fault has one of the turns that test a CAP choice: the long ones, or the first if all are equally long.
+ * These are left alone, since another fault at the same time could excuse the system.
+ */
+export function isForCap(
+  { id, durationMicros }: Pick<Fault, 'id' | 'durationMicros'>,
+  { testsCap, faultMicros, longFaultMicros = faultMicros }: Turns,
+): boolean {
+  return testsCap === true && (longFaultMicros > faultMicros ? durationMicros === longFaultMicros : id === 1);
 }
 
 /**

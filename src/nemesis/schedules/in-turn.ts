@@ -2,7 +2,7 @@
 // which are too slow for many seeds and so must cover every kind and target in one run.
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import type { Random } from '../../workloads/random.ts';
-import { combineFaults } from './combine-faults.ts';
+import { combineFaults, isForCap } from './combine-faults.ts';
 import { drawFault, expandSwizzle, type FaultField, maxFaults, type Turns } from '../draw-fault.ts';
 import type { Interval } from '../fault-definition.ts';
 import { definitionOf, type Fault, type FaultKind, isCallFault } from '../faults/catalogue.ts';
@@ -14,11 +14,11 @@ import type { FaultGenerator } from './schedule.ts';
 import { withThreadStalls } from './thread-stalls.ts';
 
 const LEADER_PERCENT = 70;
-/** With more kinds than this, ten short runs in random order would often miss one. */
-const MAX_SHUFFLED_KINDS = 6;
+/** With more kinds than this for each turn, ten short runs in random order would often miss one. */
+const SHUFFLED_KINDS_PER_TURN = 3;
 /** The kinds that make a cluster elect a leader or catch up a follower, which is where most of its bugs are. */
-const MAIN_KINDS: readonly FaultKind[] = ['crash', 'partition', 'pause'];
-const TURNS_PER_LONG_FAULT = 4;
+const isMain = (kind: FaultKind): boolean => kind === 'crash' || kind === 'partition' || kind === 'pause';
+const MIN_TURNS_PER_LONG_FAULT = 4;
 const SLOW_SYNC_MICROS = 500_000;
 /** Ranges from shorter than any timeout to longer than any lease. */
 const CLOCK_OFFSETS_SECONDS: readonly number[] = [-3_600, -60, -1, 1, 60, 3_600];
@@ -72,22 +72,29 @@ function drawSingly(random: Random, preset: Preset, field: FaultField, turns: Tu
   let atMicros = turns.firstMicros ?? gapMicros;
   let turn = 0;
   for (let round = preset.kinds; round.length > 0; round = repeated)
-    for (const kind of withMainKinds(random, orderOf(random, round, field), field)) {
-      const lengthMicros = lengthOf(turn++, turns);
+    for (const left = orderOf(random, round, field); left.length > 0; turn++) {
+      const id = faults.length + 1;
+      const lengthMicros = lengthOf(turn, turns);
+      const isReserved = isForCap({ id, durationMicros: lengthMicros }, turns);
+      // The first of these turns cuts off a minority, since a run without that is vacuous.
+      const mustCutOff = isReserved && repeated.includes('partition') && !faults.some((one) => isForCap(one, turns));
+      const kind = takeKind(left, mustCutOff ? ['partition'] : isReserved ? repeated.filter(isMain) : []);
       // Keep resets and power losses short. A reset is instantaneous, and a power loss does the same damage however
       // long the host stays down.
       const durationMicros = kind === 'reset' || kind === 'power-loss' ? Math.round(gapMicros / 4) : lengthMicros;
       const extendsRun = turns.mayExtendRun && round === preset.kinds;
       if (!extendsRun && atMicros + durationMicros >= field.healMicros) return faults;
-      const fault = draws.get(kind)!({ id: faults.length + 1, atMicros, durationMicros });
+      const fault = draws.get(kind)!({ id, atMicros, durationMicros }, mustCutOff);
       faults.push(...expandSwizzle(random, fault, field.topology));
       atMicros += lengthMicros + gapMicros;
     }
   return faults;
 }
 
+/** The longer the long faults are, the rarer they are, so that they take about half of a run. */
 function lengthOf(turn: number, { faultMicros, longFaultMicros = faultMicros }: Turns): number {
-  return turn % TURNS_PER_LONG_FAULT === 1 ? longFaultMicros : faultMicros;
+  const period = Math.max(MIN_TURNS_PER_LONG_FAULT, Math.round(longFaultMicros / faultMicros));
+  return turn % period === 1 ? longFaultMicros : faultMicros;
 }
 
 /** The time that this many turns take, including their pauses, in microseconds. */
@@ -98,32 +105,36 @@ export function turnsMicros(count: number, turns: Turns): number {
   );
 }
 
-/**
- * If most kinds in a round of a simulated run are minor ones, repeats the main kinds until they have two thirds of the
- * turns, as far as the run has room.
- */
-function withMainKinds(random: Random, round: readonly FaultKind[], field: FaultField): readonly FaultKind[] {
-  const turns = field.turns!;
-  const main = round.filter((kind) => MAIN_KINDS.includes(kind) && maxFaults(kind, field) > 1);
-  if (turns.firstMicros === undefined || main.length === 0 || 2 * main.length >= round.length) return round;
-  const kinds = [...round];
-  const hasRoom = (): boolean => turns.firstMicros! + turnsMicros(kinds.length + 1, turns) <= field.healMicros;
-  for (let i = 0; kinds.length < 3 * (round.length - main.length) && hasRoom(); i++) kinds.push(main[i % main.length]!);
-  return kinds.length === round.length ? round : random.shuffle(kinds);
+/** Removes the next kind from a round. A reserved turn takes the next of its own kinds, even if none is left. */
+function takeKind(left: FaultKind[], reserved: readonly FaultKind[]): FaultKind {
+  const next = left.findIndex((kind) => reserved.length === 0 || reserved.includes(kind));
+  return next < 0 ? reserved[0]! : left.splice(next, 1)[0]!;
 }
 
 /**
- * Shuffles the fault kinds. If there are many kinds and runs are short, each run starts with a different pair of kinds,
- * so that ten runs cover them all.
+ * The order of the kinds in a round. In a simulated run, the main kinds get at least two of every three turns, so that
+ * they have this share however early the run ends.
  */
-function orderOf(
+function orderOf(random: Random, round: readonly FaultKind[], field: FaultField): FaultKind[] {
+  if (field.turns!.firstMicros === undefined) return random.shuffle(round);
+  const main = round.filter((kind) => isMain(kind) && maxFaults(kind, field) > 1);
+  const minor = round.filter((kind) => !main.includes(kind));
+  if (main.length === 0) return shuffleRotating(random, minor, 2, field);
+  if (2 * main.length >= round.length) return random.shuffle(round);
+  const nextMain = inTurn(random, main);
+  return shuffleRotating(random, minor, 1, field).flatMap((kind) => random.shuffle([kind, nextMain(), nextMain()]));
+}
+
+/** Shuffles many kinds so that each run starts with `count` other ones. Ten short runs then cover them all. */
+function shuffleRotating(
   random: Random,
   kinds: readonly FaultKind[],
-  { turns, repetition = 0 }: FaultField,
-): readonly FaultKind[] {
+  count: number,
+  { repetition = 0 }: FaultField,
+): FaultKind[] {
   const shuffled = random.shuffle(kinds);
-  if (turns?.firstMicros === undefined || kinds.length <= MAX_SHUFFLED_KINDS) return shuffled;
-  const leading = [2 * repetition, 2 * repetition + 1].map((i) => kinds.at(i % kinds.length)!);
+  if (kinds.length <= SHUFFLED_KINDS_PER_TURN * count) return shuffled;
+  const leading = Array.from({ length: count }, (_, i) => kinds.at((count * repetition + i) % kinds.length)!);
   return [...new Set([...random.shuffle(leading), ...shuffled])];
 }
 
@@ -133,18 +144,21 @@ function createDrawer(
   kind: FaultKind,
   preset: Preset,
   field: FaultField,
-): (interval: Interval) => Fault {
+): (interval: Interval, mustCutOff: boolean) => Fault {
   const eligible = field.targetsOf(kind);
   const { leaders } = field.turns!;
   const hasLeader = leaders.length > 0 && leaders.every((name) => eligible.includes(name));
   const nextHost = inTurn(random, eligible);
   const nextCut = inTurn<PartitionShape | Grudge>(random, [...preset.shapes, ...(preset.cuts ?? [])]);
+  // Most other shapes leave every server with a majority.
+  const isolating = preset.shapes.includes('random-node') ? 'random-node' : undefined;
   let count = 0;
-  return (interval) => {
+  return (interval, mustCutOff) => {
     const isAtLeader =
       hasLeader && (field.turns?.firstMicros === undefined ? count++ % 2 === 0 : random.percent(LEADER_PERCENT));
     if (kind === 'partition') {
-      const cut = isAtLeader && preset.shapes.includes('random-node') ? 'primaries' : nextCut();
+      const cut =
+        isAtLeader && preset.shapes.includes('random-node') ? 'primaries' : (mustCutOff && isolating) || nextCut();
       if (typeof cut !== 'string') return { kind, ...interval, shape: 'link', grudge: cut };
       return { kind, ...interval, shape: cut, grudge: drawGrudge(random, cut, field.topology) };
     }

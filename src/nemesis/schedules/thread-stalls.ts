@@ -2,7 +2,7 @@
 import type { Random } from '../../workloads/random.ts';
 import type { FaultField } from '../draw-fault.ts';
 import type { Fault } from '../faults/catalogue.ts';
-import { aimsAtLeader, hostsHitBy, isDown, isOutage } from './combine-faults.ts';
+import { aimsAtLeader, hostsHitBy, isDown, isForCap, isOutage } from './combine-faults.ts';
 import type { FaultGenerator } from './schedule.ts';
 
 const KIND = 'stalled-thread';
@@ -51,7 +51,9 @@ function withStallsAround(random: Random, faults: readonly Fault[], field: Fault
   const { faultMicros } = field.turns!;
   const eligible = field.targetsOf(KIND);
   // A crash would end a stall on its own host, so it must be known which host that is.
-  const outages = faults.filter((fault) => isOutage(fault) && !(isDown(fault.kind) && aimsAtLeader(fault)));
+  const outages = faults.filter(
+    (fault) => isOutage(fault) && !(isDown(fault.kind) && aimsAtLeader(fault)) && !isForCap(fault, field.turns!),
+  );
   const first = random.below(Math.min(OUTAGES_PER_STALL, Math.max(1, outages.length)));
   const chosen = outages.filter((_, i) => i % OUTAGES_PER_STALL === first);
   const stalls = chosen.map((outage): Fault => {

@@ -11,7 +11,7 @@ import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { SETUP_TIMEOUT_MILLIS } from '../definition/clients/client-functions.ts';
 import { migratingRolesOf } from '../definition/nodes/migrations.ts';
 import { leadingRoleOf } from '../definition/nodes/role-life.ts';
-import { longFaultMillisOf } from '../definition/tests/cap-options.ts';
+import { CLUSTER_FAULT_MILLIS, longFaultMillisOf } from '../definition/tests/cap-options.ts';
 import { ownFaultsOf } from '../definition/tests/defined-faults.ts';
 import { TEST_OPERATIONS } from '../definition/tests/describe-test.ts';
 import { hasCluster, hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../definition/tests/test.ts';
@@ -42,6 +42,8 @@ const DEFAULT_DURATION_MICROS = 15_000_000;
  * operations. Its length is in proportion to its operations, up to these defaults.
  */
 const CLUSTER_RUN = { operations: 1_000, micros: 50_000_000 };
+/** A cluster's run of full length also has this many turns, however slow its elections are, up to this time. */
+const FULL_RUN = { turns: 36, maxMicros: 600_000_000 };
 /** A fault lasts this many measured elections, because election timeouts are random, and votes can be split. */
 const ELECTIONS_PER_FAULT = 1.5;
 /** Faults last a multiple of this, so that most edits to a server don't change its plans. */
@@ -86,15 +88,20 @@ export function turnsOf(test: ServiceTest): Turns | undefined {
     firstMicros: FIRST_TURN_MICROS,
     mayExtendRun: false,
     mayOverlap: mayOverlap(test),
+    testsCap: test.cap !== undefined,
     leaders,
   };
 }
 
 /** Whether the length of the test's faults follows from the time that its cluster needs to elect a leader. */
 export function measuresElection(test: ServiceTest): boolean {
+  return fitsTurns(test) && turnsOf(test)!.leaders.length > 0;
+}
+
+function fitsTurns(test: ServiceTest): boolean {
   // A short run with `cap` needs all its faults to be long enough to judge.
   const isFixed = test.faultMillis ?? test.live.faultMillis ?? (test.cap && test.timeLimitMillis);
-  return isFixed === undefined && hasCluster(test) && turnsOf(test)!.leaders.length > 0;
+  return isFixed === undefined && hasCluster(test);
 }
 
 /**
@@ -102,9 +109,10 @@ export function measuresElection(test: ServiceTest): boolean {
  * bugs need a lease or a session to expire, and a CAP choice shows only in a fault that lasts.
  */
 function fitTurns(turns: Turns, electionMicros: number | undefined): Turns {
-  if (electionMicros === undefined) return turns;
-  const steps = Math.ceil((ELECTIONS_PER_FAULT * electionMicros) / MICROS_PER_MILLI / FAULT_STEP_MILLIS);
-  const faultMicros = Math.max(MIN_FAULT_MILLIS, steps * FAULT_STEP_MILLIS) * MICROS_PER_MILLI;
+  const steps = Math.ceil((ELECTIONS_PER_FAULT * (electionMicros ?? 0)) / MICROS_PER_MILLI / FAULT_STEP_MILLIS);
+  const millis =
+    electionMicros === undefined ? CLUSTER_FAULT_MILLIS : Math.max(MIN_FAULT_MILLIS, steps * FAULT_STEP_MILLIS);
+  const faultMicros = millis * MICROS_PER_MILLI;
   return { ...turns, faultMicros, longFaultMicros: Math.max(faultMicros, turns.faultMicros) };
 }
 
@@ -151,7 +159,8 @@ export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: 
   const turns = turnsOf(test);
   if (isColdStart) checkColdStart(test);
   else if (turns !== undefined) {
-    const fitted = fitTurns(turns, measuresElection(test) ? survey().electionMicros : undefined);
+    const electionMicros = measuresElection(test) ? survey().electionMicros : undefined;
+    const fitted = fitsTurns(test) ? fitTurns(turns, electionMicros) : turns;
     return { healMicros: requestedMicros(test, fitted, operations), startMicros: 0, turns: fitted };
   }
   const { first, restart } = survey();
@@ -200,7 +209,8 @@ function requestedMicros(test: ServiceTest, turns = turnsOf(test), operations = 
   if (test.timeLimitMillis !== undefined) return test.timeLimitMillis * MICROS_PER_MILLI;
   if (turns === undefined) return DEFAULT_DURATION_MICROS;
   const share = hasCluster(test) ? Math.min(1, operations / CLUSTER_RUN.operations) : 0;
-  const wantedMicros = Math.max(DEFAULT_DURATION_MICROS, share * CLUSTER_RUN.micros);
+  const fullMicros = share < 1 ? 0 : Math.min(FULL_RUN.maxMicros, turnsMicros(FULL_RUN.turns, turns));
+  const wantedMicros = Math.max(DEFAULT_DURATION_MICROS, share * CLUSTER_RUN.micros, fullMicros);
   let count = Math.max(
     MIN_TURNS,
     Math.min(KINDS_PER_RUN, test.faults.filter((fault) => typeof fault !== 'string' || !isExclusion(fault)).length),

@@ -4,7 +4,7 @@ import { allHosts, hostsOf, isCluster, isDependency, type Test } from './test.ts
 import type { CapRoles } from './test-definition.ts';
 
 /** Long enough for an election with most stores' timeouts. */
-const CLUSTER_FAULT_MILLIS = 5_000;
+export const CLUSTER_FAULT_MILLIS = 5_000;
 
 type Roles = Pick<Test, 'nodes' | 'cap' | 'capRoles'>;
 type Times = Pick<Test, 'cap' | 'failoverMillis' | 'recoveryMillis' | 'timeoutMillis'>;

@@ -82,7 +82,8 @@ test('every simulated client has requests between the failover and the end of ea
       const judged = operations.filter(
         ({ earliestMicros = 0 }) => earliestMicros >= atMicros + 2e6 && earliestMicros < atMicros + durationMicros,
       );
-      expect(judged.length).toBeGreaterThanOrEqual(70);
+      // Every third seed has read-only periods, which leave out half of the operations.
+      expect(judged.length).toBeGreaterThanOrEqual(seed % 3 === 0 ? 25 : 70);
       expect(new Set(judged.map(({ client }) => client)).size).toBe(6);
     }
   }
