@@ -14,10 +14,22 @@ import type { Terminal } from './terminal.ts';
 
 /** Reports the progress of a campaign on standard error. */
 export interface CampaignProgress {
-  /** Adds numbers of finished and of failed runs. */
-  advance(runs: number, failed: number): void;
+  /** Takes the totals so far. */
+  update(counts: RunCounts): void;
+  /** Prints a line that stays. */
+  print(line: string): void;
   stop(): void;
 }
+
+/** The runs that have finished since the progress began, and how many of them failed or tested nothing. */
+export interface RunCounts {
+  readonly finished: number;
+  readonly failed: number;
+  readonly vacuous: number;
+}
+
+const outcomesText = ({ failed, vacuous }: RunCounts): string =>
+  `${failed} failed${vacuous === 0 ? '' : `, ${vacuous} vacuous`}`;
 
 /** Maximum number of runs between two lines of progress in a search of unknown length. */
 export function runsPerLine(system: System): number {
@@ -35,29 +47,43 @@ export function startProgress(
   total: number,
   before: number,
 ): CampaignProgress {
-  return terminal.isInteractive ? new Bar(total, before) : new Lines(terminal, total, before);
+  return terminal.isInteractive ? new Bar(terminal, total, before) : new Lines(terminal, total, before);
 }
 
 class Bar implements CampaignProgress {
+  readonly #terminal: Pick<Terminal, 'err'>;
   readonly #bar: cliProgress.SingleBar;
+  readonly #before: number;
   readonly #pace: Pace;
-  #failed = 0;
+  #counts: RunCounts = { finished: 0, failed: 0, vacuous: 0 };
 
-  constructor(total: number, before: number) {
-    const format = ' {bar} {value}/{total} runs, {failed} failed{pace}';
+  constructor(terminal: Pick<Terminal, 'err'>, total: number, before: number) {
+    const format = ' {bar} {value}/{total} runs, {details}';
+    this.#terminal = terminal;
     this.#bar = new cliProgress.SingleBar({ format, hideCursor: true, clearOnComplete: true, stream: process.stderr });
+    this.#before = before;
     this.#pace = new Pace(total - before);
-    this.#bar.start(total, before, { failed: 0, pace: '' });
+    this.#bar.start(total, before, this.#payload());
   }
 
-  advance(runs: number, failed: number): void {
-    this.#failed += failed;
-    this.#pace.advance(runs);
-    this.#bar.increment(runs, { failed: this.#failed, pace: this.#pace.text() });
+  update(counts: RunCounts): void {
+    this.#counts = counts;
+    this.#pace.update(counts.finished);
+    this.#bar.update(this.#before + counts.finished, this.#payload());
+  }
+
+  print(line: string): void {
+    this.#bar.stop();
+    this.#terminal.err(`${line}\n`);
+    this.#bar.start(this.#bar.getTotal(), this.#before + this.#counts.finished, this.#payload());
   }
 
   stop(): void {
     this.#bar.stop();
+  }
+
+  #payload(): object {
+    return { details: outcomesText(this.#counts) + this.#pace.text() };
   }
 }
 
@@ -65,11 +91,10 @@ class Bar implements CampaignProgress {
 export class Lines implements CampaignProgress {
   readonly #terminal: Pick<Terminal, 'err'>;
   readonly #total: number;
+  readonly #before: number;
   readonly #now: () => number;
   readonly #pace: Pace;
   #reportedAt = -Infinity;
-  #finished: number;
-  #failed = 0;
 
   constructor(
     terminal: Pick<Terminal, 'err'>,
@@ -79,18 +104,21 @@ export class Lines implements CampaignProgress {
   ) {
     this.#terminal = terminal;
     this.#total = total;
-    this.#finished = before;
+    this.#before = before;
     this.#now = now;
     this.#pace = new Pace(total - before, now);
   }
 
-  advance(runs: number, failed: number): void {
-    this.#finished += runs;
-    this.#failed += failed;
-    this.#pace.advance(runs);
-    if (this.#finished === this.#total || this.#now() - this.#reportedAt < MILLIS_BETWEEN_LINES) return;
+  update(counts: RunCounts): void {
+    const finished = this.#before + counts.finished;
+    this.#pace.update(counts.finished);
+    if (finished === this.#total || this.#now() - this.#reportedAt < MILLIS_BETWEEN_LINES) return;
     this.#reportedAt = this.#now();
-    this.#terminal.err(`${this.#finished} of ${this.#total} runs, ${this.#failed} failed${this.#pace.text()}\n`);
+    this.print(`${finished} of ${this.#total} runs, ${outcomesText(counts)}${this.#pace.text()}`);
+  }
+
+  print(line: string): void {
+    this.#terminal.err(`${line}\n`);
   }
 
   stop(): void {}
@@ -112,8 +140,8 @@ class Pace {
     this.#now = now;
   }
 
-  advance(runs: number): void {
-    this.#done += runs;
+  update(done: number): void {
+    this.#done = done;
     if (this.#done >= Math.min(MAX_EARLY_RUNS, this.#total * EARLY_SHARE))
       this.#from ??= { done: this.#done, millis: this.#now() };
   }

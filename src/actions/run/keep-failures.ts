@@ -5,12 +5,10 @@ import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { formatWitness } from '../../history/text/part.ts';
-import { clipped } from '../../history/text/plain-text.ts';
 import { caseCommand } from '../../report/command-line.ts';
 import { neededFaults, witnessOf } from '../../report/html/case/case-view.ts';
 import { failureHeadline, violationSentence } from '../../report/html/case/headline.ts';
 import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
-import { titleOf } from '../../report/reporters/text/failure-text.ts';
 import { caseName, replayCommand } from '../../report/reporters/text/reproduce.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { absorb, explains, type FailureGroup } from '../../search/campaign/failure-groups.ts';
@@ -35,8 +33,6 @@ import { makeFolderFor } from '../../support/write-atomically.ts';
 import { compareCommand } from '../cases/compare-command.ts';
 import { diagnose } from '../cases/diagnose.ts';
 import { ShrinkBudget } from './shrink-budget.ts';
-
-const MAX_ANNOUNCED_LENGTH = 200;
 
 /** The saved runs, one for each group. */
 export interface KeptFailures {
@@ -80,7 +76,6 @@ export async function keepFailures(
   const broken: BrokenRun[] = [];
   const cases = new Map<string, SavedCase | undefined>();
   const kept = new Map<FailureGroup, KeptGroup>();
-  announce(options, groups, terminal);
   for (const [systemName, own] of groupBy(groups, ({ signature }) => signature.system)) {
     const system = systemNamed(options.systems, systemName);
     const isShrunk = options.shrink === true && isExact(system) && !capabilitiesOf(system).runsExperiments;
@@ -114,17 +109,6 @@ export async function keepFailures(
     saved ? [diagnose(systemNamed(options.systems, saved.result.system), saved.shown)] : [],
   );
   return { groups: groups.flatMap((group) => kept.get(group) ?? []), shown, broken };
-}
-
-/** Prints the verdicts of real programs at once, since shrinking and tracing their runs can take minutes. */
-function announce({ systems, directory }: KeepOptions, groups: readonly FailureGroup[], terminal: Terminal): void {
-  for (const { signature, fastest, message } of directory === null ? [] : groups) {
-    const system = systemNamed(systems, signature.system);
-    const { isSlow, runsExperiments } = capabilitiesOf(system);
-    if (!isSlow || runsExperiments || !isExact(system)) continue;
-    const witness = clipped(message.replaceAll(/\s+/g, ' '), MAX_ANNOUNCED_LENGTH);
-    terminal.err(`${system.name}, seed ${fastest.seed}: ${titleOf(signature)}: ${witness}\n`);
-  }
 }
 
 /**
@@ -206,7 +190,9 @@ async function recoverCase(
     );
   }
   const original = result.original && unpackRun(system, result.original);
-  if (runsExperiments || hasPassed(deadline)) return original && keep(original);
+  // Tracing a slow run takes longer than anyone waits after Ctrl-C.
+  const isInterrupted = (): boolean => isSlow && terminal.signal.aborted;
+  if (runsExperiments || hasPassed(deadline) || isInterrupted()) return original && keep(original);
   const first = original ?? (await runPlan(system, drawPlan(system, requestOf(result)), { trace: true }));
   let saved: SavedCase | undefined;
   if (budget?.isSpent === false && first.run.digest === result.digest) {
@@ -219,6 +205,7 @@ async function recoverCase(
       return { ...saved, shown };
     }
   }
+  if (saved !== undefined && isInterrupted()) return saved;
   if (isSlow) terminal.err(`tracing seed ${result.seed} for the failure report\n`);
   const confirmed = await keep(await confirmFailure(system, first, { trace: true }));
   // A run that turns out not to be replayable is saved under a new name, so remove the earlier copy.

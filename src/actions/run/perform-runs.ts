@@ -59,7 +59,8 @@ export async function performRuns(
   const isAtomic = queue === 'local' && systems.every((system) => capabilitiesOf(system).runsExperiments);
   const isNarrated = isRealTime || isAtomic;
   const isPerSystem = (catalog.arrays?.size ?? 0) > 0;
-  const limits = { ...options, isPerSystem, stopsIfBroken: mayBlock || isRealTime };
+  // An atomicity test reports its findings as it goes.
+  const limits = { ...options, isPerSystem, stopsIfBroken: mayBlock || isRealTime, announces: !isAtomic };
   const isReportWanted = options.out !== undefined;
   if (isReportWanted && results instanceof MemoryResults) refuseForeignReport(directory);
   const finished = {

@@ -1,5 +1,6 @@
 import type { PlanRequest } from '../../definition/plan.ts';
 import { startProgress } from '../../report/progress.ts';
+import { announceFailure } from '../../report/reporters/text/failure-text.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { narrowOutcome } from '../../search/campaign/choose-guarantees.ts';
 import type { Results } from '../../search/campaign/memory-results.ts';
@@ -33,11 +34,13 @@ export interface StopConditions {
 /**
  * Performs the runs that have no result yet, with progress on standard error, until they are finished or a limit is
  * reached. Closes the executor.
+ *
+ * @param limits.announces whether to print each system's first violation at once. Default: true.
  */
 export async function runWithProgress(
   results: Results,
   executor: Executor,
-  limits: StopConditions,
+  limits: StopConditions & { readonly announces?: boolean },
   terminal: Terminal,
 ): Promise<StopReason> {
   const { deadline = Infinity, bail = Infinity } = limits;
@@ -53,6 +56,7 @@ export async function runWithProgress(
     deadline === Infinity ? undefined : setTimeout(() => timeLimit.abort(), Math.max(0, deadline - startedAt));
   const progress = startProgress(terminal, total, results.count);
   let failures = 0;
+  let vacuous = 0;
   const failuresBySystem = new Map<string, number>();
   const stopped = new Set<string>();
   let isCutShort = false;
@@ -64,10 +68,16 @@ export async function runWithProgress(
     // repeats it.
     const isStopped = terminal.signal.aborted && 'result' in outcome && outcome.result.directory !== undefined;
     isCutShort ||= isStopped;
-    const isFailure = !isCanary(results.head, outcome) && hasFailed(narrowOutcome(outcome, limits.guarantee));
+    const narrowed = narrowOutcome(outcome, limits.guarantee);
+    const isFailure = !isCanary(results.head, outcome) && hasFailed(narrowed);
     if ((isStopped && !isFailure && results instanceof ResultsFile) || !results.append(outcome)) return;
     if (isFailure) failures++;
-    progress.advance(1, isFailure ? 1 : 0);
+    if ('result' in narrowed && narrowed.result.claimResult.verdict === 'vacuous') vacuous++;
+    progress.update({ finished: results.count - countAtStart, failed: failures, vacuous });
+    // The summary may be minutes away, since failures are shrunk first.
+    const isNews = isFailure && !failuresBySystem.get(system) && limits.announces !== false;
+    const news = isNews && 'result' in narrowed ? announceFailure(narrowed.result) : undefined;
+    if (news !== undefined) progress.print(news);
     failuresBySystem.set(system, (failuresBySystem.get(system) ?? 0) + Number(isFailure));
     const isFatal = 'broken' in outcome && limits.stopsIfBroken === true;
     const isStuck = 'broken' in outcome && outcome.broken.isStuck === true;

@@ -100,9 +100,13 @@ export function checkPreflight(test: ServiceTest, run: (options: SimulateOptions
   const exits = noUnexpectedExit(test);
   // A server crash is a real finding, not a broken test. Let the normal runs report it with a case file.
   if (exits.check(history).verdict === 'violated') return;
+  // What the processes wait for explains a request that hangs, but not one that gets an error.
+  const hasHung = history.invocations.some(
+    ({ completion }) => !completion || /time(d )?out/i.test(String(completion['error'])),
+  );
   const lines = [
     ...problems.map((problem) => `  ${problem}`),
-    ...[...caveatsOf(history), ...exits.notes!(history), ...waits].map((note) => `  note: ${note}`),
+    ...[...caveatsOf(history), ...exits.notes!(history), ...(hasHung ? waits : [])].map((note) => `  note: ${note}`),
     ...(output.length > 0 ? [formatOutput(output).trimStart()] : []),
   ];
   throw new ErrorWithLogs([`test ${test.name} does not work even without faults:`, ...lines].join('\n'), output);

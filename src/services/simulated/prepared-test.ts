@@ -4,7 +4,6 @@ import type { Plan } from '../../definition/plan.ts';
 import type { RunOptions, RunOutput } from '../../definition/run.ts';
 import { runPhases } from '../../definition/runners/run-phases.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { countOf } from '../../history/text/plain-text.ts';
 import { isCallFault } from '../../nemesis/faults/catalogue.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
@@ -34,6 +33,7 @@ import { finalChecks } from './final-checks.ts';
 import { migrate } from './preparation/migrate.ts';
 import { surveyStart } from './preparation/survey.ts';
 import { HOOK_HOST } from './role-operator.ts';
+import { reportProgress } from './run-progress.ts';
 import { ServiceClient } from './service-client.ts';
 import { serviceSystem } from './service-system.ts';
 import { SETUP_HOST, SetupPhase } from './setup-phase.ts';
@@ -151,9 +151,7 @@ export class PreparedTest {
         if (isColdStart) setup.schedule(coldSetupMicros(test, plan));
         else setup.run();
         this.#deployment.output.endStartUp(simulation.kernel.setupMicros);
-        this.#deployment.watcher.onStep(
-          `running seed ${plan.seed}, with ${countOf(plan.operations.length, 'operation')}`,
-        );
+        reportProgress(simulation, cluster, plan, this.#deployment.watcher.onStep);
         for (const { disk } of simulation.nodes) disk.files?.endSetup();
         const remaining = (host: string): boolean => (plan.core?.includes(host) ?? true) && !operator?.isLost(host);
         const finish = finalChecks(test, plan.topology.clients.length, simulation.recorder, remaining);

@@ -137,9 +137,8 @@ export class RunThread {
       if ('log' in message) return message;
       if ('exit' in message) this.#abandon(`the thread that runs the test ${message.exit}`);
       this.#step = 'step' in message ? message.step : undefined;
-      // "Waiting for" steps arrive so often that `waitForReply` never gets to call its progress callback, so report
-      // them here.
-      if (this.#step?.startsWith('waiting for') === true) this.#reportStep();
+      // Steps may arrive so often that `waitForReply` never gets to call its progress callback, so report them here too.
+      this.#reportStep();
       if ('progress' in message) onProgress?.(message.progress);
     }
   }

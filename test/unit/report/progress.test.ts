@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { Lines } from '../../../src/report/progress.ts';
 
+const counts = (finished: number) => ({ finished, failed: 0, vacuous: 0 });
+
 function startLines(total: number, before = 0) {
   const clock = { millis: 1000 };
   const printed: string[] = [];
@@ -12,26 +14,29 @@ test('reports the first runs without an estimate, then the rate since those runs
   const { clock, printed, lines } = startLines(400);
   // Two slow runs to begin with: at their pace the rest would take more than half an hour.
   clock.millis += 10_000;
-  lines.advance(2, 0);
+  lines.update(counts(2));
   for (let run = 0; run < 38; run++) {
     clock.millis += 500;
-    lines.advance(1, run === 0 ? 1 : 0);
+    lines.update({ finished: run + 3, failed: 1, vacuous: 4 });
   }
-  expect(printed).toEqual(['2 of 400 runs, 0 failed\n', '22 of 400 runs, 1 failed, 2.0 runs/s, 3 min left\n']);
+  expect(printed).toEqual([
+    '2 of 400 runs, 0 failed\n',
+    '22 of 400 runs, 1 failed, 4 vacuous, 2.0 runs/s, 3 min left\n',
+  ]);
 });
 
 test('resumed runs do not affect the rate', () => {
   const { clock, printed, lines } = startLines(1000, 900);
-  lines.advance(5, 0);
+  lines.update(counts(5));
   clock.millis += 10_000;
-  lines.advance(5, 0);
+  lines.update(counts(10));
   expect(printed.at(-1)).toBe('910 of 1000 runs, 0 failed, 0.5 runs/s, 3 min left\n');
 });
 
 test('days of work', () => {
   const { clock, printed, lines } = startLines(72_021);
-  lines.advance(20, 0);
+  lines.update(counts(20));
   clock.millis += 10_000;
-  lines.advance(1, 0);
+  lines.update(counts(21));
   expect(printed.at(-1)).toBe('21 of 72021 runs, 0 failed, 0.1 runs/s, 200.0 h left\n');
 });

@@ -2,7 +2,7 @@ import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import type { Anomaly } from '../../../checkers/core/verdict.ts';
 import type { System } from '../../../definition/systems/system.ts';
 import { formatWitness } from '../../../history/text/part.ts';
-import { listText } from '../../../history/text/plain-text.ts';
+import { clipped, listText } from '../../../history/text/plain-text.ts';
 import type { KeptGroup } from '../../../search/campaign/summary.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { type ReportedFailure, witnessOf } from '../../html/case/case-view.ts';
@@ -10,6 +10,8 @@ import { failureHeadline } from '../../html/case/headline.ts';
 import { nounsOfFault } from '../../html/faults.ts';
 import { nameSetting } from './reproduce.ts';
 import { count } from './words.ts';
+
+const MAX_ANNOUNCED_LENGTH = 200;
 
 /** Describes a failing run: its headline, then one witness per violated guarantee, starting with the headline's. */
 export function describeFailure(failure: ReportedFailure, system: System): string {
@@ -23,6 +25,15 @@ export function describeFailure(failure: ReportedFailure, system: System): strin
     lines.push(`  ${name} violated, ${shownKind(name, anomaly.kind)}${more}: ${formatWitness(anomaly)}`);
   }
   return lines.join('\n');
+}
+
+/** One line about a run that has just failed, with its seed and first witness. Undefined if it violated nothing. */
+export function announceFailure(result: RunResult): string | undefined {
+  const [first] = brokenGuarantees(result);
+  if (first === undefined) return undefined;
+  const [anomaly] = first.anomalies;
+  const witness = clipped(formatWitness(anomaly).replaceAll(/\s+/g, ' '), MAX_ANNOUNCED_LENGTH);
+  return `${nameSetting(result)}, seed ${result.seed}: ${first.name} violated, ${shownKind(first.name, anomaly.kind)}: ${witness}`;
 }
 
 function brokenGuarantees({

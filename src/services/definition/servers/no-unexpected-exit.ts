@@ -104,11 +104,14 @@ function anomalyOf(test: Servers, entry: Operation): Anomaly {
   };
 }
 
-/** Suggests an `expectedExits` entry. It quotes the error's longest phrase, since numbers and ids vary between runs. */
+/**
+ * Suggests an `expectedExits` entry. It quotes the error's longest phrase, since numbers and ids vary between runs. A
+ * single word is no phrase, because it would match unrelated exits.
+ */
 function declarationOf({ code, error, stderr, output = [] }: Exit): string {
-  const phrases = (error ?? stderr ?? output.at(-1))?.match(/\b[a-z][a-z _-]+[a-z]\b/gi) ?? [];
+  const phrases = (error ?? stderr ?? output.at(-1))?.match(/\b[a-z][a-z_-]*( [a-z][a-z_-]*)+\b/gi) ?? [];
   const [longest] = phrases
     .filter((phrase) => output.some((line) => line.includes(phrase)))
     .sort((a, b) => b.length - a.length);
-  return `expectedExits: [{ code: ${code}${longest === undefined ? '' : `, output: /${longest}/`} }]`;
+  return `expectedExits: [{ code: ${code}${output.length === 0 ? '' : `, output: /${longest ?? '…'}/`} }]`;
 }

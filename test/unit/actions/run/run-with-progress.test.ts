@@ -42,3 +42,26 @@ test.each([1, 2, Infinity])('with --bail %d, the result does not depend on the n
     expect([await worstOf(runs, bail, 2), await worstOf(runs, bail, 3)], runs.join()).toEqual([alone, alone]);
   }
 });
+
+test('progress counts vacuous runs, and names the first failure before the next run starts', async () => {
+  const results = new MemoryResults(headOf({ settings: [SPANNER], seeds: { first: 1, last: 9 }, canary: null }));
+  const lines: string[] = [];
+  const linesAtStart = new Map<number, string>();
+  const executor: Executor = {
+    width: 1,
+    batchRuns: 1,
+    async perform([request]) {
+      await setImmediate();
+      linesAtStart.set(request!.seed, lines.join(''));
+      if (request!.seed > 1) return [OUTCOMES.violated(request!)];
+      const result = sampleSeedResult(request!);
+      return [{ result: { ...result, claimResult: { ...result.claimResult, verdict: 'vacuous' } } }];
+    },
+    close: () => Promise.resolve(),
+  };
+  const terminal = { err: (line: string) => lines.push(line), signal: new AbortController().signal };
+  await runWithProgress(results, executor, {}, terminal as unknown as Terminal);
+  expect(lines[0]).toBe('1 of 9 runs, 0 failed, 1 vacuous\n');
+  expect(linesAtStart.get(5)).toMatch(/^spanner under everything, seed 2: [\w-]+ violated, [\w-]+: ./m);
+  expect(lines.filter((line) => line.includes('violated'))).toHaveLength(1);
+});
