@@ -9,7 +9,7 @@ import {
   withCountedCrashes,
 } from '../../src/checkers/linearizability/search/decision.ts';
 import { LinearizationSearch } from '../../src/checkers/linearizability/search/search.ts';
-import type { Problem } from '../../src/checkers/linearizability/search/timeline.ts';
+import type { Problem } from '../../src/checkers/linearizability/search/problem.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
 import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { columnsOf } from '../../src/history/columns.ts';
@@ -36,32 +36,34 @@ function searched(problem: Problem): LinearizationSearch {
 
 /** The refutations by the whole problem with counted crashes, and by every span, with and without its inner calls. */
 function* refutationsOf(problem: Problem): Generator<Refutation> {
-  const { model, classes, call, ret } = problem;
+  const { model, classes } = problem;
   for (const width of [1, 2]) {
     const { state, timeline, furthest } = searched(withCountedCrashes(problem, width));
-    const failing = timeline.returns[furthest]!;
-    const end = model.spec.monotone === undefined ? ret[failing]! : NEVER;
+    const failing = timeline.returningAt(furthest);
+    const end = model.spec.monotone === undefined ? problem.endOf(failing) : NEVER;
     if (state === 'violation') yield { overwrite: undefined, end, failing, width, steps: 0 };
   }
-  const completed = [...ret.keys()].filter((row) => ret[row] !== NEVER).sort((a, b) => ret[a]! - ret[b]!);
-  for (const overwrite of completed.filter((row) => model.overwriting[classes[row]!])) {
+  const completed = [...classes.keys()]
+    .filter((row) => !problem.isCrashed(row))
+    .sort((a, b) => problem.endOf(a) - problem.endOf(b));
+  for (const overwrite of completed.filter((row) => problem.overwrites(row))) {
     const failing = completed.find(
       (last) =>
-        call[last]! > ret[overwrite]! &&
+        problem.startOf(last) > problem.endOf(overwrite) &&
         [(row: number) => row === last, () => true].some((isRequired) => {
-          const span = problemOfSpan(problem, overwrite, ret[last]!, isRequired);
+          const span = problemOfSpan(problem, overwrite, problem.endOf(last), isRequired);
           return searched(withCountedCrashes(span, 1)).state === 'violation';
         }),
     );
-    if (failing !== undefined) yield { overwrite, end: ret[failing]!, failing, width: 1, steps: 0 };
+    if (failing !== undefined) yield { overwrite, end: problem.endOf(failing), failing, width: 1, steps: 0 };
   }
 }
 
 /** The fault of the order that a restricted search finds; `false` if it finds none. */
 function faultOfRestriction(history: History, spec: Spec, problem: Problem): string | undefined | false {
-  const search = searched({ ...problem, limit: { kind: 'restricted', width: 1, penalty: 2 } });
+  const search = searched(problem.withLimit({ kind: 'restricted', width: 1, penalty: 2 }));
   if (search.state !== 'linearizable') return false;
-  const orders = [{ operations: search.order().map((row) => problem.call[row]!) }];
+  const orders = [{ operations: search.order().map((row) => problem.startOf(row)) }];
   return faultOf(history, spec, { verdict: 'holds', exercised: {}, certificate: { kind: 'linearization', orders } });
 }
 

@@ -2,9 +2,10 @@
 import { sameValue } from '../../history/canonical.ts';
 import type { Columns } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
-import { INVOKE, OK } from '../../history/operation.ts';
+import { OK } from '../../history/operation.ts';
 import { isInteger } from '../core/operations/integer.ts';
 import { adviceOnName } from '../core/operations/names.ts';
+import { counterpartOf, fIdAt, fNameAt, isClientInvocation, keyIdAt, processAt, recordedValueAt } from './events.ts';
 import type { Spec } from './spec.ts';
 import { specOf, specsWith } from './specs/catalog.ts';
 
@@ -12,13 +13,13 @@ import { specOf, specsWith } from './specs/catalog.ts';
 export function namesIn(columns: Columns): readonly string[] {
   const names = new Set<string>();
   for (let position = 0; position < columns.length; position++)
-    if (columns.process[position]! >= 0) names.add(columns.fNames[columns.f[position]!]!);
+    if (processAt(columns, position) >= 0) names.add(fNameAt(columns, position));
   return [...names];
 }
 
 /** The error for an operation that the spec does not have. */
 export function notInSpec(columns: Columns, position: number, spec: Spec): HistoryError {
-  const name = columns.fNames[columns.f[position]!]!;
+  const name = fNameAt(columns, position);
   const isVersioned = versionedWrite(columns) !== undefined;
   const others = specsWith(namesIn(columns)).filter((other) => !isVersioned || other === 'versioned-register');
   // Suggest a matching spec first. Renaming or skipping operations could make a correct history look like a violation.
@@ -38,15 +39,17 @@ export function refuseVersions(columns: Columns, spec: Spec): void {
   const position = versionedWrite(columns);
   if (position === undefined) return;
   throw new HistoryError(
-    `${show(columns.values[columns.value[position]!])} has a version, which the spec ${spec.name} would treat as part of the value. Use the versioned-register spec`,
+    `${show(recordedValueAt(columns, position))} has a version, which the spec ${spec.name} would treat as part of the value. Use the versioned-register spec`,
     { operation: position, field: 'value' },
   );
 }
 
 /** Position of the first successful write, if it was invoked with `[null, value]` and returned `[version, value]`. */
-function versionedWrite({ type, process, f, fNames, value, values, pair }: Columns): number | undefined {
-  const writes = ['write', 'put'].map((name) => fNames.indexOf(name));
-  const position = type.findIndex((kind, row) => kind === OK && process[row]! >= 0 && writes.includes(f[row]!));
+function versionedWrite(columns: Columns): number | undefined {
+  const writes = ['write', 'put'].map((name) => columns.fNames.indexOf(name));
+  const position = columns.type.findIndex(
+    (type, row) => type === OK && processAt(columns, row) >= 0 && writes.includes(fIdAt(columns, row)),
+  );
   if (position < 0) return undefined;
   const gainsVersion = (argument: unknown, result: unknown): boolean => {
     if (!isPair(argument) || !isPair(result)) return false;
@@ -54,7 +57,8 @@ function versionedWrite({ type, process, f, fNames, value, values, pair }: Colum
     if (argument[0] !== null) return gainsVersion(argument[1], result[1]);
     return isInteger(result[0]) && sameValue(argument[1], result[1]);
   };
-  return gainsVersion(values[value[pair[position]!]!], values[value[position]!]) ? position : undefined;
+  const argument = recordedValueAt(columns, counterpartOf(columns, position));
+  return gainsVersion(argument, recordedValueAt(columns, position)) ? position : undefined;
 }
 
 function isPair(value: unknown): value is readonly [unknown, unknown] {
@@ -68,10 +72,10 @@ export const INDEPENDENT_HINT =
 export function looksIndependent(columns: Columns): boolean {
   let hasReads = false;
   for (let position = 0; position < columns.length; position++) {
-    if (columns.type[position] !== INVOKE || columns.process[position]! < 0) continue;
-    const value = columns.values[columns.value[position]!];
-    if (columns.key[position]! >= 0 || !Array.isArray(value)) return false;
-    if (value.length !== 2 && (value.length !== 3 || columns.fNames[columns.f[position]!] !== 'cas')) return false;
+    if (!isClientInvocation(columns, position)) continue;
+    const value = recordedValueAt(columns, position);
+    if (keyIdAt(columns, position) >= 0 || !Array.isArray(value)) return false;
+    if (value.length !== 2 && (value.length !== 3 || fNameAt(columns, position) !== 'cas')) return false;
     const [key, inner] = value as readonly unknown[];
     if (typeof key !== 'string' && typeof key !== 'number') return false;
     hasReads ||= inner === null || sameValue(inner, [null, null]);

@@ -1,6 +1,7 @@
 import { ValueTable } from '../../history/canonical.ts';
 import { powerOfTwoFrom } from '../core/capacity.ts';
 import { finishHash, mixHash } from './search/tables.ts';
+import { sortedRows } from './sorted-rows.ts';
 
 /** `CallTable.ret` of a call that never returned: later than every event. */
 export const NEVER = 0x7fff_ffff;
@@ -11,8 +12,10 @@ export const UNKNOWN = -1;
 /**
  * The calls on one object as parallel arrays, in the order of their invocations. Failed calls are excluded: they never
  * took effect. Times are positions in the history's columns, so no two events share one.
+ *
+ * A call is identified by its row. The arrays are public because a custom spec's `fast` checker may read them.
  */
-export interface CallTable {
+export class CallTable {
   readonly length: number;
   /** Index in the spec's `operations`. */
   readonly f: Uint8Array;
@@ -24,58 +27,66 @@ export interface CallTable {
   readonly call: Int32Array;
   /** Position of the `ok` completion, or NEVER. */
   readonly ret: Int32Array;
-}
 
-/** Returns a view of the rows from `start` (inclusive) to `end` (exclusive), without copying them. */
-export function sliceCalls(calls: CallTable, start: number, end: number): CallTable {
-  return {
-    length: end - start,
-    f: calls.f.subarray(start, end),
-    argument: calls.argument.subarray(start, end),
-    result: calls.result.subarray(start, end),
-    call: calls.call.subarray(start, end),
-    ret: calls.ret.subarray(start, end),
-  };
-}
-
-const RADIX_BITS = 11;
-const RADIX = 1 << RADIX_BITS;
-const FEW = 1 << 10;
-const INDEX_SPAN = 2 ** 21;
-
-/** The indices of `keys` in ascending order of the keys, which must not be negative. Stable. */
-export function sortedRows(keys: Int32Array): Int32Array {
-  return keys.length < FEW ? sortByComparing(keys) : sortByDigits(keys);
-}
-
-function sortByComparing(keys: Int32Array): Int32Array {
-  const pairs = new Float64Array(keys.length);
-  for (let i = 0; i < keys.length; i++) pairs[i] = keys[i]! * INDEX_SPAN + i;
-  pairs.sort();
-  const rows = new Int32Array(keys.length);
-  for (let i = 0; i < keys.length; i++) rows[i] = pairs[i]! % INDEX_SPAN;
-  return rows;
-}
-
-function sortByDigits(keys: Int32Array): Int32Array {
-  let rows = new Int32Array(keys.length);
-  let other = new Int32Array(keys.length);
-  let highest = 0;
-  for (let i = 0; i < keys.length; i++) {
-    rows[i] = i;
-    if (keys[i]! > highest) highest = keys[i]!;
+  constructor({ f, argument, result, call, ret }: Pick<CallTable, 'f' | 'argument' | 'result' | 'call' | 'ret'>) {
+    this.length = f.length;
+    this.f = f;
+    this.argument = argument;
+    this.result = result;
+    this.call = call;
+    this.ret = ret;
   }
-  for (let shift = 0; shift < 31 && highest >>> shift > 0; shift += RADIX_BITS) {
-    const starts = new Int32Array(RADIX + 1);
-    for (let i = 0; i < keys.length; i++) starts[((keys[i]! >>> shift) & (RADIX - 1)) + 1]!++;
-    for (let digit = 0; digit < RADIX; digit++) starts[digit + 1]! += starts[digit]!;
-    for (let i = 0; i < rows.length; i++) {
-      const row = rows[i]!;
-      other[starts[(keys[row]! >>> shift) & (RADIX - 1)]!++] = row;
-    }
-    [rows, other] = [other, rows];
+
+  operationOf(row: number): number {
+    return this.f[row]!;
   }
-  return rows;
+
+  argumentOf(row: number): number {
+    return this.argument[row]!;
+  }
+
+  resultOf(row: number): number {
+    return this.result[row]!;
+  }
+
+  startOf(row: number): number {
+    return this.call[row]!;
+  }
+
+  endOf(row: number): number {
+    return this.ret[row]!;
+  }
+
+  hasReturned(row: number): boolean {
+    return this.ret[row] !== NEVER;
+  }
+
+  /** Real-time order: whether `earlier` returned before `later` was invoked. */
+  precedes(earlier: number, later: number): boolean {
+    return this.endOf(earlier) < this.startOf(later);
+  }
+
+  /** Returns a view of the rows from `start` (inclusive) to `end` (exclusive), without copying them. */
+  slice(start: number, end: number): CallTable {
+    return new CallTable({
+      f: this.f.subarray(start, end),
+      argument: this.argument.subarray(start, end),
+      result: this.result.subarray(start, end),
+      call: this.call.subarray(start, end),
+      ret: this.ret.subarray(start, end),
+    });
+  }
+
+  /** Returns a copy of some rows. */
+  pick(rows: Int32Array): CallTable {
+    return new CallTable({
+      f: Uint8Array.from(rows, (row) => this.operationOf(row)),
+      argument: rows.map((row) => this.argumentOf(row)),
+      result: rows.map((row) => this.resultOf(row)),
+      call: rows.map((row) => this.startOf(row)),
+      ret: rows.map((row) => this.endOf(row)),
+    });
+  }
 }
 
 /**
@@ -86,7 +97,7 @@ export class PointOrder {
   readonly #rows: Int32Array;
   readonly #points: Int32Array;
   /** The number of calls placed. */
-  count = 0;
+  #count = 0;
 
   constructor(capacity: number) {
     this.#rows = new Int32Array(capacity);
@@ -95,17 +106,12 @@ export class PointOrder {
 
   /** Calls at the same instant keep the order in which they were placed. */
   place(row: number, point: number): void {
-    this.#rows[this.count] = row;
-    this.#points[this.count++] = point;
-  }
-
-  /** Adds every call placed so far to `other`. */
-  copyTo(other: PointOrder): void {
-    for (let i = 0; i < this.count; i++) other.place(this.#rows[i]!, this.#points[i]!);
+    this.#rows[this.#count] = row;
+    this.#points[this.#count++] = point;
   }
 
   finish(): Int32Array {
-    return sortedRows(this.#points.subarray(0, this.count)).map((place) => this.#rows[place]!);
+    return sortedRows(this.#points.subarray(0, this.#count)).map((place) => this.#rows[place]!);
   }
 }
 
@@ -128,17 +134,13 @@ export function sweepEvents<Found>(
   onCall: (row: number) => Found | undefined,
   onReturn: (row: number) => Found | undefined,
 ): Found | undefined {
-  const { call, ret, length } = calls;
-  const byReturn = sortedRows(ret);
-  let returned = 0;
-  for (let row = 0; row <= length; row++) {
-    const until = row < length ? call[row]! : NEVER;
-    for (; returned < length && ret[byReturn[returned]!]! < until; returned++) {
-      const found = onReturn(byReturn[returned]!);
+  let next = 0;
+  for (const returning of sortedRows(calls.ret)) {
+    for (; next < calls.length && calls.startOf(next) <= calls.endOf(returning); next++) {
+      const found = onCall(next);
       if (found !== undefined) return found;
     }
-    if (row === length) return undefined;
-    const found = onCall(row);
+    const found = calls.hasReturned(returning) ? onReturn(returning) : undefined;
     if (found !== undefined) return found;
   }
   return undefined;
@@ -148,12 +150,11 @@ export function sweepEvents<Found>(
  * Finds the first pair of rows `[a, b]` that breaks real-time order: `a` comes first in `sequence`, but `b` returned
  * before `a` was invoked. Returns undefined if the sequence respects real time.
  */
-export function contradictionIn(calls: CallTable, sequence: ArrayLike<number>): readonly [number, number] | undefined {
+export function contradictionIn(calls: CallTable, sequence: Iterable<number>): readonly [number, number] | undefined {
   let latest = NONE;
-  for (let i = 0; i < sequence.length; i++) {
-    const row = sequence[i]!;
-    if (latest !== NONE && calls.ret[row]! < calls.call[latest]!) return [latest, row];
-    if (latest === NONE || calls.call[row]! > calls.call[latest]!) latest = row;
+  for (const row of sequence) {
+    if (latest !== NONE && calls.precedes(row, latest)) return [latest, row];
+    if (latest === NONE || calls.startOf(row) > calls.startOf(latest)) latest = row;
   }
   return undefined;
 }

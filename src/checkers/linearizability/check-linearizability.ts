@@ -10,8 +10,9 @@ import { type BudgetOptions, type BudgetShare, budgetsOf, WHOLE_BUDGET } from '.
 import { NEVER } from './call-table.ts';
 import type { Core, ObjectOrder } from './certificate.ts';
 import { checkObjects } from './check-objects.ts';
+import { counterpartOf, fIdAt, keyIdAt, outcomeOfCall, processAt, recordedIndexAt, typeAt } from './events.ts';
 import { hintsOn, hintsOnRejections } from './explain/hints.ts';
-import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
+import { callOfRow, type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
 import { joinFindings } from './parts.ts';
 import {
   describeRejection,
@@ -173,9 +174,9 @@ function checkCalls(
       ? checkObjects(columns, partitions, spec, settings)
       : checkUntrusted(columns, partitions, spec, settings, listHints(options.spec));
   const orders = checked.objects.map(({ partition, order }): ObjectOrder => {
-    const { call } = partition.calls;
+    const { calls } = partition;
     const operations = new Array<number>(order.length);
-    for (let i = 0; i < order.length; i++) operations[i] = columns.index[call[order[i]!]!]!;
+    for (let i = 0; i < order.length; i++) operations[i] = recordedIndexAt(columns, calls.startOf(order[i]!));
     return partition.key < 0 ? { operations } : { key: columns.keys[partition.key], operations };
   });
   return {
@@ -285,17 +286,8 @@ export function whyVacuous(
 
 export function evidenceIn(columns: Columns, partitions: readonly Partition[], spec: Spec, initial: unknown): Evidence {
   const { values } = columns;
-  const hasEffect = partitions.some(({ calls: { f, argument, result, ret } }) =>
-    ret.some((position, row) => {
-      if (position === NEVER) return false;
-      const call = {
-        f: spec.operations[f[row]!]!,
-        argument: values[argument[row]!],
-        result: values[result[row]!],
-        known: true,
-      };
-      return showsEffect(spec, initial, call);
-    }),
+  const hasEffect = partitions.some(({ calls }) =>
+    calls.ret.some((end, row) => end !== NEVER && showsEffect(spec, initial, callOfRow(calls, row, spec, values))),
   );
   return { canBreak: canBreak(columns, partitions, spec, initial), hasEffect };
 }
@@ -313,14 +305,11 @@ function canBreak({ values }: Columns, partitions: readonly Partition[], spec: S
   const { minCallsToFail } = spec;
   // A custom initial state counts as one call, since a result can contradict it just as it can contradict a write.
   const before = isDefaultInitial(spec, initial) ? 0 : 1;
-  return partitions.some(({ calls: { length, f, argument, result, ret } }) => {
-    const completed = ret.reduce((sum, time) => sum + (time === NEVER ? 0 : 1), before);
+  return partitions.some(({ calls }) => {
+    const completed = calls.ret.reduce((sum, time) => sum + (time === NEVER ? 0 : 1), before);
     if (minCallsToFail === undefined) return completed > 0;
-    for (let row = 0; row < length; row++) {
-      if (ret[row] === NEVER) continue;
-      const call = { f: spec.operations[f[row]!]!, argument: values[argument[row]!], result: values[result[row]!] };
-      if (minCallsToFail({ ...call, known: true }) <= completed) return true;
-    }
+    for (let row = 0; row < calls.length; row++)
+      if (calls.hasReturned(row) && minCallsToFail(callOfRow(calls, row, spec, values)) <= completed) return true;
     return false;
   });
 }
@@ -342,32 +331,31 @@ export function exerciseOf(columns: Columns, spec: Spec, only: readonly string[]
   const READ = 1;
   const UPDATE = 2;
   const kinds = columns.fNames.map((name) => {
-    if (!spec.operations.includes(name) || (only !== undefined && !only.includes(name))) return 0;
+    if (!spec.operations.includes(name) || (only !== undefined && !only.includes(name))) return undefined;
     return spec.readOnly?.includes(name) === true ? READ : UPDATE;
   });
   const hasReads = spec.readOnly !== undefined && spec.readOnly.length > 0;
-  const activeReads = new Int32Array(columns.keys.length + 1);
-  const activeUpdates = new Int32Array(columns.keys.length + 1);
+  /** The calls in progress on each object. */
+  const objects = new Array<{ reads: number; updates: number } | undefined>(columns.keys.length + 1);
   let reads = 0;
   let concurrentPairs = 0;
   let unknownWrites = 0;
   for (let position = 0; position < columns.length; position++) {
-    const isInvocation = columns.type[position] === INVOKE;
-    const invocation = isInvocation ? position : columns.pair[position]!;
-    if (invocation < 0 || columns.process[position]! < 0) continue;
-    const kind = kinds[columns.f[invocation]!]!;
-    const completion = isInvocation ? columns.pair[position]! : position;
-    const outcome = completion < 0 ? INVOKE : columns.type[completion]!;
-    if (kind === 0 || outcome === FAIL) continue;
-    const object = columns.key[invocation]! + 1;
-    const active = kind === READ ? activeReads : activeUpdates;
+    const isInvocation = typeAt(columns, position) === INVOKE;
+    const invocation = isInvocation ? position : counterpartOf(columns, position);
+    if (invocation < 0 || processAt(columns, position) < 0) continue;
+    const kind = kinds[fIdAt(columns, invocation)];
+    const outcome = outcomeOfCall(columns, invocation);
+    if (kind === undefined || outcome === FAIL) continue;
+    const active = (objects[keyIdAt(columns, invocation) + 1] ??= { reads: 0, updates: 0 });
     if (isInvocation) {
-      if (kind === READ || !hasReads) concurrentPairs += activeUpdates[object]!;
-      else concurrentPairs += activeReads[object]!;
-      if (outcome === OK || kind === UPDATE) active[object]!++;
+      concurrentPairs += kind === READ || !hasReads ? active.updates : active.reads;
+      if (kind === UPDATE) active.updates++;
+      else if (outcome === OK) active.reads++;
       if (outcome !== OK && kind === UPDATE) unknownWrites++;
     } else if (outcome === OK) {
-      active[object]!--;
+      if (kind === UPDATE) active.updates--;
+      else active.reads--;
       if (kind === READ) reads++;
     }
   }

@@ -1,8 +1,9 @@
 import type { Columns } from '../../history/columns.ts';
 import { showKey } from '../core/describe.ts';
 import type { BudgetOptions, BudgetShare } from './budgets.ts';
-import { type CallTable, NEVER, ValueNumbers } from './call-table.ts';
+import { NEVER, ValueNumbers } from './call-table.ts';
 import { type CallComponent, componentsOf, mergeOrders } from './components.ts';
+import { recordedIndexAt } from './events.ts';
 import { briefViolation, type FoundViolation, proveViolation } from './explain/counterexample.ts';
 import { problemOf, subhistoryOf } from './explain/subhistory.ts';
 import type { FastViolation } from './fast/fast-checker.ts';
@@ -10,6 +11,7 @@ import type { Partition } from './partition.ts';
 import { Decision, type Refutation } from './search/decision.ts';
 import { MemoizedModel } from './search/memoized-model.ts';
 import { hasReorderedStates, ignoringOrder, suggestDeclarations } from './search/missing-declarations.ts';
+import type { Problem } from './search/problem.ts';
 import type { Spec } from './spec.ts';
 import { specNames, specOf } from './specs/catalog.ts';
 import { IncomparableError } from './state-equality.ts';
@@ -65,16 +67,17 @@ export function checkObjects(
   options: ObjectCheckOptions,
 ): ObjectVerdicts {
   const values = new ValueNumbers(columns.values);
-  const components = partitions.map((partition): readonly CallComponent[] =>
-    spec.footprint === undefined ? [{ partition }] : componentsOf(partition, spec, values),
-  );
-  const parts = components.flatMap((all) => all.map(({ partition }) => partition));
+  const objects = partitions.map((partition) => ({
+    partition,
+    components: spec.footprint === undefined ? [{ partition }] : componentsOf(partition, spec, values),
+  }));
+  const parts = objects.flatMap(({ components }) => components.map(({ partition }) => partition));
   const check = new ObjectChecker(columns, spec, values, options);
   const toSearch = check.decidePolynomially(parts);
   const undecided = check.search(toSearch);
   return {
-    objects: partitions.flatMap((partition, i) => {
-      const order = check.orderOf(partition, components[i]!);
+    objects: objects.flatMap(({ partition, components }) => {
+      const order = check.orderOf(partition, components);
       return order === undefined ? [] : [{ partition, order }];
     }),
     violations: check.violations,
@@ -113,20 +116,22 @@ const EXPLANATION_STEPS = 10_000_000;
  * returns. We can safely assume that these calls had no effect, which saves the search from trying every subset of
  * them.
  */
-function withoutUnseen(model: MemoizedModel, { ret }: CallTable, classes: Int32Array): Int32Array {
+function withoutUnseen(problem: Problem): Problem {
+  const { model, classes } = problem;
   const [f] = model.spec.readOnly ?? [];
-  if (f === undefined || model.spec.values === undefined || !ret.includes(NEVER)) return classes;
+  if (f === undefined || model.spec.values === undefined) return problem;
+  if (!classes.some((_, row) => problem.isCrashed(row))) return problem;
   const seen = new Set<number>();
   const isUnseen = (klass: number): boolean => model.withoutValues(klass, (value) => !seen.has(value)) === -1;
   // Iterate to a fixed point: if the new value of a `cas` is observed, its expected value counts as observed too.
   for (let before = -1; seen.size > before;) {
     before = seen.size;
     classes.forEach((klass, row) => {
-      if (ret[row] !== NEVER || !isUnseen(klass)) for (const value of model.valuesOf(klass)) seen.add(value);
+      if (!problem.isCrashed(row) || !isUnseen(klass)) for (const value of model.valuesOf(klass)) seen.add(value);
     });
   }
   const inert = model.classOf({ f, argument: null, result: undefined, known: false });
-  return classes.map((klass, row) => (ret[row] === NEVER && isUnseen(klass) ? inert : klass));
+  return problem.withCrashedAs((klass) => (isUnseen(klass) ? inert : klass));
 }
 
 class ObjectChecker {
@@ -218,12 +223,12 @@ class ObjectChecker {
       return order === undefined ? [] : [{ component, order }];
     });
     if (orders.length < components.length) return undefined;
-    if (orders.length === 1) return orders[0]!.order;
+    if (orders.length === 1) return orders[0]?.order;
     const rows = mergeOrders(object.calls, orders);
     // Repeat the search's choices by index. The chosen states belong to a component, so they can't be compared with the
     // whole object's states.
     const choose: ProposedOrder['choose'] = (row, states) => {
-      const index = this.#choices.get(object.calls.call[row]!) ?? 0;
+      const index = this.#choices.get(object.calls.startOf(row)) ?? 0;
       return states.slice(index, index + 1);
     };
     if (!this.#options.trustsHints) this.#accept(object, { rows, choose });
@@ -239,7 +244,7 @@ class ObjectChecker {
   #begin({ calls }: Partition, spec = this.#spec): NonNullable<ObjectSearch['running']> {
     const model = this.#newModel(spec);
     const problem = problemOf(subhistoryOf(model, calls));
-    return { model, decision: new Decision({ ...problem, classes: withoutUnseen(model, calls, problem.classes) }) };
+    return { model, decision: new Decision(withoutUnseen(problem)) };
   }
 
   /** Runs one turn. Returns whether the object is now decided. */
@@ -280,7 +285,7 @@ class ObjectChecker {
       const choices = decision.choices();
       const choose: ProposedOrder['choose'] = (row, states) => {
         const chosen = chosenStates(this.#spec, choices, row, states);
-        this.#choices.set(object.partition.calls.call[row]!, states.indexOf(chosen[0]));
+        this.#choices.set(object.partition.calls.startOf(row), states.indexOf(chosen[0]));
         return chosen;
       };
       this.#accept(object.partition, { rows: decision.order(), choose });
@@ -315,7 +320,7 @@ class ObjectChecker {
     const verified =
       last === undefined
         ? 'nothing was verified'
-        : `verified up to the return of operation ${this.#columns.index[calls.call[last]!]!}`;
+        : `verified up to the return of operation ${recordedIndexAt(this.#columns, calls.startOf(last))}`;
     const frontier = search === undefined ? '' : `, with a frontier of ${search.waiting} configurations`;
     const object = key < 0 ? '' : `key ${showKey(this.#columns.keys[key])}: `;
     const unknown = calls.ret.filter((time) => time === NEVER).length;

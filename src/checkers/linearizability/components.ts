@@ -1,6 +1,6 @@
 import { canonicalText } from '../../history/canonical.ts';
-import { type CallTable, UNKNOWN, type ValueNumbers } from './call-table.ts';
-import type { Partition } from './partition.ts';
+import { type CallTable, pointOf, PointOrder, type ValueNumbers } from './call-table.ts';
+import { callOfRow, type Partition } from './partition.ts';
 import type { Spec } from './spec.ts';
 
 /** A subset of the calls on an object, connected through the parts of the state that they read or write. */
@@ -13,6 +13,10 @@ export interface CallComponent {
 /**
  * Splits an object's calls into components that touch disjoint parts of the state, according to the spec's `footprint`.
  * Each component can then be checked as a separate object.
+ *
+ * For example, a transaction on the keys x and y joins all calls on x and all calls on y into one component, while the
+ * calls on z form another. This is P-compositionality (Horn and Kroening, "Faster linearizability checking via
+ * P-compositionality", 2015).
  */
 export function componentsOf(partition: Partition, spec: Spec, values: ValueNumbers): readonly CallComponent[] {
   const { key, calls } = partition;
@@ -34,7 +38,7 @@ export function componentsOf(partition: Partition, spec: Spec, values: ValueNumb
   if (rowsOf.size === 1) return [{ partition }];
   return [...rowsOf.values()].map((list) => {
     const rows = Int32Array.from(list);
-    return { partition: { key, calls: pickCalls(calls, rows) }, rows };
+    return { partition: { key, calls: calls.pick(rows) }, rows };
   });
 }
 
@@ -46,20 +50,16 @@ export function mergeOrders(
   calls: CallTable,
   orders: readonly { readonly component: CallComponent; readonly order: ArrayLike<number> }[],
 ): Int32Array {
-  const rows: number[] = [];
-  const times: number[] = [];
+  const merged = new PointOrder(calls.length);
   for (const { component, order } of orders) {
     let time = -1;
-    for (let i = 0; i < order.length; i++) {
-      const row = component.rows?.[order[i]!] ?? order[i]!;
-      time = Math.max(time, calls.call[row]!);
-      rows.push(row);
-      times.push(time);
+    for (const own of Array.from(order)) {
+      const row = component.rows?.[own] ?? own;
+      time = Math.max(time, calls.startOf(row));
+      merged.place(row, pointOf(time));
     }
   }
-  return Int32Array.from(rows, (_, i) => i)
-    .sort((a, b) => times[a]! - times[b]! || a - b)
-    .map((i) => rows[i]!);
+  return merged.finish();
 }
 
 /**
@@ -67,25 +67,8 @@ export function mergeOrders(
  * they share one component.
  */
 function footprintOf(calls: CallTable, row: number, spec: Spec, values: ValueNumbers): readonly string[] {
-  const known = calls.result[row] !== UNKNOWN;
-  const parts = spec.footprint!({
-    f: spec.operations[calls.f[row]!]!,
-    argument: values.valueOf(calls.argument[row]!),
-    result: known ? values.valueOf(calls.result[row]!) : undefined,
-    known,
-  });
+  const parts = spec.footprint!(callOfRow(calls, row, spec, values.values));
   return parts.length === 0 ? [''] : parts.map((part) => canonicalText(part));
-}
-
-function pickCalls(calls: CallTable, rows: Int32Array): CallTable {
-  return {
-    length: rows.length,
-    f: Uint8Array.from(rows, (row) => calls.f[row]!),
-    argument: rows.map((row) => calls.argument[row]!),
-    result: rows.map((row) => calls.result[row]!),
-    call: rows.map((row) => calls.call[row]!),
-    ret: rows.map((row) => calls.ret[row]!),
-  };
 }
 
 /** Disjoint sets of the numbers from 0 on (union-find with path halving). */

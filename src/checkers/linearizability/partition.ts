@@ -3,8 +3,21 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import { FAIL, INFO, INVOKE, OK } from '../../history/operation.ts';
 import { findInvalidValue, hasUncheckedResult, missingKey } from '../core/operations/signatures.ts';
 import { INDEPENDENT_HINT, looksIndependent, notInSpec, refuseVersions } from './advice.ts';
-import { type CallTable, NEVER, sliceCalls, UNKNOWN } from './call-table.ts';
-import type { Spec } from './spec.ts';
+import { CallTable, NEVER, UNKNOWN } from './call-table.ts';
+import {
+  counterpartOf,
+  fIdAt,
+  fNameAt,
+  isClientInvocation,
+  keyIdAt,
+  outcomeOfCall,
+  processAt,
+  recordedIndexAt,
+  recordedValueAt,
+  typeAt,
+  valueIdAt,
+} from './events.ts';
+import type { Call, Spec } from './spec.ts';
 
 /** A subset of a history's objects, as a separate history for one thread. */
 export interface HistoryPart {
@@ -40,68 +53,91 @@ export function partitionCalls(columns: Columns, spec: Spec, only: readonly stri
     if (only !== undefined && !only.includes(name)) return -1;
     return spec.operations.indexOf(name);
   });
-  const starts = startsOf(columns, codes);
-  const calls = emptyTable(starts.at(-1)!);
-  const next = starts.slice();
+  const { ranges, length } = reserveRows(columns, codes);
+  const calls = emptyTable(length);
   let ok = 0;
   let fail = 0;
   let info = 0;
   for (let position = 0; position < columns.length; position++) {
-    if (columns.type[position] !== INVOKE || columns.process[position]! < 0) continue;
-    const code = codes[columns.f[position]!]!;
+    if (!isClientInvocation(columns, position)) continue;
+    const code = codes[fIdAt(columns, position)]!;
     if (code < 0) {
-      if (only?.includes(columns.fNames[columns.f[position]!]!) === false) continue;
+      if (only?.includes(fNameAt(columns, position)) === false) continue;
       throw notInSpec(columns, position, spec);
     }
-    const completion = columns.pair[position]!;
-    const outcome = completion < 0 ? INFO : columns.type[completion]!;
+    const completion = counterpartOf(columns, position);
+    const outcome = outcomeOfCall(columns, position);
     if (outcome === FAIL) {
       fail++;
       continue;
     }
     if (outcome === OK) ok++;
     else info++;
-    const row = next[columns.key[position]! + 1]!++;
+    const row = ranges[keyIdAt(columns, position) + 1]!.end++;
     calls.f[row] = code;
-    calls.argument[row] = columns.value[position]!;
-    calls.result[row] = outcome === OK ? columns.value[completion]! : UNKNOWN;
+    calls.argument[row] = valueIdAt(columns, position);
+    calls.result[row] = outcome === OK ? valueIdAt(columns, completion) : UNKNOWN;
     calls.call[row] = position;
     calls.ret[row] = outcome === OK ? completion : NEVER;
   }
-  const partitions: Partition[] = [];
-  for (let key = -1; key < columns.keys.length; key++) {
-    const start = starts[key + 1]!;
-    const end = next[key + 1]!;
-    if (end > start) partitions.push({ key, calls: sliceCalls(calls, start, end) });
-  }
+  const partitions = ranges
+    .filter(({ start, end }) => end > start)
+    .map(({ key, start, end }): Partition => ({ key, calls: calls.slice(start, end) }));
   refuseVersions(columns, spec);
-  if (partitions.length > 1 && partitions[0]!.key < 0) throw missingKey(partitions[0]!.calls.call[0]!);
+  const keyless = partitions.find(({ key }) => key < 0);
+  if (keyless !== undefined && partitions.length > 1) throw missingKey(keyless.calls.startOf(0));
   return { partitions, ok, fail, info, unchecked: validate(columns, partitions, spec) };
 }
 
+/** The rows of the shared call table that one key's calls have filled so far. */
+interface KeyRange {
+  readonly key: number;
+  readonly start: number;
+  end: number;
+}
+
 /**
- * Computes the row at which each key's calls start in the shared call table. Index 0 is for calls without a key. Rows
- * are also reserved for failed calls, and stay unused.
+ * Computes the row at which each key's calls start in the shared call table, and the table's length. Index 0 is for
+ * calls without a key. Rows are also reserved for failed calls, and stay unused.
  */
-function startsOf(columns: Columns, codes: readonly number[]): Int32Array {
-  const starts = new Int32Array(columns.keys.length + 2);
+function reserveRows(columns: Columns, codes: readonly number[]): { ranges: readonly KeyRange[]; length: number } {
   // A history without keys has a single object, so skip the counting and reserve one row per entry.
-  if (columns.keys.length === 0) return starts.fill(columns.length, 1);
+  if (columns.keys.length === 0) return { ranges: [{ key: -1, start: 0, end: 0 }], length: columns.length };
+  const sizes = new Int32Array(columns.keys.length + 1);
   for (let position = 0; position < columns.length; position++)
-    if (columns.type[position] === INVOKE && columns.process[position]! >= 0 && codes[columns.f[position]!]! >= 0)
-      starts[columns.key[position]! + 2]!++;
-  for (let key = 1; key < starts.length; key++) starts[key]! += starts[key - 1]!;
-  return starts;
+    if (isClientInvocation(columns, position) && codes[fIdAt(columns, position)] !== -1)
+      sizes[keyIdAt(columns, position) + 1]!++;
+  const ranges: KeyRange[] = [];
+  let length = 0;
+  for (const size of sizes) {
+    ranges.push({ key: ranges.length - 1, start: length, end: length });
+    length += size;
+  }
+  return { ranges, length };
 }
 
 function emptyTable(length: number): CallTable {
-  return {
-    length,
+  return new CallTable({
     f: new Uint8Array(length),
     argument: new Int32Array(length),
     result: new Int32Array(length),
     call: new Int32Array(length),
     ret: new Int32Array(length),
+  });
+}
+
+/**
+ * A row as the spec sees it.
+ *
+ * @param values the history's values, indexed by the numbers in `calls`
+ */
+export function callOfRow(calls: CallTable, row: number, spec: Spec, values: readonly unknown[]): Call {
+  const known = calls.resultOf(row) !== UNKNOWN;
+  return {
+    f: spec.operations[calls.operationOf(row)]!,
+    argument: values[calls.argumentOf(row)],
+    result: known ? values[calls.resultOf(row)] : undefined,
+    known,
   };
 }
 
@@ -116,13 +152,11 @@ function validate(columns: Columns, partitions: readonly Partition[], spec: Spec
   let first: { readonly position: number; readonly problem: string } | undefined;
   for (const { calls } of partitions)
     for (let row = 0; row < calls.length; row++) {
-      const f = spec.operations[calls.f[row]!]!;
-      const argument = values[calls.argument[row]!];
-      const result = calls.ret[row] === NEVER ? undefined : values[calls.result[row]!];
+      const { f, argument, result } = callOfRow(calls, row, spec, values);
       if (hasUncheckedResult(spec, f, argument, result)) unchecked.add(f);
       const invalid = findInvalidValue(spec, f, argument, result);
       if (invalid === undefined) continue;
-      const position = (invalid.part === 'argument' ? calls.call : calls.ret)[row]!;
+      const position = invalid.part === 'argument' ? calls.startOf(row) : calls.endOf(row);
       if (position < (first?.position ?? Infinity)) first = { position, problem: invalid.problem };
     }
   if (first !== undefined) throw invalidAt(columns, first.position, first.problem, spec);
@@ -142,10 +176,9 @@ function invalidAt(columns: Columns, position: number, problem: string, { name }
  * @throws HistoryError if a repeating operation has an argument, or its result is not a list
  */
 export function withoutDrains(columns: Columns, spec: Spec): HistoryPart | undefined {
-  const { repeating } = spec;
-  const names = Object.keys(repeating ?? {}).filter((name) => columns.fNames.includes(name));
+  const { repeating = {} } = spec;
+  const names = Object.keys(repeating).filter((name) => columns.fNames.includes(name));
   if (names.length === 0) return undefined;
-  const { length, type, process, f, value, key, index, pair } = columns;
   const builder = new ColumnsBuilder();
   const rows: number[] = [];
   let clients = 0;
@@ -153,10 +186,12 @@ export function withoutDrains(columns: Columns, spec: Spec): HistoryPart | undef
   const owners: number[] = [];
   const numbers = new Map<number, number>();
   const push = (row: number, client: number, kind: number, name: string, given: unknown): void => {
-    const object = key[row]! < 0 ? -1 : builder.keys.idOf(columns.keys[key[row]!]);
+    const key = keyIdAt(columns, row);
+    const object = key < 0 ? -1 : builder.keys.idOf(columns.keys[key]);
     const number = builder.processes.idOf(client);
-    owners[number] = columns.clients[process[row]!]!;
-    builder.pushRow(index[row]!, number, kind, builder.fs.idOf(name), builder.values.idOf(given), object);
+    owners[number] = columns.clients[processAt(columns, row)]!;
+    const index = recordedIndexAt(columns, row);
+    builder.pushRow(index, number, kind, builder.fs.idOf(name), builder.values.idOf(given), object);
     rows.push(row);
   };
   /**
@@ -164,22 +199,24 @@ export function withoutDrains(columns: Columns, spec: Spec): HistoryPart | undef
    * does.
    */
   const open = new Map<number, readonly number[]>();
-  const max = type.reduce((sum, kind) => sum + (kind === INVOKE ? 1 : 0), 0);
-  for (let row = 0; row < length; row++) {
+  const max = columns.type.reduce((sum, kind) => sum + (kind === INVOKE ? 1 : 0), 0);
+  for (let row = 0; row < columns.length; row++) {
+    const type = typeAt(columns, row);
+    const process = processAt(columns, row);
     // Only clients make calls.
-    if (process[row]! < 0) continue;
-    const name = columns.fNames[f[row]!]!;
-    const given = columns.values[value[row]!];
+    if (process < 0) continue;
+    const name = fNameAt(columns, row);
+    const given = recordedValueAt(columns, row);
     if (!names.includes(name)) {
-      let client = numbers.get(process[row]!);
-      if (client === undefined) numbers.set(process[row]!, (client = clients++));
-      push(row, client, type[row]!, name, given);
+      let client = numbers.get(process);
+      if (client === undefined) numbers.set(process, (client = clients++));
+      push(row, client, type, name, given);
       continue;
     }
-    const call = repeating![name]!;
-    if (type[row] === INVOKE) {
-      const end = pair[row]!;
-      const outcome = end < 0 ? INFO : type[end]!;
+    const call = repeating[name]!;
+    if (type === INVOKE) {
+      const end = counterpartOf(columns, row);
+      const outcome = outcomeOfCall(columns, row);
       const items = outcome === OK ? listOf(columns, end) : [];
       const invalid = findInvalidValue(spec, name, given, outcome === OK ? items : undefined);
       if (invalid !== undefined && outcome !== FAIL) throw invalidAt(columns, row, invalid.problem, spec);
@@ -196,19 +233,18 @@ export function withoutDrains(columns: Columns, spec: Spec): HistoryPart | undef
       const calls = Array.from({ length: count }, () => clients++);
       for (const client of calls) push(row, client, INVOKE, call, null);
       open.set(row, calls);
-    } else if (type[row] === OK) {
-      const calls = open.get(pair[row]!) ?? [];
-      [...(calls.length === 0 ? [] : listOf(columns, row)), null]
-        .slice(0, calls.length)
-        .forEach((item, at) => push(row, calls[at]!, OK, call, item));
+    } else if (type === OK) {
+      const calls = open.get(counterpartOf(columns, row)) ?? [];
+      const results = calls.length === 0 ? [] : [...listOf(columns, row), null];
+      calls.forEach((client, at) => push(row, client, OK, call, results[at]));
     }
   }
   const errors = new Map(rows.flatMap((row, i) => (columns.errors.has(row) ? [[i, columns.errors.get(row)!]] : [])));
   return { columns: { ...builder.finish(), errors, clients: owners }, rows: Int32Array.from(rows) };
 }
 
-function listOf({ values, value }: Columns, row: number): readonly unknown[] {
-  const items = values[value[row]!] ?? [];
+function listOf(columns: Columns, row: number): readonly unknown[] {
+  const items = recordedValueAt(columns, row) ?? [];
   if (Array.isArray(items)) return items;
   throw new HistoryError(`invalid result ${show(items)}; expected a list of all removed items`, {
     operation: row,
@@ -223,7 +259,8 @@ export function withDefaults(columns: Columns, spec: Spec): Columns {
 
 function withEmptyLists(columns: Columns, { shapes = {} }: Spec): Columns {
   const isList = columns.fNames.map((f) => shapes[f]?.result?.isList === true);
-  const isNull = (id: number, row: number): boolean => id === 0 && columns.type[row] === OK && isList[columns.f[row]!]!;
+  const isNull = (id: number, row: number): boolean =>
+    id === 0 && typeAt(columns, row) === OK && isList[fIdAt(columns, row)] === true;
   if (!isList.includes(true) || !columns.value.some(isNull)) return columns;
   const values = [...columns.values];
   const known = values.findIndex((value) => Array.isArray(value) && value.length === 0);
@@ -241,9 +278,7 @@ function withOwners(columns: Columns, { byProcess }: Spec): Columns {
     return known >= 0 ? known : values.push(name) - 1;
   });
   const value = columns.value.map((id, row) =>
-    values[id] === null && columns.type[row] === INVOKE && columns.process[row]! >= 0
-      ? owners[columns.process[row]!]!
-      : id,
+    values[id] === null && isClientInvocation(columns, row) ? owners[processAt(columns, row)]! : id,
   );
   return { ...columns, value, values };
 }

@@ -1,6 +1,7 @@
 import type { Core } from './certificate.ts';
 import type { Columns } from '../../history/columns.ts';
 import { FAIL } from '../../history/operation.ts';
+import { counterpartOf, fIdAt, keyIdAt, processAt, recordedIndexAt, typeAt, valueIdAt } from './events.ts';
 import type { HistoryPart } from './partition.ts';
 import type { LinearizabilityResult } from './result.ts';
 
@@ -9,27 +10,24 @@ import type { LinearizabilityResult } from './result.ts';
  * machine.
  */
 export function partsOf(columns: Columns, count: number): readonly HistoryPart[] {
-  const sizes = new Int32Array(columns.keys.length + 1);
-  for (let row = 0; row < columns.length; row++) sizes[columns.key[row]! + 1]!++;
+  // Object 0 is for events without a key.
+  const objects = Array.from({ length: columns.keys.length + 1 }, () => ({ size: 0, part: 0 }));
+  const objectAt = (row: number): { size: number; part: number } => objects[keyIdAt(columns, row) + 1]!;
+  for (let row = 0; row < columns.length; row++) objectAt(row).size++;
   const loads = new Float64Array(count);
-  const partOf = new Int32Array(sizes.length);
-  const largestFirst = Array.from(sizes, (_, object) => object).sort((a, b) => sizes[b]! - sizes[a]!);
-  for (const object of largestFirst) {
-    const lightest = loads.indexOf(Math.min(...loads));
-    partOf[object] = lightest;
-    loads[lightest]! += sizes[object]!;
+  for (const object of objects.toSorted((a, b) => b.size - a.size)) {
+    const lightest = Math.min(...loads);
+    object.part = loads.indexOf(lightest);
+    loads[object.part] = lightest + object.size;
   }
-  const used = Array.from(loads, (_, part) => part).filter((part) => loads[part]! > 0);
-  const all = used.map((part) => new Int32Array(loads[part]!));
-  const numberOf = new Map(used.map((part, number) => [part, number]));
-  const next = new Int32Array(used.length);
-  for (let row = 0; row < columns.length; row++) {
-    const number = numberOf.get(partOf[columns.key[row]! + 1]!)!;
-    all[number]![next[number]!++] = row;
-  }
+  const parts = Array.from(loads, (load) => ({ rows: new Int32Array(load), length: 0 }));
   const moved = new Int32Array(columns.length);
-  for (const rows of all) for (let i = 0; i < rows.length; i++) moved[rows[i]!] = i;
-  return all.map((rows) => partAt(columns, rows, moved));
+  for (let row = 0; row < columns.length; row++) {
+    const part = parts[objectAt(row).part]!;
+    moved[row] = part.length;
+    part.rows[part.length++] = row;
+  }
+  return parts.filter(({ length }) => length > 0).map(({ rows }) => partAt(columns, rows, moved));
 }
 
 /** @param moved position in the part of each position in the whole history */
@@ -50,14 +48,16 @@ function partAt(columns: Columns, rows: Int32Array, moved: Int32Array): HistoryP
   const errors = new Map<number, readonly string[]>();
   for (let i = 0; i < length; i++) {
     const row = rows[i]!;
-    if (columns.type[row] === FAIL && columns.errors.has(row)) errors.set(i, columns.errors.get(row)!);
-    part.type[i] = columns.type[row]!;
-    part.process[i] = columns.process[row]!;
-    part.f[i] = columns.f[row]!;
-    part.value[i] = values.numberOf(columns.value[row]!);
-    part.key[i] = keys.numberOf(columns.key[row]!);
-    part.index[i] = columns.index[row]!;
-    part.pair[i] = columns.pair[row]! < 0 ? -1 : moved[columns.pair[row]!]!;
+    const labels = typeAt(columns, row) === FAIL ? columns.errors.get(row) : undefined;
+    if (labels !== undefined) errors.set(i, labels);
+    part.type[i] = typeAt(columns, row);
+    part.process[i] = processAt(columns, row);
+    part.f[i] = fIdAt(columns, row);
+    part.value[i] = values.numberOf(valueIdAt(columns, row));
+    part.key[i] = keys.numberOf(keyIdAt(columns, row));
+    part.index[i] = recordedIndexAt(columns, row);
+    const counterpart = counterpartOf(columns, row);
+    part.pair[i] = counterpart < 0 ? -1 : moved[counterpart]!;
   }
   const { clients, observers, fNames } = columns;
   return {
@@ -120,13 +120,14 @@ export function joinFindings(
 
 /** Translates a counterexample from positions in the part to positions in the whole history. */
 function atRowsOf(core: Core, rows: Int32Array): Core {
+  const inWhole = (position: number): number => rows[position]!;
   return {
     ...core,
-    begin: core.begin < 0 ? core.begin : rows[core.begin]!,
+    begin: core.begin < 0 ? core.begin : inWhole(core.begin),
     operations: core.operations.map((operation) => ({
       ...operation,
-      call: rows[operation.call]!,
-      ret: operation.ret === undefined ? undefined : rows[operation.ret]!,
+      call: inWhole(operation.call),
+      ret: operation.ret === undefined ? undefined : inWhole(operation.ret),
     })),
   };
 }

@@ -6,8 +6,9 @@ import { clipped } from '../../history/text/plain-text.ts';
 import { type Sentence, sentence } from '../../history/text/sentence.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Rejections } from './certificate.ts';
+import { counterpartOf, fIdAt, fNameAt, recordedValueAt } from './events.ts';
 import { inapplicable } from './fast/fast-checker.ts';
-import type { Call, Spec } from './spec.ts';
+import type { Call, RejectionCondition, Spec } from './spec.ts';
 import { isDefaultInitial } from './states.ts';
 
 /** Selects the errors that are checked as observations. */
@@ -60,7 +61,7 @@ export function withRejectedCalls(spec: Spec, { conditions, initial }: Rejection
     readOnly: [...(spec.readOnly ?? []), ...rejected],
     step(state, call) {
       if (!isRejected(call)) return spec.step(state, call);
-      const condition = spec.conditions![conditions[String(call.result)]!]!;
+      const condition = conditionOf(spec, conditions, String(call.result));
       return condition.holds(state, call.argument, initial, invokedName(call.f)) ? [state] : [];
     },
     fast: (calls, ...others) =>
@@ -74,6 +75,11 @@ export function withRejectedCalls(spec: Spec, { conditions, initial }: Rejection
       },
     }),
   };
+}
+
+/** The condition of one of the errors in `conditions`. `rejectionsOf` has checked that the spec defines it. */
+function conditionOf(spec: Spec, conditions: Rejections['conditions'], error: string): RejectionCondition {
+  return spec.conditions![conditions[error]!]!;
 }
 
 /** The operation name that {@link withRejectedCalls} uses for a rejected `f`. */
@@ -92,7 +98,7 @@ export function rejectionFinder(
   return (f, argument, labels) => {
     const error = labels.map((label) => byName.get(errorName(label))).find((one) => one !== undefined);
     if (error === undefined) return undefined;
-    const condition = spec.conditions![conditions[error]!]!;
+    const condition = conditionOf(spec, conditions, error);
     // A store may reject a malformed request with any error.
     const isValid = spec.shapes?.[f]?.argument?.fits(argument) !== false;
     return spec.operations.includes(f) && isValid && condition.appliesTo?.(f, argument) !== false ? error : undefined;
@@ -132,9 +138,9 @@ export function observeRejections(
   const found: (readonly [completion: number, error: string])[] = [];
   const others = new Set<string>();
   for (const [completion, labels] of Object.keys(rejections.conditions).length === 0 ? [] : columns.errors) {
-    const invocation = columns.pair[completion]!;
-    const f = columns.fNames[columns.f[invocation]!]!;
-    const error = findRejection(f, columns.values[columns.value[invocation]!], labels);
+    const invocation = counterpartOf(columns, completion);
+    const f = fNameAt(columns, invocation);
+    const error = findRejection(f, recordedValueAt(columns, invocation), labels);
     if (error !== undefined && only?.includes(f) !== false) found.push([completion, error]);
     else noteOtherError(others, f, labels);
   }
@@ -149,9 +155,9 @@ export function observeRejections(
   const f = Int32Array.from(columns.f);
   const value = columns.value.slice();
   for (const [completion, error] of found) {
-    const invocation = columns.pair[completion]!;
+    const invocation = counterpartOf(columns, completion);
     type[completion] = OK;
-    f[completion] = f[invocation] = columns.fNames.length + columns.f[invocation]!;
+    f[completion] = f[invocation] = columns.fNames.length + fIdAt(columns, invocation);
     value[completion] = ids.get(error)!;
   }
   const withRejected = (names: readonly string[]): string[] => [...names, ...names.map(rejectedName)];
@@ -194,5 +200,5 @@ export function warnOfUnmatched(
 
 /** Describes the condition of an error: `ErrNoKey means that the key did not exist`. */
 export function describeRejection(spec: Spec, { conditions }: Rejections, error: string): string {
-  return `the error ${error} means that ${spec.conditions![conditions[error]!]!.meaning}`;
+  return `the error ${error} means that ${conditionOf(spec, conditions, error).meaning}`;
 }

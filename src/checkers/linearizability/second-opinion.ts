@@ -14,11 +14,12 @@ import type { StepBudget } from '../core/graph/path.ts';
 import { noteSearchSteps } from '../core/long-search.ts';
 import type { Anomaly, Exercised, Verdict } from '../core/verdict.ts';
 import { budgetsOf } from './budgets.ts';
-import { type CallTable, NEVER, UNKNOWN } from './call-table.ts';
+import type { CallTable } from './call-table.ts';
 import type { ObjectOrder } from './certificate.ts';
 import { evidenceIn, exerciseOf, initialOf, type LinearizabilityOptions, whyVacuous } from './check-linearizability.ts';
+import { processAt, recordedIndexAt } from './events.ts';
 import { citeAt, describeCall, describeState, onKey } from './explain/cite-call.ts';
-import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
+import { callOfRow, type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
 import {
   observeRejections,
   type RejectionOptions,
@@ -260,21 +261,14 @@ function modelOf(spec: Spec, initial: unknown, budget: Budget): PorcupineModel {
 /** The calls on one object. Calls that never returned end after all others. */
 function operationsOf(columns: Columns, { calls }: Partition, spec: Spec): readonly PorcupineOperation[] {
   return Array.from({ length: calls.length }, (_, row) => {
-    const position = calls.call[row]!;
-    const known = calls.result[row] !== UNKNOWN;
-    const call: Call = {
-      f: spec.operations[calls.f[row]!]!,
-      argument: columns.values[calls.argument[row]!],
-      result: known ? columns.values[calls.result[row]!] : undefined,
-      known,
-    };
+    const position = calls.startOf(row);
     return {
-      clientId: columns.process[position]!,
-      input: call,
+      clientId: processAt(columns, position),
+      input: callOfRow(calls, row, spec, columns.values),
       call: position,
       output: undefined,
-      return: calls.ret[row] === NEVER ? columns.length : calls.ret[row]!,
-      metadata: columns.index[position]!,
+      return: calls.hasReturned(row) ? calls.endOf(row) : columns.length,
+      metadata: recordedIndexAt(columns, position),
     };
   });
 }

@@ -1,7 +1,8 @@
 // Replays every linearization before it becomes a verdict, whichever checker found it. The replay is an independent
 // check: it uses none of the checkers' shortcuts, such as state merging, memoization, theorems about unique values, or
 // spec hints.
-import { type CallTable, NEVER, UNKNOWN } from './call-table.ts';
+import type { CallTable } from './call-table.ts';
+import { callOfRow } from './partition.ts';
 import type { Call, Spec } from './spec.ts';
 import { isBuiltInSpec } from './specs/catalog.ts';
 import { HintError, isSameState, keyed } from './states.ts';
@@ -29,11 +30,7 @@ export function verifyOrder(
   values: readonly unknown[],
   { rows, choose = (_, states) => states.slice(0, 1), replay }: ProposedOrder,
 ): void {
-  const callAt = (row: number): Call => {
-    const known = calls.result[row] !== UNKNOWN;
-    const result = known ? values[calls.result[row]!] : undefined;
-    return { f: spec.operations[calls.f[row]!]!, argument: values[calls.argument[row]!], result, known };
-  };
+  const callAt = (row: number): Call => callOfRow(calls, row, spec, values);
   function* order(): Generator<Call> {
     for (let i = 0; i < rows.length; i++) yield callAt(rows[i]!);
   }
@@ -54,13 +51,13 @@ export function verifyOrder(
   for (let i = 0; i < rows.length; i++) {
     const row = rows[i]!;
     if (isPlaced[row] !== 0) throw invalid('contains the same call twice');
-    if (calls.ret[row]! < lastInvocation) throw invalid('contradicts real time');
+    if (calls.endOf(row) < lastInvocation) throw invalid('contradicts real time');
     if (!isPossible(callAt(row), row)) throw invalid(`contains a call to ${callAt(row).f} that step rejects`);
     isPlaced[row] = 1;
-    lastInvocation = Math.max(lastInvocation, calls.call[row]!);
+    lastInvocation = Math.max(lastInvocation, calls.startOf(row));
   }
   for (let row = 0; row < calls.length; row++)
-    if (calls.ret[row] !== NEVER && isPlaced[row] === 0) throw invalid('omits a completed call');
+    if (calls.hasReturned(row) && isPlaced[row] === 0) throw invalid('omits a completed call');
 }
 
 /**

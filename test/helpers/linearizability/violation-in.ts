@@ -27,7 +27,7 @@ export function violationIn(
   const found = spec.fast!(partition!.calls, numbers, spec.initial);
   if (found.kind !== 'violation') throw new Error(`no violation: ${JSON.stringify(found)}`);
   const texts = found.values.map((value) => JSON.stringify(numbers.valueOf(value)));
-  const reads = new Set(found.reads.map((row) => partition!.calls.call[row]!));
+  const reads = new Set(found.reads.map((row) => partition!.calls.startOf(row)));
   return {
     anomaly: found.anomaly,
     values: texts.sort().map((text) => JSON.parse(text) as unknown),

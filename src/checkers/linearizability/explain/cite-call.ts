@@ -4,6 +4,7 @@ import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
 import { type Fields, isFields, valueText } from '../../../history/text/values.ts';
+import { processAt, recordedIndexAt } from '../events.ts';
 import type { Call, Spec } from '../spec.ts';
 
 const SHOWN_ENDS = 28;
@@ -67,8 +68,9 @@ function resultFieldsOf(request: Fields, result: Fields): Fields {
 }
 
 /** Cites the operation that was invoked at a position of the columns. */
-export function citeAt({ index, process, clients }: Columns, position: number, description: string): Sentence {
-  return cite.operation({ index: index[position]!, process: clients[process[position]!]! }, description);
+export function citeAt(columns: Columns, position: number, description: string): Sentence {
+  const process = columns.clients[processAt(columns, position)]!;
+  return cite.operation({ index: recordedIndexAt(columns, position), process }, description);
 }
 
 /** Cites a state or a result in JSON notation, in which `null`, `[]` and `"4"` can't be mistaken for other values. */

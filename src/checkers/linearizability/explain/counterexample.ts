@@ -5,6 +5,7 @@ import type { StepBudget } from '../../core/graph/path.ts';
 import type { Anomaly } from '../../core/verdict.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import type { Core, CoreOperation } from '../certificate.ts';
+import { fNameAt, recordedIndexAt } from '../events.ts';
 import type { FastViolation } from '../fast/fast-checker.ts';
 import type { Partition } from '../partition.ts';
 import type { Refutation } from '../search/decision.ts';
@@ -36,8 +37,8 @@ const MAX_NAMED = 5;
 interface DescribedCore {
   readonly kind: string;
   readonly core: Subhistory;
-  /** Position in the core of the call that can't be explained. */
-  readonly failing: number;
+  /** The call that can't be explained. */
+  readonly failing: SubhistoryCall;
   /** The call that made it impossible. */
   readonly refutedBy: SubhistoryCall | undefined;
   readonly columns: Columns;
@@ -75,11 +76,11 @@ export function proveViolation(
   const explanation = explainCore(core, columns, calls, budget);
   const operations = core.calls.map((call) => coreOperation(columns, calls, model, call));
   const { failing, refutedBy } = explanation;
-  const { kind, outside } = nameViolation(columns, partition, model, core, failing, fast?.anomaly);
+  const { kind, outside } = nameViolation(columns, partition, model, failing, fast?.anomaly);
   const alike = fast?.alike;
-  const row = core.calls[failing]!.row;
+  const { row } = failing;
   const missed = refutedBy?.row;
-  const isCas = operations[failing]!.f === 'cas';
+  const isCas = model.callOfClass(failing.klass).f === 'cas';
   const isMiss = missed !== undefined && (kind === 'stale-read' || (isCas && kind === 'non-linearizable'));
   const loss = isMiss ? findLoss(model, calls, row, missed) : undefined;
   const lost = loss && describeLoss(loss, rowCiter(columns, calls, model), row, missed!);
@@ -99,22 +100,24 @@ export function proveViolation(
     anomaly: {
       kind,
       ...onKey(columns.keys[key], lost ?? plain ?? explanation.summary),
-      operations: [...cited].map((position) => columns.index[position]!).sort((a, b) => a - b),
+      operations: [...cited].map((position) => recordedIndexAt(columns, position)).sort((a, b) => a - b),
       ...(isCas &&
         kind === 'thin-air-read' && {
           headline: sentence`A compare-and-set replaced a value that no operation had written.`,
         }),
       ...(lost && { headline: sentence`An acknowledged write was lost.` }),
       steps: explanation.steps,
-      occurrences: (alike?.rows ?? [row]).flatMap((one) => columns.index[calls.ret[one]!] ?? []),
+      occurrences: (alike?.rows ?? [row]).flatMap((one) =>
+        calls.hasReturned(one) ? [recordedIndexAt(columns, calls.endOf(one))] : [],
+      ),
     },
     core: {
       ...(key < 0 ? {} : { key: columns.keys[key] }),
-      ...(core.overwrite && { overwrite: columns.index[core.overwrite.call]! }),
+      ...(core.overwrite && { overwrite: recordedIndexAt(columns, core.overwrite.call) }),
       begin: core.begin,
       configurations: core.roots.map(({ state, done }) => ({
         state: model.states[state],
-        done: done.map((row) => columns.index[calls.call[row]!]!),
+        done: done.map((row) => recordedIndexAt(columns, calls.startOf(row))),
       })),
       ...(core.valuesBefore && { values: core.valuesBefore.map((value) => model.values.valueOf(value)) }),
       operations,
@@ -132,8 +135,8 @@ export function briefViolation(
     return {
       anomaly: { kind: found.anomaly, ...onKey(columns.keys[key], sentence`the operations have no valid order`) },
     };
-  const position = calls.call[found.failing]!;
-  const last = citeAt(columns, position, columns.fNames[columns.f[position]!]!);
+  const position = calls.startOf(found.failing);
+  const last = citeAt(columns, position, fNameAt(columns, position));
   const summary = sentence`the operations that were invoked before ${last} returned have no valid order`;
   return { anomaly: { kind: 'non-linearizable', ...onKey(columns.keys[key], summary) } };
 }
@@ -145,8 +148,8 @@ function coreOperation(
   { row, klass, call, ret, skippable }: Subhistory['calls'][number],
 ): CoreOperation {
   return {
-    ...model.calls[klass]!,
-    index: columns.index[calls.call[row]!]!,
+    ...model.callOfClass(klass),
+    index: recordedIndexAt(columns, calls.startOf(row)),
     call,
     ret: ret === NEVER ? undefined : ret,
     ...(skippable ? { skippable } : {}),
@@ -176,12 +179,11 @@ function startOf(
 
 /** Describes the violation in one sentence; `undefined` for kinds that need a longer argument. */
 function describePlainly(violation: DescribedCore): Sentence | undefined {
-  const { kind, core, failing, refutedBy, columns, table, outside, values, mayBeLost } = violation;
+  const { kind, core, failing: wrong, refutedBy, columns, table, outside, values, mayBeLost } = violation;
   const { model, calls } = core;
-  const wrong = calls[failing]!;
   const citeRow = rowCiter(columns, table, model);
   const name = ({ row }: SubhistoryCall): Sentence => citeRow(row);
-  const fOf = ({ klass }: SubhistoryCall): string => model.calls[klass]!.f;
+  const fOf = ({ klass }: SubhistoryCall): string => model.callOfClass(klass).f;
   const updates = calls
     .filter(
       (call) => call !== wrong && call.ret !== NEVER && call.ret < wrong.call && model.readOnly[call.klass] !== true,
@@ -189,7 +191,7 @@ function describePlainly(violation: DescribedCore): Sentence | undefined {
     .sort((a, b) => b.ret - a.ret);
   const [latest] = updates;
   const others = calls.filter((call) => call !== wrong);
-  const [source] = outside.map((position) => citeAt(columns, position, columns.fNames[columns.f[position]!]!));
+  const [source] = outside.map((position) => citeAt(columns, position, fNameAt(columns, position)));
   const missing = cite.list(
     values.map((id) => citeState(model.values.valueOf(id))),
     MAX_NAMED,
@@ -219,7 +221,7 @@ function describePlainly(violation: DescribedCore): Sentence | undefined {
     }
     case 'duplicate':
     case 'duplicate-id': {
-      const { result } = model.calls[model.classAt(table, wrong.row)]!;
+      const { result } = model.callOfClass(model.classAt(table, wrong.row));
       const [repeated] = Array.isArray(result) ? repeatedIn(result) : [];
       if (repeated !== undefined) return sentence`${name(wrong)} contains ${citeState(repeated)} twice`;
       const other = others.find((call) => fOf(call) === fOf(wrong));

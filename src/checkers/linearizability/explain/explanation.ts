@@ -3,7 +3,7 @@ import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts
 import type { StepBudget } from '../../core/graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import { IMPOSSIBLE, type MemoizedModel } from '../search/memoized-model.ts';
-import type { Root } from '../search/timeline.ts';
+import type { Root } from '../search/problem.ts';
 import { citeAt, citeState, citeStates, describeCall } from './cite-call.ts';
 import { possibleAfterReturns, type Subhistory, type SubhistoryCall, valueNumbersIn } from './subhistory.ts';
 
@@ -15,8 +15,8 @@ const MAX_NAMED = 5;
 
 /** Why a counterexample is not linearizable. */
 interface Explanation {
-  /** Position in the subhistory of the call that can't be explained. */
-  readonly failing: number;
+  /** The call that can't be explained. */
+  readonly failing: SubhistoryCall;
   /** The earlier call whose return made the failing one impossible; undefined if no single call did. */
   readonly refutedBy: SubhistoryCall | undefined;
   readonly summary: Sentence;
@@ -28,7 +28,8 @@ export type CiteRow = (row: number) => Sentence;
 
 /** Cites calls with their full recorded results, since a counterexample may keep only part of a result. */
 export function rowCiter(columns: Columns, table: CallTable, model: MemoizedModel): CiteRow {
-  return (row) => citeAt(columns, table.call[row]!, describeCall(model.spec, model.calls[model.classAt(table, row)]!));
+  return (row) =>
+    citeAt(columns, table.startOf(row), describeCall(model.spec, model.callOfClass(model.classAt(table, row))));
 }
 
 /**
@@ -53,10 +54,12 @@ export function explainCore(
   if (possible === undefined) return explainBriefly(subhistory, citeRow);
   const { returns, configurations } = possible;
   const rank = configurations.length - 1;
+  const rootsAfter = (count: number): readonly Root[] => configurations[count]!;
+  const passed = returns.slice(0, rank);
   const failing = returns[rank]!;
-  const roots = configurations[rank]!;
+  const roots = rootsAfter(rank);
   const states = statesOf(roots);
-  const name = (position: number): Sentence => citeRow(calls[position]!.row);
+  const name = ({ row }: SubhistoryCall): Sentence => citeRow(row);
   const shown = (ids: readonly number[]): Sentence =>
     citeStates(
       model.spec,
@@ -68,37 +71,34 @@ export function explainCore(
       ? sentence`${citeRow(subhistory.overwrite.row)} overwrites the effect of all operations before it`
       : describeStart(subhistory, windowStart, shown(statesOf(subhistory.roots))),
   ];
-  for (let i = 0; i < rank; i++)
-    steps.push(sentence`after ${name(returns[i]!)}, the state is ${shown(statesOf(configurations[i + 1]!))}`);
+  for (const [i, call] of passed.entries())
+    steps.push(sentence`after ${name(call)}, the state is ${shown(statesOf(rootsAfter(i + 1)))}`);
   steps.push(
     sentence`${name(failing)} is impossible in ${states.length === 1 ? sentence`that state` : sentence`each of these states`}`,
   );
   const allowsFailing = (after: number): boolean =>
-    configurations[after]!.some(({ state }) => model.step(state, calls[failing]!.klass) !== IMPOSSIBLE);
-  const refuting = returns
-    .slice(0, rank)
-    .findLast(
-      (position, i) => calls[position]!.ret < calls[failing]!.call && allowsFailing(i) && !allowsFailing(i + 1),
-    );
-  const refutedBy = calls[refuting ?? -1] ?? soleOverwrite(subhistory, failing);
+    rootsAfter(after).some(({ state }) => model.step(state, failing.klass) !== IMPOSSIBLE);
+  const refuting = passed.findLast((call, i) => call.ret < failing.call && allowsFailing(i) && !allowsFailing(i + 1));
+  const refutedBy = refuting ?? soleOverwrite(subhistory, failing);
   calls.forEach((call, position) => {
-    if (position === failing || call.ret < calls[failing]!.ret || call.call > calls[failing]!.ret) return;
+    if (call === failing || call.ret < failing.ret || call.call > failing.ret) return;
     if (model.readOnly[call.klass] === true) return;
     const left = statesOf(roots.filter(({ done }) => !done.includes(position)));
     const after = new Set(left.flatMap((state) => model.nextOf(model.step(state, call.klass))));
     const pending =
       call.ret === NEVER
-        ? sentence`${name(position)} may take effect at any time`
-        : sentence`${name(position)} is still pending`;
+        ? sentence`${name(call)} may take effect at any time`
+        : sentence`${name(call)} is still pending`;
     if (left.length === 0) steps.push(sentence`${pending}, but must already have taken effect`);
     else if (after.size === 0) steps.push(sentence`${pending}, but is impossible here too`);
     else steps.push(sentence`${pending}, and leads to ${shown([...after])}, which does not explain the result either`);
   });
-  steps.push(...describeSpent(subhistory, citeRow, table, calls[failing]!.klass, states));
-  const previous = rank > 0 ? name(returns[rank - 1]!) : windowStart;
+  steps.push(...describeSpent(subhistory, citeRow, table, failing.klass, states));
+  const last = passed.at(-1);
+  const previous = last === undefined ? windowStart : name(last);
   const when = previous === undefined ? describeInitially(subhistory) : sentence`after ${previous}`;
   const kept = keptValues(subhistory);
-  const { result } = model.calls[calls[failing]!.klass]!;
+  const { result } = model.callOfClass(failing.klass);
   const part = Array.isArray(result) ? sentence`it returned ${citeState(result)}, but ` : sentence``;
   const scope =
     kept !== undefined && isCollection(subhistory) ? sentence`considering only ${kept}, ${part}` : sentence``;
@@ -107,9 +107,9 @@ export function explainCore(
 }
 
 /** The overwriting call at the start of a counterexample, if it alone makes the failing call impossible. */
-function soleOverwrite({ overwrite, begin, calls }: Subhistory, failing: number): SubhistoryCall | undefined {
+function soleOverwrite({ overwrite, begin, calls }: Subhistory, failing: SubhistoryCall): SubhistoryCall | undefined {
   if (overwrite === undefined || begin > overwrite.ret) return undefined;
-  const isAlone = calls.every(({ row, ret }, at) => ret === NEVER || at === failing || row === overwrite.row);
+  const isAlone = calls.every(({ row, ret }) => ret === NEVER || row === failing.row || row === overwrite.row);
   return isAlone ? overwrite : undefined;
 }
 
@@ -174,11 +174,10 @@ function describeSpent(
  */
 function explainBriefly(subhistory: Subhistory, citeRow: CiteRow): Explanation {
   const { calls, overwrite } = subhistory;
-  let failing = 0;
-  calls.forEach(({ ret }, position) => {
-    if (ret !== NEVER && (calls[failing]!.ret === NEVER || ret > calls[failing]!.ret)) failing = position;
-  });
+  const failing = calls.reduce((last, call) =>
+    call.ret !== NEVER && (last.ret === NEVER || call.ret > last.ret) ? call : last,
+  );
   const since = overwrite ? sentence`, which are all that matter since ${citeRow(overwrite.row)}` : sentence``;
-  const summary = sentence`${citeRow(calls[failing]!.row)} is impossible in every order of these ${cite.count(calls.length, 'operation')}${since}`;
+  const summary = sentence`${citeRow(failing.row)} is impossible in every order of these ${cite.count(calls.length, 'operation')}${since}`;
   return { failing, refutedBy: soleOverwrite(subhistory, failing), summary, steps: [] };
 }

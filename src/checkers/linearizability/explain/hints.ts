@@ -7,6 +7,7 @@ import { HINT_ON_FAIL } from '../../core/describe.ts';
 import { add, isInteger } from '../../core/operations/integer.ts';
 import { INDEPENDENT_HINT, looksIndependent } from '../advice.ts';
 import type { Rejections } from '../certificate.ts';
+import { fNameAt, recordedValueAt } from '../events.ts';
 import { rejectedName } from '../rejections.ts';
 import type { Call, Spec } from '../spec.ts';
 import { citeStates } from './cite-call.ts';
@@ -54,10 +55,11 @@ export function hintsOnRejections(
 }
 
 /** A hint for stores with version gaps: a call shows a version that no `put-if-version` could have produced. */
-function gapHint({ fNames, f, type, value, values }: Columns): string | undefined {
+function gapHint(columns: Columns): string | undefined {
+  const { fNames, f, type } = columns;
   const put = fNames.indexOf('put-if-version');
   if (put < 0) return undefined;
-  const versionAt = (position: number): unknown => [values[value[position]!]].flat()[0];
+  const versionAt = (position: number): unknown => [recordedValueAt(columns, position)].flat()[0];
   const possible = new Set<unknown>([0]);
   for (let position = 0; position < type.length; position++) {
     const version = versionAt(position);
@@ -78,7 +80,7 @@ function typeHint(columns: Columns, { anomaly, core }: FoundViolation): string |
   for (let position = 0; position < (read.ret ?? 0); position++) {
     if (columns.type[position] !== INVOKE || columns.key[position] !== columns.key[read.call]) continue;
     if (columns.f[position] === columns.f[read.call]) continue;
-    for (const text of textsOf(columns.values[columns.value[position]!])) written.add(text);
+    for (const text of textsOf(recordedValueAt(columns, position))) written.add(text);
   }
   const byUntyped = new Map([...written].map((text) => [untyped(text), text]));
   const found = textsOf(read.result).find((text) => !written.has(text) && byUntyped.has(untyped(text)));
@@ -99,9 +101,9 @@ function textsOf(value: unknown): readonly string[] {
 function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initial: string): string | undefined {
   const [read] = core?.operations ?? [];
   const isAlone = anomaly.operations.length === (anomaly.kind === 'future-read' ? 2 : 1);
-  if (read === undefined || core!.begin >= 0 || !isAlone) return undefined;
+  if (core === undefined || read === undefined || core.begin >= 0 || !isAlone) return undefined;
   const { f, argument, result } = read;
-  const isRead = (position: number): boolean => ['read', 'get'].includes(columns.fNames[columns.f[position]!]!);
+  const isRead = (position: number): boolean => ['read', 'get'].includes(fNameAt(columns, position));
   for (let position = 0; position < read.call; position++) {
     const isUpdate = columns.key[position] === columns.key[read.call] && columns.f[position] !== columns.f[read.call];
     if (columns.type[position] === OK && isUpdate) return undefined;
@@ -112,7 +114,7 @@ function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initia
   for (let position = 0; isState && position < columns.length; position++) {
     if (!isRead(position)) updated.add(columns.key[position]);
     else if (columns.type[position] === OK && !updated.has(columns.key[position]))
-      if (!sameValue(columns.values[columns.value[position]!], state)) return undefined;
+      if (!sameValue(recordedValueAt(columns, position), state)) return undefined;
   }
   const option = isState
     ? `--initial ${typeof state === 'string' ? shellWord(stringifyJson(state)) : stringifyJson(state)}`

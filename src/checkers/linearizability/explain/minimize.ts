@@ -1,8 +1,16 @@
+// Finds a minimal part of a subhistory that is not linearizable either. There are two ways to shrink it: `reduce`
+// removes reads and values; a window keeps only the calls after some return, and starts in the configurations that are
+// possible then:
+//
+//     |─ write 1 ─| |─ cas 1→2 ─| … 1,000 calls … |─ write 7 ─| |─ read 3 ─|
+//                                                             └── window ──┘ starts in state 7
+//
+// The reduction is delta debugging (see `shrink`), and the windows are our own.
 import { NEVER } from '../call-table.ts';
 import { type Configurations, RecordedFrontier } from '../search/configuration.ts';
 import { type Refutation, withCountedCrashes } from '../search/decision.ts';
 import { LinearizationSearch } from '../search/search.ts';
-import { timelineOf } from '../search/timeline.ts';
+import { ReturnOrder } from '../search/timeline.ts';
 import { type Oracle, STEPS_A_CALL } from './oracle.ts';
 import { cutAt, problemOf, startAt, type Subhistory, valueNumbersIn, withoutValues } from './subhistory.ts';
 
@@ -42,16 +50,7 @@ interface Effort {
 /** Removes pieces from a subhistory: values or rows, by number. */
 type Removal = (subhistory: Subhistory, pieces: ReadonlySet<number>) => Subhistory;
 
-/**
- * Finds a minimal part of a subhistory that is not linearizable either. There are two ways to shrink it: `reduce`
- * removes reads and values; a window keeps only the calls after some return, and starts in the configurations that are
- * possible then:
- *
- *     |─ write 1 ─| |─ cas 1→2 ─| … 1,000 calls … |─ write 7 ─| |─ read 3 ─|
- *                                                             └── window ──┘ starts in state 7
- *
- * @param subhistory must not be linearizable
- */
+/** @param subhistory must not be linearizable */
 export function minimize(subhistory: Subhistory, oracle: Oracle, proof: Proof): Subhistory {
   const each = 2 * proof.steps + SLACK_STEPS;
   const effort = { oracle, steps: each, width: proof.width };
@@ -135,8 +134,9 @@ function smallestWindow(subhistory: Subhistory, best: Subhistory, effort: Effort
 /** The windows of a subhistory whose last return fails, shorter ones first. */
 function* windowsOf(subhistory: Subhistory, effort: Effort): Generator<Subhistory> {
   if (effort.oracle.stepsLeft <= 0) return;
-  const { returns } = timelineOf(problemOf(subhistory));
-  const latest = returns.length - 1;
+  const problem = problemOf(subhistory);
+  const timeline = new ReturnOrder(problem);
+  const latest = timeline.returns.length - 1;
   // With monotone states the search prunes by the reads of one window, so each window needs its own search.
   const isShared = subhistory.model.spec.monotone === undefined;
   const valuesBefore = subhistory.lacksValues ? valueNumbersIn(subhistory) : undefined;
@@ -152,7 +152,7 @@ function* windowsOf(subhistory: Subhistory, effort: Effort): Generator<Subhistor
     const rank = latest - size;
     const configurations = (shared ?? configurationsAfter(subhistory, rank, rank, single))(rank);
     if (configurations === undefined || configurations.roots.length === 0) continue;
-    yield { ...windowFrom(subhistory, subhistory.calls[returns[rank - 1]!]!.ret, configurations), valuesBefore };
+    yield { ...windowFrom(subhistory, problem.endOf(timeline.returningAt(rank - 1)), configurations), valuesBefore };
   }
 }
 
@@ -160,10 +160,10 @@ function* windowsOf(subhistory: Subhistory, effort: Effort): Generator<Subhistor
 function windowFrom(subhistory: Subhistory, begin: number, { roots, skippable }: Configurations): Subhistory {
   const rows = subhistory.calls.map(({ row }) => row);
   const configurations = roots.map(({ state, done }) => ({ state, done: done.map((position) => rows[position]!) }));
-  const [first, ...others] = configurations.map(({ done }) => new Set(done));
+  const doneSets = configurations.map(({ done }) => new Set(done));
   const calls = subhistory.calls.flatMap((call, position) => {
     // Drop calls that have already returned, or that have taken effect in every starting configuration.
-    if (call.ret <= begin || (first!.has(call.row) && others.every((done) => done.has(call.row)))) return [];
+    if (call.ret <= begin || doneSets.every((done) => done.has(call.row))) return [];
     return [skippable.has(position) ? { ...call, skippable: true } : call];
   });
   return { ...subhistory, begin, roots: configurations, calls };
@@ -181,7 +181,7 @@ function configurationsAfter(
 ): (returns: number) => Configurations | undefined {
   const exact = problemOf(subhistory);
   const problem = width === undefined ? exact : withCountedCrashes(exact, width);
-  const timeline = timelineOf(problem);
+  const timeline = new ReturnOrder(problem);
   const frontier = new RecordedFrontier(problem, timeline, first, last);
   const search = new LinearizationSearch(problem, timeline, frontier);
   search.run('wide', Math.min(steps, oracle.stepsLeft / 2), oracle.bytes / 2);
@@ -255,7 +255,7 @@ function removableValues(subhistory: Subhistory): readonly number[] {
   const { model, roots, overwrite, begin } = subhistory;
   const { separate } = model;
   if (separate === undefined) return [];
-  if (!separate.fromAnyState && (roots.length !== 1 || roots[0]!.state !== model.initial)) return [];
+  if (!separate.fromAnyState && (roots.length !== 1 || roots[0]?.state !== model.initial)) return [];
   // Keep the overwrite that the subhistory starts with, because it justifies ignoring all earlier calls. It is no
   // longer needed if a window's starting configurations already account for it.
   const kept = overwrite === undefined || begin >= overwrite.ret ? [] : model.valuesOf(overwrite.klass);

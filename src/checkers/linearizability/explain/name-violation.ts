@@ -2,12 +2,13 @@ import { sameValue } from '../../../history/canonical.ts';
 import type { Columns } from '../../../history/columns.ts';
 import { FAIL, INVOKE } from '../../../history/operation.ts';
 import { type Sentence, sentence } from '../../../history/text/sentence.ts';
-import { type CallTable, NEVER } from '../call-table.ts';
+import type { CallTable } from '../call-table.ts';
+import { fNameAt, keyIdAt, outcomeOfCall, recordedValueAt, typeAt } from '../events.ts';
 import type { Partition } from '../partition.ts';
 import { IMPOSSIBLE, type MemoizedModel } from '../search/memoized-model.ts';
 import type { Call } from '../spec.ts';
 import type { CiteRow } from './explanation.ts';
-import type { Subhistory } from './subhistory.ts';
+import type { SubhistoryCall } from './subhistory.ts';
 
 /** The kind of an anomaly. */
 interface ViolationName {
@@ -41,15 +42,14 @@ export function nameViolation(
   columns: Columns,
   { key, calls }: Partition,
   model: MemoizedModel,
-  core: Subhistory,
-  failing: number,
+  failing: SubhistoryCall,
   suggested: string | undefined,
 ): ViolationName {
-  const { klass, row, ret } = core.calls[failing]!;
+  const { klass, row, ret } = failing;
   const { spec } = model;
   if (suggested === 'thin-air-read' && spec.values === undefined) {
     // A failed call may have written part of the string.
-    const text = model.calls[klass]!.result;
+    const text = model.callOfClass(klass).result;
     const aborted = failedWriters(columns, key, ret, model, ({ argument }) => isPart(argument, text));
     return { kind: aborted.length > 0 ? 'aborted-read' : suggested, outside: aborted };
   }
@@ -57,21 +57,22 @@ export function nameViolation(
     const isStale = spec.valuesIn !== undefined && model.readOnly[klass] === true && existedBefore(model, calls, row);
     return { kind: suggested ?? (isStale ? 'stale-read' : 'non-linearizable'), outside: [] };
   }
-  const about = spec.values.of(model.calls[klass]!);
+  const { values } = spec;
+  const about = values.of(model.callOfClass(klass));
   if (about.length !== 1) return { kind: suggested ?? 'non-linearizable', outside: [] };
   const [seen] = about;
   // The initial value needs no write.
   let writer = model.step(model.initial, klass) === IMPOSSIBLE ? Infinity : -1;
   const readOnly = spec.operations.map((f) => spec.readOnly?.includes(f) === true);
   for (let other = 0; other < calls.length; other++) {
-    if (readOnly[calls.f[other]!]) continue;
+    if (readOnly[calls.operationOf(other)]) continue;
     const update = model.callAt(calls, other);
-    if (spec.changesNothing?.(update) !== true && spec.values.of(update).some((value) => sameValue(value, seen)))
-      writer = Math.min(writer, calls.call[other]!);
+    if (spec.changesNothing?.(update) !== true && values.of(update).some((value) => sameValue(value, seen)))
+      writer = Math.min(writer, calls.startOf(other));
   }
-  if (writer < calls.call[row]!) return { kind: suggested ?? 'stale-read', outside: [] };
+  if (writer < calls.startOf(row)) return { kind: suggested ?? 'stale-read', outside: [] };
   if (writer < ret) return { kind: suggested ?? 'non-linearizable', outside: [] };
-  const writes = (call: Call): boolean => spec.values!.of(call).some((value) => sameValue(value, seen));
+  const writes = (call: Call): boolean => values.of(call).some((value) => sameValue(value, seen));
   const aborted = failedWriters(columns, key, ret, model, writes);
   if (aborted.length > 0) return { kind: 'aborted-read', outside: aborted };
   if (writer === Infinity) return { kind: 'thin-air-read', outside: [] };
@@ -84,11 +85,11 @@ export function nameViolation(
  */
 function existedBefore(model: MemoizedModel, calls: CallTable, row: number): boolean {
   const classes = model.classesOf(calls);
-  const read = classes[row]!;
+  const read = model.classAt(calls, row);
   if (model.step(model.initial, read) !== IMPOSSIBLE) return true;
   return classes.some((klass, other) => {
-    if (klass === read) return calls.ret[other]! < calls.call[row]!;
-    if (model.overwriting[klass] !== true || calls.call[other]! > calls.call[row]!) return false;
+    if (klass === read) return calls.precedes(other, row);
+    if (model.overwriting[klass] !== true || calls.startOf(other) > calls.startOf(row)) return false;
     return model.nextOf(model.step(model.initial, klass)).some((state) => model.step(state, read) !== IMPOSSIBLE);
   });
 }
@@ -106,10 +107,11 @@ function failuresByKey(columns: Columns): ReadonlyMap<number, readonly number[]>
   if (known !== undefined) return known;
   const byKey = new Map<number, number[]>();
   for (let position = 0; position < columns.length; position++) {
-    if (columns.type[position] !== INVOKE || columns.type[columns.pair[position]!] !== FAIL) continue;
-    const key = columns.key[position]!;
-    if (!byKey.has(key)) byKey.set(key, []);
-    byKey.get(key)!.push(position);
+    if (typeAt(columns, position) !== INVOKE || outcomeOfCall(columns, position) !== FAIL) continue;
+    const key = keyIdAt(columns, position);
+    const positions = byKey.get(key);
+    if (positions === undefined) byKey.set(key, [position]);
+    else positions.push(position);
   }
   failures.set(columns, byKey);
   return byKey;
@@ -125,9 +127,9 @@ function failedWriters(
 ): readonly number[] {
   const found: number[] = [];
   for (const position of failuresByKey(columns).get(key) ?? []) {
-    const f = columns.fNames[columns.f[position]!]!;
+    const f = fNameAt(columns, position);
     if (position >= end || !spec.operations.includes(f) || spec.readOnly?.includes(f) === true) continue;
-    const argument = columns.values[columns.value[position]!];
+    const argument = recordedValueAt(columns, position);
     // The values of failed calls aren't validated, since nothing else depends on them.
     if (spec.shapes?.[f]?.argument?.fits(argument) === false) continue;
     const call: Call = { f, argument, result: undefined, known: false };
@@ -158,12 +160,12 @@ export function findLoss(model: MemoizedModel, table: CallTable, read: number, u
   let reads = 0;
   let isLast = true;
   for (let row = 0; row < table.length; row++) {
-    if (table.ret[row] === NEVER || row === update) continue;
+    if (!table.hasReturned(row) || row === update) continue;
     const call = callAt(row);
-    const isAfterUpdate = table.call[row]! > table.ret[update]!;
+    const isAfterUpdate = table.precedes(update, row);
     if (call.f === 'append' && missed.f === 'append' && isAfterUpdate && shows(old, call)) superseding ??= row;
     const isRead = model.spec.readOnly?.includes(call.f) === true;
-    if (table.ret[row]! < table.call[read]! || !(isRead || call.f === 'cas')) continue;
+    if (table.precedes(row, read) || !(isRead || call.f === 'cas')) continue;
     const seen = observed(call);
     if (shows(seen, missed)) return undefined;
     if (row < read) continue;
@@ -180,7 +182,7 @@ export function findLoss(model: MemoizedModel, table: CallTable, read: number, u
     for (let row = 0; row < table.length && !isCumulative; row++) {
       const call = callAt(row);
       const isUpdate = model.spec.readOnly?.includes(call.f) !== true;
-      if (isUpdate && table.ret[row]! > table.call[update]! && shows(old, call)) return true;
+      if (isUpdate && table.endOf(row) > table.startOf(update) && shows(old, call)) return true;
     }
     return false;
   }

@@ -1,5 +1,5 @@
 import type { StepBudget } from '../../core/graph/path.ts';
-import { type CallTable, NEVER } from '../call-table.ts';
+import { CallTable, NEVER } from '../call-table.ts';
 import type { FastOutcome } from '../fast/fast-checker.ts';
 import { Decision } from '../search/decision.ts';
 import { problemOf, type Subhistory } from './subhistory.ts';
@@ -46,14 +46,13 @@ export class Oracle implements StepBudget {
 function tableOf({ model, begin, calls }: Subhistory): CallTable | undefined {
   if (begin >= 0 || calls.some(({ skippable }) => skippable)) return undefined;
   const columns = calls.map(({ klass }) => model.columnsOf(klass));
-  return {
-    length: calls.length,
+  return new CallTable({
     f: Uint8Array.from(columns, ([f]) => f),
     argument: Int32Array.from(columns, ([, argument]) => argument),
     result: Int32Array.from(columns, ([, , result]) => result),
     call: Int32Array.from(calls, ({ call }) => call),
     ret: Int32Array.from(calls, ({ ret }) => ret),
-  };
+  });
 }
 
 function decidePolynomially(subhistory: Subhistory): FastOutcome['kind'] | undefined {
@@ -65,7 +64,7 @@ function decidePolynomially(subhistory: Subhistory): FastOutcome['kind'] | undef
 /** Whether a call has a result that the polynomial checkers ignore, because it hasn't returned. */
 function hasPendingResult({ model, calls }: Subhistory): boolean {
   return calls.some(({ klass, ret }) => {
-    const { f, known } = model.calls[klass]!;
+    const { f, known } = model.callOfClass(klass);
     return ret === NEVER && known && model.spec.returnsNothing?.includes(f) !== true;
   });
 }

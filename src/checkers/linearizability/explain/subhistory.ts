@@ -1,18 +1,13 @@
 import type { StepBudget } from '../../core/graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import type { MemoizedModel } from '../search/memoized-model.ts';
-import type { Problem, Root } from '../search/timeline.ts';
+import { Problem, type ProblemCall, type Root } from '../search/problem.ts';
 import { HintError } from '../states.ts';
 
 /** A call of a subhistory. */
-export interface SubhistoryCall {
+export interface SubhistoryCall extends ProblemCall {
   /** Row in the object's table. */
   readonly row: number;
-  readonly klass: number;
-  readonly call: number;
-  readonly ret: number;
-  /** Whether the search may skip this call, even though it returned. */
-  readonly skippable: boolean;
 }
 
 /**
@@ -55,7 +50,7 @@ export function subhistoryOf(
     lacksValues ||= rest !== whole;
     if (rest === undefined) continue;
     const klass = rest === whole ? model.classAt(table, row) : model.classOf(rest);
-    calls.push({ row, klass, call: table.call[row]!, ret: table.ret[row]!, skippable: false });
+    calls.push({ row, klass, call: table.startOf(row), ret: table.endOf(row), skippable: false });
   }
   return { model, roots: [{ state: model.initial, done: [] }], begin: -1, lacksValues, calls };
 }
@@ -63,22 +58,8 @@ export function subhistoryOf(
 /** Converts a subhistory into a problem for the search. */
 export function problemOf({ model, roots, calls }: Subhistory): Problem {
   const positions = new Map(roots.some(({ done }) => done.length > 0) ? calls.map(({ row }, at) => [row, at]) : []);
-  const problem = {
-    model,
-    roots: roots.map(({ state, done }) => ({ state, done: done.flatMap((row) => positions.get(row) ?? []) })),
-    classes: new Int32Array(calls.length),
-    call: new Int32Array(calls.length),
-    ret: new Int32Array(calls.length),
-    skippable: new Uint8Array(calls.length),
-  };
-  // Fill the arrays in a loop, since `TypedArray.from` is several times slower.
-  calls.forEach(({ klass, call, ret, skippable }, at) => {
-    problem.classes[at] = klass;
-    problem.call[at] = call;
-    problem.ret[at] = ret;
-    problem.skippable[at] = skippable ? 1 : 0;
-  });
-  return problem;
+  const moved = roots.map(({ state, done }) => ({ state, done: done.flatMap((row) => positions.get(row) ?? []) }));
+  return Problem.of(model, moved, calls);
 }
 
 /** The cost of a configuration as an object with a key, in steps of the search. */
@@ -86,8 +67,8 @@ const STEPS_A_CONFIGURATION = 4;
 
 /** The configurations of a subhistory that is not linearizable, return by return. */
 interface Possible {
-  /** Positions of the calls, in the order of their returns. */
-  readonly returns: readonly number[];
+  /** The calls, in the order of their returns. */
+  readonly returns: readonly SubhistoryCall[];
   /** The configurations at the start and after each return, up to the first return that no configuration allows. */
   readonly configurations: readonly (readonly Root[])[];
 }
@@ -100,17 +81,15 @@ interface Possible {
  */
 export function possibleAfterReturns(subhistory: Subhistory, limit: number, budget: StepBudget): Possible | undefined {
   const { model, calls } = subhistory;
-  const { roots } = problemOf(subhistory);
-  const returns = [...calls.keys()].filter((position) => calls[position]!.ret !== NEVER);
-  returns.sort((a, b) => calls[a]!.ret - calls[b]!.ret);
+  const problem = problemOf(subhistory);
+  const returns = [...calls.entries()].filter(([, { ret }]) => ret !== NEVER).sort(([, a], [, b]) => a.ret - b.ret);
   const configurations: (readonly Root[])[] = [];
-  let current = [...roots];
+  let current = [...problem.roots];
   let left = limit;
-  for (const returning of returns) {
+  for (const [returning, { ret, skippable }] of returns) {
     if (current.length === 0) break;
     configurations.push(current);
-    const { ret, skippable } = calls[returning]!;
-    const pending = [...calls.keys()].filter((position) => calls[position]!.call < ret && calls[position]!.ret >= ret);
+    const pending = [...calls.keys()].filter((other) => problem.startOf(other) < ret && problem.endOf(other) >= ret);
     budget.stepsLeft -= calls.length;
     const reached = new Map(current.map((root) => [keyOf(root), root]));
     current = skippable ? current.filter(({ done }) => !done.includes(returning)) : [];
@@ -124,7 +103,7 @@ export function possibleAfterReturns(subhistory: Subhistory, limit: number, budg
       budget.stepsLeft -= pending.length;
       for (const position of pending) {
         if (done.includes(position)) continue;
-        for (const next of model.nextOf(model.step(state, calls[position]!.klass))) {
+        for (const next of model.nextOf(model.step(state, problem.classOf(position)))) {
           const root = { state: next, done: [...done, position].sort((one, other) => one - other) };
           budget.stepsLeft -= STEPS_A_CONFIGURATION + done.length;
           if (!reached.has(keyOf(root))) reached.set(keyOf(root), root);
@@ -133,7 +112,7 @@ export function possibleAfterReturns(subhistory: Subhistory, limit: number, budg
     }
   }
   if (current.length > 0) throw HintError.contradiction(model.spec, 'the counterexample has a valid order');
-  return { returns, configurations };
+  return { returns: returns.map(([, call]) => call), configurations };
 }
 
 function keyOf({ state, done }: Root): string {

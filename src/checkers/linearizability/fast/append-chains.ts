@@ -1,5 +1,14 @@
-import { type CallTable, NONE } from '../call-table.ts';
+// Recovers the order of appends from the strings that were read, as Elle does for lists (Kingsbury and Alvaro, "Elle:
+// inferring isolation anomalies from experimental observations", 2020). Each string is split into the pieces that were
+// written. Strings that start with the same `put` must be prefixes of one another, so they form a chain.
+//
+// With put "x", append "a" and append "b", and the shortest reads first:
+//
+//     get "xb"    starts the chain of "x", and adds "b" at level 1
+//     get "xba"   adds "a" at level 2
+//     get "xab"   does not extend "xba", so the two reads have incompatible orders
 import { partitionPoint } from '../../../support/binary-search.ts';
+import { type CallTable, NEVER, NONE } from '../call-table.ts';
 
 /** A `put` and the texts appended to it, as in the longest read. */
 export interface AppendChain {
@@ -167,8 +176,28 @@ export class TextPieces {
   }
 }
 
+/** A place in a chain, and the row that appended the piece there. */
+interface Match {
+  readonly place: ChainPrefix;
+  readonly row: number;
+}
+
 /** The rows that appended the pieces of each chain. */
-export type Assignment = ReadonlyMap<AppendChain, readonly number[]>;
+export class Assignment {
+  readonly #rows = new Map<AppendChain, number[]>();
+
+  constructor(matches: readonly Match[]) {
+    for (const { place, row } of matches) {
+      const rows = this.#rows.get(place.chain) ?? [];
+      rows[place.level - 1] = row;
+      this.#rows.set(place.chain, rows);
+    }
+  }
+
+  appendsOf(chain: AppendChain): readonly number[] {
+    return this.#rows.get(chain) ?? [];
+  }
+}
 
 /** For each chain and level, the rows that read exactly that text. */
 type Readers = ReadonlyMap<AppendChain, readonly (readonly number[] | undefined)[]>;
@@ -186,37 +215,28 @@ export function assignmentsOf(
   { appends }: PieceWriters,
   readers: Readers,
 ): readonly Assignment[] | undefined {
-  const rowsOf = new Map(chains.map((chain) => [chain, new Array<number>(chain.pieces.length)]));
   const windows = new Map(chains.map((chain) => [chain, windowsOf(calls, chain, readers.get(chain) ?? [])]));
-  let partial: readonly (readonly (readonly [ChainPrefix, number])[])[] = [[]];
+  const certain: Match[] = [];
+  let partial: readonly (readonly Match[])[] = [[]];
   for (const [piece, spots] of places) {
     const rows = appends.get(piece)!;
     if (rows.length === 1) {
-      const [{ chain, level }] = spots as readonly [ChainPrefix];
-      rowsOf.get(chain)![level - 1] = rows[0]!;
+      for (const place of spots) for (const row of rows) certain.push({ place, row });
       continue;
     }
-    let paths: readonly (readonly (readonly [ChainPrefix, number])[])[] = [[]];
+    let paths: readonly (readonly Match[])[] = [[]];
     for (const place of spots) {
-      const { latestCall, earliestReturn } = windows.get(place.chain)!;
-      const fits = (row: number): boolean =>
-        calls.call[row]! < earliestReturn[place.level]! && calls.ret[row]! > latestCall[place.level]!;
-      const fitting = rows.filter(fits);
+      const { latestCall, earliestReturn } = windows.get(place.chain)![place.level]!;
+      const fitting = rows.filter((row) => calls.startOf(row) < earliestReturn && calls.endOf(row) > latestCall);
       paths = paths.flatMap((path) =>
-        fitting
-          .filter((row) => path.every(([, taken]) => taken !== row))
-          .map((row) => [...path, [place, row] as const]),
+        fitting.filter((row) => path.every((match) => match.row !== row)).map((row) => [...path, { place, row }]),
       );
       if (paths.length > MAX_ASSIGNMENTS) return undefined;
     }
     partial = partial.flatMap((before) => paths.map((path) => [...before, ...path]));
     if (partial.length > MAX_ASSIGNMENTS) return undefined;
   }
-  return partial.map((chosen) => {
-    const assignment = new Map([...rowsOf].map(([chain, rows]) => [chain, [...rows]]));
-    for (const [{ chain, level }, row] of chosen) assignment.get(chain)![level - 1] = row;
-    return assignment;
-  });
+  return partial.map((chosen) => new Assignment([...certain, ...chosen]));
 }
 
 /**
@@ -224,21 +244,18 @@ export function assignmentsOf(
  * piece, and before the earliest return of a read that contains it.
  */
 function windowsOf(
-  { call, ret }: CallTable,
+  calls: CallTable,
   { pieces }: AppendChain,
   readers: readonly (readonly number[] | undefined)[],
-): { readonly latestCall: Int32Array; readonly earliestReturn: Int32Array } {
-  const latestCall = new Int32Array(pieces.length + 1).fill(-1);
-  const earliestReturn = new Int32Array(pieces.length + 2).fill(0x7fff_ffff);
-  for (let level = 1; level <= pieces.length; level++)
-    latestCall[level] = (readers[level - 1] ?? []).reduce(
-      (latest, row) => Math.max(latest, call[row]!),
-      latestCall[level - 1]!,
-    );
-  for (let level = pieces.length; level >= 0; level--)
-    earliestReturn[level] = (readers[level] ?? []).reduce(
-      (earliest, row) => Math.min(earliest, ret[row]!),
-      earliestReturn[level + 1]!,
-    );
-  return { latestCall, earliestReturn };
+): readonly { readonly latestCall: number; readonly earliestReturn: number }[] {
+  const windows: { latestCall: number; earliestReturn: number }[] = [];
+  for (let level = 0, latest = -1; level <= pieces.length; level++) {
+    windows.push({ latestCall: latest, earliestReturn: NEVER });
+    for (const row of readers[level] ?? []) latest = Math.max(latest, calls.startOf(row));
+  }
+  for (let level = pieces.length, earliest = NEVER; level >= 0; level--) {
+    for (const row of readers[level] ?? []) earliest = Math.min(earliest, calls.endOf(row));
+    windows[level]!.earliestReturn = earliest;
+  }
+  return windows;
 }

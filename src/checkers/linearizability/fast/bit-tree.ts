@@ -52,22 +52,26 @@ export class BitTree {
     for (let depth = 0; depth < this.#levels.length; depth++) {
       if (position < 0) return -1;
       const word = position >>> LEVEL_BITS;
-      const bits = this.#levels[depth]![word]! & (-1 >>> (31 - (position & 31)));
+      const bits = this.#wordAt(depth, word) & (-1 >>> (31 - (position & 31)));
       if (bits !== 0) return this.#last((word << LEVEL_BITS) | highestBit(bits), depth);
       position = word - 1;
     }
     return -1;
   }
 
+  #wordAt(depth: number, word: number): number {
+    return this.#levels[depth]![word]!;
+  }
+
   #first(position: number, depth: number): number {
     let at = position;
-    for (let level = depth - 1; level >= 0; level--) at = (at << LEVEL_BITS) | lowestBit(this.#levels[level]![at]!);
+    for (let level = depth - 1; level >= 0; level--) at = (at << LEVEL_BITS) | lowestBit(this.#wordAt(level, at));
     return at;
   }
 
   #last(position: number, depth: number): number {
     let at = position;
-    for (let level = depth - 1; level >= 0; level--) at = (at << LEVEL_BITS) | highestBit(this.#levels[level]![at]!);
+    for (let level = depth - 1; level >= 0; level--) at = (at << LEVEL_BITS) | highestBit(this.#wordAt(level, at));
     return at;
   }
 }

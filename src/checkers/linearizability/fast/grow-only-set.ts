@@ -1,7 +1,8 @@
 import { identityOf } from '../../../history/canonical.ts';
-import { type CallTable, NEVER, NONE, pointOf, PointOrder, sortedRows, type ValueNumbers } from '../call-table.ts';
+import { firstAtLeast } from '../../../support/binary-search.ts';
+import { type CallTable, NEVER, NONE, pointOf, PointOrder, type ValueNumbers } from '../call-table.ts';
+import { sortedRows } from '../sorted-rows.ts';
 import { type FastOutcome, type FastViolation, inapplicable, violation } from './fast-checker.ts';
-import { partitionPoint } from '../../../support/binary-search.ts';
 
 /** Positions in the set's `operations`. */
 const ADD = 0;
@@ -18,7 +19,7 @@ interface Item {
   /** The item's value id. */
   readonly id: number;
   /** The rows that added the item, in invocation order. The first one is treated as the actual insertion. */
-  readonly adds: number[];
+  readonly adds: [number, ...number[]];
   /**
    * The time from which the item is certainly present: the earliest return of an `add` of it, or of a read that
    * contains it.
@@ -26,7 +27,7 @@ interface Item {
   certain: number;
   /** The latest invocation time of any read that contains the item, or NONE. */
   lastRead: number;
-  /** The index of the smallest read that contains the item, with reads sorted by size. NONE if no read contains it. */
+  /** The row of the smallest read that contains the item. NONE if no read contains it. */
   firstRead: number;
 }
 
@@ -37,35 +38,38 @@ interface Item {
  * between:
  *
  *     add 1, add 2 | read [1, 2] | add 3 | read [1, 2, 3] | additions that no read contains
+ *
+ * Reads of [1] and of [2] would fit no such order, however they overlap. The check of a single read resembles Jepsen's
+ * `set-full`; the ordering by size is our own.
  */
 export function checkGrowOnlySet(calls: CallTable, values: ValueNumbers): FastOutcome {
-  const { f, argument, result, ret, length } = calls;
+  const { length } = calls;
   const items: Item[] = [];
   const places = new Map<unknown, number>();
   for (let row = 0; row < length; row++) {
-    if (f[row] === FULL_READ) continue;
-    if (f[row] !== ADD) return inapplicable('all items are read at once, and some may be removed');
-    if (ret[row] !== NEVER && typeof values.valueOf(result[row]!) === 'boolean')
+    if (calls.operationOf(row) === FULL_READ) continue;
+    if (calls.operationOf(row) !== ADD) return inapplicable('all items are read at once, and some may be removed');
+    if (calls.hasReturned(row) && typeof values.valueOf(calls.resultOf(row)) === 'boolean')
       return inapplicable('all items are read at once, and additions report whether they changed the set');
-    const identity = identityOf(values.valueOf(argument[row]!));
+    const identity = identityOf(values.valueOf(calls.argumentOf(row)));
     const place = places.get(identity) ?? items.length;
     places.set(identity, place);
-    items[place] ??= { id: argument[row]!, adds: [], certain: NEVER, lastRead: NONE, firstRead: NONE };
-    items[place].adds.push(row);
-    items[place].certain = Math.min(items[place].certain, ret[row]!);
+    if (items[place] !== undefined) items[place].adds.push(row);
+    else items[place] = { id: calls.argumentOf(row), adds: [row], certain: NEVER, lastRead: NONE, firstRead: NONE };
+    items[place].certain = Math.min(items[place].certain, calls.endOf(row));
   }
   const reads: FullRead[] = [];
-  for (const row of sortedRows(ret)) {
-    if (f[row] !== FULL_READ || ret[row] === NEVER) continue;
-    const found = values.valueOf(result[row]!) as readonly unknown[];
+  for (const row of sortedRows(calls.ret)) {
+    if (calls.operationOf(row) !== FULL_READ || !calls.hasReturned(row)) continue;
+    const found = values.valueOf(calls.resultOf(row)) as readonly unknown[];
     const seen = Int32Array.from(found, (item) => places.get(identityOf(item)) ?? NONE);
     const stranger = seen.indexOf(NONE);
     if (stranger >= 0) return violation('thin-air-read', [values.idOf(found[stranger])], [row]);
     reads.push({ row, items: seen });
     for (const place of seen) {
       const item = items[place]!;
-      item.certain = Math.min(item.certain, ret[row]!);
-      item.lastRead = Math.max(item.lastRead, calls.call[row]!);
+      item.certain = Math.min(item.certain, calls.endOf(row));
+      item.lastRead = Math.max(item.lastRead, calls.startOf(row));
     }
   }
   return findWrongRead(calls, items, reads) ?? orderBySize(calls, items, reads);
@@ -73,10 +77,7 @@ export function checkGrowOnlySet(calls: CallTable, values: ValueNumbers): FastOu
 
 /** Finds the first read that is wrong on its own, plus all reads that are wrong in the same way. */
 function findWrongRead(calls: CallTable, items: readonly Item[], reads: readonly FullRead[]): FastOutcome | undefined {
-  const { call, ret } = calls;
-  const certain = new Float64Array(items.length);
-  items.forEach((item, place) => (certain[place] = item.certain));
-  const sorted = certain.slice().sort();
+  const sorted = new Int32Array(items.map(({ certain }) => certain)).sort();
   /** For each item, the most recently scanned read that contains it. */
   const seenBy = new Int32Array(items.length).fill(NONE);
   let first: FastViolation | undefined;
@@ -92,13 +93,13 @@ function findWrongRead(calls: CallTable, items: readonly Item[], reads: readonly
   function violationOf({ row, items: found }: FullRead): FastViolation | undefined {
     let old = 0;
     for (const place of found) {
-      const { id, adds } = items[place]!;
+      const { id, adds, certain } = items[place]!;
       if (seenBy[place] === row) return violation('duplicate', [id], [row]);
       seenBy[place] = row;
-      if (call[adds[0]!]! > ret[row]!) return violation('future-read', [id], [row]);
-      if (certain[place]! < call[row]!) old++;
+      if (calls.precedes(row, adds[0])) return violation('future-read', [id], [row]);
+      if (certain < calls.startOf(row)) old++;
     }
-    return old === countBelow(sorted, call[row]!) ? undefined : missing(row);
+    return old === firstAtLeast(sorted, 0, sorted.length, calls.startOf(row)) ? undefined : missing(row);
   }
 
   /**
@@ -106,18 +107,13 @@ function findWrongRead(calls: CallTable, items: readonly Item[], reads: readonly
    * is lost.
    */
   function missing(row: number): FastViolation {
-    const absent = items.filter((_, place) => certain[place]! < call[row]! && seenBy[place] !== row);
+    const absent = items.filter(({ certain }, place) => certain < calls.startOf(row) && seenBy[place] !== row);
     const first = absent.reduce((a, b) => (b.certain < a.certain ? b : a));
-    const proof = reads.find((other) => ret[other.row] === first.certain);
-    const kind = first.lastRead > call[row]! ? 'stale-read' : 'lost-item';
+    const proof = reads.find((other) => calls.endOf(other.row) === first.certain);
+    const kind = first.lastRead > calls.startOf(row) ? 'stale-read' : 'lost-item';
     const values = absent.map(({ id }) => id);
     return violation(kind, [first.id], proof === undefined ? [row] : [proof.row, row], { rows: [], values });
   }
-}
-
-/** Number of sorted numbers below a limit. */
-function countBelow(sorted: Float64Array, limit: number): number {
-  return partitionPoint(0, sorted.length, (index) => sorted[index]! < limit);
 }
 
 /**
@@ -125,21 +121,23 @@ function countBelow(sorted: Float64Array, limit: number): number {
  * itself.
  */
 function orderBySize(calls: CallTable, items: readonly Item[], reads: readonly FullRead[]): FastOutcome {
-  const { call, ret } = calls;
   const bySize = reads.toSorted((a, b) => a.items.length - b.items.length);
   const order = new PointOrder(calls.length);
   let seen = 0;
   /** The latest invocation time in the order so far, and the last item inserted. */
   let time = 0;
   let latest: Item | undefined;
-  for (const [place, read] of bySize.entries()) {
-    const added = Array.from(read.items, (item) => items[item]!).filter((item) => item.firstRead === NONE);
-    if (seen + added.length > read.items.length) return incomparable(bySize[place - 1]!, read);
+  const itemsOf = (read: FullRead): Item[] => Array.from(read.items, (place) => items[place]!);
+  let previous: FullRead | undefined;
+  for (const read of bySize) {
+    const added = itemsOf(read).filter((item) => item.firstRead === NONE);
+    if (previous !== undefined && seen + added.length > read.items.length) return incomparable(previous, read);
+    previous = read;
     seen += added.length;
-    for (const item of added) item.firstRead = place;
+    for (const item of added) item.firstRead = read.row;
     const conflict = put(added);
     if (conflict !== undefined) return conflict;
-    time = Math.max(time, call[read.row]!);
+    time = Math.max(time, calls.startOf(read.row));
     order.place(read.row, pointOf(time));
   }
   const unseen = items.filter((item) => item.firstRead === NONE && item.certain !== NEVER);
@@ -152,11 +150,12 @@ function orderBySize(calls: CallTable, items: readonly Item[], reads: readonly F
     for (const item of added) {
       const { id, adds, certain } = item;
       // `item` was present before the item `before` was added, yet some read contains `before` without `item`.
-      if (certain < from) return violation('lost-item', [before!.id, id], [bySize[before!.firstRead]!.row]);
+      if (before !== undefined && certain < from) return violation('lost-item', [before.id, id], [before.firstRead]);
       const [first, ...others] = adds;
-      const point = Math.max(from, call[first!]!);
-      order.place(first!, pointOf(point));
-      for (const other of others) if (ret[other] !== NEVER) order.place(other, pointOf(Math.max(point, call[other]!)));
+      const point = Math.max(from, calls.startOf(first));
+      order.place(first, pointOf(point));
+      for (const other of others)
+        if (calls.hasReturned(other)) order.place(other, pointOf(Math.max(point, calls.startOf(other))));
       if (point <= time) continue;
       time = point;
       latest = item;
@@ -166,13 +165,10 @@ function orderBySize(calls: CallTable, items: readonly Item[], reads: readonly F
 
   /** Two reads, each of which lacks an item that the other contains. */
   function incomparable(one: FullRead, other: FullRead): FastOutcome {
-    const here = new Set(one.items);
-    const there = new Set(other.items);
-    const wrong = [one.items.find((item) => !there.has(item))!, other.items.find((item) => !here.has(item))!];
-    return violation(
-      'incompatible-order',
-      wrong.map((item) => items[item]!.id),
-      [one.row, other.row],
-    );
+    const firstOnlyIn = (read: FullRead, rival: FullRead): number => {
+      const shared = new Set(itemsOf(rival));
+      return itemsOf(read).find((item) => !shared.has(item))!.id;
+    };
+    return violation('incompatible-order', [firstOnlyIn(one, other), firstOnlyIn(other, one)], [one.row, other.row]);
   }
 }

@@ -9,7 +9,8 @@ import {
   type PieceWriters,
   TextPieces,
 } from './append-chains.ts';
-import { ChainBuilder, type FastOutcome, inapplicable, orderBlocks, violation } from './fast-checker.ts';
+import { ChainBuilder, orderBlocks } from './blocks.ts';
+import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 
 const GET = 0;
 const PUT = 1;
@@ -20,17 +21,23 @@ const DELETE = 3;
  * written strings in only one way, so that the read identifies its `put` and the order of the appends that followed. If
  * a few strings were appended twice, every way of matching them to their calls is tried. Takes O(n log n) time, plus
  * time linear in the total length of the reads.
+ *
+ *     client 0   |─ put "x" ─|  |───── append "a" ─────|
+ *     client 1                     |─ append "b" ─|       |─ get "xba" ─|
+ *
+ * The read splits into "x", "b" and "a", which orders all four calls (see `append-chains.ts`). They form one block, and
+ * `blocks.ts` orders the blocks of different puts, as it does for a register.
  */
 export function checkKeyValue(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   if (initial !== null && typeof initial !== 'string') return inapplicable('the initial value is not a string');
   const puts = new Map<string, number>();
   const appends = new Map<string, number[]>();
   for (let row = 0; row < calls.length; row++) {
-    if (calls.f[row] === GET) continue;
-    if (calls.f[row] === DELETE) return inapplicable('a key is deleted');
-    const piece = values.valueOf(calls.argument[row]!);
+    if (calls.operationOf(row) === GET) continue;
+    if (calls.operationOf(row) === DELETE) return inapplicable('a key is deleted');
+    const piece = values.valueOf(calls.argumentOf(row));
     if (typeof piece !== 'string') return inapplicable('a value is not a string');
-    if (calls.f[row] === PUT) {
+    if (calls.operationOf(row) === PUT) {
       if (puts.has(piece)) return inapplicable(`value ${canonicalText(piece)} is put twice`);
       puts.set(piece, row);
     } else appends.set(piece, [...(appends.get(piece) ?? []), row]);
@@ -56,19 +63,19 @@ function checkChains(
     const updates = pieces.flatMap((piece) => writers.puts.get(piece) ?? writers.appends.get(piece) ?? []);
     return violation(
       anomaly,
-      updates.map((row) => calls.argument[row]!),
+      updates.map((row) => calls.argumentOf(row)),
       [...new Set(rows)].filter((row) => row !== NONE),
     );
   };
   let firstPut = NEVER;
-  for (const row of writers.puts.values()) firstPut = Math.min(firstPut, calls.ret[row]!);
+  for (const row of writers.puts.values()) firstPut = Math.min(firstPut, calls.endOf(row));
   for (const { row, text } of readsOf(calls, values)) {
     // Written texts are not empty, so a missing or empty text can only be the initial one.
     if (text === undefined || (text === null && initial !== null) || (text === '' && initial === null))
       return outcome('thin-air-read', [], [row]);
     const root = chains.rootOf(text ?? '');
     const rivals = root === undefined || (initial ?? '') !== '' ? [] : (writers.appends.get(root) ?? []);
-    if (calls.call[row]! < firstPut && rivals.some((rival) => calls.call[rival]! < calls.ret[row]!))
+    if (calls.startOf(row) < firstPut && rivals.some((rival) => calls.startOf(rival) < calls.endOf(row)))
       return inapplicable(`value ${canonicalText(root)} is put and appended`);
     const place = chains.add(text ?? '', row);
     if ('anomaly' in place) return outcome(place.anomaly, place.pieces, [row, ...place.rows]);
@@ -84,8 +91,8 @@ function checkChains(
     if ('order' in found) return { kind: 'linearizable', order: found.order };
     anomaly = found.anomaly;
     for (const row of found.rows) {
-      if (calls.f[row] === GET) reads.push(row);
-      else pieces.push(values.valueOf(calls.argument[row]!) as string);
+      if (calls.operationOf(row) === GET) reads.push(row);
+      else pieces.push(values.valueOf(calls.argumentOf(row)) as string);
     }
   }
   return outcome(anomaly, pieces, reads);
@@ -93,13 +100,13 @@ function checkChains(
 
 /** The texts that were read, shorter ones first; `undefined` if a result is not a text. */
 function readsOf(
-  { f, ret, result, length }: CallTable,
+  calls: CallTable,
   values: ValueNumbers,
 ): readonly { readonly row: number; readonly text: string | null | undefined }[] {
   const reads: { readonly row: number; readonly text: string | null | undefined }[] = [];
-  for (let row = 0; row < length; row++) {
-    if (f[row] !== GET || ret[row] === NEVER) continue;
-    const seen = values.valueOf(result[row]!) ?? null;
+  for (let row = 0; row < calls.length; row++) {
+    if (calls.operationOf(row) !== GET || !calls.hasReturned(row)) continue;
+    const seen = values.valueOf(calls.resultOf(row)) ?? null;
     reads.push({ row, text: seen === null || typeof seen === 'string' ? seen : undefined });
   }
   const lengthOf = (text: string | null | undefined): number => text?.length ?? 0;
@@ -135,12 +142,12 @@ class KeyValueOrder {
 
   /** @param assignment the rows that appended each piece */
   find(assignment: Assignment): Ordering {
-    const { f, call, ret, length } = this.#calls;
-    const builder = new ChainBuilder(length + 1);
+    const calls = this.#calls;
+    const builder = new ChainBuilder(calls, calls.length + 1);
     const blocks: (readonly number[])[] = [];
     const places = new Map(this.#places);
     for (const chain of this.#chains.chains) {
-      const appends = assignment.get(chain)!;
+      const appends = assignment.appendsOf(chain);
       if (chain.root !== NONE) places.set(chain.root, { chain, level: 0 });
       appends.forEach((row, i) => places.set(row, { chain, level: i + 1 }));
       builder.begin();
@@ -149,24 +156,24 @@ class KeyValueOrder {
       for (const group of this.#groupsOf(chain, appends)) {
         for (const row of group) {
           rows.push(row);
-          const broken = builder.add(row, call[row]!, ret[row]!);
+          const broken = builder.add(row);
           if (broken !== undefined) return this.#broken(broken, places, assignment);
         }
         builder.endGroup();
       }
       blocks.push(rows);
     }
-    for (let row = 0; row < length; row++) {
-      if (f[row] === GET || ret[row] === NEVER || places.has(row)) continue;
+    for (let row = 0; row < calls.length; row++) {
+      if (calls.operationOf(row) === GET || !calls.hasReturned(row) || places.has(row)) continue;
       builder.begin();
-      builder.add(row, call[row]!, ret[row]!);
+      builder.add(row);
       blocks.push([row]);
     }
     const ordered = orderBlocks(builder.finish());
     if ('order' in ordered) return { order: Int32Array.from([...ordered.order].flatMap((block) => blocks[block]!)) };
-    const rows = ordered.conflict.flatMap((block) => [builder.firstRows[block]!, builder.lastRows[block]!]);
+    const rows = ordered.conflict.flatMap((block) => builder.extremesOf(block));
     const shown = this.#shown(rows, places, assignment);
-    const isSeen = shown.some((row) => f[row] === GET);
+    const isSeen = shown.some((row) => calls.operationOf(row) === GET);
     return { anomaly: isSeen ? 'stale-read' : 'non-linearizable', rows: shown };
   }
 
@@ -175,15 +182,15 @@ class KeyValueOrder {
     const readers = this.readers.get(chain);
     if (chain.root !== NONE) yield [chain.root];
     yield readers?.[0] ?? [];
-    for (let level = 1; level <= appends.length; level++) {
-      yield [appends[level - 1]!];
-      yield readers?.[level] ?? [];
+    for (const [i, append] of appends.entries()) {
+      yield [append];
+      yield readers?.[i + 1] ?? [];
     }
   }
 
   /** The violation if the later of two calls of a chain returned before the earlier one was invoked. */
   #broken(pair: readonly [number, number], places: ReadonlyMap<number, ChainPrefix>, assignment: Assignment): Ordering {
-    const [isEarlierRead, isLaterRead] = pair.map((row) => this.#calls.f[row] === GET);
+    const [isEarlierRead, isLaterRead] = pair.map((row) => this.#calls.operationOf(row) === GET);
     const anomaly = isEarlierRead ? 'stale-read' : isLaterRead ? 'future-read' : 'incompatible-order';
     return { anomaly, rows: this.#shown(pair, places, assignment) };
   }
@@ -197,7 +204,7 @@ class KeyValueOrder {
       const place = places.get(row);
       if (place === undefined) return [row];
       const { chain, level } = place;
-      return [row, chain.root, chain.reader, level === 0 ? NONE : assignment.get(chain)![level - 1]!];
+      return [row, chain.root, chain.reader, assignment.appendsOf(chain)[level - 1] ?? NONE];
     });
     return around.filter((row) => row !== NONE);
   }

@@ -1,7 +1,8 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import { compareIntegers, type Integer, isInteger } from '../../core/operations/integer.ts';
 import { type CallTable, NEVER, NONE, pointOf, PointOrder, UNKNOWN, type ValueNumbers } from '../call-table.ts';
-import { type FastOutcome, inapplicable, orderBlocks, violation } from './fast-checker.ts';
+import { Blocks, orderBlocks } from './blocks.ts';
+import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 
 const ACQUIRE = 0;
 
@@ -10,93 +11,112 @@ const USE = 1;
 /**
  * Decides a lock with owners in O(n log n), provided that no owner makes two calls at a time. An acquisition and the
  * release by the same owner form a block that no other may interrupt.
+ *
+ *     owner a   |─ acquire ─|                   |─ release ─|
+ *     owner b                  |─ acquire ─|                     |─ release ─|
+ *
+ * Each owner acquired the lock before the other began to release it, so the blocks conflict (see `blocks.ts`). Had b's
+ * acquisition returned after a's release began, b's block would follow a's.
  */
 export function checkOwnerMutex(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   if (initial !== null) return inapplicable('the lock is initially held');
-  const { f, argument, call, ret, length } = calls;
-  const previous = new Int32Array(length).fill(NONE);
-  const last = new Map<number, number>();
-  for (let row = 0; row < length; row++) {
-    const owner = argument[row]!;
-    previous[row] = last.get(owner) ?? NONE;
-    if (previous[row] !== NONE && ret[previous[row]!]! > call[row]!)
+  const latestCalls = new Map<number, number>();
+  for (let row = 0; row < calls.length; row++) {
+    const owner = calls.argumentOf(row);
+    const previous = latestCalls.get(owner);
+    if (previous !== undefined && !calls.precedes(previous, row))
       return inapplicable(`owner ${canonicalText(values.valueOf(owner))} has concurrent calls`);
-    last.set(owner, row);
+    latestCalls.set(owner, row);
   }
-  const releases = new Int32Array(length).fill(NONE);
-  const blocks: number[] = [];
-  for (let row = 0; row < length; row++) {
-    const before = previous[row]!;
-    const holds = before !== NONE && f[before] === ACQUIRE;
-    if (f[row] === ACQUIRE) {
-      if (ret[row] === NEVER) continue;
-      if (holds) return violation('double-grant', [argument[row]!], []);
-      blocks.push(row);
-    } else if (holds) releases[before] = row;
-    else if (ret[row] !== NEVER) return violation('release-without-hold', [argument[row]!], []);
+  const holds: Hold[] = [];
+  const unreleased = new Map<number, Hold>();
+  for (let row = 0; row < calls.length; row++) {
+    const owner = calls.argumentOf(row);
+    const held = unreleased.get(owner);
+    if (calls.operationOf(row) === ACQUIRE) {
+      if (!calls.hasReturned(row)) continue;
+      if (held !== undefined) return violation('double-grant', [owner], []);
+      const hold = { owner, acquire: row, release: NONE };
+      holds.push(hold);
+      unreleased.set(owner, hold);
+    } else if (held !== undefined) {
+      held.release = row;
+      unreleased.delete(owner);
+    } else if (calls.hasReturned(row)) return violation('release-without-hold', [owner], []);
   }
-  const first = Int32Array.from(blocks, (row) => ret[row]!);
+  const first = Int32Array.from(holds, ({ acquire }) => calls.endOf(acquire));
   // An owner that never releases the lock holds it forever.
-  const final = Int32Array.from(blocks, (row) => (releases[row] === NONE ? NEVER : call[releases[row]!]!));
-  const ordered = orderBlocks({ count: blocks.length, first, last: final });
-  if ('conflict' in ordered)
-    return violation(
-      'double-grant',
-      ordered.conflict.map((block) => argument[blocks[block]!]!),
-      [],
-    );
+  const last = Int32Array.from(holds, ({ release }) => (release === NONE ? NEVER : calls.startOf(release)));
+  const ordered = orderBlocks(new Blocks(first, last));
+  if ('conflict' in ordered) {
+    const owners = ordered.conflict.map((block) => holds[block]!.owner);
+    return violation('double-grant', owners, []);
+  }
   const order: number[] = [];
   for (const block of ordered.order) {
-    order.push(blocks[block]!);
-    if (releases[blocks[block]!] !== NONE) order.push(releases[blocks[block]!]!);
+    const { acquire, release } = holds[block]!;
+    order.push(acquire);
+    if (release !== NONE) order.push(release);
   }
   return { kind: 'linearizable', order };
+}
+
+/** The rows with which an owner acquired and released the lock. `release` is NONE if it never did. */
+interface Hold {
+  readonly owner: number;
+  readonly acquire: number;
+  release: number;
 }
 
 /**
  * Decides a lease with fencing tokens in O(n log n). Acquisitions are ordered by token, and so are uses. A token must
  * be issued before it is used or released. Each call takes effect at the latest invocation among the calls that must
  * precede it.
+ *
+ *     client 0   |─ acquire 1 ─|                                |─ use 1 ─|
+ *     client 1                    |─ acquire 2 ─|  |─ use 2 ─|
+ *
+ * By token, use 1 must precede use 2, but it was invoked after use 2 had returned. The store has accepted a token that
+ * was fenced off. The method is our own.
  */
 export function checkFencedLease(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const start = initial as { readonly granted: readonly Integer[]; readonly seen: Integer };
   if (start.granted.length > 0 || start.seen !== 0) return inapplicable('tokens were issued before the history began');
-  const tokens: Integer[] = [];
-  const granted = new Map<Integer, number>();
-  const rows: number[] = [];
+  const idOf = (row: number): number =>
+    calls.operationOf(row) === ACQUIRE ? calls.resultOf(row) : calls.argumentOf(row);
+  const granted = new Set<Integer>();
+  const completed: { readonly row: number; readonly f: number; readonly token: Integer }[] = [];
   for (let row = 0; row < calls.length; row++) {
-    if (calls.ret[row] === NEVER) {
-      if (calls.f[row] === ACQUIRE && calls.result[row] !== UNKNOWN)
+    if (!calls.hasReturned(row)) {
+      if (calls.operationOf(row) === ACQUIRE && calls.resultOf(row) !== UNKNOWN)
         return inapplicable('a token may have been issued');
       continue;
     }
-    const id = calls.f[row] === ACQUIRE ? calls.result[row]! : calls.argument[row]!;
+    const id = idOf(row);
     const token = values.valueOf(id);
     if (!isInteger(token)) return inapplicable('a token is not an integer');
-    tokens[row] = token;
-    rows.push(row);
-    if (calls.f[row] !== ACQUIRE) continue;
+    completed.push({ row, f: calls.operationOf(row), token });
+    if (calls.operationOf(row) !== ACQUIRE) continue;
     if (token <= 0 || granted.has(token)) return violation('duplicate-token', [id], []);
-    granted.set(token, row);
+    granted.add(token);
   }
-  rows.sort((a, b) => compareIntegers(tokens[a]!, tokens[b]!) || calls.f[a]! - calls.f[b]! || a - b);
-  const order = new PointOrder(rows.length);
+  completed.sort((a, b) => compareIntegers(a.token, b.token) || a.f - b.f || a.row - b.row);
+  const order = new PointOrder(completed.length);
   // The most recently invoked call that must precede the next acquisition (`lastAcquire`) and the next use (`lastUse`).
   let lastAcquire = NONE;
   let lastUse = NONE;
-  for (const row of rows) {
-    const idOf = (other: number): number => (calls.f[other] === ACQUIRE ? calls.result : calls.argument)[other]!;
-    if (calls.f[row] !== ACQUIRE && !granted.has(tokens[row]!)) return violation('phantom-token', [idOf(row)], [row]);
+  for (const { row, f, token } of completed) {
+    if (f !== ACQUIRE && !granted.has(token)) return violation('phantom-token', [idOf(row)], [row]);
     let before = lastAcquire;
-    if (calls.f[row] === USE && lastUse !== NONE && calls.call[lastUse]! > calls.call[before]!) before = lastUse;
-    if (before !== NONE && calls.call[before]! > calls.ret[row]!) {
-      const isReuse = calls.f[row] === USE && calls.f[before] === USE;
+    if (f === USE && lastUse !== NONE && calls.startOf(lastUse) > calls.startOf(before)) before = lastUse;
+    if (before !== NONE && calls.precedes(row, before)) {
+      const isReuse = f === USE && calls.operationOf(before) === USE;
       return violation(isReuse ? 'fenced-token-used' : 'out-of-order', [idOf(before), idOf(row)], [before, row]);
     }
-    const latest = before === NONE || calls.call[row]! > calls.call[before]! ? row : before;
-    if (calls.f[row] === ACQUIRE) lastAcquire = latest;
-    else if (calls.f[row] === USE) lastUse = latest;
-    order.place(row, pointOf(calls.call[latest]!));
+    const latest = before === NONE || calls.startOf(row) > calls.startOf(before) ? row : before;
+    if (f === ACQUIRE) lastAcquire = latest;
+    else if (f === USE) lastUse = latest;
+    order.place(row, pointOf(calls.startOf(latest)));
   }
   return { kind: 'linearizable', order: order.finish() };
 }

@@ -1,17 +1,8 @@
-import { partitionPoint } from '../../../support/binary-search.ts';
+import { firstAtLeast } from '../../../support/binary-search.ts';
 import { compareIntegers, type Integer } from '../../core/operations/integer.ts';
-import {
-  type CallTable,
-  NEVER,
-  NONE,
-  pointInGap,
-  pointOf,
-  PointOrder,
-  sortedRows,
-  type ValueNumbers,
-} from '../call-table.ts';
+import { type CallTable, NEVER, pointInGap, pointOf, PointOrder, type ValueNumbers } from '../call-table.ts';
 import { BitTree } from './bit-tree.ts';
-import { coverOf, itemIntervals, type ItemIntervals } from './collection-items.ts';
+import { coverOf, type EmptyTake, type ItemIntervals, itemIntervals } from './collection-items.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 
 /**
@@ -19,91 +10,87 @@ import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
  * at which no higher-priority item was certainly present. Proof by induction over priorities, highest first: at such an
  * instant all higher-priority items can be absent, so it splits their calls into two independent halves, and inserting
  * another item disturbs neither.
+ *
+ *     client 0   |─ insert 1 ─|                          |─ delete-min 1 ─|
+ *     client 1     |─ insert 2 ─|   |─ delete-min 2 ─|
+ *
+ * Item 1 has the higher priority, and is present during the whole call that took 2, which is a violation. Had the two
+ * takes overlapped, 2 would be taken in the first gap after the take of 1 began. The method is our own.
  */
 export function checkPriorityQueue(calls: CallTable, values: ValueNumbers): FastOutcome {
   const items = itemIntervals(calls, values);
   if ('kind' in items) return items;
-  if (items.openTakes.length > 0 && items.takeRows.includes(NONE))
+  if (items.mayLackTakes)
     return inapplicable('a delete-min of unknown outcome may have taken some of the remaining items');
-  const given = Array.from(items.values, (value) => priorityOf(values.valueOf(value)));
-  if (given.some((priority) => Number.isNaN(priority))) return inapplicable('an item has no priority');
-  const best = Int32Array.from(given, (_, item) => item).sort((a, b) => compareIntegers(given[a]!, given[b]!));
-  // Only the order of priorities matters, so they are replaced by ranks.
-  const priorities = new Int32Array(items.count);
-  for (let i = 1; i < items.count; i++)
-    priorities[best[i]!] = priorities[best[i - 1]!]! + (given[best[i]!] === given[best[i - 1]!] ? 0 : 1);
+  const entries = Array.from({ length: items.count }, (_, item): Entry => {
+    return { item, priority: priorityOf(values.valueOf(items.valueIdOf(item))), takenIn: NEVER };
+  });
+  if (entries.some(({ priority }) => Number.isNaN(priority))) return inapplicable('an item has no priority');
+  const levels = levelsOf(entries);
   const gaps = new UncoveredGaps(items);
-  const taken = new Int32Array(items.count).fill(NEVER);
-  for (let start = 0, end = 0; start < items.count; start = end) {
-    for (; end < items.count && priorities[best[end]!] === priorities[best[start]!]; end++) {
-      const item = best[end]!;
-      if (items.takeRows[item] === NONE) continue;
-      const from = Math.max(items.insertCalls[item]!, items.takeCalls[item]!);
-      taken[item] = gaps.firstFrom(from);
-      if (taken[item] < items.takeReturns[item]!) continue;
-      const isBetter = (other: number): boolean => priorities[other]! < priorities[item]!;
-      const cover = coverOf(items, from, items.takeReturns[item]!, isBetter);
-      return violation(
-        'out-of-order',
-        [item, ...cover].map((other) => items.values[other]!),
-        [],
-      );
+  const valuesOf = (some: readonly number[]): number[] => some.map((item) => items.valueIdOf(item));
+  for (const level of levels) {
+    for (const entry of level) {
+      const { item } = entry;
+      if (!items.isTaken(item)) continue;
+      entry.takenIn = gaps.firstFrom(items.earliestTakeOf(item));
+      if (entry.takenIn < items.takeEndOf(item)) continue;
+      const cover = coverOf(items, items.earliestTakeOf(item), items.takeEndOf(item), (other) => gaps.isMarked(other));
+      return violation('out-of-order', valuesOf([item, ...cover]), []);
     }
-    for (let i = start; i < end; i++) gaps.cover(best[i]!);
+    for (const { item } of level) gaps.cover(item);
   }
-  const empty = new Int32Array(items.empties.length);
-  for (const [i, row] of items.empties.entries()) {
-    empty[i] = gaps.firstFrom(calls.call[row]!);
-    if (empty[i] < calls.ret[row]!) continue;
-    const cover = coverOf(items, calls.call[row]!, calls.ret[row]!, () => true);
-    return violation(
-      'empty-read',
-      cover.map((item) => items.values[item]!),
-      [row],
-    );
+  const empties = items.empties.map((row): EmptyTake => ({ row, gap: gaps.firstFrom(calls.startOf(row)) }));
+  const wrong = empties.find(({ row, gap }) => gap >= calls.endOf(row));
+  if (wrong === undefined) return { kind: 'linearizable', order: orderOf(items, levels, empties) };
+  const cover = coverOf(items, calls.startOf(wrong.row), calls.endOf(wrong.row), () => true);
+  return violation('empty-read', valuesOf(cover), [wrong.row]);
+}
+
+/** An item, and the gap in which it is taken; NEVER if it stays in the queue. */
+interface Entry {
+  readonly item: number;
+  readonly priority: Integer;
+  takenIn: number;
+}
+
+/** Items of equal priority. */
+type Level = readonly Entry[];
+
+/** Groups the items by priority, highest first. */
+function levelsOf(entries: readonly Entry[]): readonly Level[] {
+  const levels: Entry[][] = [];
+  for (const entry of entries.toSorted((a, b) => compareIntegers(a.priority, b.priority))) {
+    const last = levels.at(-1);
+    if (last?.[0]?.priority === entry.priority) last.push(entry);
+    else levels.push([entry]);
   }
-  return { kind: 'linearizable', order: orderOf(items, priorities, best, taken, empty) };
+  return levels;
 }
 
 /**
  * Builds the linearization. Each item is inserted only after the last earlier take that would have been impossible with
  * the item in the queue.
  */
-function orderOf(
-  items: ItemIntervals,
-  priorities: Int32Array,
-  best: Int32Array,
-  taken: Int32Array,
-  empty: Int32Array,
-): Int32Array {
-  const order = new PointOrder(2 * items.count + items.empties.length);
-  for (const item of best) if (taken[item] !== NEVER) order.place(items.takeRows[item]!, pointInGap(taken[item]!));
-  items.empties.forEach((row, i) => order.place(row, pointInGap(empty[i]!)));
-  const instants = Int32Array.from([...taken, ...empty]);
-  const sorted = sortedRows(instants);
-  const places = new Int32Array(instants.length);
-  sorted.forEach((instant, place) => (places[instant] = place));
-  const barriers = new BitTree(instants.length + 1);
-  for (let i = 0; i < empty.length; i++) barriers.add(places[items.count + i]!);
-  for (let start = items.count, end = items.count; end > 0; end = start) {
-    const priority = priorities[best[end - 1]!]!;
-    for (start = end; start > 0 && priorities[best[start - 1]!] === priority; start--) {
-      const item = best[start - 1]!;
-      const barrier = lastBefore(barriers, instants, sorted, places[item]!);
-      const point = Math.max(pointOf(items.insertCalls[item]!), barrier < 0 ? 0 : pointInGap(barrier));
-      order.place(items.insertRows[item]!, point);
+function orderOf(items: ItemIntervals, levels: readonly Level[], empties: readonly EmptyTake[]): Int32Array {
+  const order = new PointOrder(2 * items.count + empties.length);
+  const taken = levels.flat().filter(({ takenIn }) => takenIn !== NEVER);
+  for (const { item, takenIn } of taken) order.place(items.takeRowOf(item), pointInGap(takenIn));
+  for (const { row, gap } of empties) order.place(row, pointInGap(gap));
+  const gaps = new Int32Array([...taken.map(({ takenIn }) => takenIn), ...empties.map(({ gap }) => gap)]).sort();
+  const placeOf = (gap: number): number => firstAtLeast(gaps, 0, gaps.length, gap);
+  // The places in `gaps` of the takes that found nothing, or an item of lower priority than the current level's.
+  const barriers = new BitTree(gaps.length + 1);
+  for (const { gap } of empties) barriers.add(placeOf(gap));
+  for (const level of levels.toReversed()) {
+    for (const { item, takenIn } of level.toReversed()) {
+      const barrier = gaps[barriers.previous(placeOf(takenIn) - 1)];
+      const point = Math.max(pointOf(items.insertStartOf(item)), barrier === undefined ? 0 : pointInGap(barrier));
+      order.place(items.insertRowOf(item), point);
     }
-    for (let i = start; i < end; i++) if (taken[best[i]!] !== NEVER) barriers.add(places[best[i]!]!);
+    for (const { takenIn } of level) if (takenIn !== NEVER) barriers.add(placeOf(takenIn));
   }
   return order.finish();
-}
-
-/** The last barrier strictly before the instant at a place; -1 when there is none. */
-function lastBefore(barriers: BitTree, instants: Int32Array, sorted: Int32Array, place: number): number {
-  const limit = instants[sorted[place]!]!;
-  let at = barriers.previous(place);
-  while (at >= 0 && instants[sorted[at]!] === limit) at = barriers.previous(at - 1);
-  return at < 0 ? -1 : instants[sorted[at]!]!;
 }
 
 /**
@@ -112,6 +99,7 @@ function lastBefore(barriers: BitTree, instants: Int32Array, sorted: Int32Array,
  */
 class UncoveredGaps {
   readonly #items: ItemIntervals;
+  readonly #isMarked: Uint8Array;
   /** The sorted interval endpoints. Cell `c` starts at `#ends[c - 1]`, and cell 0 at the start of the history. */
   readonly #ends: Int32Array;
   /** Union-find links. An uncovered cell points to itself, and a covered cell points to a later cell. */
@@ -119,18 +107,28 @@ class UncoveredGaps {
 
   constructor(items: ItemIntervals) {
     this.#items = items;
-    const ends = Int32Array.from([...items.insertReturns, ...items.takeCalls]);
-    this.#ends = sortedRows(ends).map((end) => ends[end]!);
+    this.#isMarked = new Uint8Array(items.count);
+    const ends = new Int32Array(2 * items.count);
+    for (let item = 0; item < items.count; item++) {
+      ends[2 * item] = items.insertEndOf(item);
+      ends[2 * item + 1] = items.takeStartOf(item);
+    }
+    this.#ends = ends.sort();
     this.#next = Int32Array.from({ length: ends.length + 2 }, (_, cell) => cell);
   }
 
   /** Marks the presence of an item. */
   cover(item: number): void {
-    const start = this.#items.insertReturns[item]!;
-    const end = this.#items.takeCalls[item]!;
+    this.#isMarked[item] = 1;
+    const start = this.#items.insertEndOf(item);
+    const end = this.#items.takeStartOf(item);
     if (start >= end) return;
     const last = this.#cellOf(end - 1);
     for (let cell = this.#free(this.#cellOf(start)); cell <= last; cell = this.#free(cell)) this.#next[cell] = cell + 1;
+  }
+
+  isMarked(item: number): boolean {
+    return this.#isMarked[item] === 1;
   }
 
   /** The first gap from `gap` on that no marked item covers. */
@@ -142,7 +140,7 @@ class UncoveredGaps {
 
   /** Number of ends at or before a gap. */
   #cellOf(gap: number): number {
-    return partitionPoint(0, this.#ends.length, (index) => this.#ends[index]! <= gap);
+    return firstAtLeast(this.#ends, 0, this.#ends.length, gap + 1);
   }
 
   #free(cell: number): number {

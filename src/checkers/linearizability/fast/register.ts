@@ -1,13 +1,9 @@
 import { canonicalText } from '../../../history/canonical.ts';
-import { type CallTable, LocalNumbers, NEVER, NONE, sortedRows, type ValueNumbers } from '../call-table.ts';
-import {
-  ChainBuilder,
-  type FastOutcome,
-  type FastViolation,
-  findReplacedReads,
-  inapplicable,
-  orderBlocks,
-} from './fast-checker.ts';
+import { type CallTable, LocalNumbers, NONE, type ValueNumbers } from '../call-table.ts';
+import { sortedRows } from '../sorted-rows.ts';
+import { ChainBuilder, orderBlocks } from './blocks.ts';
+import { type FastOutcome, type FastViolation, inapplicable } from './fast-checker.ts';
+import { findReplacedReads } from './replaced-reads.ts';
 
 /** Positions in `operations` of the register specs; the third one is `cas`. */
 const READ = 0;
@@ -21,6 +17,13 @@ const WRITE = 1;
  * value, if any. These calls form a block, and `orderBlocks` orders the blocks. A write with an unknown outcome counts
  * only if its value was read or replaced. This extends Gibbons and Korach, "Testing shared memories" (1997), with
  * compare-and-set and unknown outcomes.
+ *
+ *     client 0   |─ write 1 ─|                       |─ read 1 ─|
+ *     client 1          |─────── write 2 ───────|
+ *     client 2                    |─ read 2 ─|
+ *
+ * The block of 1 must come first, since write 1 returned before read 2 began. It must also come last, since read 2
+ * returned before read 1 began. So read 1 is stale. Without read 2, the order would be write 2, write 1, read 1.
  */
 export function checkRegister(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const register = new RegisterCheck(calls, values, values.idOf(initial));
@@ -61,30 +64,69 @@ class RegisterCheck {
     return this.#collect() ?? this.#need();
   }
 
+  #isRead(row: number): boolean {
+    return this.#calls.operationOf(row) === READ;
+  }
+
+  /** The value that a call wrote or read; NONE for a read that never returned. */
+  #valueOf(row: number): number {
+    return this.#value[row]!;
+  }
+
+  /** The value that a `cas` expected; NONE for other calls. */
+  #expectedBy(row: number): number {
+    return this.#old[row]!;
+  }
+
+  /** The row that wrote a value, or NONE. */
+  #writerOf(value: number): number {
+    return this.#writer[value]!;
+  }
+
+  /** The value that a `cas` replaced with this one, or NONE. */
+  #predecessorOf(value: number): number {
+    const writer = this.#writerOf(value);
+    return writer === NONE ? NONE : this.#expectedBy(writer);
+  }
+
+  /** The value with which a `cas` replaced this one, or NONE. */
+  #successorOf(value: number): number {
+    return this.#next[value]!;
+  }
+
+  /** The reads of a value form a linked list in invocation order, which ends with NONE. */
+  #firstReadOf(value: number): number {
+    return this.#reads[value]!;
+  }
+
+  #readAfter(read: number): number {
+    return this.#nextRead[read]!;
+  }
+
   #number(): void {
-    const { f, argument, result, ret, length } = this.#calls;
-    for (let row = 0; row < length; row++) {
-      if (f[row] === READ) this.#value[row] = ret[row] === NEVER ? NONE : this.#numbers.of(result[row]!);
-      else if (f[row] === WRITE) this.#value[row] = this.#numbers.of(argument[row]!);
+    const calls = this.#calls;
+    for (let row = 0; row < calls.length; row++) {
+      if (this.#isRead(row)) this.#value[row] = calls.hasReturned(row) ? this.#numbers.of(calls.resultOf(row)) : NONE;
+      else if (calls.operationOf(row) === WRITE) this.#value[row] = this.#numbers.of(calls.argumentOf(row));
       else {
-        this.#old[row] = this.#numbers.of(this.#values.firstOf(argument[row]!));
-        this.#value[row] = this.#numbers.of(this.#values.secondOf(argument[row]!));
+        this.#old[row] = this.#numbers.of(this.#values.firstOf(calls.argumentOf(row)));
+        this.#value[row] = this.#numbers.of(this.#values.secondOf(calls.argumentOf(row)));
       }
     }
   }
 
   /** Records the writer and the readers of each value. */
   #collect(): FastOutcome | undefined {
-    const { f, length } = this.#calls;
-    for (let row = length - 1; row >= 0; row--) {
-      const value = this.#value[row]!;
+    const calls = this.#calls;
+    for (let row = calls.length - 1; row >= 0; row--) {
+      const value = this.#valueOf(row);
       if (value === NONE) continue;
-      if (f[row] === READ) {
-        this.#nextRead[row] = this.#reads[value]!;
+      if (this.#isRead(row)) {
+        this.#nextRead[row] = this.#firstReadOf(value);
         this.#reads[value] = row;
         continue;
       }
-      if (this.#writer[value] !== NONE || value === 0) return writtenTwice(this.#show(value), value === 0);
+      if (this.#writerOf(value) !== NONE || value === 0) return writtenTwice(this.#show(value), value === 0);
       this.#writer[value] = row;
     }
     return undefined;
@@ -92,13 +134,13 @@ class RegisterCheck {
 
   /** Finds the values that were certainly in the register; the others do not matter. */
   #need(): FastOutcome {
-    const { ret, length } = this.#calls;
+    const calls = this.#calls;
     const needed = this.#needed;
     needed[0] = 1;
-    for (let row = 0; row < length; row++) {
-      if (ret[row] === NEVER) continue;
-      needed[this.#value[row]!] = 1;
-      if (this.#old[row] !== NONE) needed[this.#old[row]!] = 1;
+    for (let row = 0; row < calls.length; row++) {
+      if (!calls.hasReturned(row)) continue;
+      needed[this.#valueOf(row)] = 1;
+      if (this.#expectedBy(row) !== NONE) needed[this.#expectedBy(row)] = 1;
     }
     let unwritten = NONE;
     for (let value = 1; value < needed.length; value++) {
@@ -107,59 +149,60 @@ class RegisterCheck {
       // calls back until it reaches a value that is already marked.
       let last = value;
       for (;;) {
-        const writer = this.#writer[last]!;
-        const old = writer === NONE ? NONE : this.#old[writer]!;
+        const old = this.#predecessorOf(last);
         if (old === NONE || needed[old] === 1) break;
         needed[old] = 1;
         last = old;
       }
-      if (last !== 0 && this.#writer[last] === NONE) unwritten = last;
+      if (last !== 0 && this.#writerOf(last) === NONE) unwritten = last;
     }
     return this.#link() ?? (unwritten === NONE ? this.#order() : this.#unwritten(unwritten));
   }
 
   #unwritten(value: number): FastOutcome {
-    const { ret } = this.#calls;
+    const calls = this.#calls;
     const isThinAir = (row: number): boolean =>
-      ret[row] !== NEVER && this.#isRead(row) && this.#value[row] !== 0 && this.#writer[this.#value[row]!] === NONE;
-    const rows = [...sortedRows(ret)].filter(isThinAir);
+      calls.hasReturned(row) &&
+      this.#isRead(row) &&
+      this.#valueOf(row) !== 0 &&
+      this.#writerOf(this.#valueOf(row)) === NONE;
+    const rows = [...sortedRows(calls.ret)].filter(isThinAir);
     const [first] = rows;
     if (first !== undefined)
-      return { ...this.#violation('thin-air-read', [this.#value[first]!], [first]), alike: { rows } };
+      return { ...this.#violation('thin-air-read', [this.#valueOf(first)], [first]), alike: { rows } };
     const cas = this.#old.findIndex((old, row) => old === value && this.#isKept(row));
-    return this.#violation('thin-air-read', [value, this.#value[cas]!], []);
+    return this.#violation('thin-air-read', [value, this.#valueOf(cas)], []);
   }
 
   #isKept(row: number): boolean {
-    return this.#calls.ret[row] !== NEVER || this.#needed[this.#value[row]!] === 1;
+    return this.#calls.hasReturned(row) || this.#needed[this.#valueOf(row)] === 1;
   }
 
   /** Links each value to the one that replaced it by `cas`. */
   #link(): FastOutcome | undefined {
     for (let row = 0; row < this.#calls.length; row++) {
-      const old = this.#old[row]!;
+      const old = this.#expectedBy(row);
       if (old === NONE || !this.#isKept(row)) continue;
-      const rival = this.#next[old]!;
+      const rival = this.#successorOf(old);
       if (rival !== NONE) {
-        return this.#violation('lost-update', [old, rival, this.#value[row]!], []);
+        return this.#violation('lost-update', [old, rival, this.#valueOf(row)], []);
       }
-      this.#next[old] = this.#value[row]!;
+      this.#next[old] = this.#valueOf(row);
     }
     return undefined;
   }
 
   #order(): FastOutcome {
-    const chains = new ChainBuilder(this.#numbers.count);
+    const chains = new ChainBuilder(this.#calls, this.#numbers.count);
     const firstValues = new Int32Array(this.#numbers.count);
     let linked = 0;
     let needed = 0;
     for (let value = 0; value < this.#numbers.count; value++) {
       if (this.#needed[value] === 0) continue;
       needed++;
-      const writer = this.#writer[value]!;
-      if (writer !== NONE && this.#old[writer] !== NONE) continue;
+      if (this.#predecessorOf(value) !== NONE) continue;
       firstValues[chains.begin()] = value;
-      for (let link = value; link !== NONE; link = this.#next[link]!) {
+      for (let link = value; link !== NONE; link = this.#successorOf(link)) {
         linked++;
         const broken = this.#addValue(chains, link);
         if (broken !== undefined) return this.#staleRead() ?? this.#broken(broken);
@@ -173,41 +216,38 @@ class RegisterCheck {
         this.#staleRead() ??
         this.#contradiction(
           'stale-read',
-          ordered.conflict.map((block) => [chains.firstRows[block]!, chains.lastRows[block]!] as const),
+          ordered.conflict.map((block) => chains.extremesOf(block)),
         )
       );
     return { kind: 'linearizable', order: this.#emit(ordered.order, firstValues) };
   }
 
-  #isRead(row: number): boolean {
-    return this.#calls.f[row] === READ;
-  }
-
   /** Reports the earliest stale read, since it is closest to the cause, and lists all stale reads as occurrences. */
   #staleRead(): FastOutcome | undefined {
-    const written = { value: this.#value, writer: this.#writer, isRead: (row: number) => this.#isRead(row) };
-    const stale = findReplacedReads(this.#calls, written);
+    const stale = findReplacedReads(this.#calls, {
+      valueCount: this.#numbers.count,
+      valueOf: (row) => this.#valueOf(row),
+      writerOf: (value) => this.#writerOf(value),
+      isRead: (row) => this.#isRead(row),
+    });
     if (stale === undefined) return undefined;
-    const { rows, newer, proof } = stale;
-    const [first] = rows;
-    return { ...this.#violation('stale-read', [this.#value[first!]!, newer], [first!, ...proof]), alike: { rows } };
+    const { rows, first, newer, proof } = stale;
+    return { ...this.#violation('stale-read', [this.#valueOf(first), newer], [first, ...proof]), alike: { rows } };
   }
 
   /** Adds the write of a value and its reads to the chain. Returns two rows that contradict the chain's order, if any. */
   #addValue(chains: ChainBuilder, value: number): readonly [number, number] | undefined {
-    const { call, ret } = this.#calls;
-    const writer = this.#writer[value]!;
-    let broken = writer === NONE ? chains.addInitial() : chains.add(writer, call[writer]!, ret[writer]!);
+    const writer = this.#writerOf(value);
+    let broken = writer === NONE ? chains.addInitial() : chains.add(writer);
     chains.endGroup();
-    for (let row = this.#reads[value]!; row !== NONE; row = this.#nextRead[row]!)
-      broken ??= chains.add(row, call[row]!, ret[row]!);
+    for (let row = this.#firstReadOf(value); row !== NONE; row = this.#readAfter(row)) broken ??= chains.add(row);
     chains.endGroup();
     return broken;
   }
 
   /** Reports two calls in a chain where the later one returned before the earlier one was invoked. */
   #broken(pair: readonly [number, number]): FastOutcome {
-    const isEarlierRead = this.#calls.f[pair[0]] === READ;
+    const isEarlierRead = this.#isRead(pair[0]);
     return this.#contradiction(isEarlierRead ? 'stale-read' : 'future-read', [pair]);
   }
 
@@ -215,10 +255,10 @@ class RegisterCheck {
     // Reuses the per-row values array, which is no longer needed, for the result.
     const order = this.#value;
     let count = 0;
-    for (let i = 0; i < blocks.length; i++)
-      for (let value = chainValues[blocks[i]!]!; value !== NONE; value = this.#next[value]!) {
-        if (this.#writer[value] !== NONE) order[count++] = this.#writer[value]!;
-        for (let row = this.#reads[value]!; row !== NONE; row = this.#nextRead[row]!) order[count++] = row;
+    for (const block of blocks)
+      for (let value = chainValues[block]!; value !== NONE; value = this.#successorOf(value)) {
+        if (this.#writerOf(value) !== NONE) order[count++] = this.#writerOf(value);
+        for (let row = this.#firstReadOf(value); row !== NONE; row = this.#readAfter(row)) order[count++] = row;
       }
     return order.subarray(0, count);
   }
@@ -228,9 +268,9 @@ class RegisterCheck {
    */
   #contradiction(anomaly: string, pairs: readonly (readonly [number, number])[]): FastOutcome {
     const rows = pairs.flat().filter((row) => row !== NONE);
-    const reads = rows.filter((row) => this.#calls.f[row] === READ);
+    const reads = rows.filter((row) => this.#isRead(row));
     // NONE stands for the initial value, which no call wrote.
-    const valueOf = (row: number): number => (row === NONE ? 0 : this.#value[row]!);
+    const valueOf = (row: number): number => (row === NONE ? 0 : this.#valueOf(row));
     const values = pairs.flatMap(([a, b]) => this.#between(valueOf(a), valueOf(b)));
     return this.#violation(reads.length === 0 ? 'non-linearizable' : anomaly, values, reads);
   }
@@ -245,10 +285,10 @@ class RegisterCheck {
 
   /** Adds the read or `cas` that proves that a write of unknown outcome took effect. */
   #addWitness(value: number, values: Set<number>, reads: Set<number>): void {
-    const writer = this.#writer[value]!;
-    if (writer === NONE || this.#calls.ret[writer] !== NEVER) return;
-    if (this.#reads[value] !== NONE) reads.add(this.#reads[value]!);
-    else values.add(this.#next[value]!);
+    const writer = this.#writerOf(value);
+    if (writer === NONE || this.#calls.hasReturned(writer)) return;
+    if (this.#firstReadOf(value) !== NONE) reads.add(this.#firstReadOf(value));
+    else values.add(this.#successorOf(value));
   }
 
   /** Two values of a chain and those between them. */
@@ -258,7 +298,7 @@ class RegisterCheck {
 
   #path(from: number, to: number): readonly number[] | undefined {
     const path: number[] = [];
-    for (let value = from; value !== NONE; value = this.#next[value]!) {
+    for (let value = from; value !== NONE; value = this.#successorOf(value)) {
       path.push(value);
       if (value === to) return path;
     }
@@ -269,13 +309,12 @@ class RegisterCheck {
   #cycle(): FastOutcome {
     const inChain = new Uint8Array(this.#numbers.count);
     for (let value = 0; value < inChain.length; value++) {
-      const writer = this.#writer[value]!;
-      if (this.#needed[value] === 0 || (writer !== NONE && this.#old[writer] !== NONE)) continue;
-      for (let link = value; link !== NONE; link = this.#next[link]!) inChain[link] = 1;
+      if (this.#needed[value] === 0 || this.#predecessorOf(value) !== NONE) continue;
+      for (let link = value; link !== NONE; link = this.#successorOf(link)) inChain[link] = 1;
     }
     const start = inChain.findIndex((isIn, value) => isIn === 0 && this.#needed[value] === 1);
     const values = [start];
-    for (let value = this.#next[start]!; value !== start; value = this.#next[value]!) values.push(value);
+    for (let value = this.#successorOf(start); value !== start; value = this.#successorOf(value)) values.push(value);
     return this.#violation('thin-air-read', values, []);
   }
 

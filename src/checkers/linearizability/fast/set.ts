@@ -1,6 +1,6 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import { IntHeap } from '../../core/int-heap.ts';
-import { type CallTable, LocalNumbers, NEVER, NONE, sweepEvents, type ValueNumbers } from '../call-table.ts';
+import { type CallTable, LocalNumbers, NONE, sweepEvents, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 import { checkGrowOnlySet } from './grow-only-set.ts';
 
@@ -31,17 +31,24 @@ class Item {
  * Otherwise, items may be added and removed repeatedly. The check sweeps through time and applies each change as late
  * as possible: when its call returns, or when a call that saw the change returns. Among pending calls, the first to
  * return takes effect first.
+ *
+ *     client 0   |────────────────────── add x ──────────────────────|
+ *     client 1      |─ contains x: true ─|  |─ contains x: false ─|
+ *
+ * When the first `contains` returns, the pending `add` has to take effect. The second one then needs a pending `remove`,
+ * and there is none, so it is stale. The method is our own.
  */
 export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
-  if (calls.f.some((f, row) => f === FULL_READ && calls.ret[row] !== NEVER)) return checkGrowOnlySet(calls, values);
+  if (calls.f.some((f, row) => f === FULL_READ && calls.hasReturned(row))) return checkGrowOnlySet(calls, values);
   const kinds = kindsOf(calls, values);
   if ('kind' in kinds) return kinds;
+  const kindOf = (row: number): number => kinds[row]!;
   const numbers = new LocalNumbers(calls.length, values.count);
   const items: Item[] = [];
   const order: number[] = [];
   const isDone = new Uint8Array(calls.length);
   const itemOf = (row: number): Item => {
-    const number = numbers.of(calls.argument[row]!);
+    const number = numbers.of(calls.argumentOf(row));
     return (items[number] ??= new Item());
   };
   const done = (row: number): void => {
@@ -61,21 +68,21 @@ export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
   const found = sweepEvents<FastOutcome>(
     calls,
     (row) => {
-      const kind = kinds[row]!;
+      const kind = kindOf(row);
       if (kind === NO_EFFECT) return undefined;
       const item = itemOf(row);
-      if (kind === PUTS_IN || kind === TAKES_OUT) item.changes[kind].push(row, calls.ret[row]!);
+      if (kind === PUTS_IN || kind === TAKES_OUT) item.changes[kind].push(row, calls.endOf(row));
       else if ((kind === SAW_IN) === (item.isIn === 1)) done(row);
       else item.waiting.push(row);
       return undefined;
     },
     (row) => {
-      const kind = kinds[row]!;
+      const kind = kindOf(row);
       if (isDone[row] === 1 || kind === NO_EFFECT) return undefined;
       const item = itemOf(row);
       const isBlocked = (kind === PUTS_IN && item.isIn === 1) || (kind === TAKES_OUT && item.isIn === 0);
       if ((!isBlocked || change(item)) && change(item)) return undefined;
-      return violation(kind >= SAW_OUT ? 'stale-read' : 'lost-update', [calls.argument[row]!], rowsOn(calls, row));
+      return violation(kind >= SAW_OUT ? 'stale-read' : 'lost-update', [calls.argumentOf(row)], rowsOn(calls, row));
     },
   );
   return found ?? { kind: 'linearizable', order };
@@ -84,37 +91,38 @@ export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
 function rowsOn(calls: CallTable, row: number): readonly number[] {
   const rows: number[] = [];
   for (let other = 0; other < calls.length; other++)
-    if (calls.argument[other] === calls.argument[row]) rows.push(other);
+    if (calls.argumentOf(other) === calls.argumentOf(row)) rows.push(other);
   return rows;
 }
 
 function kindsOf(calls: CallTable, values: ValueNumbers): Uint8Array | FastOutcome {
-  const { f, argument, result, ret, length } = calls;
+  const { length } = calls;
   const kinds = new Uint8Array(length);
   const yes = values.idOf(true);
   const no = values.idOf(false);
   const numbers = new LocalNumbers(length, values.count);
   const adders = new Int32Array(length).fill(NONE);
+  const isSilent = (row: number): boolean =>
+    calls.hasReturned(row) && calls.resultOf(row) !== yes && calls.resultOf(row) !== no;
   for (let row = 0; row < length; row++) {
-    if (ret[row] === NEVER && (f[row] === FULL_READ || f[row] === CONTAINS || result[row] === no))
-      kinds[row] = NO_EFFECT;
-    else if (f[row] === CONTAINS) {
-      kinds[row] = result[row] === yes ? SAW_IN : SAW_OUT;
-      if (result[row] !== yes && result[row] !== no) return inapplicable('contains did not return a boolean');
-    } else if (result[row] === no) kinds[row] = f[row] === ADD ? SAW_IN : SAW_OUT;
-    else kinds[row] = f[row] === ADD ? PUTS_IN : TAKES_OUT;
-    if (f[row] === REMOVE && ret[row] !== NEVER && result[row] !== yes && result[row] !== no)
-      return inapplicable('remove does not report whether it removed an item');
-    if (f[row] !== ADD) continue;
+    const f = calls.operationOf(row);
+    const result = calls.resultOf(row);
+    if (!calls.hasReturned(row) && (f === FULL_READ || f === CONTAINS || result === no)) kinds[row] = NO_EFFECT;
+    else if (f === CONTAINS) {
+      kinds[row] = result === yes ? SAW_IN : SAW_OUT;
+      if (result !== yes && result !== no) return inapplicable('contains did not return a boolean');
+    } else if (result === no) kinds[row] = f === ADD ? SAW_IN : SAW_OUT;
+    else kinds[row] = f === ADD ? PUTS_IN : TAKES_OUT;
+    if (f === REMOVE && isSilent(row)) return inapplicable('remove does not report whether it removed an item');
+    if (f !== ADD) continue;
     // An `add` that doesn't report whether it changed the set is assumed to have inserted its item. That is only safe
     // if no other call adds the same item.
-    const item = numbers.of(argument[row]!);
+    const item = numbers.of(calls.argumentOf(row));
     const other = adders[item]!;
     adders[item] = row;
-    const isSilent = (add: number): boolean => ret[add] !== NEVER && result[add] !== yes && result[add] !== no;
     if (other !== NONE && (isSilent(row) || isSilent(other)))
       return inapplicable(
-        `${canonicalText(values.valueOf(argument[row]!))} is added twice, and add does not report whether it changed the set`,
+        `${canonicalText(values.valueOf(calls.argumentOf(row)))} is added twice, and add does not report whether it changed the set`,
       );
   }
   return kinds;

@@ -1,17 +1,9 @@
-import { partitionPoint } from '../../../support/binary-search.ts';
+import { firstAtLeast } from '../../../support/binary-search.ts';
 import { powerOfTwoFrom } from '../../core/capacity.ts';
-import {
-  type CallTable,
-  NEVER,
-  NONE,
-  pointInGap,
-  pointOf,
-  PointOrder,
-  sortedRows,
-  type ValueNumbers,
-} from '../call-table.ts';
+import { type CallTable, NEVER, pointInGap, pointOf, PointOrder, type ValueNumbers } from '../call-table.ts';
+import { sortedRows } from '../sorted-rows.ts';
 import { BitTree } from './bit-tree.ts';
-import { barriersOf, itemIntervals, type ItemIntervals } from './collection-items.ts';
+import { type Barriers, barriersOf, type ItemIntervals, itemIntervals } from './collection-items.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 
 const POP = 0;
@@ -23,12 +15,17 @@ const PUSH = 2;
  * stack may be empty split the history into independent parts. Each part must have a bottom item that is pushed first
  * and popped last. That item is removed ("peeled"), and the rest is checked in the same way (Lee and Mathur, "Efficient
  * decrease-and-conquer linearizability monitoring", 2025).
+ *
+ *     client 0   |───── push a ─────|   |─ pop a ─|
+ *     client 1      |─ push b ─|                      |─ pop b ─|
+ *
+ * Item b can be pushed first and popped last, so it is peeled, and then a. Had push b begun after push a returned,
+ * neither item could be at the bottom: a would be pushed first, but b popped last.
  */
 export function checkStack(calls: CallTable, values: ValueNumbers): FastOutcome {
   const items = itemIntervals(calls, values);
   if ('kind' in items) return items;
-  if (items.openTakes.length > 0 && items.takeRows.includes(NONE))
-    return inapplicable('a pop of unknown outcome may have taken some of the remaining items');
+  if (items.mayLackTakes) return inapplicable('a pop of unknown outcome may have taken some of the remaining items');
   const barriers = barriersOf(items, calls);
   if ('kind' in barriers) return barriers;
   const peeler = new StackPeeler(items);
@@ -36,18 +33,17 @@ export function checkStack(calls: CallTable, values: ValueNumbers): FastOutcome 
   if (stuck.length > 0)
     return violation(
       'out-of-order',
-      stuck.map((item) => items.values[item]!),
+      stuck.map((item) => items.valueIdOf(item)),
       [],
     );
-  return { kind: 'linearizable', order: orderOf(items, calls, peeler, barriers.gaps) };
+  return { kind: 'linearizable', order: orderOf(items, calls, peeler, barriers) };
 }
 
 /**
  * Builds the linearization from the peeling order. Within a part, an item that was peeled earlier is pushed earlier and
  * popped later.
  */
-function orderOf(items: ItemIntervals, calls: CallTable, peeler: StackPeeler, gaps: Int32Array): Int32Array {
-  const peeled = peeler.peeled;
+function orderOf(items: ItemIntervals, calls: CallTable, peeler: StackPeeler, barriers: Barriers): Int32Array {
   const rows: number[] = [];
   const borders: number[] = [];
   const points: number[] = [];
@@ -56,13 +52,11 @@ function orderOf(items: ItemIntervals, calls: CallTable, peeler: StackPeeler, ga
     borders.push(3 * border + kind);
     points.push(point);
   };
-  for (const item of peeled)
-    add(items.insertRows[item]!, peeler.partStart[item]!, PUSH, pointOf(items.insertCalls[item]!));
-  for (const i of sortedRows(gaps)) add(items.empties[i]!, peeler.borderOf(gaps[i]!), EMPTY, pointInGap(gaps[i]!));
-  for (let i = peeled.length - 1; i >= 0; i--) {
-    const item = peeled[i]!;
-    if (items.takeRows[item] !== NONE)
-      add(items.takeRows[item]!, peeler.partEnd[item]!, POP, pointOf(items.takeCalls[item]!));
+  for (const item of peeler.peeled)
+    add(items.insertRowOf(item), peeler.partStartOf(item), PUSH, pointOf(items.insertStartOf(item)));
+  for (const { row, gap } of barriers.takes) add(row, peeler.borderOf(gap), EMPTY, pointInGap(gap));
+  for (const item of peeler.peeled.toReversed()) {
+    if (items.isTaken(item)) add(items.takeRowOf(item), peeler.partEndOf(item), POP, pointOf(items.takeStartOf(item)));
   }
   const order = new PointOrder(calls.length);
   let latest = 0;
@@ -71,9 +65,9 @@ function orderOf(items: ItemIntervals, calls: CallTable, peeler: StackPeeler, ga
     order.place(rows[place]!, latest);
   }
   for (const item of peeler.passing) {
-    const point = pointOf(Math.max(items.insertCalls[item]!, items.takeCalls[item]!));
-    order.place(items.insertRows[item]!, point);
-    order.place(items.takeRows[item]!, point);
+    const point = pointOf(items.earliestTakeOf(item));
+    order.place(items.insertRowOf(item), point);
+    order.place(items.takeRowOf(item), point);
   }
   return order.finish();
 }
@@ -98,16 +92,16 @@ class StackPeeler {
   /** Items that can be pushed and popped at one instant, so they constrain nothing. */
   readonly passing: number[] = [];
   /** For each item, the borders of the part that it was peeled from. */
-  readonly partStart: Int32Array;
-  readonly partEnd: Int32Array;
+  readonly #partStarts: Int32Array;
+  readonly #partEnds: Int32Array;
   /** Items that are present for some time. */
   readonly #present: number[] = [];
   /** The time and the item of each presence-interval endpoint, in time order. */
   readonly #times: Int32Array;
-  readonly #itemAt: Int32Array;
+  readonly #items: Int32Array;
   /** For each item, the indices of the two endpoints of its presence interval. */
-  readonly #startOf: Int32Array;
-  readonly #endOf: Int32Array;
+  readonly #firstEndpoints: Int32Array;
+  readonly #lastEndpoints: Int32Array;
   /**
    * Flags for each item: FITS_LEFT if it can be pushed first in its part, and FITS_RIGHT if it can be popped last.
    * Parts only shrink, so a flag never has to be cleared.
@@ -121,22 +115,22 @@ class StackPeeler {
   readonly #ends: BitTree;
 
   constructor(items: ItemIntervals) {
-    const { count, insertReturns, takeCalls } = items;
+    const { count } = items;
     for (let item = 0; item < count; item++)
-      (insertReturns[item]! < takeCalls[item]! ? this.#present : this.passing).push(item);
+      (items.insertEndOf(item) < items.takeStartOf(item) ? this.#present : this.passing).push(item);
     const present = this.#present;
     const times = Int32Array.from([
-      ...present.map((item) => insertReturns[item]!),
-      ...present.map((item) => takeCalls[item]!),
+      ...present.map((item) => items.insertEndOf(item)),
+      ...present.map((item) => items.takeStartOf(item)),
     ]);
     const byTime = sortedRows(times);
     const ends = times.length;
-    this.partStart = new Int32Array(count);
-    this.partEnd = new Int32Array(count);
+    this.#partStarts = new Int32Array(count);
+    this.#partEnds = new Int32Array(count);
     this.#times = byTime.map((end) => times[end]!);
-    this.#itemAt = byTime.map((end) => present[end % present.length]!);
-    this.#startOf = new Int32Array(count);
-    this.#endOf = new Int32Array(count);
+    this.#items = byTime.map((end) => present[end % present.length]!);
+    this.#firstEndpoints = new Int32Array(count);
+    this.#lastEndpoints = new Int32Array(count);
     this.#fits = new Uint8Array(count);
     this.#borders = new BitTree(ends + 1);
     this.#ends = new BitTree(ends + 1);
@@ -145,15 +139,15 @@ class StackPeeler {
     const counts = new Int32Array(ends);
     this.#borders.add(0);
     for (let end = 0, covering = 0; end < ends; end++) {
-      const item = this.#itemAt[end]!;
-      const isStart = byTime[end]! < present.length;
+      const item = this.#itemAt(end);
+      const isStart = this.#timeAt(end) === items.insertEndOf(item);
       covering += isStart ? 1 : -1;
       counts[end] = covering === 0 ? NEVER >>> 1 : covering;
       if (covering === 0) this.#borders.add(end + 1);
       this.#ends.add(end);
-      (isStart ? this.#startOf : this.#endOf)[item] = end;
-      if (isStart) pushes[end] = items.insertCalls[item]!;
-      else pops[end] = -items.takeReturns[item]!;
+      (isStart ? this.#firstEndpoints : this.#lastEndpoints)[item] = end;
+      if (isStart) pushes[end] = items.insertStartOf(item);
+      else pops[end] = -items.takeEndOf(item);
     }
     this.#coverage = new CoverageTree(counts);
     this.#pushes = new MinimumTree(pushes);
@@ -166,25 +160,49 @@ class StackPeeler {
     for (let item = this.#ready.pop(); item !== undefined; item = this.#ready.pop()) this.#peelItem(item);
     const stuck = this.#present.find((item) => this.#fits[item] !== FITS);
     if (stuck === undefined) return [];
-    const start = this.#borders.previous(this.#startOf[stuck]!);
-    const end = this.#borders.next(this.#endOf[stuck]! + 1);
+    const start = this.#borders.previous(this.#startOf(stuck));
+    const end = this.#borders.next(this.#endOf(stuck) + 1);
     return this.#present.filter(
-      (item) => this.#fits[item] !== FITS && this.#startOf[item]! >= start && this.#endOf[item]! < end,
+      (item) => this.#fits[item] !== FITS && this.#startOf(item) >= start && this.#endOf(item) < end,
     );
   }
 
   /** The border that lies in a gap between events. */
   borderOf(gap: number): number {
-    return partitionPoint(0, this.#times.length, (index) => this.#times[index]! <= gap);
+    return firstAtLeast(this.#times, 0, this.#times.length, gap + 1);
+  }
+
+  partStartOf(item: number): number {
+    return this.#partStarts[item]!;
+  }
+
+  partEndOf(item: number): number {
+    return this.#partEnds[item]!;
+  }
+
+  #startOf(item: number): number {
+    return this.#firstEndpoints[item]!;
+  }
+
+  #endOf(item: number): number {
+    return this.#lastEndpoints[item]!;
+  }
+
+  #timeAt(endpoint: number): number {
+    return this.#times[endpoint]!;
+  }
+
+  #itemAt(endpoint: number): number {
+    return this.#items[endpoint]!;
   }
 
   #peelItem(item: number): void {
-    const start = this.#startOf[item]!;
-    const end = this.#endOf[item]!;
+    const start = this.#startOf(item);
+    const end = this.#endOf(item);
     const partStart = this.#borders.previous(start);
     const partEnd = this.#borders.next(end + 1);
-    this.partStart[item] = partStart;
-    this.partEnd[item] = partEnd;
+    this.#partStarts[item] = partStart;
+    this.#partEnds[item] = partEnd;
     this.peeled.push(item);
     this.#ends.remove(start);
     this.#ends.remove(end);
@@ -199,8 +217,8 @@ class StackPeeler {
       const first = this.#ends.next(start);
       if (first < 0 || first >= end) continue;
       const last = this.#ends.previous(end - 1);
-      const firstReturn = this.#times[first]!;
-      const lastCall = this.#times[last]!;
+      const firstReturn = this.#timeAt(first);
+      const lastCall = this.#timeAt(last);
       this.#mark(this.#pushes, start, end, firstReturn, FITS_LEFT);
       this.#mark(this.#pops, start, end, -lastCall, FITS_RIGHT);
     }
@@ -208,7 +226,7 @@ class StackPeeler {
 
   #mark(tree: MinimumTree, start: number, end: number, limit: number, side: number): void {
     for (let at = tree.takeAtMost(start, end, limit); at >= 0; at = tree.takeAtMost(start, end, limit)) {
-      const item = this.#itemAt[at]!;
+      const item = this.#itemAt(at);
       this.#fits[item]! |= side;
       if (this.#fits[item] === FITS) this.#ready.push(item);
     }
@@ -238,8 +256,8 @@ export class MinimumTree {
   takeAtMost(from: number, to: number, limit: number): number {
     let best = -1;
     const consider = (node: number): void => {
-      const position = this.#smallest[node]!;
-      if (best < 0 || this.#keys[position]! < this.#keys[best]!) best = position;
+      const position = this.#smallestBelow(node);
+      if (best < 0 || this.#keyAt(position) < this.#keyAt(best)) best = position;
     };
     let low = from + this.#size;
     let high = to + this.#size;
@@ -247,16 +265,24 @@ export class MinimumTree {
       if ((low & 1) === 1) consider(low++);
       if ((high & 1) === 1) consider(--high);
     }
-    if (best < 0 || this.#keys[best]! > limit) return -1;
+    if (best < 0 || this.#keyAt(best) > limit) return -1;
     this.#keys[best] = NEVER;
     for (let node = (best + this.#size) >>> 1; node > 0; node >>>= 1) this.#update(node);
     return best;
   }
 
+  #smallestBelow(node: number): number {
+    return this.#smallest[node]!;
+  }
+
+  #keyAt(position: number): number {
+    return this.#keys[position]!;
+  }
+
   #update(node: number): void {
-    const left = this.#smallest[2 * node]!;
-    const right = this.#smallest[2 * node + 1]!;
-    this.#smallest[node] = this.#keys[left]! <= this.#keys[right]! ? left : right;
+    const left = this.#smallestBelow(2 * node);
+    const right = this.#smallestBelow(2 * node + 1);
+    this.#smallest[node] = this.#keyAt(left) <= this.#keyAt(right) ? left : right;
   }
 }
 
@@ -272,8 +298,7 @@ export class CoverageTree {
     this.#min = new Int32Array(2 * this.#size).fill(NEVER >>> 1);
     this.#added = new Int32Array(2 * this.#size);
     this.#min.set(counts, this.#size);
-    for (let node = this.#size - 1; node > 0; node--)
-      this.#min[node] = Math.min(this.#min[2 * node]!, this.#min[2 * node + 1]!);
+    for (let node = this.#size - 1; node > 0; node--) this.#update(node);
   }
 
   /**
@@ -301,19 +326,27 @@ export class CoverageTree {
   }
 
   #report(node: number, low: number, high: number, added: number, onFree: (cell: number) => void): void {
-    if (this.#min[node]! + added > 0) return;
+    if (this.#minBelow(node) + added > 0) return;
     if (node >= this.#size) {
       this.#min[node] = NEVER >>> 1;
       return onFree(low);
     }
     const middle = (low + high) >>> 1;
-    const below = added + this.#added[node]!;
+    const below = added + this.#addedAt(node);
     this.#report(2 * node, low, middle, below, onFree);
     this.#report(2 * node + 1, middle, high, below, onFree);
     this.#update(node);
   }
 
+  #addedAt(node: number): number {
+    return this.#added[node]!;
+  }
+
+  #minBelow(node: number): number {
+    return this.#min[node]!;
+  }
+
   #update(node: number): void {
-    this.#min[node] = Math.min(this.#min[2 * node]!, this.#min[2 * node + 1]!) + this.#added[node]!;
+    this.#min[node] = Math.min(this.#minBelow(2 * node), this.#minBelow(2 * node + 1)) + this.#addedAt(node);
   }
 }

@@ -1,4 +1,4 @@
-import { type CallTable, NEVER } from '../call-table.ts';
+import type { CallTable } from '../call-table.ts';
 import { type FastOutcome, violation } from './fast-checker.ts';
 
 /** Decides a source of identifiers in O(n): any order is a linearization if no identifier was returned twice. */
@@ -6,8 +6,8 @@ export function checkUniqueIds(calls: CallTable): FastOutcome {
   const seen = new Map<number, number>();
   const order: number[] = [];
   for (let row = 0; row < calls.length; row++) {
-    const id = calls.result[row]!;
-    if (calls.ret[row] === NEVER) continue;
+    const id = calls.resultOf(row);
+    if (!calls.hasReturned(row)) continue;
     const other = seen.get(id);
     if (other !== undefined) return violation('duplicate-id', [id], [other, row]);
     seen.set(id, row);

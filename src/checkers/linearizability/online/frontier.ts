@@ -33,6 +33,12 @@ export type CallClass = readonly TrackedCall[];
  *
  * - A read takes effect as soon as the state allows it.
  * - An overwriting call makes other pending overwrites optional, since they may have taken effect just before it.
+ *
+ *     client 0   |──────────── write 1 ────────────|
+ *     client 1      |─ write 2 ─|                      |─ read 2 ─|
+ *
+ * When write 2 returns, the state is 2, and write 1 becomes optional. When write 1 returns, the state is 1 or 2,
+ * depending on which took effect last. The read then leaves only 2.
  */
 export class Frontier {
   /** Calls that were invoked but haven't returned. Crashed calls are tracked separately, by the caller. */
@@ -52,15 +58,20 @@ export class Frontier {
     return this.#configurations.length === 0;
   }
 
+  /** One of the configurations, which must exist. */
+  get #any(): Configuration {
+    return this.#configurations[0]!;
+  }
+
   /** One of the possible states. */
   get state(): unknown {
-    return this.#configurations[0]!.state.state;
+    return this.#any.state.state;
   }
 
   /** Whether there is only one configuration, in which each pending call either has taken effect or is due. */
   get isDetermined(): boolean {
     if (this.#configurations.length !== 1) return false;
-    const { due, spent } = this.#configurations[0]!;
+    const { due, spent } = this.#any;
     return this.pending.every((call) => !call.mayUpdate || due.includes(call) || spent.includes(call));
   }
 
@@ -106,8 +117,8 @@ export class Frontier {
   /** Removes and returns the crashed calls that are spent in all configurations. */
   takeSpentCrashed(): Calls {
     const all = this.#configurations;
-    if (all[0]!.spent.length === 0) return NO_CALLS;
-    const taken = all[0]!.spent.filter((call) => !call.known && all.every(({ spent }) => spent.includes(call)));
+    if (this.#any.spent.length === 0) return NO_CALLS;
+    const taken = this.#any.spent.filter((call) => !call.known && all.every(({ spent }) => spent.includes(call)));
     if (taken.length > 0)
       this.#configurations = all.map((one) => ({ ...one, spent: one.spent.filter((call) => !taken.includes(call)) }));
     return taken;

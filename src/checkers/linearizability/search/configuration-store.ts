@@ -1,6 +1,7 @@
-import type { CrashedCounts, Cursor } from './configuration.ts';
+import { type CrashedCounts, type Cursor, hasBit } from './configuration.ts';
+import type { Limit } from './problem.ts';
 import { bytesHeld, finishHash, mixHash } from './tables.ts';
-import type { Limit, ReturnOrder } from './timeline.ts';
+import type { ReturnOrder } from './timeline.ts';
 
 // Each arena entry consists of the fields below, a bit set of linearized calls and, for some specs, a bit set of
 // overwritten calls.
@@ -26,6 +27,14 @@ const WORK_OF_CACHE_MISSES = 24;
 /**
  * The set of visited configurations (Lowe 2017), each with its parent, and the queue of those that still have to be
  * expanded. A hash table with open addressing over one array of integers.
+ *
+ *     client 0   |─ write 2 ─ (crashed)
+ *     client 1     |──────── write 2 ────────|
+ *     client 2        |─ read 2 ─|
+ *
+ * Either write can explain the read. After both returns, the two configurations have the same rank, state and
+ * linearized calls, so they are siblings in one slot of the table. The one that has not spent the crashed write
+ * subsumes the other.
  */
 export class ConfigurationStore {
   /** The length of the queue. */
@@ -103,29 +112,26 @@ export class ConfigurationStore {
   }
 
   isLinearized(entry: number, slot: number): boolean {
-    return ((this.#arena[entry * this.#stride + FIELDS + (slot >>> 5)]! >>> (slot & 31)) & 1) === 1;
+    return hasBit(this.#arena, entry * this.#stride + FIELDS, slot);
   }
 
   isOverwritten(entry: number, slot: number): boolean {
-    if (!this.#hasOverwriting) return false;
-    const word = this.#arena[entry * this.#stride + FIELDS + this.#words + (slot >>> 5)]!;
-    return ((word >>> (slot & 31)) & 1) === 1;
+    return this.#hasOverwriting && hasBit(this.#arena, entry * this.#stride + FIELDS + this.#words, slot);
   }
 
   hasSameLinearized(a: number, b: number): boolean {
     for (let word = 0; word < this.#words; word++)
-      if (this.#arena[a * this.#stride + FIELDS + word] !== this.#arena[b * this.#stride + FIELDS + word]) return false;
+      if (this.#linearizedWord(a, word) !== this.#linearizedWord(b, word)) return false;
     return true;
   }
 
   load(entry: number, cursor: Cursor): void {
-    const base = entry * this.#stride;
-    cursor.rank = this.#arena[base + RANK]!;
-    cursor.state = this.#arena[base + STATE]!;
-    cursor.crashed = this.#arena[base + CRASHED]!;
+    cursor.rank = this.rankOf(entry);
+    cursor.state = this.stateOf(entry);
+    cursor.crashed = this.crashedOf(entry);
     for (let word = 0; word < this.#words; word++) {
-      cursor.linearized[word] = this.#arena[base + FIELDS + word]!;
-      if (this.#hasOverwriting) cursor.overwritten[word] = this.#arena[base + FIELDS + this.#words + word]!;
+      cursor.linearized[word] = this.#linearizedWord(entry, word);
+      if (this.#hasOverwriting) cursor.overwritten[word] = this.#overwrittenWord(entry, word);
     }
   }
 
@@ -160,7 +166,7 @@ export class ConfigurationStore {
   /** Takes the newest entry of the highest priority from the queue; -1 when the queue is empty. */
   takeLast(): number {
     while (this.waiting > 0) {
-      for (; this.#heads[this.#highest] === NOTHING; this.work++) this.#highest--;
+      for (; this.#newestAt(this.#highest) === NOTHING; this.work++) this.#highest--;
       const entry = this.#take(this.#highest);
       if (!this.isIncluded(entry)) return entry;
     }
@@ -173,7 +179,7 @@ export class ConfigurationStore {
    */
   takeFirst(): number {
     while (this.waiting > 0) {
-      for (; this.#heads[this.#lowest] === NOTHING; this.work++) this.#lowest++;
+      for (; this.#newestAt(this.#lowest) === NOTHING; this.work++) this.#lowest++;
       if (this.#count > this.#compactAt) this.#compact();
       const entry = this.#take(this.#lowest);
       if (!this.isIncluded(entry)) return entry;
@@ -181,18 +187,38 @@ export class ConfigurationStore {
     return NOTHING;
   }
 
+  #newestAt(priority: number): number {
+    return this.#heads[priority]!;
+  }
+
+  #nextOf(entry: number): number {
+    return this.#arena[entry * this.#stride + NEXT]!;
+  }
+
+  #siblingOf(entry: number): number {
+    return this.#arena[entry * this.#stride + SIBLING]!;
+  }
+
+  #linearizedWord(entry: number, word: number): number {
+    return this.#arena[entry * this.#stride + FIELDS + word]!;
+  }
+
+  #overwrittenWord(entry: number, word: number): number {
+    return this.#arena[entry * this.#stride + FIELDS + this.#words + word]!;
+  }
+
   #take(priority: number): number {
-    const entry = this.#heads[priority]!;
-    this.#heads[priority] = this.#arena[entry * this.#stride + NEXT]!;
+    const entry = this.#newestAt(priority);
+    this.#heads[priority] = this.#nextOf(entry);
     this.waiting--;
     return entry;
   }
 
   #wait(entry: number): void {
-    const unspent =
-      this.#penalty === 0 ? 0 : this.#crashed!.totalWeight - this.#crashed!.weightOf(this.crashedOf(entry));
+    const sets = this.#penalty === 0 ? undefined : this.#crashed;
+    const unspent = sets === undefined ? 0 : sets.totalWeight - sets.weightOf(this.crashedOf(entry));
     const priority = this.rankOf(entry) + this.#penalty * unspent;
-    this.#arena[entry * this.#stride + NEXT] = this.#heads[priority]!;
+    this.#arena[entry * this.#stride + NEXT] = this.#newestAt(priority);
     this.#heads[priority] = entry;
     this.waiting++;
     if (priority > this.#highest) this.#highest = priority;
@@ -213,23 +239,23 @@ export class ConfigurationStore {
    * new configuration. Otherwise drops the entries that the new configuration subsumes.
    */
   #makeRoom(head: number, slot: number, cursor: Cursor): boolean {
-    for (let entry = head; entry !== NOTHING; entry = this.#arena[entry * this.#stride + SIBLING]!) {
+    for (let entry = head; entry !== NOTHING; entry = this.#siblingOf(entry)) {
       this.work += 2;
       if (this.#comparesOverwritten(entry, cursor, 1) && this.#usedAtMost(this.crashedOf(entry), cursor.crashed))
         return false;
     }
-    const rival = this.#limit === undefined ? NOTHING : this.#rivalOf(head, cursor, this.#limit);
-    if (rival !== NOTHING) {
-      const sets = this.#crashed!;
+    const sets = this.#crashed;
+    const rival = sets && this.#limit ? this.#rivalOf(head, cursor, sets, this.#limit) : NOTHING;
+    if (sets !== undefined && rival !== NOTHING) {
       const other = this.crashedOf(rival);
-      if (this.#limit!.kind === 'relaxed') cursor.crashed = sets.common(cursor.crashed, other);
+      if (this.#limit?.kind === 'relaxed') cursor.crashed = sets.common(cursor.crashed, other);
       else if (sets.weightOf(cursor.crashed) >= sets.weightOf(other)) return false;
     }
     const { crashed } = cursor;
     let kept = NOTHING;
     for (let entry = head; entry !== NOTHING;) {
       const base = entry * this.#stride;
-      const sibling = this.#arena[base + SIBLING]!;
+      const sibling = this.#siblingOf(entry);
       if (
         entry === rival ||
         (this.#usedAtMost(crashed, this.crashedOf(entry)) && this.#comparesOverwritten(entry, cursor, -1))
@@ -250,16 +276,15 @@ export class ConfigurationStore {
    * picks the most similar entry, to merge with it. A restricted search picks the entry whose used crashed calls weigh
    * the most, as a candidate for dropping.
    */
-  #rivalOf(head: number, cursor: Cursor, { width, kind }: Limit): number {
+  #rivalOf(head: number, cursor: Cursor, sets: CrashedCounts, { width, kind }: Limit): number {
     let rival = NOTHING;
     let best = -Infinity;
     let count = 0;
-    for (let entry = head; entry !== NOTHING; entry = this.#arena[entry * this.#stride + SIBLING]!) {
+    for (let entry = head; entry !== NOTHING; entry = this.#siblingOf(entry)) {
       if (!this.#comparesOverwritten(entry, cursor, 1) || !this.#comparesOverwritten(entry, cursor, -1)) continue;
       const spent = this.crashedOf(entry);
       if (this.#usedAtMost(cursor.crashed, spent)) return NOTHING;
-      const score =
-        kind === 'relaxed' ? -this.#crashed!.distance(cursor.crashed, spent) : this.#crashed!.weightOf(spent);
+      const score = kind === 'relaxed' ? -sets.distance(cursor.crashed, spent) : sets.weightOf(spent);
       if (score > best) [rival, best] = [entry, score];
       count++;
     }
@@ -273,9 +298,8 @@ export class ConfigurationStore {
   /** Whether the overwritten calls of an entry are a superset of the cursor's (`side` 1), or a subset (-1). */
   #comparesOverwritten(entry: number, cursor: Cursor, side: 1 | -1): boolean {
     if (!this.#hasOverwriting) return true;
-    const base = entry * this.#stride + FIELDS + this.#words;
     for (let word = 0; word < this.#words; word++) {
-      const here = this.#arena[base + word]!;
+      const here = this.#overwrittenWord(entry, word);
       const there = cursor.overwritten[word]!;
       if ((side === 1 ? there & ~here : here & ~there) !== 0) return false;
     }
@@ -314,9 +338,8 @@ export class ConfigurationStore {
       if (head === NOTHING) continue;
       const entry = moved === undefined ? head : moved[head]!;
       if (entry === NOTHING || this.rankOf(entry) < rank) continue;
-      const base = entry * this.#stride;
-      let hash = mixHash(this.#arena[base + RANK]!, this.#arena[base + STATE]!);
-      for (let word = 0; word < this.#words; word++) hash = mixHash(hash, this.#arena[base + FIELDS + word]!);
+      let hash = mixHash(this.rankOf(entry), this.stateOf(entry));
+      for (let word = 0; word < this.#words; word++) hash = mixHash(hash, this.#linearizedWord(entry, word));
       let slot = finishHash(hash) & (size - 1);
       while (this.#slots[slot] !== NOTHING) slot = (slot + 1) & (size - 1);
       this.#slots[slot] = entry;
@@ -334,25 +357,22 @@ export class ConfigurationStore {
     const isAncestor = new Uint8Array(this.#count);
     this.#forEachWaiting((entry) => (isAncestor[entry] = 1));
     for (let entry = this.#count - 1; entry >= 0; entry--) {
-      const parent = arena[entry * stride + PARENT]!;
+      const parent = this.parentOf(entry);
       if (isAncestor[entry] === 1 && parent !== NOTHING) isAncestor[parent] = 1;
     }
     const moved = new Int32Array(this.#count).fill(NOTHING);
     let kept = 0;
     for (let entry = 0; entry < this.#count; entry++)
-      if (isAncestor[entry] === 1 || arena[entry * stride + RANK]! >= this.#lowest) moved[entry] = kept++;
-    const renumber = (base: number): void => {
-      if (arena[base]! !== NOTHING) arena[base] = moved[arena[base]!]!;
-    };
-    this.#forEachWaiting((entry) => renumber(entry * stride + NEXT));
+      if (isAncestor[entry] === 1 || this.rankOf(entry) >= this.#lowest) moved[entry] = kept++;
+    const renumbered = (entry: number): number => (entry === NOTHING ? NOTHING : moved[entry]!);
+    this.#forEachWaiting((entry) => (arena[entry * stride + NEXT] = renumbered(this.#nextOf(entry))));
     for (let entry = 0; entry < this.#count; entry++) {
       if (moved[entry] === NOTHING) continue;
-      renumber(entry * stride + PARENT);
-      renumber(entry * stride + SIBLING);
-      arena.copyWithin(moved[entry]! * stride, entry * stride, (entry + 1) * stride);
+      arena[entry * stride + PARENT] = renumbered(this.parentOf(entry));
+      arena[entry * stride + SIBLING] = renumbered(this.#siblingOf(entry));
+      arena.copyWithin(renumbered(entry) * stride, entry * stride, (entry + 1) * stride);
     }
-    for (let rank = this.#lowest; rank <= this.#highest; rank++)
-      if (this.#heads[rank] !== NOTHING) this.#heads[rank] = moved[this.#heads[rank]!]!;
+    for (let rank = this.#lowest; rank <= this.#highest; rank++) this.#heads[rank] = renumbered(this.#newestAt(rank));
     this.#count = kept;
     this.#rehash(this.#slots.length, this.#lowest, moved);
     this.#compactAt = Math.max(COMPACT_ENTRIES, kept * 2);
@@ -360,8 +380,8 @@ export class ConfigurationStore {
 
   #forEachWaiting(visit: (entry: number) => void): void {
     for (let rank = this.#lowest; rank <= this.#highest; rank++)
-      for (let entry = this.#heads[rank]!; entry !== NOTHING;) {
-        const next = this.#arena[entry * this.#stride + NEXT]!;
+      for (let entry = this.#newestAt(rank); entry !== NOTHING;) {
+        const next = this.#nextOf(entry);
         visit(entry);
         entry = next;
       }

@@ -1,7 +1,7 @@
-import { NEVER } from '../call-table.ts';
 import type { MemoizedModel } from './memoized-model.ts';
+import type { Problem, Root } from './problem.ts';
 import { TupleTable } from './tables.ts';
-import type { CrashedClass, PendingLists, Problem, ReturnOrder, Root } from './timeline.ts';
+import type { CrashedClass, PendingLists, ReturnOrder } from './timeline.ts';
 
 const NO_ROWS: readonly number[] = [];
 
@@ -32,14 +32,14 @@ export class Cursor {
   readonly linearized: Int32Array;
   readonly overwritten: Int32Array;
   readonly #model: MemoizedModel;
-  readonly #classes: Int32Array;
+  readonly #problem: Problem;
   readonly #timeline: ReturnOrder;
   readonly #frontier: RecordedFrontier | undefined;
 
   /** @param frontier records the configuration at the start and after each return */
   constructor(problem: Problem, timeline: ReturnOrder, frontier?: RecordedFrontier) {
     this.#model = problem.model;
-    this.#classes = problem.classes;
+    this.#problem = problem;
     this.#timeline = timeline;
     this.#frontier = frontier;
     this.linearized = new Int32Array(timeline.words);
@@ -54,46 +54,42 @@ export class Cursor {
     this.linearized.fill(0);
     this.overwritten.fill(0);
     for (const row of done) {
-      const slot = this.#timeline.slots[row]!;
-      if (slot >= 0) this.linearized[slot >>> 5]! |= 1 << (slot & 31);
+      const slot = this.#timeline.slotOf(row);
+      if (slot >= 0) setBit(this.linearized, slot);
     }
     this.#frontier?.record(this);
   }
 
   isLinearized(row: number): boolean {
-    const slot = this.#timeline.slots[row]!;
-    return ((this.linearized[slot >>> 5]! >>> (slot & 31)) & 1) === 1;
+    return hasBit(this.linearized, 0, this.#timeline.slotOf(row));
   }
 
   isOverwritten(row: number): boolean {
-    const slot = this.#timeline.slots[row]!;
-    return ((this.overwritten[slot >>> 5]! >>> (slot & 31)) & 1) === 1;
+    return hasBit(this.overwritten, 0, this.#timeline.slotOf(row));
   }
 
   /** The call that returns next. */
   nextRow(): number {
-    return this.#timeline.returns[this.rank]!;
+    return this.#timeline.returningAt(this.rank);
   }
 
   /** Marks an update as linearized. Returns the pending writes that it overwrites unobserved. */
   linearize(row: number): readonly number[] {
-    const slot = this.#timeline.slots[row]!;
+    const slot = this.#timeline.slotOf(row);
     if (slot >= 0) {
-      this.linearized[slot >>> 5]! |= 1 << (slot & 31);
-      this.overwritten[slot >>> 5]! &= ~(1 << (slot & 31));
+      setBit(this.linearized, slot);
+      clearBit(this.overwritten, slot);
     }
-    return this.#model.overwriting[this.#classes[row]!] === true ? this.#overwritePending() : NO_ROWS;
+    return this.#problem.overwrites(row) ? this.#overwritePending() : NO_ROWS;
   }
 
   #overwritePending(): readonly number[] {
-    const { starts, rows } = this.#timeline.pendingUpdates;
+    const { pendingUpdates } = this.#timeline;
     const overwritten: number[] = [];
-    for (let i = starts[this.rank]!; i < starts[this.rank + 1]!; i++) {
-      const row = rows[i]!;
-      const slot = this.#timeline.slots[row]!;
-      if (this.isLinearized(row) || this.isOverwritten(row) || this.#model.overwriting[this.#classes[row]!] !== true)
-        continue;
-      this.overwritten[slot >>> 5]! |= 1 << (slot & 31);
+    for (let i = pendingUpdates.startOf(this.rank), end = pendingUpdates.endOf(this.rank); i < end; i++) {
+      const row = pendingUpdates.rowAt(i);
+      if (this.isLinearized(row) || this.isOverwritten(row) || !this.#problem.overwrites(row)) continue;
+      setBit(this.overwritten, this.#timeline.slotOf(row));
       overwritten.push(row);
     }
     return overwritten;
@@ -101,9 +97,8 @@ export class Cursor {
 
   /** Linearizes all pending reads that the state allows, then passes the returns of linearized calls. */
   passReturns(order?: number[]): void {
-    const { starts, rows } = this.#timeline.pendingReads;
     if (this.rank === this.#timeline.returns.length) return;
-    this.#linearizeReads(rows, starts[this.rank]!, starts[this.rank + 1]!, order);
+    this.#linearizeReads(this.#timeline.pendingReads, order);
     while (this.#passReturn()) this.#linearizeNewReads(order);
   }
 
@@ -112,8 +107,7 @@ export class Cursor {
    * past any following returns whose calls are linearized.
    */
   skipReturn(order?: number[]): void {
-    const slot = this.#timeline.slots[this.nextRow()]!;
-    this.overwritten[slot >>> 5]! &= ~(1 << (slot & 31));
+    clearBit(this.overwritten, this.#timeline.slotOf(this.nextRow()));
     this.rank++;
     this.#frontier?.record(this);
     this.#linearizeNewReads(order);
@@ -121,32 +115,40 @@ export class Cursor {
   }
 
   #passReturn(): boolean {
-    const { returns, slots } = this.#timeline;
-    if (this.rank === returns.length) return false;
-    const slot = slots[returns[this.rank]!]!;
-    const bit = 1 << (slot & 31);
-    if ((this.linearized[slot >>> 5]! & bit) === 0) return false;
-    this.linearized[slot >>> 5]! &= ~bit;
+    if (this.rank === this.#timeline.returns.length) return false;
+    const slot = this.#timeline.slotOf(this.nextRow());
+    if (!hasBit(this.linearized, 0, slot)) return false;
+    clearBit(this.linearized, slot);
     this.rank++;
     this.#frontier?.record(this);
     return true;
   }
 
   #linearizeNewReads(order: number[] | undefined): void {
-    const { starts, rows } = this.#timeline.newReads;
-    if (this.rank < this.#timeline.returns.length)
-      this.#linearizeReads(rows, starts[this.rank]!, starts[this.rank + 1]!, order);
+    if (this.rank < this.#timeline.returns.length) this.#linearizeReads(this.#timeline.newReads, order);
   }
 
-  #linearizeReads(rows: Int32Array, start: number, end: number, order: number[] | undefined): void {
-    for (let i = start; i < end; i++) {
-      const row = rows[i]!;
-      if (this.isLinearized(row) || this.#model.step(this.state, this.#classes[row]!) !== this.state) continue;
-      const slot = this.#timeline.slots[row]!;
-      this.linearized[slot >>> 5]! |= 1 << (slot & 31);
+  #linearizeReads(reads: PendingLists, order: number[] | undefined): void {
+    for (let i = reads.startOf(this.rank), end = reads.endOf(this.rank); i < end; i++) {
+      const row = reads.rowAt(i);
+      if (this.isLinearized(row) || this.#model.step(this.state, this.#problem.classOf(row)) !== this.state) continue;
+      setBit(this.linearized, this.#timeline.slotOf(row));
       order?.push(row);
     }
   }
+}
+
+/** Whether a slot is in the bit set that starts at `words[base]`. */
+export function hasBit(words: Int32Array, base: number, slot: number): boolean {
+  return ((words[base + (slot >>> 5)]! >>> (slot & 31)) & 1) === 1;
+}
+
+function setBit(words: Int32Array, slot: number): void {
+  words[slot >>> 5]! |= 1 << (slot & 31);
+}
+
+function clearBit(words: Int32Array, slot: number): void {
+  words[slot >>> 5]! &= ~(1 << (slot & 31));
 }
 
 // Each record consists of the fields below, a bit set of linearized calls, and a bit set of overwritten calls.
@@ -207,48 +209,43 @@ export class RecordedFrontier {
   /** The configurations right after `rank` returns, with the pending rows that took effect. */
   configurationsAfter(rank: number, crashed: CrashedCounts | undefined): Configurations {
     const { pendingReads, pendingUpdates, words } = this.#timeline;
-    const pending = [...rowsAt(pendingReads, rank), ...rowsAt(pendingUpdates, rank)];
+    const pending = [...pendingReads.listAt(rank), ...pendingUpdates.listAt(rank)];
     const records = this.#recordsAfter(rank);
-    const skippable = new Set(
-      pending.filter((row) => records.some((base) => this.#hasBit(base + FIELDS + words, row))),
-    );
-    const roots = records.map((base): Root => {
-      const done = pending.filter((row) => this.#hasBit(base + FIELDS, row));
+    const skippable = new Set(pending.filter((row) => records.some((id) => this.#hasBit(id, FIELDS + words, row))));
+    const roots = records.map((id): Root => {
+      const done = pending.filter((row) => this.#hasBit(id, FIELDS, row));
       return {
-        state: this.#seen.arena[base + STATE]!,
-        done: [...done, ...this.#crashedDone(crashed, this.#seen.arena[base + CRASHED]!, rank)].sort((a, b) => a - b),
+        state: this.#seen.fieldOf(id, STATE),
+        done: [...done, ...this.#crashedDone(crashed, this.#seen.fieldOf(id, CRASHED), rank)].sort((a, b) => a - b),
       };
     });
-    const isOptional = (row: number): boolean => this.#problem.ret[row] === NEVER || skippable.has(row);
+    const isOptional = (row: number): boolean => this.#problem.isCrashed(row) || skippable.has(row);
     return { roots: withoutIncluded(roots, isOptional), skippable };
   }
 
   #recordsAfter(rank: number): readonly number[] {
-    const { width, arena, count } = this.#seen;
-    const bases: number[] = [];
-    for (let base = 0; base < count * width; base += width) if (arena[base + RANK] === rank) bases.push(base);
-    return bases;
+    const ids: number[] = [];
+    for (let id = 0; id < this.#seen.count; id++) if (this.#seen.fieldOf(id, RANK) === rank) ids.push(id);
+    return ids;
   }
 
-  #hasBit(word: number, row: number): boolean {
-    const slot = this.#timeline.slots[row]!;
-    return ((this.#seen.arena[word + (slot >>> 5)]! >>> (slot & 31)) & 1) === 1;
+  /** Whether a row is in the bit set that starts at a field of a record. */
+  #hasBit(id: number, field: number, row: number): boolean {
+    return hasBit(this.#seen.arena, id * this.#seen.width + field, this.#timeline.slotOf(row));
   }
 
   #crashedDone(crashed: CrashedCounts | undefined, id: number, rank: number): readonly number[] {
-    const { crashedClasses, enters } = this.#timeline;
-    return crashedClasses.flatMap(({ rows }, crashedClass) => {
-      const count = crashed!.countOf(id, crashedClass);
+    if (crashed === undefined) return [];
+    return this.#timeline.crashedClasses.flatMap(({ rows }, crashedClass) => {
+      const count = crashed.countOf(id, crashedClass);
+      const next = rows[count];
       // In a relaxed problem, one class may contain different calls. The count doesn't say which of them took effect,
       // unless all of them did.
-      const isUncertain = this.#problem.limit !== undefined && count < rows.length && enters[rows[count]!]! < rank;
+      const isUncertain =
+        this.#problem.limit !== undefined && next !== undefined && this.#timeline.returnsBefore(next) < rank;
       return isUncertain ? [] : rows.slice(0, count);
     });
   }
-}
-
-function rowsAt({ starts, rows }: PendingLists, rank: number): readonly number[] {
-  return [...rows.subarray(starts[rank], starts[rank + 1])];
 }
 
 /**
@@ -292,8 +289,9 @@ export class CrashedCounts {
     this.#width = crashedClasses.length;
     this.#table = new TupleTable(this.#width);
     this.#scratch = new Int32Array(this.#width);
-    this.#weights = crashedClasses.map(({ klass }) => (model.overwriting[klass] === true ? OVERWRITING_WEIGHT : 1));
-    this.totalWeight = crashedClasses.reduce((sum, { rows }, i) => sum + this.#weights[i]! * rows.length, 0);
+    const weightOf = ({ klass }: CrashedClass): number => (model.overwriting[klass] === true ? OVERWRITING_WEIGHT : 1);
+    this.#weights = crashedClasses.map(weightOf);
+    this.totalWeight = crashedClasses.reduce((sum, one) => sum + weightOf(one) * one.rows.length, 0);
     this.#table.idOf(this.#scratch);
   }
 
@@ -302,7 +300,7 @@ export class CrashedCounts {
   }
 
   countOf(crashed: number, crashedClass: number): number {
-    return this.#table.arena[crashed * this.#width + crashedClass]!;
+    return this.#table.fieldOf(crashed, crashedClass);
   }
 
   /** The id of the set of crashed calls in `done`. */
@@ -316,9 +314,8 @@ export class CrashedCounts {
 
   /** Returns the id of the set `crashed` plus one more call of `crashedClass`. */
   oneMore(crashed: number, crashedClass: number): number {
-    const base = crashed * this.#width;
-    for (let i = 0; i < this.#width; i++) this.#scratch[i] = this.#table.arena[base + i]!;
-    this.#scratch[crashedClass]!++;
+    for (let i = 0; i < this.#width; i++) this.#scratch[i] = this.countOf(crashed, i);
+    this.#scratch[crashedClass] = this.countOf(crashed, crashedClass) + 1;
     return this.#idOfScratch();
   }
 

@@ -1,6 +1,25 @@
+// Decides whether a problem is linearizable. Runs the exact search, and also tries approximations whenever that search
+// is stuck at a return.
+//
+// The exact search usually reaches a violation quickly, but proving it means exhausting the configurations of all
+// earlier returns. If values repeat, those configurations contain exponentially many combinations of crashed calls. For
+// the same reason, the search may never recover after using a crashed call too early. Three strategies take turns with
+// the exact search:
+//
+// - Search short spans around the stuck return, each starting at an overwrite. This finds local violations.
+// - Search the whole problem, but only count the crashed calls. This finds values that are needed more often than they
+//   are written.
+// - Search the whole problem, using crashed calls as sparingly as possible. This finds orders that need most of the
+//   crashed calls.
+//
+//     client 0   … 1,000 calls, many crashed … |─ write 2 ─|  |─ read 1 ─|
+//
+// Here the first span has only write 2, read 1, and the updates that may take effect between them, such as the crashed
+// ones. If none of those writes 1, the read is stale, whatever came before. The spans are our own; see `Limit` for the
+// source of the other two strategies.
 import { NEVER } from '../call-table.ts';
+import { Problem, type ProblemCall } from './problem.ts';
 import { LinearizationSearch, type SearchState } from './search.ts';
-import type { Problem } from './timeline.ts';
 
 /** The calls from a completed overwriting call up to a return. */
 interface Span {
@@ -64,21 +83,7 @@ const STUCK_STEPS = 16_384;
 /** The number of rows that can be scanned for the cost of one step. */
 const ROWS_A_STEP = 32;
 
-/**
- * Decides whether a problem is linearizable. Runs the exact search, and also tries approximations whenever that search
- * is stuck at a return.
- *
- * The exact search usually reaches a violation quickly, but proving it means exhausting the configurations of all
- * earlier returns. If values repeat, those configurations contain exponentially many combinations of crashed calls. For
- * the same reason, the search may never recover after using a crashed call too early. Three strategies take turns with
- * the exact search:
- *
- * - Search short spans around the stuck return, each starting at an overwrite. This finds local violations.
- * - Search the whole problem, but only count the crashed calls. This finds values that are needed more often than they
- *   are written.
- * - Search the whole problem, using crashed calls as sparingly as possible. This finds orders that need most of the
- *   crashed calls.
- */
+/** Decides a problem with the exact search and its approximations, in slices of a budget. */
 export class Decision {
   state: SearchState;
   /** Set once the state is `violation`. */
@@ -178,17 +183,18 @@ export class Decision {
    */
   *#spansAround(rank: number): Generator<Attempt, undefined> {
     const problem = this.#problem;
-    const { returns } = this.search.timeline;
-    const stuck = returns[rank]!;
+    const { timeline } = this.search;
+    const stuck = timeline.returningAt(rank);
     let first = stuck;
     for (let reach = 0; reach <= MAX_REACH; reach = Math.max(2, 2 * reach)) {
-      first = Math.min(first, returns[Math.max(0, rank - reach)]!);
+      first = Math.min(first, timeline.returningAt(Math.max(0, rank - reach)));
       const overwrite = overwriteBefore(problem, first);
       this.#otherSteps += Math.ceil(stuck / ROWS_A_STEP);
       if (overwrite === undefined) return;
       // With monotone states the search looks ahead, and gets stuck before the return that fails.
-      const failing = problem.model.spec.monotone === undefined ? stuck : (returns[rank + reach] ?? returns.at(-1)!);
-      const span = { overwrite, end: problem.ret[failing]!, failing, width: 1 };
+      const ahead = problem.model.spec.monotone === undefined ? 0 : reach;
+      const failing = timeline.returningAt(Math.min(rank + ahead, timeline.returns.length - 1));
+      const span = { overwrite, end: problem.endOf(failing), failing, width: 1 };
       const calls = problemOfSpan(problem, overwrite, span.end, (row) => reach > 0 || row === stuck);
       const search = this.#searchOf(withCountedCrashes(calls, span.width));
       yield { search, run: (steps, bytes) => search.decide(steps, bytes), refuted: () => span };
@@ -206,7 +212,7 @@ export class Decision {
 
   *#restrictions(): Generator<Attempt, undefined> {
     for (const limit of RESTRICTIONS) {
-      const search = this.#searchOf({ ...this.#problem, limit: { kind: 'restricted', ...limit } });
+      const search = this.#searchOf(this.#problem.withLimit({ kind: 'restricted', ...limit }));
       let progressAt = 0;
       const run = (steps: number, bytes: number): void => {
         const reached = search.furthest;
@@ -220,13 +226,13 @@ export class Decision {
   }
 
   #searchOf(problem: Problem): LinearizationSearch {
-    this.#otherSteps += problem.call.length;
+    this.#otherSteps += problem.length;
     return new LinearizationSearch(problem);
   }
 
   #upToFailure({ timeline, furthest }: LinearizationSearch): RefutedSpan {
-    const failing = timeline.returns[furthest]!;
-    const end = this.#problem.model.spec.monotone === undefined ? this.#problem.ret[failing]! : NEVER;
+    const failing = timeline.returningAt(furthest);
+    const end = this.#problem.model.spec.monotone === undefined ? this.#problem.endOf(failing) : NEVER;
     return { overwrite: undefined, end, failing };
   }
 
@@ -248,17 +254,13 @@ export class Decision {
  * often than its crashed calls can produce it.
  */
 export function withCountedCrashes(problem: Problem, width: number): Problem {
-  const { model, classes, ret } = problem;
-  const crashed = new Set(classes.filter((_, row) => ret[row] === NEVER));
+  const { model, classes } = problem;
+  const crashed = new Set(classes.filter((_, row) => problem.isCrashed(row)));
   const writeOf = new Map<number | undefined, number>();
   for (const klass of crashed) if (model.overwriting[klass] === true) writeOf.set(model.stateAfter(klass), klass);
   writeOf.delete(undefined);
   const counted = new Map([...crashed].map((klass) => [klass, writeOf.get(model.stateAfter(klass)) ?? klass]));
-  return {
-    ...problem,
-    classes: classes.map((klass, row) => (ret[row] === NEVER ? counted.get(klass)! : klass)),
-    limit: { kind: 'relaxed', width },
-  };
+  return problem.withCrashedAs((klass) => counted.get(klass)!).withLimit({ kind: 'relaxed', width });
 }
 
 /**
@@ -272,31 +274,29 @@ export function withCountedCrashes(problem: Problem, width: number): Problem {
  * @param isRequired whether a call within the span must take effect; the others count as crashed, too
  */
 export function problemOfSpan(
-  { model, classes, call, ret, skippable }: Problem,
+  problem: Problem,
   overwrite: number,
   end: number,
   isRequired: (row: number) => boolean = () => true,
 ): Problem {
-  const isCertain = (row: number): boolean =>
-    row === overwrite ||
-    (call[row]! > ret[overwrite]! && ret[row]! <= end && skippable?.[row] !== 1 && isRequired(row));
-  const rows: number[] = [];
-  for (let row = 0; row < call.length && call[row]! < end; row++)
-    if (ret[row]! > call[overwrite]! && (isCertain(row) || model.readOnly[classes[row]!] !== true)) rows.push(row);
-  return {
-    model,
-    roots: [{ state: model.initial, done: [] }],
-    classes: Int32Array.from(rows, (row) => classes[row]!),
-    call: Int32Array.from(rows, (row) => call[row]!),
-    ret: Int32Array.from(rows, (row) => (isCertain(row) ? ret[row]! : NEVER)),
+  const isCertain = (row: number): boolean => {
+    const isWithin = problem.startOf(row) > problem.endOf(overwrite) && problem.endOf(row) <= end;
+    return row === overwrite || (isWithin && !problem.isSkippable(row) && isRequired(row));
   };
+  const calls: ProblemCall[] = [];
+  for (let row = 0; row < problem.length && problem.startOf(row) < end; row++) {
+    if (problem.endOf(row) <= problem.startOf(overwrite) || (problem.isRead(row) && !isCertain(row))) continue;
+    const ret = isCertain(row) ? problem.endOf(row) : NEVER;
+    calls.push({ klass: problem.classOf(row), call: problem.startOf(row), ret, skippable: false });
+  }
+  return Problem.of(problem.model, [{ state: problem.model.initial, done: [] }], calls);
 }
 
 /** The most recently invoked overwriting call that definitely took effect before a row's invocation. */
-function overwriteBefore({ model, classes, call, ret, skippable, roots }: Problem, later: number): number | undefined {
+function overwriteBefore(problem: Problem, later: number): number | undefined {
   for (let row = later - 1; row >= 0; row--) {
-    if (model.overwriting[classes[row]!] !== true || ret[row]! > call[later]! || skippable?.[row] === 1) continue;
-    if (!roots.some(({ done }) => done.includes(row))) return row;
+    if (!problem.overwrites(row) || problem.endOf(row) > problem.startOf(later) || problem.isSkippable(row)) continue;
+    if (!problem.roots.some(({ done }) => done.includes(row))) return row;
   }
   return undefined;
 }

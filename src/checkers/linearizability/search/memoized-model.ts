@@ -29,6 +29,9 @@ const MAX_STATES = 2 ** 24 - 1;
 /**
  * A memoized model (as in Knossos): numbers the states of a spec and the classes of equal calls, and remembers the result of each
  * step. The spec itself runs once for each pair of state and class that a search meets.
+ *
+ * For a register, every `write 1` is in one class and every `read → 1` in another. If the initial state is number 0, the
+ * first step of `write 1` from it runs the spec and numbers the result 1. The same step is a table lookup from then on.
  */
 export class MemoizedModel {
   readonly spec: Spec;
@@ -88,18 +91,20 @@ export class MemoizedModel {
 
   /** The class of one call of a table. */
   classAt(table: CallTable, row: number): number {
-    this.#tuple[0] = table.f[row]!;
-    this.#tuple[1] = table.argument[row]!;
-    this.#tuple[2] = table.result[row]!;
-    return this.#classOf(this.#tuple);
+    return this.#classOf(table.operationOf(row), table.argumentOf(row), table.resultOf(row));
   }
 
   /**
    * Returns a call without creating its class. Classes for a million calls would use more memory than the history
    * itself.
    */
-  callAt({ f, argument, result }: CallTable, row: number): Call {
-    return this.#callOf(f[row]!, argument[row]!, result[row]!);
+  callAt(table: CallTable, row: number): Call {
+    return this.#callOf(table.operationOf(row), table.argumentOf(row), table.resultOf(row));
+  }
+
+  /** The call that all members of a class make. */
+  callOfClass(klass: number): Call {
+    return this.calls[klass]!;
   }
 
   #callOf(f: number, argument: number, result: number): Call {
@@ -123,12 +128,12 @@ export class MemoizedModel {
 
   /** The ids of the values that a call class involves. Only valid if the spec has `SeparateValues`. */
   valuesOf(klass: number): readonly number[] {
-    return this.separate!.of(this.calls[klass]!).map((value) => this.values.idOf(value));
+    return this.separate!.of(this.callOfClass(klass)).map((value) => this.values.idOf(value));
   }
 
   /** The class of a call without the removed values; -1 if the whole call must be removed. Requires separate values. */
   withoutValues(klass: number, isRemoved: (value: number) => boolean): number {
-    const whole = this.calls[klass]!;
+    const whole = this.callOfClass(klass);
     const call = this.restOf(whole, isRemoved);
     if (call === undefined) return -1;
     return call === whole ? klass : this.classOf(call);
@@ -150,7 +155,7 @@ export class MemoizedModel {
 
   #valuesAtFirst(): ReadonlySet<number> {
     this.#initialValues ??= new Set(
-      (this.separate!.initialValues?.(this.states[this.initial]) ?? []).map((value) => this.values.idOf(value)),
+      (this.separate?.initialValues?.(this.states[this.initial]) ?? []).map((value) => this.values.idOf(value)),
     );
     return this.#initialValues;
   }
@@ -176,7 +181,7 @@ export class MemoizedModel {
       const next = this.step(this.initial, klass);
       return next < 0 ? undefined : next;
     }
-    const state = this.spec.stateAfter?.(this.calls[klass]!);
+    const state = this.spec.stateAfter?.(this.callOfClass(klass));
     return state === undefined ? undefined : this.#idOf(keyed(this.spec, state));
   }
 
@@ -186,7 +191,7 @@ export class MemoizedModel {
     const known = this.#leads.get(state, read);
     if (known !== UNTRIED) return known === 1;
     this.work += WORK_OF_SPEC + this.#workOn(state);
-    const leads = this.spec.monotone!.leadsTo(this.states[state], this.calls[read]!);
+    const leads = this.spec.monotone!.leadsTo(this.states[state], this.callOfClass(read));
     this.#leads.set(state, read, leads ? 1 : 0);
     return leads;
   }
@@ -196,7 +201,7 @@ export class MemoizedModel {
     this.work += 2;
     const known = this.#resets.get(update, read);
     if (known !== UNTRIED) return known === 1;
-    const resets = this.spec.monotone!.resets(this.calls[update]!, this.calls[read]!);
+    const resets = this.spec.monotone!.resets(this.callOfClass(update), this.callOfClass(read));
     this.#resets.set(update, read, resets ? 1 : 0);
     return resets;
   }
@@ -210,8 +215,12 @@ export class MemoizedModel {
     return id;
   }
 
+  #keyedState(state: number): KeyedState {
+    return this.#numbers.states[state]!;
+  }
+
   #workOn(state: number): number {
-    return Math.ceil(sizeOf(this.#numbers.states[state]!) / BYTES_A_WORK);
+    return Math.ceil(sizeOf(this.#keyedState(state)) / BYTES_A_WORK);
   }
 
   #runFirst(at: number, state: number, klass: number): number {
@@ -234,7 +243,7 @@ export class MemoizedModel {
   }
 
   #run(state: number, klass: number): number {
-    const next = statesAfter(this.spec, this.#numbers.states[state]!, this.calls[klass]!);
+    const next = statesAfter(this.spec, this.#keyedState(state), this.callOfClass(klass));
     this.work += WORK_OF_SPEC + next.length * WORK_OF_NEW_STATE + Math.max(1, next.length) * this.#workOn(state);
     if (next.length === 0) return IMPOSSIBLE;
     if (next.length === 1) return this.#idOf(next[0]!);
@@ -246,20 +255,23 @@ export class MemoizedModel {
 
   /** `f`, `argument` and `result` of a class, as in a `CallTable`. */
   columnsOf(klass: number): readonly [f: number, argument: number, result: number] {
-    const { arena } = this.#classes;
-    return [arena[klass * 3]!, arena[klass * 3 + 1]!, arena[klass * 3 + 2]!];
+    const classes = this.#classes;
+    return [classes.fieldOf(klass, 0), classes.fieldOf(klass, 1), classes.fieldOf(klass, 2)];
   }
 
   /** Returns a call's class, creating it if needed. */
   classOf(call: Call): number {
     const result = call.known ? this.values.idOf(call.result) : UNKNOWN;
-    return this.#classOf([this.spec.operations.indexOf(call.f), this.values.idOf(call.argument), result]);
+    return this.#classOf(this.spec.operations.indexOf(call.f), this.values.idOf(call.argument), result);
   }
 
-  #classOf(tuple: ArrayLike<number>): number {
-    const id = this.#classes.idOf(tuple);
+  #classOf(f: number, argument: number, result: number): number {
+    this.#tuple[0] = f;
+    this.#tuple[1] = argument;
+    this.#tuple[2] = result;
+    const id = this.#classes.idOf(this.#tuple);
     if (id < this.calls.length) return id;
-    const call = this.#callOf(tuple[0]!, tuple[1]!, tuple[2]!);
+    const call = this.#callOf(f, argument, result);
     this.calls.push(call);
     const isRead = isReadOnly(this.spec, call);
     this.readOnly.push(isRead);

@@ -1,8 +1,15 @@
-// Two rules for specs whose states only grow (see `Monotone`).
+// Two rules for specs whose states only grow (see `Monotone`). Both are our own.
+//
+//     client 0   |─ append a ─|
+//     client 1     |─ append b ─|
+//     client 2                      |─ get "ba" ─|
+//
+// `Lookahead` drops the state "a" at once, because no append can turn it into "ba". If client 2 instead put a new value
+// before anyone read, `UnreadStates` would treat "ab" and "ba" as one state.
 import { NEVER, NONE } from '../call-table.ts';
 import type { Cursor } from './configuration.ts';
-import type { MemoizedModel } from './memoized-model.ts';
-import type { Problem, ReturnOrder } from './timeline.ts';
+import type { Problem } from './problem.ts';
+import type { ReturnOrder } from './timeline.ts';
 
 /** The number of upcoming reads to consider. */
 const READS_AHEAD = 16;
@@ -12,10 +19,7 @@ const READS_AHEAD = 16;
  * appends would be kept until that read returns.
  */
 export class Lookahead {
-  readonly #model: MemoizedModel;
-  readonly #classes: Int32Array;
-  readonly #call: Int32Array;
-  readonly #ret: Int32Array;
+  readonly #problem: Problem;
   readonly #timeline: ReturnOrder;
   /** The reads that must be explained, in the order of their returns. */
   readonly #reads: number[] = [];
@@ -25,35 +29,32 @@ export class Lookahead {
   readonly #invoked: Int32Array;
 
   /** @param ranks the number of returns to consider */
-  constructor({ model, classes, call, ret, skippable }: Problem, timeline: ReturnOrder, ranks: number) {
+  constructor(problem: Problem, timeline: ReturnOrder, ranks: number) {
     const { returns } = timeline;
-    this.#model = model;
-    this.#classes = classes;
-    this.#call = call;
-    this.#ret = ret;
+    this.#problem = problem;
     this.#timeline = timeline;
     this.#nextRead = new Int32Array(returns.length + 1);
     this.#invoked = new Int32Array(returns.length + 1);
     let invoked = 0;
     for (let rank = 0; rank < returns.length; rank++) {
-      const row = returns[rank]!;
-      while (invoked < call.length && call[invoked]! < ret[row]!) invoked++;
+      const row = timeline.returningAt(rank);
+      while (invoked < problem.length && problem.startOf(invoked) < problem.endOf(row)) invoked++;
       this.#invoked[rank] = invoked;
       this.#nextRead[rank] = this.#reads.length;
-      if (rank < ranks && model.readOnly[classes[row]!] === true && skippable?.[row] !== 1) this.#reads.push(row);
+      if (rank < ranks && problem.isRead(row) && !problem.isSkippable(row)) this.#reads.push(row);
     }
     this.#nextRead[returns.length] = this.#reads.length;
   }
 
   /** Whether the upcoming reads are still possible. */
   isPossible(cursor: Cursor): boolean {
-    const { enters } = this.#timeline;
+    const problem = this.#problem;
     let looked = 0;
     for (let i = this.#nextRead[cursor.rank]!; i < this.#reads.length && looked < READS_AHEAD; i++) {
       const read = this.#reads[i]!;
-      if (enters[read]! <= cursor.rank && cursor.isLinearized(read)) continue;
+      if (this.#timeline.returnsBefore(read) <= cursor.rank && cursor.isLinearized(read)) continue;
       looked++;
-      if (!this.#model.leadsTo(cursor.state, this.#classes[read]!) && !this.#isReset(cursor, read)) return false;
+      if (!problem.model.leadsTo(cursor.state, problem.classOf(read)) && !this.#isReset(cursor, read)) return false;
     }
     return true;
   }
@@ -64,16 +65,16 @@ export class Lookahead {
    */
   #isReset(cursor: Cursor, read: number): boolean {
     const { pendingUpdates, crashedClasses } = this.#timeline;
-    const klass = this.#classes[read]!;
-    const start = pendingUpdates.starts[cursor.rank]!;
-    const end = pendingUpdates.starts[cursor.rank + 1]!;
-    for (let i = start; i < end; i++) {
-      const row = pendingUpdates.rows[i]!;
-      if (!cursor.isLinearized(row) && this.#model.resets(this.#classes[row]!, klass)) return true;
+    const problem = this.#problem;
+    const klass = problem.classOf(read);
+    for (let i = pendingUpdates.startOf(cursor.rank), end = pendingUpdates.endOf(cursor.rank); i < end; i++) {
+      const row = pendingUpdates.rowAt(i);
+      if (!cursor.isLinearized(row) && problem.model.resets(problem.classOf(row), klass)) return true;
     }
-    for (let row = this.#invoked[cursor.rank]!; row < this.#call.length && this.#call[row]! < this.#ret[read]!; row++)
-      if (this.#model.resets(this.#classes[row]!, klass)) return true;
-    return crashedClasses.some((open) => this.#model.resets(open.klass, klass));
+    const deadline = problem.endOf(read);
+    for (let row = this.#invoked[cursor.rank]!; row < problem.length && problem.startOf(row) < deadline; row++)
+      if (problem.model.resets(problem.classOf(row), klass)) return true;
+    return crashedClasses.some((open) => problem.model.resets(open.klass, klass));
   }
 }
 
@@ -98,42 +99,39 @@ export class UnreadStates {
   #latest = NONE;
 
   constructor(problem: Problem, timeline: ReturnOrder) {
-    const { model, classes, ret, skippable } = problem;
-    const { returns, enters } = timeline;
+    const { returns } = timeline;
     this.#problem = problem;
     this.#timeline = timeline;
     this.#representatives = new Int32Array(returns.length).fill(NONE);
-    const times = (this.#overwrittenAt = new Int32Array(returns.length).fill(NEVER));
+    this.#overwrittenAt = new Int32Array(returns.length).fill(NEVER);
+    let rank = 0;
     for (const row of returns) {
-      const rank = enters[row]! - 1;
-      if (rank >= 0 && model.overwriting[classes[row]!] === true && skippable?.[row] !== 1)
-        times[rank] = Math.min(times[rank]!, ret[row]!);
+      if (!problem.overwrites(row) || problem.isSkippable(row)) continue;
+      for (; rank < timeline.returnsBefore(row); rank++) this.#overwrittenAt[rank] = problem.endOf(row);
     }
-    for (let rank = times.length - 2; rank >= 0; rank--) times[rank] = Math.min(times[rank]!, times[rank + 1]!);
   }
 
   /** The state itself if a read may observe it after `rank` returns, or else an equivalent one. */
   representativeOf(state: number, rank: number): number {
-    if (state === this.#representatives[rank] || this.#mayBeRead(state, rank)) return state;
-    if (this.#representatives[rank] === NONE) {
-      if (this.#latest === NONE || this.#mayBeRead(this.#latest, rank)) this.#latest = state;
-      this.#representatives[rank] = this.#latest;
-    }
-    return this.#representatives[rank]!;
+    const known = this.#representatives[rank]!;
+    if (state === known || this.#mayBeRead(state, rank)) return state;
+    if (known !== NONE) return known;
+    if (this.#latest === NONE || this.#mayBeRead(this.#latest, rank)) this.#latest = state;
+    return (this.#representatives[rank] = this.#latest);
   }
 
   #mayBeRead(state: number, rank: number): boolean {
-    const { model, classes, call } = this.#problem;
-    const { pendingReads, newReads } = this.#timeline;
-    for (let i = pendingReads.starts[rank]!; i < pendingReads.starts[rank + 1]!; i++)
-      if (model.leadsTo(state, classes[pendingReads.rows[i]!]!)) return true;
-    const first = newReads.starts[rank + 1]!;
-    for (let i = first; i < newReads.starts.at(-1)!; i++) {
-      const read = newReads.rows[i]!;
+    const problem = this.#problem;
+    const { returns, pendingReads, newReads } = this.#timeline;
+    for (let i = pendingReads.startOf(rank), end = pendingReads.endOf(rank); i < end; i++)
+      if (problem.model.leadsTo(state, problem.classOf(pendingReads.rowAt(i)))) return true;
+    const first = newReads.endOf(rank);
+    for (let i = first, end = newReads.startOf(returns.length); i < end; i++) {
+      const read = newReads.rowAt(i);
       // It is safe to stop here. The cut-off is itself a return, so reads invoked between two consecutive returns are
       // all on the same side of it.
-      if (call[read]! > this.#overwrittenAt[rank]!) return false;
-      if (i - first === MAX_READS || model.leadsTo(state, classes[read]!)) return true;
+      if (problem.startOf(read) > this.#overwrittenAt[rank]!) return false;
+      if (i - first === MAX_READS || problem.model.leadsTo(state, problem.classOf(read))) return true;
     }
     return false;
   }

@@ -1,15 +1,22 @@
 import type { ConfigurationStore } from './configuration-store.ts';
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
-import type { Problem, ReturnOrder } from './timeline.ts';
+import type { Problem } from './problem.ts';
+import type { ReturnOrder } from './timeline.ts';
 
 /**
  * Prunes the search by trying a pending write or a crashed call only when it makes another call possible. Until then
  * the call can safely be postponed, since a crashed call may never take effect, and a write may be overwritten before
  * anyone reads it (see `Cursor`).
+ *
+ *     client 0   |─ write 1 ─ (crashed)
+ *     client 1     |─ write 2 ─ (crashed)
+ *     client 2                   |─ read 2 ─|
+ *
+ * At the read's return, only write 2 is tried: write 1 would make no pending call possible. The rule is our own.
  */
 export class EnablingCalls {
   readonly #model: MemoizedModel;
-  readonly #classes: Int32Array;
+  readonly #problem: Problem;
   readonly #timeline: ReturnOrder;
   readonly #store: ConfigurationStore;
   /**
@@ -30,33 +37,33 @@ export class EnablingCalls {
 
   constructor(problem: Problem, timeline: ReturnOrder, store: ConfigurationStore) {
     this.#model = problem.model;
-    this.#classes = problem.classes;
+    this.#problem = problem;
     this.#timeline = timeline;
     this.#store = store;
-    const open = timeline.crashedClasses.map((_, position) => position);
-    this.#crashedOverwriting = open.filter((position) => this.#overwrites(timeline.crashedClasses[position]!.klass));
-    this.#crashedOthers = open.filter((position) => !this.#overwrites(timeline.crashedClasses[position]!.klass));
+    const open = [...timeline.crashedClasses.keys()];
+    this.#crashedOverwriting = open.filter((position) => this.#overwrites(this.#classAt(position)));
+    this.#crashedOthers = open.filter((position) => !this.#overwrites(this.#classAt(position)));
     this.#stamps = new Int32Array(open.length);
   }
 
   /** Moves to a configuration of the store. */
   moveTo(entry: number): void {
-    const { pendingReads, pendingUpdates, slots, crashedClasses } = this.#timeline;
+    const { pendingReads, pendingUpdates } = this.#timeline;
     const store = this.#store;
     const rank = store.rankOf(entry);
     this.#state = store.stateOf(entry);
     this.#reads.length = 0;
     this.#updates.length = 0;
-    for (let i = pendingReads.starts[rank]!; i < pendingReads.starts[rank + 1]!; i++) {
-      const row = pendingReads.rows[i]!;
-      if (!store.isLinearized(entry, slots[row]!)) this.#reads.push(this.#classes[row]!);
+    for (let i = pendingReads.startOf(rank), end = pendingReads.endOf(rank); i < end; i++) {
+      const row = pendingReads.rowAt(i);
+      if (!store.isLinearized(entry, this.#timeline.slotOf(row))) this.#reads.push(this.#problem.classOf(row));
     }
-    for (let i = pendingUpdates.starts[rank]!; i < pendingUpdates.starts[rank + 1]!; i++) {
-      const row = pendingUpdates.rows[i]!;
-      const klass = this.#classes[row]!;
-      if (!store.isLinearized(entry, slots[row]!) && !this.#overwrites(klass)) this.#updates.push(klass);
+    for (let i = pendingUpdates.startOf(rank), end = pendingUpdates.endOf(rank); i < end; i++) {
+      const row = pendingUpdates.rowAt(i);
+      const klass = this.#problem.classOf(row);
+      if (!store.isLinearized(entry, this.#timeline.slotOf(row)) && !this.#overwrites(klass)) this.#updates.push(klass);
     }
-    for (const position of this.#crashedOthers) this.#updates.push(crashedClasses[position]!.klass);
+    for (const position of this.#crashedOthers) this.#updates.push(this.#classAt(position));
   }
 
   /** Whether a call of a class enables another one in the current configuration. */
@@ -77,8 +84,7 @@ export class EnablingCalls {
     this.#stamp++;
     for (const read of this.#reads) this.#collect(read);
     for (const update of this.#updates) this.#collect(update);
-    for (const position of this.#crashedOthers)
-      if (this.isEnabling(this.#timeline.crashedClasses[position]!.klass)) found.push(position);
+    for (const position of this.#crashedOthers) if (this.isEnabling(this.#classAt(position))) found.push(position);
     return found;
   }
 
@@ -99,11 +105,15 @@ export class EnablingCalls {
   #enablersOf(follower: number): readonly number[] {
     const isRead = this.#model.readOnly[follower] === true;
     return this.#crashedOverwriting.filter((position) => {
-      const next = this.#model.step(this.#state, this.#timeline.crashedClasses[position]!.klass);
+      const next = this.#model.step(this.#state, this.#classAt(position));
       if (next < 0) return true;
       const outcome = this.#model.step(next, follower);
       return isRead ? outcome === next : outcome !== IMPOSSIBLE;
     });
+  }
+
+  #classAt(position: number): number {
+    return this.#timeline.crashedClasses[position]!.klass;
   }
 
   #overwrites(klass: number): boolean {

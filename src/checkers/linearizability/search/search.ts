@@ -3,8 +3,9 @@ import { type Configurations, CrashedCounts, Cursor, type RecordedFrontier } fro
 import { ConfigurationStore } from './configuration-store.ts';
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
 import { Lookahead, UnreadStates } from './monotone.ts';
+import type { Problem } from './problem.ts';
 import { EnablingCalls } from './pruning.ts';
-import { type Problem, type ReturnOrder, timelineOf } from './timeline.ts';
+import { ReturnOrder } from './timeline.ts';
 
 /** `linearizable` and `violation` are final. */
 export type SearchState = 'searching' | 'linearizable' | 'violation';
@@ -16,7 +17,6 @@ export type SearchState = 'searching' | 'linearizable' | 'violation';
 type Direction = 'deep' | 'wide';
 
 const NONE = -1;
-const NO_CLASSES: readonly number[] = [];
 const FIRST_SLICE_STEPS = 4_096;
 /**
  * The depth-first search counts as stuck once the step count has grown by this factor without progress. Switching to
@@ -59,8 +59,7 @@ export class LinearizationSearch {
   furthest = 0;
   readonly timeline: ReturnOrder;
   readonly #model: MemoizedModel;
-  readonly #classes: Int32Array;
-  readonly #skippable: Uint8Array | undefined;
+  readonly #problem: Problem;
   readonly #crashed: CrashedCounts | undefined;
   readonly #store: ConfigurationStore;
   readonly #cursor: Cursor;
@@ -85,13 +84,12 @@ export class LinearizationSearch {
    * @param frontier if given, records the configurations after each return. The search then visits every configuration
    *   instead of stopping at a linearization, so it always ends in the state `violation`.
    */
-  constructor(problem: Problem, timeline: ReturnOrder = timelineOf(problem), frontier?: RecordedFrontier) {
+  constructor(problem: Problem, timeline: ReturnOrder = new ReturnOrder(problem), frontier?: RecordedFrontier) {
     const { model, classes } = problem;
     const { returns, crashedClasses } = timeline;
     this.timeline = timeline;
     this.#model = model;
-    this.#classes = classes;
-    this.#skippable = problem.skippable;
+    this.#problem = problem;
     this.#crashed = crashedClasses.length === 0 ? undefined : new CrashedCounts(model, crashedClasses);
     const hasOverwriting = classes.some((klass) => model.overwriting[klass] === true);
     this.#store = new ConfigurationStore(timeline, this.#crashed, hasOverwriting, problem.limit);
@@ -203,15 +201,15 @@ export class LinearizationSearch {
     const store = this.#store;
     const rank = store.rankOf(entry);
     if (rank >= this.#end) return;
-    const { returns, slots } = this.timeline;
-    this.#work += this.#pendingAt(rank);
+    const { timeline } = this;
+    this.#work += timeline.countPendingAt(rank);
     const instead = this.#beforeCrashedCall(entry);
     this.#enabling.moveTo(entry);
     // The store is LIFO, so add the most promising call last. That is the call that returns soonest.
     this.#tryCrashedCalls(entry, rank, instead);
     if (store.isIncluded(entry)) return;
-    const returning = returns[rank]!;
-    if (this.#skippable?.[returning] === 1 || store.isOverwritten(entry, slots[returning]!)) {
+    const returning = timeline.returningAt(rank);
+    if (this.#problem.isSkippable(returning) || store.isOverwritten(entry, timeline.slotOf(returning))) {
       store.load(entry, this.#cursor);
       this.#cursor.skipReturn();
       this.#addConfiguration(entry, NONE);
@@ -219,23 +217,17 @@ export class LinearizationSearch {
     const count = this.#collectPending(entry, rank);
     for (let i = count - 1; i >= 0; i--) {
       const row = this.#candidates[i]!;
-      this.#tryCall(entry, this.#classes[row]!, row, NONE, instead);
+      this.#tryCall(entry, this.#problem.classOf(row), row, NONE, instead);
     }
   }
 
-  #pendingAt(rank: number): number {
-    const reads = this.timeline.pendingReads.starts;
-    const updates = this.timeline.pendingUpdates.starts;
-    return reads[rank + 1]! - reads[rank]! + updates[rank + 1]! - updates[rank]!;
-  }
-
   #tryCrashedCalls(entry: number, rank: number, instead: number): void {
-    const { crashedClasses, enters } = this.timeline;
+    if (this.#crashed === undefined) return;
     const counts = this.#store.crashedOf(entry);
-    for (const i of crashedClasses.length === 0 ? NO_CLASSES : this.#enabling.enablingCrashedClasses()) {
-      const { klass, rows } = crashedClasses[i]!;
-      const row = rows[this.#crashed!.countOf(counts, i)];
-      if (row !== undefined && enters[row]! <= rank) this.#tryCall(entry, klass, row, i, instead);
+    for (const i of this.#enabling.enablingCrashedClasses()) {
+      const { klass, rows } = this.timeline.crashedClasses[i]!;
+      const row = rows[this.#crashed.countOf(counts, i)];
+      if (row !== undefined && this.timeline.returnsBefore(row) <= rank) this.#tryCall(entry, klass, row, i, instead);
     }
   }
 
@@ -243,19 +235,20 @@ export class LinearizationSearch {
    * Fills `#candidates` with the pending updates that are worth trying, earliest return first, and returns their count.
    */
   #collectPending(entry: number, rank: number): number {
-    const { returns, pendingUpdates, slots } = this.timeline;
+    const { timeline } = this;
+    const { pendingUpdates } = timeline;
     const stamp = ++this.#stamp;
     let count = 0;
-    for (let i = pendingUpdates.starts[rank]!; i < pendingUpdates.starts[rank + 1]!; i++) {
-      const row = pendingUpdates.rows[i]!;
-      const klass = this.#classes[row]!;
-      if (this.#store.isLinearized(entry, slots[row]!)) continue;
+    for (let i = pendingUpdates.startOf(rank), end = pendingUpdates.endOf(rank); i < end; i++) {
+      const row = pendingUpdates.rowAt(i);
+      const klass = this.#problem.classOf(row);
+      if (this.#store.isLinearized(entry, timeline.slotOf(row))) continue;
       // Among identical calls that must take effect, the one that returns first goes first.
-      if (this.#skippable?.[row] !== 1) {
+      if (!this.#problem.isSkippable(row)) {
         if (this.#stamps[klass] === stamp) continue;
         this.#stamps[klass] = stamp;
       }
-      const canWait = row !== returns[rank] && this.#model.overwriting[klass] === true;
+      const canWait = row !== timeline.returningAt(rank) && this.#model.overwriting[klass] === true;
       if (canWait && !this.#enabling.isEnabling(klass)) continue;
       this.#candidates[count++] = row;
     }
@@ -270,8 +263,8 @@ export class LinearizationSearch {
   #beforeCrashedCall(entry: number): number {
     const store = this.#store;
     const row = store.rowOf(entry);
-    if (row === NONE || this.timeline.slots[row] !== NONE) return NONE;
-    if (this.#model.overwriting[this.#classes[row]!] === true) return NONE;
+    if (row === NONE || !this.#problem.isCrashed(row)) return NONE;
+    if (this.#problem.overwrites(row)) return NONE;
     const before = store.parentOf(entry);
     return store.rankOf(before) === store.rankOf(entry) && store.hasSameLinearized(before, entry) ? before : NONE;
   }
@@ -295,13 +288,13 @@ export class LinearizationSearch {
     if (this.#store.isIncluded(entry)) return;
     const cursor = this.#cursor;
     this.#store.load(entry, cursor);
-    this.#work += this.#pendingAt(cursor.rank);
+    this.#work += this.timeline.countPendingAt(cursor.rank);
     const state = this.#unread?.representativeOf(next, cursor.rank) ?? next;
     cursor.state = state;
     cursor.linearize(row);
     if (crashedClass !== NONE) {
       // A crashed call that changes nothing can take effect later instead.
-      if (state === this.#store.stateOf(entry) && this.#model.overwriting[this.#classes[row]!] !== true) return;
+      if (state === this.#store.stateOf(entry) && !this.#problem.overwrites(row)) return;
       cursor.crashed = this.#crashed!.oneMore(cursor.crashed, crashedClass);
     }
     cursor.passReturns();

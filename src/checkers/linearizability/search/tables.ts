@@ -22,6 +22,10 @@ export class TupleTable {
     return arena + bytesHeld(this.#slots, this.count, this.#slots.length / 2);
   }
 
+  fieldOf(id: number, field: number): number {
+    return this.arena[id * this.width + field]!;
+  }
+
   /** Returns a tuple's id. If the tuple is new, it is added and `count` increases. */
   idOf(tuple: ArrayLike<number>): number {
     const { width, arena } = this;
@@ -57,7 +61,7 @@ export class TupleTable {
     this.#mask = this.#slots.length - 1;
     for (let id = 0; id < this.count; id++) {
       let slot = this.#hash(this.arena, id * this.width) & this.#mask;
-      while (this.#slots[slot]! >= 0) slot = (slot + 1) & this.#mask;
+      while (this.#slots[slot] !== -1) slot = (slot + 1) & this.#mask;
       this.#slots[slot] = id;
     }
   }

@@ -1,53 +1,5 @@
-import { NEVER } from '../call-table.ts';
-import type { MemoizedModel } from './memoized-model.ts';
-
-/** A configuration to start from. */
-export interface Root {
-  readonly state: number;
-  /** Pending rows that have already taken effect. */
-  readonly done: readonly number[];
-}
-
-/**
- * The input of a search. The question is whether the calls have an order that the model allows, with each call taking
- * effect between its invocation and its return.
- */
-export interface Problem {
-  readonly model: MemoizedModel;
-  readonly roots: readonly Root[];
-  /** Each row's call class in the model. Rows are sorted by invocation. */
-  readonly classes: Int32Array;
-  readonly call: Int32Array;
-  /** NEVER for a crashed call: it takes effect at any time after `call`, or never. */
-  readonly ret: Int32Array;
-  /** Rows that may be skipped: they take effect before they return, or never. */
-  readonly skippable?: Uint8Array;
-  /** Default: none, so that the search is exact. */
-  readonly limit?: Limit;
-}
-
-/**
- * Limits how many configurations may differ only in the crashed calls that they have spent (that is, linearized).
- * Without a limit, that number can grow exponentially. The two kinds correspond to the relaxed and restricted decision
- * diagrams of Bergman, Cire, van Hoeve and Hooker, "Discrete optimization with decision diagrams" (2016).
- */
-export type Limit =
-  /** Beyond `width`, merges two configurations, keeping only calls spent in both. Only `violation` is conclusive. */
-  | { readonly kind: 'relaxed'; readonly width: number }
-  /**
-   * Beyond `width`, drops the configuration that has spent the most. Only `linearizable` is conclusive. The search must
-   * be depth first, and each unit of spent weight lowers a configuration's priority by `penalty` returns.
-   */
-  | { readonly kind: 'restricted'; readonly width: number; readonly penalty: number };
-
-/**
- * The rows that are pending at each return, sorted by their own returns. The list for return `r` is
- * `rows.subarray(starts[r], starts[r + 1])`.
- */
-export interface PendingLists {
-  readonly starts: Int32Array;
-  readonly rows: Int32Array;
-}
+import { rowsSortedBy, rowsWhere } from '../sorted-rows.ts';
+import type { Problem } from './problem.ts';
 
 /** Identical crashed calls. They are interchangeable, so it only matters how many of them took effect. */
 export interface CrashedClass {
@@ -64,14 +16,12 @@ export interface CrashedClass {
  *     client 1       |──── b ────────|
  *     return                 0       1   2
  *     slot       a: 0, b: 1, c: 0
+ *
+ * The number of a return in this order is its rank.
  */
-export interface ReturnOrder {
+export class ReturnOrder {
   /** Rows in the order of their returns. */
   readonly returns: Int32Array;
-  /** Each row's slot, or -1 for a crashed call. */
-  readonly slots: Int32Array;
-  /** For each row, the number of returns that precede its invocation. */
-  readonly enters: Int32Array;
   /** The number of 32-bit words that hold a bit for each slot. */
   readonly words: number;
   readonly pendingReads: PendingLists;
@@ -80,61 +30,108 @@ export interface ReturnOrder {
   readonly newReads: PendingLists;
   readonly crashedClasses: readonly CrashedClass[];
   readonly bytes: number;
-}
+  readonly #slots: Int32Array;
+  readonly #enters: Int32Array;
 
-/** Lays out the calls of a problem. Crashed read-only calls are excluded: nothing depends on them. */
-export function timelineOf(problem: Problem): ReturnOrder {
-  const { classes, call, ret, model } = problem;
-  const count = classes.length;
-  const returns = rowsByReturn(ret);
-  const ranks = new Int32Array(count).fill(-1);
-  returns.forEach((row, rank) => (ranks[row] = rank));
-  const slots = new Int32Array(count).fill(-1);
-  const enters = new Int32Array(count);
-  const free: number[] = [];
-  let width = 0;
-  const reads = new PendingListBuilder(returns.length, ranks);
-  const updates = new PendingListBuilder(returns.length, ranks);
-  const newReads = new PendingListBuilder(returns.length, ranks);
-  const open = new Map<number, number[]>();
-  let row = 0;
-  for (let rank = 0; rank < returns.length; rank++) {
-    const returning = returns[rank]!;
-    for (; row < count && call[row]! < ret[returning]!; row++) {
-      enters[row] = rank;
-      const isRead = model.readOnly[classes[row]!]!;
-      if (ret[row] === NEVER) {
-        if (!isRead) pushTo(open, classes[row]!, row);
-        continue;
+  /** Lays out the calls of a problem. Crashed read-only calls are excluded: nothing depends on them. */
+  constructor(problem: Problem) {
+    const completed = rowsWhere(problem.length, (row) => !problem.isCrashed(row));
+    const returns = (this.returns = rowsSortedBy(completed, (row) => problem.endOf(row)));
+    const slots = (this.#slots = new Int32Array(problem.length).fill(-1));
+    const enters = (this.#enters = new Int32Array(problem.length));
+    const free: number[] = [];
+    let width = 0;
+    const reads = new PendingListBuilder(returns.length, problem);
+    const updates = new PendingListBuilder(returns.length, problem);
+    const newReads = new PendingListBuilder(returns.length, problem);
+    const open = new Map<number, number[]>();
+    let row = 0;
+    for (let rank = 0; rank < returns.length; rank++) {
+      const returning = this.returningAt(rank);
+      for (; row < problem.length && problem.startOf(row) < problem.endOf(returning); row++) {
+        enters[row] = rank;
+        const isRead = problem.isRead(row);
+        if (problem.isCrashed(row)) {
+          if (!isRead) pushTo(open, problem.classOf(row), row);
+          continue;
+        }
+        slots[row] = free.pop() ?? width++;
+        if (isRead) newReads.add(row);
+        (isRead ? reads : updates).add(row);
       }
-      slots[row] = free.pop() ?? width++;
-      if (isRead) newReads.add(row);
-      (isRead ? reads : updates).add(row);
+      reads.snapshot();
+      updates.snapshot();
+      newReads.snapshot();
+      newReads.clear();
+      (problem.isRead(returning) ? reads : updates).removeFirst();
+      free.push(this.slotOf(returning));
     }
-    reads.snapshot();
-    updates.snapshot();
-    newReads.snapshot();
-    newReads.clear();
-    (model.readOnly[classes[returning]!] ? reads : updates).removeFirst();
-    free.push(slots[returning]!);
+    this.words = Math.max(1, Math.ceil(width / 32));
+    this.pendingReads = reads.finish();
+    this.pendingUpdates = updates.finish();
+    this.newReads = newReads.finish();
+    this.crashedClasses = [...open].map(([klass, rows]) => ({ klass, rows }));
+    const listBytes = this.pendingReads.bytes + this.pendingUpdates.bytes + this.newReads.bytes;
+    this.bytes = returns.byteLength + slots.byteLength + enters.byteLength + listBytes;
   }
-  const lists = { pendingReads: reads.finish(), pendingUpdates: updates.finish(), newReads: newReads.finish() };
-  const arrays = Object.values(lists).flatMap(({ starts, rows }) => [starts, rows]);
-  return {
-    returns,
-    slots,
-    enters,
-    words: Math.max(1, Math.ceil(width / 32)),
-    ...lists,
-    bytes: [returns, slots, enters, ...arrays].reduce((sum, { byteLength }) => sum + byteLength, 0),
-    crashedClasses: [...open].map(([klass, rows]) => ({ klass, rows })),
-  };
+
+  /** The row whose return has a rank. */
+  returningAt(rank: number): number {
+    return this.returns[rank]!;
+  }
+
+  /** A row's slot, or -1 for a crashed call. */
+  slotOf(row: number): number {
+    return this.#slots[row]!;
+  }
+
+  /** The number of returns that precede a row's invocation. */
+  returnsBefore(row: number): number {
+    return this.#enters[row]!;
+  }
+
+  /** The number of calls that are pending at a return, without the crashed ones. */
+  countPendingAt(rank: number): number {
+    return this.pendingReads.lengthAt(rank) + this.pendingUpdates.lengthAt(rank);
+  }
 }
 
-function rowsByReturn(ret: Int32Array): Int32Array {
-  const rows: number[] = [];
-  for (let row = 0; row < ret.length; row++) if (ret[row] !== NEVER) rows.push(row);
-  return Int32Array.from(rows).sort((a, b) => ret[a]! - ret[b]!);
+/**
+ * The rows that are pending at each return, sorted by their own returns. The lists lie one after another in one array,
+ * so that a search can walk from `startOf(rank)` to `endOf(rank)` without allocating.
+ */
+export class PendingLists {
+  readonly #starts: Int32Array;
+  readonly #rows: Int32Array;
+
+  constructor(starts: Int32Array, rows: Int32Array) {
+    this.#starts = starts;
+    this.#rows = rows;
+  }
+
+  get bytes(): number {
+    return this.#starts.byteLength + this.#rows.byteLength;
+  }
+
+  startOf(rank: number): number {
+    return this.#starts[rank]!;
+  }
+
+  endOf(rank: number): number {
+    return this.#starts[rank + 1]!;
+  }
+
+  lengthAt(rank: number): number {
+    return this.endOf(rank) - this.startOf(rank);
+  }
+
+  rowAt(index: number): number {
+    return this.#rows[index]!;
+  }
+
+  listAt(rank: number): Int32Array {
+    return this.#rows.subarray(this.startOf(rank), this.endOf(rank));
+  }
 }
 
 function pushTo(lists: Map<number, number[]>, key: number, item: number): void {
@@ -145,23 +142,23 @@ function pushTo(lists: Map<number, number[]>, key: number, item: number): void {
 
 /** Builds `PendingLists`: keeps the rows that are pending in the order of their returns, and copies them at each return. */
 class PendingListBuilder {
-  readonly #ranks: Int32Array;
+  readonly #problem: Problem;
   readonly #starts: Int32Array;
   #rows = new Int32Array(16);
   #length = 0;
   #returns = 0;
   readonly #now: number[] = [];
 
-  constructor(returns: number, ranks: Int32Array) {
+  constructor(returns: number, problem: Problem) {
     this.#starts = new Int32Array(returns + 1);
-    this.#ranks = ranks;
+    this.#problem = problem;
   }
 
   add(row: number): void {
-    const ranks = this.#ranks;
+    const end = this.#problem.endOf(row);
     let at = this.#now.length;
     this.#now.push(row);
-    for (; at > 0 && ranks[this.#now[at - 1]!]! > ranks[row]!; at--) this.#now[at] = this.#now[at - 1]!;
+    for (; at > 0 && this.#problem.endOf(this.#now[at - 1]!) > end; at--) this.#now[at] = this.#now[at - 1]!;
     this.#now[at] = row;
   }
 
@@ -184,6 +181,6 @@ class PendingListBuilder {
   }
 
   finish(): PendingLists {
-    return { starts: this.#starts, rows: this.#rows };
+    return new PendingLists(this.#starts, this.#rows);
   }
 }

@@ -43,6 +43,9 @@ const PROOF_WORK_PER_CALL = 2_000;
  * verdict using only `step`: a linearization is replayed, and a violation is searched for again. If `step` contradicts
  * the verdict, the check restarts without hints.
  *
+ * For example, a counter's spec may wrongly list `add` as read-only. The search then never lets `add 1` change the state,
+ * and finds that a later `read → 1` is impossible. The second search sees `step` change the state, which exposes the hint.
+ *
  * @param hints the names of the spec's hints, for messages
  */
 export function checkUntrusted(
@@ -84,8 +87,9 @@ export function checkUntrusted(
     const isConfirmed = ({ key, end, anomaly }: ObjectViolation, budget: number): boolean => {
       if (budget <= 0) return false;
       const limit = steps + budget;
-      if (split.has(key) && !isOpaque) {
-        const found = confirmByComponent(spec, { ...options, stepBudget: budget }, values, split.get(key)!, end);
+      const components = split.get(key);
+      if (components !== undefined && !isOpaque) {
+        const found = confirmByComponent(spec, { ...options, stepBudget: budget }, values, components, end);
         steps += found.steps;
         if (found.isViolated) return true;
       }
@@ -196,11 +200,12 @@ function confirmByComponent(
     const time = Math.min(end, NEVER - 2);
     const klass = model.classOf({ f: DEAD_END, argument: null, result: null, known: true });
     const calls = [...probedPrefix(whole, time), { row: NONE, klass, call: time, ret: time + 1, skippable: false }];
-    const search = new LinearizationSearch(problemOf({ ...whole, calls }));
+    const problem = problemOf({ ...whole, calls });
+    const search = new LinearizationSearch(problem);
     const state = search.decide(stepBudget - steps, memoryBytes);
     steps += search.steps;
     if (state === 'searching' || isShared) return { isViolated: false, steps };
-    isViolated ||= calls[search.timeline.returns[search.furthest]!]!.ret <= time;
+    isViolated ||= problem.endOf(search.timeline.returningAt(search.furthest)) <= time;
   }
   return { isViolated, steps };
 }
@@ -209,7 +214,7 @@ function confirmByComponent(
 function probedPrefix({ model, calls }: Subhistory, end: number): Subhistory['calls'] {
   const probed = calls.flatMap((one) => {
     if (!model.readOnly[one.klass] && !model.overwriting[one.klass]) return [one];
-    const call = model.calls[one.klass]!;
+    const call = model.callOfClass(one.klass);
     return [{ ...one, klass: model.classOf({ ...call, f: PROBE + call.f }), skippable: true }, one];
   });
   // Don't use `cutAt` here. It would treat pending calls as crashed, and the search would then try them even in states

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { orderBlocks } from '../../../../../src/checkers/linearizability/fast/fast-checker.ts';
+import { Blocks, orderBlocks } from '../../../../../src/checkers/linearizability/fast/blocks.ts';
 
 /** Blocks of one or two calls, each with an interval; all ends are different. */
 const blocks = fc.array(fc.integer({ min: 1, max: 2 }), { minLength: 1, maxLength: 6 }).chain((sizes) => {
@@ -23,11 +23,12 @@ function mustPrecede(a: { first: number }, b: { last: number }): boolean {
 test('orders blocks as real time demands, or finds two that contradict', () => {
   fc.assert(
     fc.property(blocks, (all) => {
-      const result = orderBlocks({
-        count: all.length,
-        first: Int32Array.from(all, ({ first }) => first),
-        last: Int32Array.from(all, ({ last }) => last),
-      });
+      const result = orderBlocks(
+        new Blocks(
+          Int32Array.from(all, ({ first }) => first),
+          Int32Array.from(all, ({ last }) => last),
+        ),
+      );
       if ('conflict' in result) {
         const [a, b] = result.conflict.map((block) => all[block]!) as [(typeof all)[0], (typeof all)[0]];
         expect(mustPrecede(a, b) && mustPrecede(b, a)).toBe(true);

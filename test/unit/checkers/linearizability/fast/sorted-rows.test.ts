@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { sortedRows } from '../../../../../src/checkers/linearizability/call-table.ts';
+import { sortedRows } from '../../../../../src/checkers/linearizability/sorted-rows.ts';
 
 const keys = fc.oneof(fc.nat(20), fc.nat(0x7fff_ffff), fc.constant(0x7fff_ffff));
 

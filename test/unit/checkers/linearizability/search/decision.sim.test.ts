@@ -54,9 +54,9 @@ test('an order that needs most crashed calls is found, although the exact search
   const order = decision.order();
   let [state, latestInvocation] = [problem.model.initial, -1];
   const misplaced = order.filter((row) => {
-    state = problem.model.step(state, problem.classes[row]!);
-    latestInvocation = Math.max(latestInvocation, problem.call[row]!);
-    return state < 0 || problem.ret[row]! < latestInvocation;
+    state = problem.model.step(state, problem.classOf(row));
+    latestInvocation = Math.max(latestInvocation, problem.startOf(row));
+    return state < 0 || problem.endOf(row) < latestInvocation;
   });
   expect(misplaced).toEqual([]);
   expect(order).toEqual(expect.arrayContaining([...decision.search.timeline.returns]));

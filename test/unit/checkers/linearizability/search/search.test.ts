@@ -3,7 +3,6 @@ import { generate, registers } from '../../../../../bench/linearizability/histor
 import { checkLinearizability } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import { problemOf, type Subhistory } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
 import { LinearizationSearch } from '../../../../../src/checkers/linearizability/search/search.ts';
-import { timelineOf } from '../../../../../src/checkers/linearizability/search/timeline.ts';
 import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
 import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
 import { columnsOf } from '../../../../../src/history/columns.ts';
@@ -42,14 +41,14 @@ test.each([3, 4])('a breadth-first search that drops old entries still reconstru
   const subhistory = subhistoryOfHistory(columns, 'cas-register');
   const { model, calls } = subhistory;
   const problem = problemOf(subhistory);
-  const search = new LinearizationSearch(problem, timelineOf(problem));
+  const search = new LinearizationSearch(problem);
   expect(search.run('wide', Infinity, Infinity)).toBe('linearizable');
   const order = search.order();
   expect(order).toHaveLength(calls.length);
   let state = model.initial;
   let latestInvocation = -1;
   const misplaced = order.filter((row) => {
-    state = model.step(state, problem.classes[row]!);
+    state = model.step(state, problem.classOf(row));
     latestInvocation = Math.max(latestInvocation, calls[row]!.call);
     return state < 0 || calls[row]!.ret < latestInvocation;
   });
@@ -62,7 +61,7 @@ function draftFrom(name: SpecName, ...lines: readonly string[]): Subhistory {
 
 function decide(subhistory: Subhistory): string {
   const problem = problemOf(subhistory);
-  return new LinearizationSearch(problem, timelineOf(problem)).run('deep', Infinity, Infinity);
+  return new LinearizationSearch(problem).run('deep', Infinity, Infinity);
 }
 
 test('a crashed call that enabled a read is needed, even if later calls do not observe it', () => {
