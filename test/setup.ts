@@ -9,6 +9,15 @@ const propertySeed = seedFromEnvironment('CAPCHECK_PROPERTY_SEED') ?? DEFAULT_PR
 
 fc.configureGlobal({ seed: propertySeed });
 
+// Most tests don't await `fc.assert`, since it throws at once for a synchronous property. From fast-check 5 on, it
+// always returns a promise, and those tests would end before their property has failed.
+const asserted: unknown = fc.assert(
+  fc.property(fc.boolean(), () => true),
+  { numRuns: 1 },
+);
+if (asserted !== undefined)
+  throw new Error('fc.assert has become asynchronous; await every call, then remove this check');
+
 // Test files share a thread and its modules, so each must leave the process as it found it.
 const environment = { ...process.env };
 afterAll(() => {

@@ -26,6 +26,10 @@ jobs:
       steps: ${{ steps.list.outputs.steps }}
     steps:
       - uses: actions/checkout@v4
+      # The list has a step for each version of Node but this one.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: '20.19'
       - id: list
         run: echo "steps=$(.ci/run ${{ env.MODE }} --list | jq --raw-input --null-input --compact-output '[inputs]')" >> "$GITHUB_OUTPUT"
 
@@ -42,7 +46,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          # The oldest supported version. .ci/run also installs Node 24.
+          # The oldest supported version. The steps node-22 and node-24 install their own.
           node-version: '20.19'
           cache: npm
       - name: Allow the user namespaces in which real stores run

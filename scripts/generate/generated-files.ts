@@ -15,6 +15,7 @@ import { SCOPES } from '../../src/nemesis/targets.ts';
 import { LIMITS } from '../../src/services/definition/limits.ts';
 import { groupBy } from '../../src/support/group-by.ts';
 import { modelReference } from './model-reference.ts';
+import { RECORDED_HISTORIES } from './recorded-histories.ts';
 
 interface GeneratedFile {
   /** From the root of the repository. */
@@ -38,6 +39,7 @@ export const GENERATED: readonly GeneratedFile[] = [
       return { path, generate: () => generateFaultLimits(path, claim.faultModel) };
     }),
   { path: 'docs/explanation/real-software.md', generate: generateBugTables },
+  ...RECORDED_HISTORIES,
   { path: 'src/nemesis/scenario.generated.ts', generate: () => generateTypes('scenario', false) },
   { path: 'src/history/operation.generated.ts', generate: () => generateTypes('operation', true) },
 ];

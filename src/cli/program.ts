@@ -84,14 +84,17 @@ Exit codes: 0 holds, 1 violated, 2 unknown or vacuous, 130 interrupted,
             254 bad usage or input, 255 internal error (including a nondeterministic run)
 
 Examples:
+  capcheck run spanner                                  test a model of Spanner under faults
+  capcheck run stripe --variant check-then-set-key      watch a checker catch a planted bug
+  capcheck replay reports/cases/CASE.json               repeat a failing run exactly
+  capcheck list                                         list the models, their bugs and the faults
+  capcheck check history.jsonl --workload lin-kv        check a history that you have recorded
+
+Examples for your own software:
   capcheck init                                         write a starter test for the service in this folder
   capcheck run ./shop.ts --faults partition,crash       simulate your test, with seeds 1..30
   capcheck live ./shop.ts --faults partition,crash      run the same test with real processes
-  capcheck maelstrom -w lin-kv --bin ./my-node          test a program that speaks Maelstrom's protocol
-  capcheck check history.jsonl --workload lin-kv        check a history that you have recorded
-  capcheck replay reports/cases/CASE.json --module ./shop.ts
-  capcheck shrink reports/cases/CASE.json --module ./shop.ts
-  capcheck run SYSTEM --variant NAME                    watch a checker catch an injected bug in a reference system`;
+  capcheck maelstrom -w lin-kv --bin ./my-node          test a program that speaks Maelstrom's protocol`;
 
 /**
  * Builds the command line of capcheck.

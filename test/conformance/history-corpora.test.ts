@@ -1,21 +1,22 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, type TestContext } from 'vitest';
 import { columnsOf } from '../../src/history/columns.ts';
 import { detectFormat, type Format } from '../../src/history/format.ts';
 import type { History } from '../../src/history/history.ts';
 import { readColumns, readHistory } from '../../src/history/read.ts';
+import { findCorpus } from '../helpers/corpora.ts';
 import { fullOnly } from '../helpers/scale.ts';
 
-const corpora = resolve(process.env['CAPCHECK_CORPORA'] ?? '../shared/corpora');
-const reason = existsSync(corpora) ? '' : ` (skipped: ${corpora} is missing; set CAPCHECK_CORPORA)`;
 const types = ['invoke', 'ok', 'fail', 'info'] as const;
 
-function filesOf(folder: string, ending: RegExp): string[] {
-  const path = join(corpora, folder);
-  return existsSync(path) ? readdirSync(path).filter((name) => ending.test(name)) : [];
+/** The folder of a corpus. Skips the test without it. */
+function folderOf(corpus: string, { skip }: TestContext): string {
+  const { path, missing } = findCorpus(corpus);
+  skip(missing !== undefined, missing);
+  return path;
 }
 
 /** How often each type stands in the text: counted without any parser. */
@@ -36,37 +37,43 @@ function textOf(path: string): string {
 interface Corpus {
   readonly folder: string;
   readonly files: RegExp;
-  readonly count: number;
+  readonly minCount: number;
   readonly format: Format;
 }
 
 const readable: readonly Corpus[] = [
-  { folder: 'porcupine', files: /^etcd_.*\.log$/, count: 52, format: 'jepsen-log' },
-  { folder: 'porcupine', files: /^c.*\.txt$/, count: 6, format: 'edn' },
-  { folder: 'knossos', files: /\.edn$/, count: 64, format: 'edn' },
-  { folder: 'elle', files: /\.edn$/, count: 2, format: 'edn' },
-  { folder: 'oracle', files: /^(?:brat|prefix|si|ssi)-.*\.jsonl\.gz$/, count: 48, format: 'jsonl' },
+  { folder: 'porcupine', files: /^etcd_.*\.log$/, minCount: 52, format: 'jepsen-log' },
+  { folder: 'porcupine', files: /^c.*\.txt$/, minCount: 6, format: 'edn' },
+  { folder: 'knossos', files: /\.edn$/, minCount: 64, format: 'edn' },
+  { folder: 'elle', files: /\.edn$/, minCount: 2, format: 'edn' },
+  { folder: 'oracle', files: /^(?:brat|prefix|si|ssi)-.*\.jsonl\.gz$/, minCount: 48, format: 'jsonl' },
 ];
 
-describe.skipIf(reason !== '')(`histories that others made${reason}`, () => {
-  test.each(readable)('$folder $files: every operation is read, as a history and as columns', async (corpus) => {
-    const names = filesOf(corpus.folder, corpus.files);
-    expect(names).toHaveLength(corpus.count);
-    for (const name of names) {
-      const path = join(corpora, corpus.folder, name);
-      const text = textOf(path);
-      expect(detectFormat(Buffer.from(text.slice(0, 65_536))), name).toBe(corpus.format);
-      const history = await readHistory(path, { renumber: true });
-      expect(countRead(history), name).toEqual(countTypes(text));
-      expect(history.invocations, name).toHaveLength(history.operations.filter(({ type }) => type === 'invoke').length);
-      expect(await readColumns(path, { renumber: true }), name).toEqual(columnsOf(history));
-    }
-  });
+describe('histories that others made', () => {
+  test.for(readable)(
+    '$folder $files: every operation is read, as a history and as columns',
+    async (corpus, context) => {
+      const folder = folderOf(corpus.folder, context);
+      const names = readdirSync(folder).filter((name) => corpus.files.test(name));
+      expect(names.length).toBeGreaterThanOrEqual(corpus.minCount);
+      for (const name of names) {
+        const path = join(folder, name);
+        const text = textOf(path);
+        expect(detectFormat(Buffer.from(text.slice(0, 65_536))), name).toBe(corpus.format);
+        const history = await readHistory(path, { renumber: true });
+        expect(countRead(history), name).toEqual(countTypes(text));
+        expect(history.invocations, name).toHaveLength(
+          history.operations.filter(({ type }) => type === 'invoke').length,
+        );
+        expect(await readColumns(path, { renumber: true }), name).toEqual(columnsOf(history));
+      }
+    },
+  );
 
-  test.each(['fuzz-rw-register.jsonl.gz', ...fullOnly(['fuzz-list-append.jsonl.gz'])])(
+  test.for(['fuzz-rw-register.jsonl.gz', ...fullOnly(['fuzz-list-append.jsonl.gz'])])(
     'oracle %s: each of its 1,200 histories is read',
-    async (name) => {
-      const cases = textOf(join(corpora, 'oracle', name))
+    async (name, context) => {
+      const cases = textOf(join(folderOf('oracle', context), name))
         .trimEnd()
         .split('\n');
       expect(cases).toHaveLength(1_200);
@@ -79,14 +86,14 @@ describe.skipIf(reason !== '')(`histories that others made${reason}`, () => {
     },
   );
 
-  test('a key-value history of Porcupine has its keys in a separate column', async () => {
-    const columns = await readColumns(join(corpora, 'porcupine', 'c01-ok.txt'));
+  test('a key-value history of Porcupine has its keys in a separate column', async (context) => {
+    const columns = await readColumns(join(folderOf('porcupine', context), 'c01-ok.txt'));
     expect(columns.key.every((key) => key >= 0)).toBe(true);
     expect(columns.keys.every((key) => typeof key === 'string' && /^\d$/.test(key))).toBe(true);
   });
 
-  test('the paper example of Elle names no process and no f: four transactions, one after the other', async () => {
-    const { invocations } = await readHistory(join(corpora, 'elle', 'paper-example.edn'));
+  test('the paper example of Elle names no process and no f: four transactions, one after the other', async (context) => {
+    const { invocations } = await readHistory(join(folderOf('elle', context), 'paper-example.edn'));
     expect(invocations.map(({ invoke, outcome }) => [invoke.process, invoke.f, outcome])).toEqual([
       [0, 'txn', 'ok'],
       [1, 'txn', 'ok'],

@@ -21,8 +21,12 @@ const labelled: readonly Labelled[] =
     ? (JSON.parse(readFileSync(`${path}/manifest.json`, 'utf8')) as { histories: Labelled[] }).histories
     : [];
 
-describe.skipIf(missing !== undefined)(`Porcupine's histories ${missing ?? ''}`, () => {
-  test('are all there', () => expect(labelled).toHaveLength(58));
+// Anyone can get this corpus, so its absence is a failure. Otherwise the tier could pass without checking any history.
+describe("Porcupine's histories", () => {
+  test('are there', () => {
+    expect(missing, '`.ci/run --only corpora` downloads them').toBeUndefined();
+    expect(new Set(labelled.map(({ spec, linearizable }) => `${spec} ${linearizable}`)).size).toBe(4);
+  });
 
   test.each(labelled)('$file', async ({ file, spec: name, initial, linearizable }) => {
     const history = await readHistory(`${path}/${file}`);

@@ -9,7 +9,7 @@ const STEPS = `
 setup_steps=(setup)
 real_time_steps=(live)
 other_steps=(lint types format e2e)
-perform() { echo "performed $1"; [ "$1" != "$BROKEN" ]; }
+perform() { echo "performed $1"; [ "$1" != lint ] || echo 'skipped: a corpus'; [ "$1" != "$BROKEN" ]; }
 `;
 
 function repository() {
@@ -17,15 +17,21 @@ function repository() {
   for (const file of ['.ci/run', '.ci/summarize.mjs', '.gitignore']) cpSync(file, join(cwd, file));
   writeFileSync(join(cwd, '.ci/steps'), STEPS);
   execFileSync('git', ['init', '--quiet'], { cwd });
+  let output = '';
   const run = (args: readonly string[], BROKEN = '') => {
     const { status, stdout } = spawnSync(join(cwd, '.ci/run'), args, {
       cwd,
       env: { ...process.env, BROKEN },
       encoding: 'utf8',
     });
+    output = stdout;
     return { status, performed: stdout.match(/(?<=^performed ).*/gm)?.sort() ?? [] };
   };
-  return { run, timingOf: (step: string) => readFileSync(join(cwd, `.ci/results/default/${step}.timing`), 'utf8') };
+  return {
+    run,
+    lastOutput: () => output,
+    timingOf: (step: string) => readFileSync(join(cwd, `.ci/results/default/${step}.timing`), 'utf8'),
+  };
 }
 
 test.for(['test', 'live', 'types', 'e2e'])('a failure of %s fails the run, and --failed repeats only it', (step) => {
@@ -40,6 +46,12 @@ test('--failed also runs the selected steps that never started', () => {
   const { run } = repository();
   expect(run(['--only', 'lint,e2e'], 'setup')).toEqual({ status: 1, performed: ['setup'] });
   expect(run(['--failed'])).toEqual({ status: 0, performed: ['e2e', 'lint', 'setup'] });
+});
+
+test('the summary repeats what a step has skipped', () => {
+  const { run, lastOutput } = repository();
+  run(['--only', 'lint']);
+  expect(lastOutput()).toMatch(/^lint +ok .*\n {2}skipped: a corpus\ntotal: /m);
 });
 
 test.for(['--only lnt', '--only', '--failed', '--only lint --failed', '--ful'])('%s does not pass', (args) => {

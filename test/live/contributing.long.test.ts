@@ -1,4 +1,4 @@
-// Follows the worked examples of CONTRIBUTING.md in a copy of the checkout.
+// Follows the worked examples of docs/internals in a copy of the checkout.
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
@@ -15,7 +15,6 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const NOT_COPIED = ['.git', 'node_modules', 'dist', 'site', 'reports'];
-const SECTIONS = readFileSync('CONTRIBUTING.md', 'utf8').split(/^## /m);
 
 function copyCheckout(): string {
   const cwd = temporaryFolder();
@@ -38,7 +37,7 @@ function applyDiff(text: string, diff: string): string {
 
 test.for(['checker', 'store'])('the example of a %s leads to passing tests', (subject, { skip }) => {
   skip(subject === 'store' && !existsSync('/usr/bin/memcached'), 'needs memcached');
-  const section = SECTIONS.find((text) => text.split('\n')[0]!.endsWith(`: add a ${subject}`))!;
+  const section = readFileSync(`docs/internals/adding-a-${subject}.md`, 'utf8');
   const cwd = copyCheckout();
   for (const [, language, name, content] of section.matchAll(/^```(ts|diff)\n\S+ (\S+)\n(.*?)^```$/gms)) {
     const path = join(cwd, name!);

@@ -6,7 +6,16 @@ import { filesBelow } from '../../../src/support/files-below.ts';
 import { DOCS_PAGES } from '../../helpers/docs-pages.ts';
 
 const OVERVIEWS = filesBelow('src').flatMap((path) => (path.endsWith('README.md') ? [`src/${path}`] : []));
-const PAGES = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...DOCS_PAGES, ...OVERVIEWS];
+const PAGES = [
+  'README.md',
+  'CHANGELOG.md',
+  'CONTRIBUTING.md',
+  'SECURITY.md',
+  'histories/README.md',
+  'reports/README.md',
+  ...DOCS_PAGES,
+  ...OVERVIEWS,
+];
 
 /** Paths in the docs are relative to one of these directories. */
 const BASES = ['.', 'src', 'src/models'];
@@ -57,8 +66,9 @@ test.each(PAGES.filter(isShipped))('the links of %s also work in the installed p
   expect(targets.filter((path) => !isShipped(path))).toEqual([]);
 });
 
-test('the examples of CONTRIBUTING.md import only names that exist', () => {
-  const blocks = [...readFileSync('CONTRIBUTING.md', 'utf8').matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```$/gms)];
+test.each(['checker', 'store'])('the example of a %s imports only names that exist', (subject) => {
+  const page = readFileSync(`docs/internals/adding-a-${subject}.md`, 'utf8');
+  const blocks = [...page.matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```$/gms)];
   const examples = new Map(blocks.map(([, path, code]) => [path!, code!]));
   expect(examples.size).toBeGreaterThan(0);
   for (const [path, code] of examples)
