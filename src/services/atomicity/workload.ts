@@ -48,7 +48,7 @@ export interface AtomicWorkload extends Workload {
 export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
   /** Differences that should not fail the test, in addition to the baseline. Unused entries are reported. */
   readonly accept?: readonly AcceptedDifference<Name>[];
-  /** Makes the test fail on differences that are otherwise only warnings, such as a lost message. Default: false. */
+  /** Makes the test fail on what is otherwise a warning: a write that gets 400 or 422 only in a race. Default: false. */
   readonly failOnWarnings?: boolean;
   /** The operations to send at the end of each trial, so that invariants can read their replies with `final()`. */
   readonly final?: readonly Name[];

@@ -5,7 +5,8 @@ import { type Experiment, operationsOf } from './experiment.ts';
 /**
  * How an outcome differs from a serial order. Four kinds describe replies: an `error`, `refusal` or `success` that does
  * not occur in the serial order, and `failure-with-effect` for a failed request whose changes persist. The last three
- * kinds are wrong even if a serial order has them too.
+ * kinds are wrong even if a serial order has them too. `skipped-row` stands for whatever follows from passing over a
+ * locked row, as `SKIP LOCKED` does.
  *
  * @experimental
  */
@@ -13,6 +14,7 @@ export type DifferenceKind =
   | 'wrong-value'
   | 'missing-row'
   | 'extra-row'
+  | 'skipped-row'
   | 'error'
   | 'refusal'
   | 'success'
@@ -29,6 +31,7 @@ const DIFFERENCE_KINDS: readonly DifferenceKind[] = [
   'wrong-value',
   'missing-row',
   'extra-row',
+  'skipped-row',
   'error',
   'refusal',
   'success',
@@ -146,6 +149,7 @@ export function checkEntry(field: string, entry: AcceptedDifference): void {
   if (![table, column].every((name) => name === undefined || isText(name)))
     throw new TypeError(`${field}: "table" and "column" must each be a single name.`);
   if (damage !== undefined) parseName('damage', damage, DIFFERENCE_KINDS);
+  if (damage === 'skipped-row' && column !== undefined) throw new TypeError(`${field}: a skipped row has no "column".`);
   if (operations !== undefined && !(Array.isArray(operations) && [1, 2, 3].includes(operations.length)))
     throw new TypeError(`${field} must list two or three "operations" for a race, or one for an interruption.`);
 }

@@ -18,6 +18,7 @@ import type { Finding } from './findings.ts';
 import { hiddenPlaces, varyingPlaces } from './gaps.ts';
 import { circumstancesOf, knownAmong, recordedName, splitByField } from './known-damage.ts';
 import { type MaskedRow, replyTableOf } from './outcome.ts';
+import { riskySkipsIn } from './skipped-rows.ts';
 import type { TrialComparison } from './specification.ts';
 import type { Trial } from './trial.ts';
 
@@ -117,6 +118,7 @@ function unmatchedIn(entries: readonly KnownDifference[], copy: CopyAnalysis): r
   const places = [...varyingPlaces(specification), ...hiddenPlaces(specification)];
   const isUsed = (entry: AcceptedDifference): boolean =>
     (entry.operations === undefined && places.some((place) => covers(entry, place))) ||
+    compared.some(({ trial }) => riskySkipsIn(trial, [entry]).length < riskySkipsIn(trial).length) ||
     [...compared, ...serial].some(
       ({ trial, accepted }) =>
         appliesTo(entry, trial.experiment) && accepted.flatMap(splitByField).some((one) => covers(entry, one)),

@@ -2,6 +2,7 @@
 import { groupBy } from '../../../support/group-by.ts';
 import { includes, isDenied } from './call-log.ts';
 import { isJob, isPoll } from './experiment.ts';
+import { skipsIn } from './skipped-rows.ts';
 import { dataCallsOf, type Trial, type TrialCall } from './trial.ts';
 
 /**
@@ -47,15 +48,12 @@ export function claimEndOf(trial: Trial, position: number): readonly TrialCall[]
 /**
  * Returns the call that locked a row which another actor's SKIP LOCKED may have skipped. Returns none if the actor
  * had already read other data that the other actor changes, since allowing a wait would then hide a stale read.
+ * The specification allows the wait only if the skip is not among `riskySkipsIn`.
  */
 export function skippedLockOf(trial: Trial, position: number): readonly TrialCall[] {
   const own = dataCallsOf(trial, position);
   const others = trial.calls?.filter(({ actor }) => actor !== position) ?? [];
-  const lock = own.find(({ transaction, locks, reads, writes, turn }) => {
-    const end = own.findLast((call) => transaction !== undefined && call.transaction === transaction)?.turn ?? turn;
-    const skipping = others.filter((call) => call.skipsLocked && turn < call.turn && call.turn < end);
-    return skipping.some((call) => (locks ? reads : writes).some((table) => includes(call.reads, table)));
-  });
+  const lock = skipsIn(trial).find((skip) => skip.lock.actor === position)?.lock;
   if (lock === undefined) return [];
   const read = own.slice(0, own.indexOf(lock)).flatMap(({ reads }) => reads);
   const isStale = (table: string): boolean => includes(read, table) && !includes(lock.reads, table);

@@ -5,6 +5,7 @@ import { groupBy } from '../../../support/group-by.ts';
 import { isFlaw } from './accept.ts';
 import type { TestAnalysis } from './analysis.ts';
 import { mainDifferences } from './causes.ts';
+import { declarationFor } from './declarations.ts';
 import { type Difference, differingTables, inData, rowOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
 import type { Finding } from './findings.ts';
@@ -111,7 +112,8 @@ export function nameOutcome({ outcome, status }: Reply): string {
 }
 
 /** Suggests what to declare in the test if the finding is intended behaviour. */
-export function adviceOn({ trial, differences, diagnosis }: Finding): readonly string[] {
+export function adviceOn(finding: Finding): readonly string[] {
+  const { trial, differences, diagnosis } = finding;
   const advice: string[] = [];
   // Only Redis rows have a `(key)` column.
   if (differences.every((one) => one.damage === 'missing-row' && rowOf(one).change.key.includes('(key)')))
@@ -122,7 +124,9 @@ export function adviceOn({ trial, differences, diagnosis }: Finding): readonly s
     advice.push('If background work repairs this later, set "repairMillis" to how long the repair takes.');
   if (diagnosis.kind === 'failed-job' && jobStateOf(rowOf(differences[0]!).change) === 'retrying')
     advice.push('If a later retry succeeds, set "repairMillis" to how long that takes.');
-  if (diagnosis.kind === 'lost-write' && differences.some(({ table }) => isReplyTable(table)))
+  const declaration = declarationFor(finding);
+  if (declaration !== undefined) advice.push(declaration);
+  else if (diagnosis.kind === 'lost-write' && differences.some(({ table }) => isReplyTable(table)))
     advice.push('If the response body reports the failure, make the operation throw Refused.');
   return advice;
 }
@@ -135,8 +139,8 @@ export function describeWarnings({ warnings }: TestAnalysis): readonly string[] 
   return [...groups.values()].map((own) => {
     const first = own[0]!;
     const names = [...new Set(own.map(({ trial }) => nameExperiment(trial.experiment)))];
-    const { name, advise } = first.warning!;
-    return `${name} (${names.join(', ')}). ${describeDifferences(first).message} ${advise(first, first.specification)}`;
+    const { name, advice } = first.warning!;
+    return `${name} (${names.join(', ')}). ${describeDifferences(first).message} ${advice}`;
   });
 }
 

@@ -1,16 +1,19 @@
 // A service as its own sequential specification, after Burckhardt, Dern, Musuvathi and Tan, "Line-Up: A Complete and
 // Automatic Linearizability Checker", PLDI 2010.
+import { sameValue } from '../../../history/canonical.ts';
 import { type Accepted, appliesTo, covers, type DifferenceKind } from './accept.ts';
 import { compareRows, type Difference, isInTimestamp, rowOf } from './differences.ts';
 import { cachesIn, exceptionFor, type ServiceFacts } from './exceptions.ts';
-import { type Experiment, inOrder, kindOf, waitMillisOf } from './experiment.ts';
+import { type Experiment, inOrder, isRequest, kindOf, plainActor, waitMillisOf } from './experiment.ts';
 import { brokenInvariantsIn, failedJobsIn, repeatedEffectsIn } from './flaws.ts';
 import { knownAmong, splitByField } from './known-damage.ts';
+import { isLostEffect, isMissingEffect, mayBeSkippedNumber, omitsInterruptedRequest } from './lost-calls.ts';
 import { candidatesOf, idleJobsOf, orderKey, type SerialCandidate } from './orders.ts';
 import { isReplyTable, learnShapes, learnValues, type MaskedRow, outcomeOf, type TrialOutcome } from './outcome.ts';
+import { riskySkipsIn } from './skipped-rows.ts';
 import { repliesOf, type Reply, type Trial } from './trial.ts';
 import { Variation } from './variation.ts';
-import { type Warning, WARNINGS } from './warnings.ts';
+import { type Warning, warningFor } from './warnings.ts';
 
 /** The result of comparing a trial with the closest serial run. */
 export interface TrialComparison {
@@ -44,9 +47,9 @@ export class Specification implements ServiceFacts {
   readonly changedTables: Set<string> = new Set();
   readonly caches: Set<string> = new Set();
   readonly tablesChangedWhileIdle: readonly string[];
+  readonly accepted: Accepted;
   /** The keys of orders that had an interleaved run (see `Trial.isInterleaved`). */
   readonly #interleaved = new Set<string>();
-  readonly #accepted: Accepted;
   readonly #runs = new Map<string, readonly Trial[]>();
   /** Two caches, cleared whenever a run reveals more about which values vary. */
   #outcomes = new WeakMap<Trial, TrialOutcome>();
@@ -54,7 +57,7 @@ export class Specification implements ServiceFacts {
 
   constructor(accepted: Accepted, tablesChangedWhileIdle: readonly string[]) {
     this.tablesChangedWhileIdle = tablesChangedWhileIdle;
-    this.#accepted = accepted;
+    this.accepted = accepted;
   }
 
   /** The serial orders that were run without repair time. */
@@ -66,6 +69,13 @@ export class Specification implements ServiceFacts {
   /** The first run of each of the `orders`. */
   get plainRuns(): readonly Trial[] {
     return this.orders.map((order) => this.runsOf(order)[0]!);
+  }
+
+  /** Whether an operation changed data in some serial order. */
+  isWrite(operation: string): boolean {
+    return this.plainRuns.some(({ actors }) =>
+      actors.some((one) => isRequest(one) && one.operation === operation && one.outcome === 'ok' && one.hasWritten),
+    );
   }
 
   /** Learns from a serial run. Other trials are ignored. */
@@ -138,12 +148,18 @@ export class Specification implements ServiceFacts {
     const [nearest] = comparisons.sort(
       (a, b) => sizeOf(a.differences) - sizeOf(b.differences) || sizeOf(a.accepted) - sizeOf(b.accepted),
     );
-    if (!nearest?.differences.length || this.#accepted.failOnWarnings) return nearest;
-    for (const comparison of comparisons) {
-      const warning = WARNINGS.find((one) => one.covers(comparison, this));
+    if (nearest === undefined) return undefined;
+    if (nearest.differences.length === 0) {
+      // Accepting a job's note that it sent a message must not pass off the request, and all its work, as never applied.
+      const isPassedOff = nearest.accepted.length > 0 && omitsInterruptedRequest(nearest);
+      return (isPassedOff && comparisons.find(({ accepted }) => accepted.some(isMissingEffect))) || nearest;
+    }
+    for (const comparison of this.accepted.failOnWarnings ? [] : comparisons) {
+      const warning = warningFor(trial, comparison.differences, this);
       if (warning !== undefined) return { ...comparison, warning };
     }
-    return nearest;
+    // An order without the failed request, or with two, may be nearer. But to accept its differences would hide more.
+    return comparisons.find((one) => isLostEffect(one) || mayBeSkippedNumber(one)) ?? nearest;
   }
 
   /** Checks a serial run. Its differences are the flaws that need no other run to show them. */
@@ -195,7 +211,7 @@ export class Specification implements ServiceFacts {
 
   /** @param replies the trial's differences in the outcomes of requests, which may make a new reply field known */
   #unacceptedAmong(some: readonly Difference[], trial: Trial, replies: readonly Difference[]): readonly Difference[] {
-    const { accept, baseline } = this.#accepted;
+    const { accept, baseline } = this.accepted;
     const entries = accept.filter((entry) => appliesTo(entry, trial.experiment));
     const parts = some.map((one) => (baseline?.entries.length ? splitByField(one) : [one]));
     const known = knownAmong([...parts.flat(), ...replies], trial, baseline);
@@ -224,7 +240,12 @@ export class Specification implements ServiceFacts {
     const few = candidatesOf(trial, 'writers');
     const mayWrite = ({ order }: SerialCandidate): boolean =>
       this.runsOf(order).some(({ actors }) => actors.some((one) => one.hasWritten && idle.includes(kindOf(one))));
-    return idle.length > 0 && few.some(mayWrite) ? [...few, ...candidatesOf(trial)] : few;
+    const all = idle.length > 0 && few.some(mayWrite) ? [...few, ...candidatesOf(trial)] : few;
+    // An order in which an actor waits with its lock would repeat a skip, and so excuse whatever the skip has lost.
+    const skippers = riskySkipsIn(trial, this.accepted.accept).map(({ call }) => plainActor(trial.actors[call.actor]!));
+    const repeatsSkip = ({ actors, steps }: Experiment): boolean =>
+      steps.some(({ until }) => until) && actors.some((one) => skippers.some((skipper) => sameValue(one, skipper)));
+    return all.filter(({ order }) => !repeatsSkip(order));
   }
 
   #forget(): void {

@@ -23,7 +23,6 @@ import { orderKey } from '../checker/orders.ts';
 import { cellAfter } from '../checker/outcome.ts';
 import { Specification, type TrialComparison } from '../checker/specification.ts';
 import { EXPERIMENTER, isComparable, jobStateOf, type TestScope, type Trial, TRIAL } from '../checker/trial.ts';
-import { withRefusals } from '../checker/warnings.ts';
 import type { Scheduler } from '../scheduler/scheduler.ts';
 import { runTrial, type TrialResult } from '../scheduler/trial-run.ts';
 import type { RacePair } from '../search/race-pairs.ts';
@@ -154,13 +153,10 @@ export class Experimenter {
     // Classifying the anomaly requires knowing what each actor does on its own.
     if (kind === 'race' && compared.differences.length > 0)
       for (const order of ordersAlone(experiment)) await this.observe(order);
-    const declared = compared.differences.length > 0 && withRefusals(result.trial, this.specification);
-    if (declared) for (const order of this.specification.ordersOf(declared)) await this.observe(order);
-    const first = declared ? this.specification.compare(result.trial)! : compared;
-    const isKnown = (): boolean => this.#keysOf(first).every((key) => this.#confirmed.has(key));
-    if (!isKnown()) await this.#confirm(first);
+    const isKnown = (): boolean => this.#keysOf(compared).every((key) => this.#confirmed.has(key));
+    if (!isKnown()) await this.#confirm(compared);
     // A warning must not end the search for a worse outcome.
-    if (kind === 'race' && isKnown() && first.warning === undefined)
+    if (kind === 'race' && isKnown() && compared.warning === undefined)
       this.#differing.add(
         nameRace(
           operationsOf(experiment),

@@ -33,129 +33,6 @@ function messageOf(result: Awaited<ReturnType<typeof checkToy>>): string {
   return result.verdict === 'violated' ? result.anomalies[0].message : '';
 }
 
-describe('a message after the commit', () => {
-  const WARNING = 'a message was not sent after the commit';
-  const closing = (afterwards: (context: ToyContext) => unknown, fee = 0): Toy => ({
-    tables: { orders: [{ id: 1, state: 'open' }], accounts },
-    operations: {
-      async close(context) {
-        await context.transaction(async (db) => {
-          if ((await db.update('orders', { id: 1, state: 'open' }, { state: 'closed' })).length === 0) refuse(409);
-          if (fee > 0) await db.add('accounts', ONE, { balance: -fee });
-        });
-        await afterwards(context);
-      },
-    },
-  });
-  const mailing = closing(({ effect }) => effect('mail', { to: 'ada' }));
-
-  test('is a warning if it is lost with the reply to the commit', async () => {
-    expect(await expectPass(mailing, [WARNING])).toMatch(/^warning: .*close interrupted.*effect:mail.*outbox/m);
-  });
-
-  test('is a warning if the call that sends it is lost', async () => {
-    const toy = closing(({ post, db }) => db.select('accounts').then(() => post('mail', { to: 'ada' })));
-    await expectPass(toy, [WARNING]);
-  });
-
-  const delivering = (record: (db: Database) => Promise<unknown>): Toy => ({
-    ...closing(({ db }) => db.enqueue('deliver').catch(() => db.enqueue('deliver'))),
-    jobs: {
-      async deliver({ db, effect }) {
-        if ((await db.update('orders', { id: 1, state: 'closed' }, { state: 'mailed' })).length === 0) return;
-        effect('mail', { to: 'ada' });
-        await record(db);
-      },
-    },
-  });
-
-  test('is a warning if the job that sends it is never queued', () =>
-    expectPass(
-      delivering(async () => {}),
-      [WARNING],
-    ));
-
-  test('fails if that job also books an amount', () =>
-    expectFinding(
-      delivering((db) => db.add('accounts', ONE, { balance: 5 })),
-      'close interrupted: not-atomic',
-    ));
-
-  test('fails on request', () =>
-    expectFinding({ ...mailing, options: { failOnWarnings: true } }, 'close interrupted: not-atomic'));
-
-  test.for<[string, Toy, string]>([
-    ['it is a refund', closing(({ effect }) => effect('refund', { order: 'a' })), 'not-atomic'],
-    ['it pays out what the commit took', closing(({ effect }) => effect('wire', { sum: '0.30' }), 30), 'not-atomic'],
-    [
-      'a row is lost with it',
-      closing(({ db, effect }) => db.insert('invoices', { total: 5 }).then(() => effect('mail'))),
-      'partial-write',
-    ],
-  ])('fails if %s', async ([, toy, kind]) => {
-    await expectFinding(toy, `close interrupted: ${kind}`);
-  });
-
-  test('fails if the request hides the failure', async () => {
-    const toy = closing(({ post }) => post('parcel', { to: 'ada' }).catch(() => undefined));
-    await expectFinding(toy, 'close interrupted: lost-write');
-  });
-
-  test('does not hide a race of the same request', async () => {
-    const toy: Toy = {
-      tables: { accounts },
-      operations: {
-        async deposit({ transaction, effect }) {
-          await transaction(async (db) => {
-            const [{ balance }] = await db.select('accounts', ONE);
-            await db.update('accounts', ONE, { balance: balance + 5 });
-          });
-          effect('mail');
-        },
-      },
-    };
-    expect((await expectFinding(toy, 'deposit + deposit: lost-update')).warnings).toEqual([WARNING]);
-  });
-});
-
-describe('a number from a counter', () => {
-  const numbering = (step: number, more: Toy['operations'] = {}, isStored = true): Toy => ({
-    tables: { counters: [{ id: 1, n: 9 }] },
-    operations: {
-      async bill({ db }) {
-        const [{ n }] = await db.add('counters', ONE, { n: step });
-        await db.insert('invoices', { label: isStored ? `INV-${n}` : 'draft' });
-      },
-      ...more,
-    },
-    options: { readers: Object.keys(more) },
-  });
-
-  test('may be skipped after a lost call', () => expectPass(numbering(1), ['a number was skipped']));
-
-  test.for<[string, Toy]>([
-    ['it is an amount', numbering(5)],
-    ['it labels nothing', numbering(1, {}, false)],
-    [
-      'it has a limit',
-      {
-        ...numbering(1),
-        operations: {
-          async bill({ db }) {
-            const [{ n }] = await db
-              .add('counters', { id: 1, n: 9 }, { n: 1 })
-              .then((rows) => (rows.length > 0 ? rows : db.add('counters', { id: 1, n: 10 }, { n: 1 })));
-            await db.insert('invoices', { label: `INV-${n}` });
-          },
-        },
-      },
-    ],
-    ['another operation reads it', numbering(1, { count: ({ db }) => db.select('counters') })],
-  ])('fails if %s', async ([, toy]) => {
-    expect((await checkToy(toy)).findings.join()).toMatch(/bill interrupted/);
-  });
-});
-
 describe('the loser of a race', () => {
   const WARNING = 'a reply may be a refusal';
   const saving = (lose: (db: Database) => unknown): Toy => ({
@@ -179,18 +56,9 @@ describe('the loser of a race', () => {
     ).toContain('a request lost a race and said so');
   });
 
-  test('gets a warning, with the declaration to add, if it says so with 200', async () => {
-    const notes = await expectPass(
-      saving(() => ({ status: 'try again' })),
-      [WARNING],
-      'none',
-    );
-    expect(notes).toContain('make save throw new Refused()');
-  });
-
-  test('gets a warning if no call shows that it lost', async () => {
+  const busy = (write: (db: Database) => Promise<unknown>, options: Toy['options'] = {}): Toy => {
     let isBusy = false;
-    const toy: Toy = {
+    return {
       tables: { accounts },
       operations: {
         async deposit({ db }) {
@@ -198,12 +66,20 @@ describe('the loser of a race', () => {
           await db.delete('holds', ONE);
           if (isBusy) refuse(400);
           isBusy = true;
-          await db.add('accounts', ONE, { balance: 5 }).finally(() => (isBusy = false));
+          await write(db).finally(() => (isBusy = false));
         },
       },
+      options,
     };
-    expect(await expectPass(toy, [WARNING], 'none')).toContain(`{ refusals: { 400: 'conflict' } }`);
+  };
+  const credit = (db: Database) => db.add('accounts', ONE, { balance: 5 });
+
+  test('gets a warning if no call shows that it lost', async () => {
+    expect(await expectPass(busy(credit), [WARNING], 'none')).toContain(`{ refusals: { 400: 'conflict' } }`);
   });
+
+  test('fails for that warning on request', () =>
+    expectFinding(busy(credit, { failOnWarnings: true }), 'deposit + deposit: unexpected-error', 'none'));
 
   test('fails if it changes nothing, but hands out what only the winner may get', async () => {
     const toy: Toy = {
@@ -460,7 +336,7 @@ describe('an invariant', () => {
     expect(notes).toContain('start, then start leaves teams.credits at -5');
   });
 
-  test('is checked after a fault, and turns a warning into a finding', async () => {
+  test('is checked after a fault', async () => {
     const toy: Toy = {
       operations: {
         async join({ db, effect, caller }) {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { AcceptedDifference } from '../../../../../src/services/atomicity/checker/accept.ts';
 import { EXCEPTIONS } from '../../../../../src/services/atomicity/checker/exceptions.ts';
 import { candidatesOf, orderKey } from '../../../../../src/services/atomicity/checker/orders.ts';
 import type { RowChange, Trial, TrialCall } from '../../../../../src/services/atomicity/checker/trial.ts';
@@ -16,6 +17,7 @@ import { A, B, HELD, JOB, POLL, read, scripted, withActor, write } from '../../.
 
 interface Boundary {
   readonly runs: readonly Trial[];
+  readonly accept?: readonly AcceptedDifference[];
   readonly inside: Trial;
   /** Trials that miss one condition of the exception. */
   readonly outside: Readonly<Record<string, Trial>>;
@@ -106,10 +108,12 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
       scripted([A, B], [...calls, write(1, 'u'), write(0, 't', { ...HELD, transaction: 1 })], [row('t')]);
     return {
       runs: [waitingAt(write(0, 't'), serial('a0 b1', [row('t')]))],
+      accept: [{ table: 't', damage: 'skipped-row', reason: 'any row will do' }],
       inside: after(lock, skip),
       outside: {
         'a plain read': after(lock, read(1, 't')),
         'a stale read before the lock': after(read(0, 'u'), lock, skip),
+        'a table that is not declared': after({ ...lock, reads: ['v'] }, { ...skip, reads: ['v'] }),
       },
     };
   },
@@ -218,7 +222,7 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
 };
 
 /** A finding needs runs of all serial orders. The orders that a boundary does not give get an unrelated outcome. */
-function check(runs: readonly Trial[], trial: Trial) {
+function check(runs: readonly Trial[], trial: Trial, accept: readonly AcceptedDifference[] = []) {
   const others = candidatesOf(trial)
     .filter(
       ({ order }) =>
@@ -226,7 +230,7 @@ function check(runs: readonly Trial[], trial: Trial) {
     )
     .map(({ order }) => ({ ...scripted(order.actors, [], [row('unrelated')]), experiment: order }));
   const trials = [...runs, ...others, trial].flatMap((one) => [{ ...one }, { ...one }, { ...one }]);
-  return checkTrials(trials, { scope: { isCase: true, tablesChangedWhileIdle: ['ticks'] } });
+  return checkTrials(trials, { accept, scope: { isCase: true, tablesChangedWhileIdle: ['ticks'] } });
 }
 
 test.for([
@@ -240,16 +244,16 @@ test.for([
 });
 
 describe.for(EXCEPTIONS.map(({ name }) => name))('%s', (name) => {
-  const { runs, inside, outside } = BOUNDARIES[name]!();
+  const { runs, accept, inside, outside } = BOUNDARIES[name]!();
 
   test('is allowed, and counted in the notes', () => {
-    expect(check(runs, inside)).toMatchObject({
+    expect(check(runs, inside, accept)).toMatchObject({
       verdict: 'holds',
       notes: expect.stringContaining(`allowed by an exception: ${name} (3 trials)\n`),
     });
   });
 
   test.for(Object.entries(outside))('does not cover %s', ([, trial]) => {
-    expect(check(runs, trial)).toMatchObject({ verdict: 'violated', notes: expect.not.stringContaining(name) });
+    expect(check(runs, trial, accept)).toMatchObject({ verdict: 'violated', notes: expect.not.stringContaining(name) });
   });
 });

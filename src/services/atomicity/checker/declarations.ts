@@ -1,0 +1,58 @@
+// Some findings are harmless in one service and lose money in another. Only the user can tell, with a declaration.
+import { type AcceptedDifference, isFlaw } from './accept.ts';
+import { CallLog, isDenied } from './call-log.ts';
+import { placesOf } from './differences.ts';
+import { isRequest, operationsOf } from './experiment.ts';
+import type { Finding } from './findings.ts';
+import { isLostEffect, mayBeSkippedNumber } from './lost-calls.ts';
+import { cellAfter } from './outcome.ts';
+import { riskySkipsIn } from './skipped-rows.ts';
+
+/** Returns a sentence with the line of code that accepts a finding, if a correct service may have that finding. */
+export function declarationFor(finding: Finding): string | undefined {
+  const { trial, differences, specification } = finding;
+  if (differences.some(isFlaw)) return undefined;
+  const [skip] = riskySkipsIn(trial, specification.accepted.accept);
+  if (skip !== undefined) {
+    const entry = formatEntry(finding, { table: skip.table, damage: 'skipped-row' }, 'any free row will do');
+    return `A call passed over a locked row of ${skip.table}. If that loses no work, add ${entry} to "accept".`;
+  }
+  const places = placesOf(differences).join(', ');
+  const entries = (reason: string): string =>
+    [...new Set(differences.map((one) => formatEntry(finding, one, reason)))].join(', ');
+  if (isLostEffect(finding))
+    return `If the effect must not be lost, store it in the same transaction, and let a worker send it (an outbox). If you can do without ${places}, add ${entries('may be lost')} to "accept".`;
+  if (mayBeSkippedNumber(finding))
+    return `If the retry only skipped a number, and ${places} hold no amounts, add ${entries('may have gaps')} to "accept".`;
+  return refusalFor(finding);
+}
+
+/** Looks for a request that changed nothing, and for a field that sets its reply apart from the serial one. */
+function refusalFor({ trial, differences, specification }: Finding): string | undefined {
+  if (trial.experiment.kind !== 'race') return undefined;
+  const log = new CallLog(trial.calls ?? []);
+  const { replies } = specification.outcomeOf(trial);
+  for (const [position, actor] of trial.actors.entries()) {
+    if (!isRequest(actor) || actor.hasEffects || !log.writesOf(position).every(isDenied)) continue;
+    if (!specification.isWrite(actor.operation)) continue;
+    for (const { column, actual } of differences) {
+      if (!column?.match(/^body(\.[a-z_]\w*)*$/i) || actual?.change !== replies.get(actor)!.change) continue;
+      const { shape, generated, measures } = cellAfter(actual, column);
+      if (!actual.has(column) || generated.length + measures.length > 0 || /^[[{]/.test(shape)) continue;
+      return `If this reply tells the client that nothing was done, add this line to ${actor.operation}: if (${column} === ${shape}) throw new Refused();`;
+    }
+  }
+  return undefined;
+}
+
+function formatEntry(
+  { trial }: Finding,
+  { table, column, damage }: Pick<AcceptedDifference, 'table' | 'column' | 'damage'>,
+  reason: string,
+): string {
+  const names = operationsOf(trial.experiment).map((name) => `'${name}'`);
+  const fields = Object.entries({ table, column, damage, reason }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name}: '${value}'`],
+  );
+  return `{ ${[...(names.length > 0 ? [`operations: [${names.join(', ')}]`] : []), ...fields].join(', ')} }`;
+}
