@@ -6,17 +6,11 @@ import { isRequest, operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { isLostEffect, mayBeSkippedNumber } from './lost-calls.ts';
 import { cellAfter } from './outcome.ts';
-import { riskySkipsIn } from './skipped-rows.ts';
 
 /** Returns a sentence with the line of code that accepts a finding, if a correct service may have that finding. */
 export function declarationFor(finding: Finding): string | undefined {
-  const { trial, differences, specification } = finding;
+  const { trial, differences, diagnosis, specification } = finding;
   if (differences.some(isFlaw)) return undefined;
-  const [skip] = riskySkipsIn(trial, specification.accepted.accept);
-  if (skip !== undefined) {
-    const entry = formatEntry(finding, { table: skip.table, damage: 'skipped-row' }, 'any free row will do');
-    return `A call passed over a locked row of ${skip.table}. If that loses no work, add ${entry} to "accept".`;
-  }
   const places = placesOf(differences).join(', ');
   const entries = (reason: string): string =>
     [...new Set(differences.map((one) => formatEntry(finding, one, reason)))].join(', ');
@@ -24,6 +18,11 @@ export function declarationFor(finding: Finding): string | undefined {
     return `If the effect must not be lost, store it in the same transaction, and let a worker send it (an outbox). If you can do without ${places}, add ${entries('may be lost')} to "accept".`;
   if (mayBeSkippedNumber(finding))
     return `If the retry only skipped a number, and ${places} hold no amounts, add ${entries('may have gaps')} to "accept".`;
+  const [skip] = specification.unacceptedSkipsIn(trial);
+  if (skip !== undefined && diagnosis.kind !== 'lost-update') {
+    const entry = formatEntry(finding, { table: skip.table, damage: 'skipped-row' }, 'any free row will do');
+    return `A call passed over a locked row of ${skip.table}. If that loses no work, add ${entry} to "accept".`;
+  }
   return refusalFor(finding);
 }
 

@@ -2,7 +2,7 @@
 import { type AcceptedDifference, appliesTo, covers } from './accept.ts';
 import { includes } from './call-log.ts';
 import { isJob, isPoll } from './experiment.ts';
-import { dataCallsOf, type Trial, type TrialCall } from './trial.ts';
+import { dataCallsOf, type FinishedActor, type Trial, type TrialCall } from './trial.ts';
 
 export interface Skip {
   /** The call that locked a row of the table. */
@@ -33,8 +33,11 @@ export function skipsIn(trial: Trial): readonly Skip[] {
 /** The skips that may lose work, unless one of the entries accepts them. */
 export function riskySkipsIn(trial: Trial, accept: readonly AcceptedDifference[] = []): readonly Skip[] {
   const entries = accept.filter((entry) => entry.damage === 'skipped-row' && appliesTo(entry, trial.experiment));
+  // A poll that did nothing will be repeated.
+  const isIdle = (actor: FinishedActor): boolean => isPoll(actor) && !actor.hasWritten;
   return skipsIn(trial).filter(
     (skip) =>
+      !isIdle(trial.actors[skip.call.actor]!) &&
       !isSharingOfWork(skip, trial) &&
       !entries.some((entry) => covers(entry, { table: skip.table, damage: 'skipped-row' })),
   );

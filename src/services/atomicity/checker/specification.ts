@@ -10,7 +10,7 @@ import { knownAmong, splitByField } from './known-damage.ts';
 import { isLostEffect, isMissingEffect, mayBeSkippedNumber, omitsInterruptedRequest } from './lost-calls.ts';
 import { candidatesOf, idleJobsOf, orderKey, type SerialCandidate } from './orders.ts';
 import { isReplyTable, learnShapes, learnValues, type MaskedRow, outcomeOf, type TrialOutcome } from './outcome.ts';
-import { riskySkipsIn } from './skipped-rows.ts';
+import { riskySkipsIn, type Skip } from './skipped-rows.ts';
 import { repliesOf, type Reply, type Trial } from './trial.ts';
 import { Variation } from './variation.ts';
 import { type Warning, warningFor } from './warnings.ts';
@@ -47,9 +47,9 @@ export class Specification implements ServiceFacts {
   readonly changedTables: Set<string> = new Set();
   readonly caches: Set<string> = new Set();
   readonly tablesChangedWhileIdle: readonly string[];
-  readonly accepted: Accepted;
   /** The keys of orders that had an interleaved run (see `Trial.isInterleaved`). */
   readonly #interleaved = new Set<string>();
+  readonly #accepted: Accepted;
   readonly #runs = new Map<string, readonly Trial[]>();
   /** Two caches, cleared whenever a run reveals more about which values vary. */
   #outcomes = new WeakMap<Trial, TrialOutcome>();
@@ -57,7 +57,7 @@ export class Specification implements ServiceFacts {
 
   constructor(accepted: Accepted, tablesChangedWhileIdle: readonly string[]) {
     this.tablesChangedWhileIdle = tablesChangedWhileIdle;
-    this.accepted = accepted;
+    this.#accepted = accepted;
   }
 
   /** The serial orders that were run without repair time. */
@@ -154,7 +154,7 @@ export class Specification implements ServiceFacts {
       const isPassedOff = nearest.accepted.length > 0 && omitsInterruptedRequest(nearest);
       return (isPassedOff && comparisons.find(({ accepted }) => accepted.some(isMissingEffect))) || nearest;
     }
-    for (const comparison of this.accepted.failOnWarnings ? [] : comparisons) {
+    for (const comparison of this.#accepted.failOnWarnings ? [] : comparisons) {
       const warning = warningFor(trial, comparison.differences, this);
       if (warning !== undefined) return { ...comparison, warning };
     }
@@ -199,6 +199,12 @@ export class Specification implements ServiceFacts {
     };
   }
 
+  /** The calls that passed over a locked row, and may have lost work by it. */
+  unacceptedSkipsIn(trial: Trial): readonly Skip[] {
+    const { accept, baseline } = this.#accepted;
+    return riskySkipsIn(trial, [...accept, ...(baseline?.entries ?? [])]);
+  }
+
   /** Compares the rows and effects of two trials, even if they ran different requests. */
   compareData(one: Trial, other: Trial): readonly Difference[] {
     return compareRows(this.outcomeOf(one).rows, this.outcomeOf(other).rows);
@@ -211,7 +217,7 @@ export class Specification implements ServiceFacts {
 
   /** @param replies the trial's differences in the outcomes of requests, which may make a new reply field known */
   #unacceptedAmong(some: readonly Difference[], trial: Trial, replies: readonly Difference[]): readonly Difference[] {
-    const { accept, baseline } = this.accepted;
+    const { accept, baseline } = this.#accepted;
     const entries = accept.filter((entry) => appliesTo(entry, trial.experiment));
     const parts = some.map((one) => (baseline?.entries.length ? splitByField(one) : [one]));
     const known = knownAmong([...parts.flat(), ...replies], trial, baseline);
@@ -242,7 +248,7 @@ export class Specification implements ServiceFacts {
       this.runsOf(order).some(({ actors }) => actors.some((one) => one.hasWritten && idle.includes(kindOf(one))));
     const all = idle.length > 0 && few.some(mayWrite) ? [...few, ...candidatesOf(trial)] : few;
     // An order in which an actor waits with its lock would repeat a skip, and so excuse whatever the skip has lost.
-    const skippers = riskySkipsIn(trial, this.accepted.accept).map(({ call }) => plainActor(trial.actors[call.actor]!));
+    const skippers = this.unacceptedSkipsIn(trial).map(({ call }) => plainActor(trial.actors[call.actor]!));
     const repeatsSkip = ({ actors, steps }: Experiment): boolean =>
       steps.some(({ until }) => until) && actors.some((one) => skippers.some((skipper) => sameValue(one, skipper)));
     return all.filter(({ order }) => !repeatsSkip(order));

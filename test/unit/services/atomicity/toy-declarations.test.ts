@@ -212,6 +212,21 @@ describe('SKIP LOCKED', () => {
     await expectPass({ tables: { accounts }, operations, pollers: [work, work] }, 'none');
   });
 
+  test('lets a poller pass over a row that it handles later', async () => {
+    const operations: Toy['operations'] = {
+      order: ({ transaction }) =>
+        transaction(async (db) => {
+          for (const id of [1, 2]) await db.insert('tasks', { id }, 'DO NOTHING');
+        }),
+      edit: ({ transaction }) =>
+        transaction(async (db) => {
+          if ((await db.select('tasks', ONE, 'FOR UPDATE')).length > 0) await db.update('tasks', ONE, { note: 'new' });
+        }),
+    };
+    const work = working((db) => db.add('accounts', ONE, { balance: 3 }));
+    await expectPass({ tables: { accounts }, operations, pollers: [work] }, 'none');
+  });
+
   test('may be declared for a request, which accepts neither a skip in another table nor a lost update', async () => {
     const claiming = (more: (db: Database) => Promise<unknown>): Toy => ({
       tables: { accounts, tasks: [1, 2].map((id) => ({ id, isFree: true })) },

@@ -26,6 +26,7 @@ test.for<[unknown, string]>([
   [{ accept: [{ table: 'log', reason: ' ' }] }, 'needs a "reason"'],
   [{ accept: [{ reason }] }, 'needs "operations", "table", "column" or "damage"'],
   [{ accept: [{ table: 'log', columns: ['n'], reason }] }, 'columns'],
+  [{ accept: [{ damage: 'skipped-row', column: 'n', reason }] }, 'a skipped row has no "column"'],
   [{ accept: [{ table: ['log'], reason }] }, 'a single name'],
   [{ accept: [{ operations: [], reason }] }, 'two or three "operations"'],
   [{ accept: [{ operations: ['pay', 'pai'], reason }] }, 'unknown operation "pai"'],
