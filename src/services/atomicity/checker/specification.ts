@@ -1,16 +1,19 @@
 // A service as its own sequential specification, after Burckhardt, Dern, Musuvathi and Tan, "Line-Up: A Complete and
 // Automatic Linearizability Checker", PLDI 2010.
+import { sameValue } from '../../../history/canonical.ts';
 import { type Accepted, appliesTo, covers, type DifferenceKind } from './accept.ts';
 import { compareRows, type Difference, isInTimestamp, rowOf } from './differences.ts';
 import { cachesIn, exceptionFor, type ServiceFacts } from './exceptions.ts';
-import { type Experiment, inOrder, kindOf, waitMillisOf } from './experiment.ts';
+import { type Experiment, inOrder, isRequest, kindOf, plainActor, waitMillisOf } from './experiment.ts';
 import { brokenInvariantsIn, failedJobsIn, repeatedEffectsIn } from './flaws.ts';
 import { knownAmong, splitByField } from './known-damage.ts';
+import { isLostEffect, isMissingEffect, mayBeSkippedNumber, omitsInterruptedRequest } from './lost-calls.ts';
 import { candidatesOf, idleJobsOf, orderKey, type SerialCandidate } from './orders.ts';
 import { isReplyTable, learnShapes, learnValues, type MaskedRow, outcomeOf, type TrialOutcome } from './outcome.ts';
+import { riskySkipsIn, type Skip } from './skipped-rows.ts';
 import { repliesOf, type Reply, type Trial } from './trial.ts';
 import { Variation } from './variation.ts';
-import { type Warning, WARNINGS } from './warnings.ts';
+import { type Warning, warningFor } from './warnings.ts';
 
 /** The result of comparing a trial with the closest serial run. */
 export interface TrialComparison {
@@ -66,6 +69,13 @@ export class Specification implements ServiceFacts {
   /** The first run of each of the `orders`. */
   get plainRuns(): readonly Trial[] {
     return this.orders.map((order) => this.runsOf(order)[0]!);
+  }
+
+  /** Whether an operation changed data in some serial order. */
+  isWrite(operation: string): boolean {
+    return this.plainRuns.some(({ actors }) =>
+      actors.some((one) => isRequest(one) && one.operation === operation && one.outcome === 'ok' && one.hasWritten),
+    );
   }
 
   /** Learns from a serial run. Other trials are ignored. */
@@ -138,12 +148,18 @@ export class Specification implements ServiceFacts {
     const [nearest] = comparisons.sort(
       (a, b) => sizeOf(a.differences) - sizeOf(b.differences) || sizeOf(a.accepted) - sizeOf(b.accepted),
     );
-    if (!nearest?.differences.length || this.#accepted.failOnWarnings) return nearest;
-    for (const comparison of comparisons) {
-      const warning = WARNINGS.find((one) => one.covers(comparison, this));
+    if (nearest === undefined) return undefined;
+    if (nearest.differences.length === 0) {
+      // Accepting a job's note that it sent a message must not pass off the request, and all its work, as never applied.
+      const isPassedOff = nearest.accepted.length > 0 && omitsInterruptedRequest(nearest);
+      return (isPassedOff && comparisons.find(({ accepted }) => accepted.some(isMissingEffect))) || nearest;
+    }
+    for (const comparison of this.#accepted.failOnWarnings ? [] : comparisons) {
+      const warning = warningFor(trial, comparison.differences, this);
       if (warning !== undefined) return { ...comparison, warning };
     }
-    return nearest;
+    // An order without the failed request, or with two, may be nearer. But to accept its differences would hide more.
+    return comparisons.find((one) => isLostEffect(one) || mayBeSkippedNumber(one)) ?? nearest;
   }
 
   /** Checks a serial run. Its differences are the flaws that need no other run to show them. */
@@ -181,6 +197,12 @@ export class Specification implements ServiceFacts {
       accepted: wrong.filter((one) => !differences.includes(one)),
       exceptions: [...new Set(all.flatMap((one) => exceptionFor(one, context)?.name ?? []))],
     };
+  }
+
+  /** The calls that passed over a locked row, and may have lost work by it. */
+  unacceptedSkipsIn(trial: Trial): readonly Skip[] {
+    const { accept, baseline } = this.#accepted;
+    return riskySkipsIn(trial, [...accept, ...(baseline?.entries ?? [])]);
   }
 
   /** Compares the rows and effects of two trials, even if they ran different requests. */
@@ -224,7 +246,12 @@ export class Specification implements ServiceFacts {
     const few = candidatesOf(trial, 'writers');
     const mayWrite = ({ order }: SerialCandidate): boolean =>
       this.runsOf(order).some(({ actors }) => actors.some((one) => one.hasWritten && idle.includes(kindOf(one))));
-    return idle.length > 0 && few.some(mayWrite) ? [...few, ...candidatesOf(trial)] : few;
+    const all = idle.length > 0 && few.some(mayWrite) ? [...few, ...candidatesOf(trial)] : few;
+    // An order in which an actor waits with its lock would repeat a skip, and so excuse whatever the skip has lost.
+    const skippers = this.unacceptedSkipsIn(trial).map(({ call }) => plainActor(trial.actors[call.actor]!));
+    const repeatsSkip = ({ actors, steps }: Experiment): boolean =>
+      steps.some(({ until }) => until) && actors.some((one) => skippers.some((skipper) => sameValue(one, skipper)));
+    return all.filter(({ order }) => !repeatsSkip(order));
   }
 
   #forget(): void {
