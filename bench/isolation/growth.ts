@@ -29,8 +29,9 @@ function secondsOf(columns: Transactions, rounds: number): number {
 function stepsOf(columns: Transactions): number {
   const budget = { stepsLeft: Number.MAX_SAFE_INTEGER };
   analyseListAppend(columns).searchCycles(budget);
-  const elements = columns.lists.length.reduce((sum, length) => sum + length, 0);
-  return columns.opKind.length + elements + Number.MAX_SAFE_INTEGER - budget.stepsLeft;
+  let elements = 0;
+  for (let op = 0; op < columns.opCount; op++) elements += columns.lists.lengthOf(op);
+  return columns.opCount + elements + Number.MAX_SAFE_INTEGER - budget.stepsLeft;
 }
 
 function grow(name: string, store: Store): Series {

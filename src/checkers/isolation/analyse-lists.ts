@@ -1,24 +1,36 @@
+// Decides the levels of a list-append history, in the manner of Elle (Kingsbury and Alvaro, VLDB 2020): infer the version
+// order, check each read, build the dependency graph, and look for the cycles that the level forbids.
+//
+// One case needs more than cycles. Appends that nobody read have no known order, so the graph has no edge between them:
+//
+//   T1: read(y) = [], append(x, 1), append(z, 1)
+//   T2: read(z) = [], append(x, 2), append(y, 1)
+//
+// The only cycle is T1 -rw-> T2 -rw-> T1, which snapshot isolation allows. But one of the appends to x came first, and
+// either ww edge would close a cycle with a single rw edge. So the snapshot isolation levels also search for an order of
+// such appends, and here there is none.
+
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { Findings } from '../core/findings.ts';
-import { EdgeList } from '../core/graph/graph.ts';
 import type { StepBudget } from '../core/graph/path.ts';
 import { type Cycle, CycleSearch, type CyclesOfKind, type RespectedOrder } from './cycle-search.ts';
 import { findCyclicPart, orderTransactions } from './cyclic-part.ts';
 import { type Dependencies, RW, UNUSABLE, WR } from './dependencies.ts';
 import { describeStep, describeWrite, ownerOf } from './describe.ts';
+import { Edges } from './edges.ts';
 import { explainCycle } from './explain-cycle.ts';
 import { KnownOrderLevels } from './known-order-levels.ts';
 import { baseOf, type IsolationLevel, respectedOrderOf } from './level.ts';
 import type { IsolationAnalysis, LevelBudget, LevelDecision } from './level-placement.ts';
 import type { ExplainDependency } from './links.ts';
 import { checkListReads, checkListWrites } from './list-anomalies.ts';
-import { listDependencies, type ListVersions, orderListVersions, UNREAD } from './list-versions.ts';
+import { listDependencies, ListVersions } from './list-versions.ts';
 import { LostAppends } from './lost-writes.ts';
 import { decidePerKey, groupByKey, plainKeys } from './per-key.ts';
 import { accessesOf } from './search/accesses.ts';
 import { decideBySearch } from './search/decide-by-search.ts';
 import type { SearchedBase } from './search/event-graph.ts';
-import { isPrefix, READ, type Transactions, WRITE } from './transactions.ts';
+import type { Transactions } from './transactions.ts';
 import { decideByView, isWeak } from './weak/decide-weak.ts';
 
 /**
@@ -29,10 +41,11 @@ import { decideByView, isWeak } from './weak/decide-weak.ts';
  */
 export function analyseListAppend(transactions: Transactions, readsAreDirty = false): IsolationAnalysis {
   const findings = new Findings();
-  const versions = orderListVersions(transactions);
+  const versions = new ListVersions(transactions);
   const lost = new LostAppends(transactions, versions);
   const usable = checkListReads(transactions, versions, lost, findings);
-  if (readsAreDirty) transactions.outcome.forEach((outcome, t) => (usable.present[t] = outcome === 'ok' ? 1 : 0));
+  if (readsAreDirty)
+    for (let t = 0; t < transactions.count; t++) usable.present[t] = transactions.outcomeOf(t) === 'ok' ? 1 : 0;
   checkListWrites(transactions, versions, usable, findings);
   const { dependencies, unread } = listDependencies(transactions, versions, usable);
   const explainDependency = explainListDependency(dependencies, versions, lost);
@@ -52,7 +65,7 @@ export function analyseListAppend(transactions: Transactions, readsAreDirty = fa
     decide,
     explain,
   };
-  return transactions.outcome.some((outcome, t) => outcome === 'info' && isPresent(t))
+  return usable.present.some((present, t) => present === 1 && transactions.outcomeOf(t) === 'info')
     ? { ...analysis, withDirtyReads }
     : analysis;
 
@@ -103,11 +116,16 @@ function contestedNodes(search: CycleSearch, unread: readonly (readonly number[]
   const { nodeOf } = search.part;
   const { of } = search.components(0xff);
   const componentOf = new Int32Array(nodeCount).fill(-1);
-  for (let i = 0; i < nodeOf.length; i++) if (nodeOf[i]! < nodeCount) componentOf[nodeOf[i]!] = of[i]!;
+  nodeOf.forEach((node, i) => {
+    if (node < nodeCount) componentOf[node] = of[i]!;
+  });
   const contested = new Set<number>();
   for (const writers of unread) {
     const seen = new Set<number>();
-    for (const writer of writers) (seen.has(componentOf[writer]!) ? contested : seen).add(componentOf[writer]!);
+    for (const writer of writers) {
+      const component = componentOf[writer]!;
+      (seen.has(component) ? contested : seen).add(component);
+    }
   }
   return nodeOf.filter((_, i) => contested.has(of[i]!));
 }
@@ -127,21 +145,23 @@ function markNodes(nodeCount: number, nodes: Int32Array | undefined): Uint8Array
  * order.
  */
 function withSources({ transactions, readsFrom }: Dependencies, kept: Uint8Array): Uint8Array {
-  const { opTransaction } = transactions;
   const wider = kept.slice();
-  for (let read = 0; read < readsFrom.length; read++) {
-    const write = readsFrom[read]!;
-    if (write >= 0 && kept[opTransaction[read]!] === 1) wider[opTransaction[write]!] = 1;
-  }
+  readsFrom.forEach((write, read) => {
+    if (write >= 0 && kept[transactions.transactionOf(read)] === 1) wider[transactions.transactionOf(write)] = 1;
+  });
   return wider;
 }
 
 /** Restricts dependencies to nodes that can be on a cycle; all others can be ordered around them. */
 function restrictDependencies(dependencies: Dependencies, kept: Uint8Array): Dependencies {
-  const { from, to, label, size } = dependencies.edges;
-  const edges = new EdgeList(size >> 2);
-  for (let e = 0; e < size; e++) if (kept[from[e]!] === 1 && kept[to[e]!] === 1) edges.add(from[e]!, to[e]!, label[e]!);
-  return { ...dependencies, edges, present: dependencies.present.map((one, t) => one & kept[t]!) };
+  const all = dependencies.edges;
+  const edges = new Edges(all.size >> 2);
+  for (let e = 0; e < all.size; e++) {
+    const from = all.sourceOf(e);
+    const to = all.targetOf(e);
+    if (kept[from] === 1 && kept[to] === 1) edges.add(from, to, all.labelOf(e));
+  }
+  return { ...dependencies, edges, present: dependencies.present.map((one, t) => (kept[t] === 1 ? one : 0)) };
 }
 
 /** Explains edges of a list-append history by the reads that prove them. */
@@ -151,20 +171,19 @@ function explainListDependency(
   lost: LostAppends,
 ): ExplainDependency {
   const { transactions } = dependencies;
-  const { opKey, opValue } = transactions;
-  const { position, longestRead } = versions;
   const read = (op: number, focus?: number): Sentence =>
     sentence`${ownerOf(transactions, op)} ${describeStep(transactions, op, focus)}`;
   const element = (append: number): Sentence =>
-    sentence`${cite.literal(opValue[append])} from ${ownerOf(transactions, append)}`;
+    sentence`${cite.literal(transactions.valueOf(append))} from ${ownerOf(transactions, append)}`;
   return (from, to, label, onKey) => {
     const pairs = listPairs(dependencies, versions, from, to, label).filter(
-      ({ first }) => onKey === -1 || opKey[first] === onKey,
+      ({ first }) => onKey === -1 || transactions.keyOf(first) === onKey,
     );
     const { first, second } = pairs.reduce((best, pair) => (pair.distance < best.distance ? pair : best));
+    const longestRead = versions.longestRead(transactions.keyOf(first));
     if (label === WR) {
-      // `position` applies only to prefixes of the longest read. In any other list, the appended element comes last.
-      const focus = isPrefix(transactions.lists, second, longestRead[opKey[first]!]!) ? position[first] : undefined;
+      // `positionOf` applies only to prefixes of the longest read. In any other list, the appended element comes last.
+      const focus = transactions.lists.isPrefix(second, longestRead) ? versions.positionOf(first) : undefined;
       return { first, second, because: sentence`${read(second, focus)}, which includes ${element(first)}` };
     }
     const loss = lost.describe(second);
@@ -175,11 +194,10 @@ function explainListDependency(
         loss,
         because: sentence`${read(first)} and missed ${describeWrite(transactions, second)}`,
       };
-    const longest = read(longestRead[opKey[first]!]!, position[first]);
-    const because =
-      position[second] === UNREAD
-        ? sentence`${longest}, with ${element(first)} but without ${element(second)}`
-        : sentence`${longest}, in which ${element(first)} precedes ${element(second)}`;
+    const longest = read(longestRead, versions.positionOf(first));
+    const because = versions.isUnread(second)
+      ? sentence`${longest}, with ${element(first)} but without ${element(second)}`
+      : sentence`${longest}, in which ${element(first)} precedes ${element(second)}`;
     return { first, second, loss, because };
   };
 }
@@ -196,28 +214,29 @@ interface ListPair {
 
 function listPairs(
   { transactions, readsFrom }: Dependencies,
-  { position, longestRead }: ListVersions,
+  versions: ListVersions,
   from: number,
   to: number,
   label: number,
 ): ListPair[] {
-  const { opStart, opKind, opKey, lists } = transactions;
-  const rank = (write: number): number => (position[write] === UNREAD ? Number.MAX_SAFE_INTEGER : position[write]!);
+  const { lists } = transactions;
+  const rank = (write: number): number =>
+    versions.isUnread(write) ? Number.MAX_SAFE_INTEGER : versions.positionOf(write);
+  const isInOrder = (read: number): boolean => lists.isPrefix(read, versions.longestRead(transactions.keyOf(read)));
   const pairs: ListPair[] = [];
-  for (let first = opStart[from]!; first < opStart[from + 1]!; first++) {
-    for (let second = opStart[to]!; second < opStart[to + 1]!; second++) {
-      if (opKey[first] !== opKey[second]) continue;
-      if (label === WR && opKind[second] === READ && opKind[first] === WRITE) {
+  for (let first = transactions.firstOp(from); first < transactions.endOp(from); first++) {
+    for (let second = transactions.firstOp(to); second < transactions.endOp(to); second++) {
+      if (transactions.keyOf(first) !== transactions.keyOf(second)) continue;
+      if (label === WR && transactions.isRead(second) && transactions.isWrite(first)) {
         const source = readsFrom[second]!;
         if (source === first) pairs.push({ first, second, distance: 0 });
-        else if (source >= 0 && rank(first) < rank(source) && isPrefix(lists, second, longestRead[opKey[first]!]!))
+        else if (source >= 0 && rank(first) < rank(source) && isInOrder(second))
           pairs.push({ first, second, distance: rank(source) - rank(first) });
       }
-      if (label === WR || opKind[second] !== WRITE) continue;
-      if ((label === RW) !== (opKind[first] === READ)) continue;
-      if (label === RW && (readsFrom[first] === UNUSABLE || !isPrefix(lists, first, longestRead[opKey[first]!]!)))
-        continue;
-      const distance = rank(second) - (label === RW ? lists.length[first]! : rank(first));
+      if (label === WR || transactions.isRead(second)) continue;
+      if ((label === RW) !== transactions.isRead(first)) continue;
+      if (label === RW && (readsFrom[first] === UNUSABLE || !isInOrder(first))) continue;
+      const distance = rank(second) - (label === RW ? lists.lengthOf(first) : rank(first));
       if (distance >= (label === RW ? 0 : 1)) pairs.push({ first, second, distance });
     }
   }

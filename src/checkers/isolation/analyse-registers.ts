@@ -1,9 +1,9 @@
 import { Findings } from '../core/findings.ts';
-import { EdgeList } from '../core/graph/graph.ts';
 import { assumedVersions, type Assumption } from './assumptions.ts';
 import { type Cycle, CycleSearch, type CyclesOfKind, type RespectedOrder } from './cycle-search.ts';
 import { findCyclicPart } from './cyclic-part.ts';
 import type { Dependencies } from './dependencies.ts';
+import { Edges } from './edges.ts';
 import { explainCycle } from './explain-cycle.ts';
 import { type GraphLevel, KnownOrderLevels } from './known-order-levels.ts';
 import { type BaseLevel, baseOf, type IsolationLevel, respectedOrderOf, strongerLevels } from './level.ts';
@@ -74,7 +74,7 @@ export function analyseReads(
   const observed =
     assumed.length > 0
       ? dependencies()
-      : { transactions, ...reads, edges: new EdgeList(0), nodeCount: transactions.count };
+      : { transactions, ...reads, edges: new Edges(0), nodeCount: transactions.count };
   const explainDependency = explainRegisterDependency(observed);
   const explain = (cycle: Cycle, alike?: CyclesOfKind) => explainCycle(transactions, cycle, explainDependency, alike);
   let cyclic: { readonly search: CycleSearch | undefined } | undefined;

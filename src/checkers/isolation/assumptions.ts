@@ -1,9 +1,20 @@
+// Turns assumptions about a store into orders between the versions of a register. The first four assumptions are those
+// of Elle's register checker. For example, one client runs these transactions in turn:
+//
+//   T1: write(x, 1)
+//   T2: write(x, 2)
+//   T3: read(x) = 1
+//
+// The values alone allow the serial order T2, T1, T3. Under `sequential-keys`, the versions that a client touches never
+// go backwards. So 1 precedes 2 because of T1 and T2, and 2 precedes 1 because of T2 and T3, which is reported as
+// `cyclic-versions`. Orders without such a cycle become ww and rw edges.
+
 import { identityOf } from '../../history/canonical.ts';
 import { UNUSABLE } from './dependencies.ts';
 import { citedIndex } from './describe.ts';
 import { IsolationError } from './level.ts';
 import type { RegisterReads, VersionEdge } from './register-versions.ts';
-import { READ, type Transactions, WRITE } from './transactions.ts';
+import type { Transactions } from './transactions.ts';
 
 /**
  * A source for the version order of registers, beyond what the data proves. Each is a property of the store that the
@@ -34,21 +45,27 @@ export function nameAssumption(assumption: Assumption): string {
 interface Touch {
   readonly transaction: number;
   readonly key: number;
-  readonly versions: readonly number[];
+  readonly versions: number[];
+  readonly first: number;
+  last: number;
 }
 
 /** The versions that a transaction read or wrote, by key. Skips reads of impossible values. */
 function touchesOf(transactions: Transactions, readsFrom: Int32Array, t: number): Touch[] {
-  const { opStart, opKind, opKey } = transactions;
-  const touches = new Map<number, number[]>();
-  for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
-    const version = opKind[op] === WRITE ? op : readsFrom[op]!;
+  const touches = new Map<number, Touch>();
+  for (let op = transactions.firstOp(t); op < transactions.endOp(t); op++) {
+    const version = transactions.isWrite(op) ? op : readsFrom[op]!;
     if (version === UNUSABLE) continue;
-    const versions = touches.get(opKey[op]!);
-    if (versions === undefined) touches.set(opKey[op]!, [version]);
-    else if (versions.at(-1) !== version) versions.push(version);
+    const key = transactions.keyOf(op);
+    const touch = touches.get(key);
+    if (touch === undefined)
+      touches.set(key, { transaction: t, key, versions: [version], first: version, last: version });
+    else if (touch.last !== version) {
+      touch.versions.push(version);
+      touch.last = version;
+    }
   }
-  return [...touches].map(([key, versions]) => ({ transaction: t, key, versions }));
+  return [...touches.values()];
 }
 
 /** The version orders that follow from the assumptions. Several assumptions may yield the same edge. */
@@ -78,14 +95,15 @@ function edgesOf(transactions: Transactions, reads: RegisterReads, assumption: A
 }
 
 function followReads(transactions: Transactions, { readsFrom, present }: RegisterReads): Edge[] {
-  const { opKind, opKey, opStart, opTransaction } = transactions;
   const edges: Edge[] = [];
-  for (let op = 0; op < opKind.length; op++) {
-    const t = opTransaction[op]!;
-    if (opKind[op] !== WRITE || present[t] === 0) continue;
-    for (let read = op - 1; read >= opStart[t]!; read--) {
-      if (opKey[read] !== opKey[op]) continue;
-      if (opKind[read] === READ && readsFrom[read]! >= -1) edges.push([opKey[op]!, readsFrom[read]!, op]);
+  for (let op = 0; op < transactions.opCount; op++) {
+    const t = transactions.transactionOf(op);
+    if (transactions.isRead(op) || present[t] === 0) continue;
+    const key = transactions.keyOf(op);
+    for (let read = op - 1; read >= transactions.firstOp(t); read--) {
+      if (transactions.keyOf(read) !== key) continue;
+      const seen = readsFrom[read]!;
+      if (transactions.isRead(read) && seen !== UNUSABLE) edges.push([key, seen, op]);
       break;
     }
   }
@@ -98,19 +116,18 @@ function followSessions(transactions: Transactions, { readsFrom, present }: Regi
   for (let t = 0; t < transactions.count; t++) {
     if (present[t] === 0) continue;
     for (const touch of touchesOf(transactions, readsFrom, t)) {
-      const session = `${transactions.process[t]} ${touch.key}`;
-      edges.push(...within(touch));
+      const session = `${transactions.processOf(t)} ${touch.key}`;
+      edges.push(...inSequence(touch.key, touch.versions));
       const before = last.get(session);
-      const [first] = touch.versions;
-      if (before !== undefined && before !== first) edges.push([touch.key, before, first!]);
-      last.set(session, touch.versions.at(-1)!);
+      if (before !== undefined && before !== touch.first) edges.push([touch.key, before, touch.first]);
+      last.set(session, touch.last);
     }
   }
   return edges;
 }
 
-/** The order of the versions that one transaction read and wrote. */
-function within({ key, versions }: Touch): Edge[] {
+/** The edges from each version of a key to the next. */
+function inSequence(key: number, versions: readonly number[]): Edge[] {
   return versions.slice(1).map((version, i): Edge => [key, versions[i]!, version]);
 }
 
@@ -124,38 +141,37 @@ function followTime(transactions: Transactions, { readsFrom, present }: Register
   return byKey.flatMap((touches) => precedences(transactions, touches));
 }
 
-function precedences({ invokedAt, completedAt, outcome }: Transactions, touches: readonly Touch[]): Edge[] {
+function precedences(transactions: Transactions, touches: readonly Touch[]): Edge[] {
   const endOf = ({ transaction }: Touch): number =>
-    outcome[transaction] === 'ok' ? completedAt[transaction]! : Infinity;
+    transactions.outcomeOf(transaction) === 'ok' ? transactions.completedAt(transaction) : Infinity;
   const edges: Edge[] = [];
   // Transactions that could still be the immediate predecessor of a later transaction.
   let recent: Touch[] = [];
   for (const touch of touches) {
-    const invoked = invokedAt[touch.transaction]!;
+    const invoked = transactions.invokedAt(touch.transaction);
     const over = recent.filter((other) => endOf(other) < invoked);
-    const newest = over.reduce((latest, other) => Math.max(latest, invokedAt[other.transaction]!), -Infinity);
+    const newest = over.reduce(
+      (latest, other) => Math.max(latest, transactions.invokedAt(other.transaction)),
+      -Infinity,
+    );
     const direct = over.filter((other) => endOf(other) >= newest);
-    edges.push(...within(touch));
-    const first = touch.versions[0]!;
-    for (const { versions } of direct) if (versions.at(-1) !== first) edges.push([touch.key, versions.at(-1)!, first]);
+    edges.push(...inSequence(touch.key, touch.versions));
+    for (const { last } of direct) if (last !== touch.first) edges.push([touch.key, last, touch.first]);
     recent = [...recent.filter((other) => endOf(other) >= invoked || direct.includes(other)), touch];
   }
   return edges;
 }
 
-function followVersions(
-  { keys, opKind, opKey, opValue }: Transactions,
-  versions: ReadonlyMap<unknown, readonly unknown[]>,
-): Edge[] {
-  const numbers = new Map(keys.map((key, number) => [identityOf(key), number]));
-  const writes: Map<unknown, number>[] = keys.map(() => new Map());
-  for (let op = 0; op < opKind.length; op++)
-    if (opKind[op] === WRITE) writes[opKey[op]!]!.set(identityOf(opValue[op]), op);
+function followVersions(transactions: Transactions, versions: ReadonlyMap<unknown, readonly unknown[]>): Edge[] {
+  const numbers = new Map(transactions.keys.map((key, number) => [identityOf(key), number]));
+  const writes: Map<unknown, number>[] = transactions.keys.map(() => new Map());
+  for (let op = 0; op < transactions.opCount; op++)
+    if (transactions.isWrite(op)) writes[transactions.keyOf(op)]!.set(identityOf(transactions.valueOf(op)), op);
   return [...versions].flatMap(([name, values]) => {
     const key = numbers.get(identityOf(name));
     if (key === undefined) return [];
     const order = values.map((value) => writes[key]!.get(identityOf(value))).filter((write) => write !== undefined);
-    return order.slice(1).map((write, i): Edge => [key, order[i]!, write]);
+    return inSequence(key, order);
   });
 }
 
@@ -164,16 +180,15 @@ function followTransactions(
   { present }: RegisterReads,
   order: ReadonlyMap<number, number>,
 ): Edge[] {
-  const { opKind, opKey, opTransaction, keys } = transactions;
-  const placed: { write: number; at: number }[][] = keys.map(() => []);
-  for (let write = 0; write < opKind.length; write++) {
-    const t = opTransaction[write]!;
-    if (opKind[write] !== WRITE || present[t] === 0) continue;
+  const placed: { write: number; at: number }[][] = transactions.keys.map(() => []);
+  for (let write = 0; write < transactions.opCount; write++) {
+    const t = transactions.transactionOf(write);
+    if (transactions.isRead(write) || present[t] === 0) continue;
     const at = order.get(citedIndex(transactions, t));
-    if (at !== undefined) placed[opKey[write]!]!.push({ write, at });
+    if (at !== undefined) placed[transactions.keyOf(write)]!.push({ write, at });
   }
   return placed.flatMap((writes, key) => {
-    writes.sort((a, b) => a.at - b.at || a.write - b.write);
-    return writes.slice(1).map(({ write }, i): Edge => [key, writes[i]!.write, write]);
+    const versions = writes.sort((a, b) => a.at - b.at || a.write - b.write).map(({ write }) => write);
+    return inSequence(key, versions);
   });
 }

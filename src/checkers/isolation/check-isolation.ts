@@ -21,7 +21,7 @@ import {
 } from './level-placement.ts';
 import { describeMissingAtEnd, hasEffectiveWrite } from './lost-writes.ts';
 import { readTransactions } from './read-transactions.ts';
-import { READ, type TransactionKind, type Transactions } from './transactions.ts';
+import type { TransactionKind, Transactions } from './transactions.ts';
 
 export interface IsolationOptions {
   readonly level: IsolationLevel;
@@ -122,7 +122,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
   const budgetOf = (stepsLeft: number): LevelBudget => ({ steps: { stepsLeft }, memoryBytes });
   const budget = budgetOf(steps);
   const decided = placement.decide(level, budget);
-  const spent = steps - budget.steps.stepsLeft + STEPS_PER_OPERATION * transactions.opKind.length;
+  const spent = steps - budget.steps.stepsLeft + STEPS_PER_OPERATION * transactions.opCount;
   const extra = budgetOf(Math.min(Math.max(spent, MIN_EXTRA_STEPS), MAX_EXTRA_STEPS));
   const verdict = decided === 'unknown' ? placement.settle(level, extra, steps) : decided;
   if (verdict === 'unknown') {
@@ -228,7 +228,7 @@ function analyse(transactions: Transactions, options: IsolationOptions): Isolati
  * overlap at least one other. A conflict is a read and a write of the same key by different transactions.
  */
 function countExercised(transactions: Transactions): Exercised {
-  const { count, outcome, opStart, opKind, opKey, opValue, keys } = transactions;
+  const { count, keys } = transactions;
   const outcomes = { ok: 0, fail: 0, info: 0 };
   const firstReader = new Int32Array(keys.length).fill(-1);
   const firstWriter = new Int32Array(keys.length).fill(-1);
@@ -237,15 +237,16 @@ function countExercised(transactions: Transactions): Exercised {
   let multiOperationTransactions = 0;
   let readWriteConflicts = 0;
   for (let t = 0; t < count; t++) {
-    outcomes[outcome[t]!]++;
+    outcomes[transactions.outcomeOf(t)]++;
     const before = reads + writes;
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
-      if (opKind[op] !== READ) writes++;
+    for (let op = transactions.firstOp(t), end = transactions.endOp(t); op < end; op++) {
+      const isRead = transactions.isRead(op);
+      if (!isRead) writes++;
       // Don't count an increment's implicit read, which has no recorded value.
-      else if (opValue[op] !== ANY_INTEGER) reads++;
-      const key = opKey[op]!;
-      const own = opKind[op] === READ ? firstReader : firstWriter;
-      const other = opKind[op] === READ ? firstWriter : firstReader;
+      else if (transactions.valueOf(op) !== ANY_INTEGER) reads++;
+      const key = transactions.keyOf(op);
+      const own = isRead ? firstReader : firstWriter;
+      const other = isRead ? firstWriter : firstReader;
       if (other[key] !== -1 && other[key] !== t) readWriteConflicts++;
       if (own[key] === -1) own[key] = t;
     }
@@ -263,17 +264,17 @@ function countExercised(transactions: Transactions): Exercised {
   };
 }
 
-function countConcurrent({ count, outcome, invokedAt, completedAt }: Transactions): number {
-  const overlaps = new Uint8Array(count);
+function countConcurrent(transactions: Transactions): number {
+  const overlaps = new Uint8Array(transactions.count);
   let latest = -1;
-  for (let t = 0; t < count; t++) {
-    if (latest !== -1 && endOf(latest) > invokedAt[t]!) overlaps[t] = overlaps[latest] = 1;
+  for (let t = 0; t < transactions.count; t++) {
+    if (latest !== -1 && endOf(latest) > transactions.invokedAt(t)) overlaps[t] = overlaps[latest] = 1;
     if (latest === -1 || endOf(t) > endOf(latest)) latest = t;
   }
   return overlaps.reduce((sum, one) => sum + one, 0);
 
   function endOf(t: number): number {
-    return outcome[t] === 'info' ? Infinity : completedAt[t]!;
+    return transactions.outcomeOf(t) === 'info' ? Infinity : transactions.completedAt(t);
   }
 }
 
@@ -283,11 +284,13 @@ function countConcurrent({ count, outcome, invokedAt, completedAt }: Transaction
  * acknowledged write (hiding a real one).
  */
 function hintOnInitial(transactions: Transactions): string | undefined {
-  const { workload, initial, opKind, opValue, keys, hasRealTime } = transactions;
+  const { workload, initial, keys, hasRealTime } = transactions;
   if (workload === 'list-append' || initial.some((value) => value !== null)) return undefined;
+  const hasValue = (test: (value: unknown, op: number) => boolean): boolean =>
+    transactions.findOp((op) => test(transactions.valueOf(op), op)) !== -1;
   // Counters reach values that nobody wrote.
-  if (opValue.some((value) => value instanceof Increment))
-    return opValue.some((value, op) => value === 0 && opKind[op] === READ)
+  if (hasValue((value) => value instanceof Increment))
+    return hasValue((value, op) => value === 0 && transactions.isRead(op))
       ? 'if a counter that does not exist yet reads as 0, pass --initial 0 (option `initial`)'
       : undefined;
   const facts = collectFacts(transactions);
@@ -300,7 +303,7 @@ function hintOnInitial(transactions: Transactions): string | undefined {
   const { value } = values[0]!;
   // Don't suggest a single value for all keys if that would change what queries must return, or if it is an object,
   // which would be read as a map of keys.
-  const canBeShared = !value.startsWith('{') && !opValue.some((one) => one instanceof ReadCondition && one !== ABSENT);
+  const canBeShared = !value.startsWith('{') && !hasValue((one) => one instanceof ReadCondition && one !== ABSENT);
   if (canBeShared && firsts.every((first) => first.value === value))
     return `${value} was read before any transaction wrote it; if all keys start with this value, pass --initial ${quoted(value)} (option \`initial\`)`;
   if (values.length > MAX_LISTED_KEYS || !values.every(({ isEarly }) => isEarly)) return undefined;
@@ -310,30 +313,32 @@ function hintOnInitial(transactions: Transactions): string | undefined {
 
 /** Returns undefined if a value seems to change type between write and read, since that is a different problem. */
 function collectFacts(transactions: Transactions): readonly KeyFacts[] | undefined {
-  const { opKind, opKey, opValue, opTransaction, invokedAt, completedAt, outcome, keys, hasRealTime } = transactions;
+  const { opCount, keys, hasRealTime } = transactions;
   const facts = keys.map((): KeyFacts => ({
     writtenAt: new Map(),
     acknowledgedAt: Infinity,
     unwritten: new Set(),
     isEarly: false,
   }));
-  for (let op = 0; op < opKind.length; op++) {
-    if (opKind[op] === READ) continue;
-    const key = facts[opKey[op]!]!;
-    const t = opTransaction[op]!;
-    if (!key.writtenAt.has(identityOf(opValue[op]))) key.writtenAt.set(identityOf(opValue[op]), invokedAt[t]!);
-    if (outcome[t] === 'ok') key.acknowledgedAt = Math.min(key.acknowledgedAt, completedAt[t]!);
+  for (let op = 0; op < opCount; op++) {
+    if (transactions.isRead(op)) continue;
+    const key = facts[transactions.keyOf(op)]!;
+    const t = transactions.transactionOf(op);
+    const written = identityOf(transactions.valueOf(op));
+    if (!key.writtenAt.has(written)) key.writtenAt.set(written, transactions.invokedAt(t));
+    if (transactions.outcomeOf(t) === 'ok')
+      key.acknowledgedAt = Math.min(key.acknowledgedAt, transactions.completedAt(t));
   }
-  for (let op = 0; op < opKind.length; op++) {
-    const key = facts[opKey[op]!]!;
-    const t = opTransaction[op]!;
-    const value = opValue[op] === ABSENT ? null : opValue[op];
-    if (opKind[op] !== READ || outcome[t] !== 'ok' || value instanceof ReadCondition) continue;
+  for (let op = 0; op < opCount; op++) {
+    const key = facts[transactions.keyOf(op)]!;
+    const t = transactions.transactionOf(op);
+    const value = transactions.valueOf(op) === ABSENT ? null : transactions.valueOf(op);
+    if (transactions.isWrite(op) || transactions.outcomeOf(t) !== 'ok' || value instanceof ReadCondition) continue;
     const writtenAt = key.writtenAt.get(identityOf(value));
-    if (writtenAt !== undefined && (!hasRealTime || writtenAt < completedAt[t]!)) continue;
+    if (writtenAt !== undefined && (!hasRealTime || writtenAt < transactions.completedAt(t))) continue;
     if (writtenAt === undefined && key.writtenAt.has(identityOf(withOtherType(value)))) return undefined;
     key.unwritten.add(canonicalText(value));
-    key.isEarly ||= invokedAt[t]! < key.acknowledgedAt;
+    key.isEarly ||= transactions.invokedAt(t) < key.acknowledgedAt;
   }
   return facts;
 }

@@ -1,7 +1,23 @@
+// Finds the cycles of a dependency graph, and names them after Adya (1999), as Elle does (Kingsbury and Alvaro, VLDB
+// 2020). The name depends on the edges:
+//
+//   G0             only ww
+//   G1c            wr, and perhaps ww
+//   G-single       exactly one rw
+//   G-nonadjacent  several rw, no two of them in a row
+//   G2-item        two rw in a row
+//
+// Each search takes one edge and looks for a way back that uses only the edges which the kind allows. For example:
+//
+//   T1: append(x, 1), append(y, 1)
+//   T2: read(x) = [1], read(y) = []
+//
+// T2 missed the append to y, so T2 -rw-> T1. The search for G-single starts there, and finds the way back without
+// another rw edge: T1 -wr-> T2, because T2 saw the append to x.
+
 import {
   buildGraph,
   type Components,
-  EdgeList,
   findComponents,
   type Graph,
   type PartialGraph,
@@ -10,6 +26,7 @@ import {
 import { PathFinder, type StepBudget } from '../core/graph/path.ts';
 import type { CyclicPart } from './cyclic-part.ts';
 import { FAN, PROCESS, REALTIME, RW, WR, WR_BENEATH, WW } from './dependencies.ts';
+import { edgeLabel, Edges, edgeTarget, endEdge, firstEdge } from './edges.ts';
 
 /**
  * The order that an isolation level must respect in addition to data dependencies: none, session order, or real-time
@@ -158,13 +175,14 @@ export class CycleSearch {
     within: Int32Array | undefined,
     search: (edge: number, from: number, to: number) => void,
   ): void {
-    const { nodeCount, offsets, targets, labels } = this.part.graph;
+    const { graph } = this.part;
     this.#search++;
-    this.#budget.stepsLeft -= passCost(this.part.graph);
-    for (let from = 0; from < nodeCount && this.#budget.stepsLeft > 0; from++) {
-      for (let edge = offsets[from]!; edge < offsets[from + 1]!; edge++) {
-        if (labels[edge] !== seed || this.#settled[edge] === 1 || this.#covered[edge] === this.#search) continue;
-        const to = targets[edge]!;
+    this.#budget.stepsLeft -= passCost(graph);
+    for (let from = 0; from < graph.nodeCount && this.#budget.stepsLeft > 0; from++) {
+      for (let edge = firstEdge(graph, from); edge < endEdge(graph, from); edge++) {
+        if (edgeLabel(graph, edge) !== seed || this.#settled[edge] === 1 || this.#covered[edge] === this.#search)
+          continue;
+        const to = edgeTarget(graph, edge);
         if (within === undefined || within[from] === within[to]) search(edge, from, to);
       }
     }
@@ -180,8 +198,8 @@ export class CycleSearch {
     this.found.set(cycle.kind, known);
     known.closedBy.push(closingOf(cycle));
     if (closingOf(cycle) < closingOf(known.earliest)) known.earliest = cycle;
-    const longest = known.shortest.at(-1);
-    if (known.shortest.length === REPORTED && longest!.transactions.length <= cycle.transactions.length) return;
+    const longest = known.shortest[REPORTED - 1];
+    if (longest !== undefined && longest.transactions.length <= cycle.transactions.length) return;
     known.shortest.push(cycle);
     known.shortest.sort((a, b) => a.transactions.length - b.transactions.length);
     if (known.shortest.length > REPORTED) known.shortest.pop();
@@ -244,14 +262,14 @@ interface Walk {
 function walkAlong({ graph, nodeOf }: CyclicPart, edges: readonly number[], transactionCount: number): Walk {
   const walk: Walk = { transactions: [], labels: [] };
   // Each edge starts at the target of the previous one.
-  let source = graph.targets[edges.at(-1)!]!;
+  let source = edgeTarget(graph, edges.at(-1)!);
   for (const edge of edges) {
     const node = nodeOf[source]!;
     if (node < transactionCount) {
       walk.transactions.push(node);
       walk.labels.push(firstLabel(graph, edge));
     }
-    source = graph.targets[edge]!;
+    source = edgeTarget(graph, edge);
   }
   return walk;
 }
@@ -261,15 +279,14 @@ function cycleAlong({ transactions, labels }: Walk): Cycle {
 }
 
 function strongestWitness(walk: Walk): Cycle {
-  const { transactions } = walk;
   const firstPlace = new Map<number, number>();
-  for (let i = 0; i < transactions.length; i++) {
-    const first = firstPlace.get(transactions[i]!);
+  for (const [i, transaction] of walk.transactions.entries()) {
+    const first = firstPlace.get(transaction);
     if (first !== undefined) {
       const halves = [between(walk, first, i), without(walk, first, i)].map(strongestWitness);
       return halves.reduce((best, half) => (strength(half) < strength(best) ? half : best));
     }
-    firstPlace.set(transactions[i]!, i);
+    firstPlace.set(transaction, i);
   }
   return cycleAlong(walk);
 }
@@ -287,8 +304,8 @@ function strength({ labels }: Cycle): number {
   return baseKinds.indexOf(baseKindOf(labels));
 }
 
-function firstLabel({ labels }: Graph, edge: number): number {
-  const label = labels[edge]!;
+function firstLabel(graph: Graph, edge: number): number {
+  const label = edgeLabel(graph, edge);
   if (label === WR_BENEATH) return WR;
   return label === FAN ? RW : label;
 }
@@ -328,13 +345,13 @@ interface StarGraph {
  *   ww for prefix consistency
  */
 export function buildStarGraph(given: Graph, dependencies: number, visible: number): StarGraph {
-  const { nodeCount, offsets, targets, labels } = given;
-  const edges = new EdgeList(targets.length * 2);
+  const { nodeCount } = given;
+  const edges = new Edges(given.targets.length * 2);
   const originals: number[] = [];
   for (let v = 0; v < nodeCount; v++) {
-    for (let e = offsets[v]!; e < offsets[v + 1]!; e++) {
-      const label = labels[e]!;
-      const w = targets[e]!;
+    for (let e = firstEdge(given, v); e < endEdge(given, v); e++) {
+      const label = edgeLabel(given, e);
+      const w = edgeTarget(given, e);
       if (label === RW) {
         edges.add(v + nodeCount, w, label);
         originals.push(e);
@@ -352,9 +369,9 @@ export function buildStarGraph(given: Graph, dependencies: number, visible: numb
 }
 
 /** Sorts the originals as `buildGraph` sorts the edges: by source, stable. */
-function sortLike({ offsets, targets }: Graph, { from }: EdgeList, originals: readonly number[]): Int32Array {
+function sortLike({ offsets, targets }: Graph, edges: Edges, originals: readonly number[]): Int32Array {
   const next = offsets.slice();
   const sorted = new Int32Array(targets.length);
-  originals.forEach((original, e) => (sorted[next[from[e]!]!++] = original));
+  originals.forEach((original, e) => (sorted[next[edges.sourceOf(e)]!++] = original));
   return sorted;
 }

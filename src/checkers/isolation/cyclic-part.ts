@@ -1,5 +1,17 @@
+// Narrows a dependency graph down to the part that can violate a level. Most histories are strictly serializable, which
+// one topological sort proves (Kahn, CACM 1962). If the sort gets stuck, every cycle lies within a strongly connected
+// component, so only those components need a closer look, as in Elle (Kingsbury and Alvaro, VLDB 2020).
+//
+//   T1 ──wr──▶ T2 ──rw──▶ T3 ──ww──▶ T4
+//              ▲          │
+//              └────rw────┘
+//
+// If all four overlap in time, the sort removes T1 and gets stuck, because T2 and T3 wait for each other. The cyclic
+// part is T2 and T3 with the two edges between them. T1 can be ordered before it, and T4 after it.
+
 import { buildGraph, EdgeList, findComponents, type Graph } from '../core/graph/graph.ts';
 import { addRealtimeEdges, addSessionEdges, compact, type Dependencies, inCompletionOrder } from './dependencies.ts';
+import { type Edges, edgeTarget, endEdge, firstEdge } from './edges.ts';
 
 /**
  * The strongly connected components of a dependency graph with more than one node, including session and real-time
@@ -28,7 +40,7 @@ export function findCyclicPart(dependencies: Dependencies): CyclicPartOrOrder {
   const nodeCount = addRealtimeEdges(dependencies, edges, dependencies.nodeCount);
   const { of, count } = findComponents(buildGraph(nodeCount, edges));
   addSessionEdges(dependencies, edges);
-  const part = cutPart(nodeCount, edges, of, count);
+  const part = cutPart(edges, of, count);
   edges.size = dataEdges;
   return { order: undefined, part };
 }
@@ -53,22 +65,22 @@ function invert(component: Int32Array, transactionCount: number): Int32Array {
   return compact(at, transactionCount);
 }
 
-function cutPart(nodeCount: number, edges: EdgeList, component: Int32Array, componentCount: number): CyclicPart {
+function cutPart(edges: Edges, component: Int32Array, componentCount: number): CyclicPart {
   const size = new Int32Array(componentCount);
-  for (let v = 0; v < nodeCount; v++) size[component[v]!]!++;
-  const partOf = new Int32Array(nodeCount).fill(-1);
+  component.forEach((own) => size[own]!++);
+  const partOf = new Int32Array(component.length).fill(-1);
   const nodeOf: number[] = [];
-  for (let v = 0; v < nodeCount; v++) {
-    const members = size[component[v]!]!;
-    if (members === 1) continue;
-    partOf[v] = nodeOf.length;
-    nodeOf.push(v);
-  }
+  component.forEach((own, node) => {
+    if (size[own] === 1) return;
+    partOf[node] = nodeOf.length;
+    nodeOf.push(node);
+  });
   const kept = new EdgeList(edges.size >> 2);
   for (let e = 0; e < edges.size; e++) {
-    const from = edges.from[e]!;
-    const to = edges.to[e]!;
-    if (component[from] === component[to] && partOf[from] !== -1) kept.add(partOf[from]!, partOf[to]!, edges.label[e]!);
+    const from = edges.sourceOf(e);
+    const to = edges.targetOf(e);
+    if (component[from] === component[to] && partOf[from] !== -1)
+      kept.add(partOf[from]!, partOf[to]!, edges.labelOf(e));
   }
   return { graph: buildGraph(nodeOf.length, kept), nodeOf: Int32Array.from(nodeOf) };
 }
@@ -82,11 +94,11 @@ function cutPart(nodeCount: number, edges: EdgeList, component: Int32Array, comp
  */
 export function orderInTime(dependencies: Dependencies): Int32Array | undefined {
   const { transactions, present, edges, nodeCount } = dependencies;
-  const { invokedAt, completedAt, count } = transactions;
-  const { offsets, targets } = buildGraph(nodeCount, edges);
+  const { count } = transactions;
+  const graph = buildGraph(nodeCount, edges);
   // Start at 1, since each transaction also waits for its own invocation.
   const waitsFor = new Int32Array(nodeCount).fill(1, 0, count);
-  for (let e = 0; e < targets.length; e++) waitsFor[targets[e]!]!++;
+  for (let e = 0; e < graph.targets.length; e++) waitsFor[edgeTarget(graph, e)]!++;
   const completed = inCompletionOrder(dependencies);
   const out = new Uint8Array(count);
   const queue = new Int32Array(nodeCount);
@@ -104,14 +116,18 @@ export function orderInTime(dependencies: Dependencies): Int32Array | undefined 
       while (completions < completed.length && out[completed[completions]!] === 1) completions++;
       invoke();
     }
-    for (let e = offsets[v]!; e < offsets[v + 1]!; e++) if (--waitsFor[targets[e]!]! === 0) queue[tail++] = targets[e]!;
+    for (let e = firstEdge(graph, v); e < endEdge(graph, v); e++) endWait(edgeTarget(graph, e));
   }
   return tail === left ? queue.subarray(0, tail).filter((v) => v < count) : undefined;
 
   /** Releases transactions once everything that completed before their invocation is removed. */
   function invoke(): void {
-    const until = completions === completed.length ? Infinity : completedAt[completed[completions]!]!;
-    for (; invocations < count && invokedAt[invocations]! < until; invocations++)
-      if (present[invocations] === 1 && --waitsFor[invocations]! === 0) queue[tail++] = invocations;
+    const until = completions === completed.length ? Infinity : transactions.completedAt(completed[completions]!);
+    for (; invocations < count && transactions.invokedAt(invocations) < until; invocations++)
+      if (present[invocations] === 1) endWait(invocations);
+  }
+
+  function endWait(node: number): void {
+    if (--waitsFor[node]! === 0) queue[tail++] = node;
   }
 }

@@ -1,5 +1,17 @@
+// The dependency graph of a history (Adya, 1999). An edge from A to B says that A must precede B: B overwrote a version
+// that A wrote (ww), B read a version that A wrote (wr), or B overwrote a version that A read (rw, an anti-dependency).
+// Some levels also respect the order of each client's transactions, or real time.
+//
+// If every transaction of one group precedes every transaction of another, the edges pass through a helper node, which
+// keeps the graph linear in size. Here, T1 and T2 both complete before T3 and T4 begin:
+//
+//   T1 ──┐            ┌──▶ T3
+//        ├──▶ helper ─┤
+//   T2 ──┘            └──▶ T4
+
 import type { EdgeList } from '../core/graph/graph.ts';
-import { READ, type Transactions, WRITE } from './transactions.ts';
+import type { Edges } from './edges.ts';
+import type { Transactions } from './transactions.ts';
 
 /** Dependency types between transactions. They are bits, so that masks can select them. */
 export const WW = 1;
@@ -40,7 +52,7 @@ export interface Dependencies {
   readonly readsFrom: Int32Array;
   /** For lists, the append that precedes another in the version order, or INITIAL. A read shows all of these. */
   readonly previousAppend?: (append: number) => number;
-  readonly edges: EdgeList;
+  readonly edges: Edges;
   readonly nodeCount: number;
 }
 
@@ -49,9 +61,9 @@ export function addSessionEdges({ transactions, present }: Dependencies, edges: 
   const last = new Map<number, number>();
   for (let t = 0; t < transactions.count; t++) {
     if (present[t] === 0) continue;
-    const process = transactions.process[t]!;
+    const process = transactions.processOf(t);
     const before = last.get(process);
-    if (before !== undefined && transactions.outcome[before] === 'ok') edges.add(before, t, PROCESS);
+    if (before !== undefined && transactions.outcomeOf(before) === 'ok') edges.add(before, t, PROCESS);
     last.set(process, t);
   }
 }
@@ -66,20 +78,21 @@ export function addSessionEdges({ transactions, present }: Dependencies, edges: 
  */
 export function addRealtimeEdges(dependencies: Dependencies, edges: EdgeList, firstNode: number): number {
   const { transactions, present } = dependencies;
-  const { invokedAt, completedAt, count } = transactions;
   const completed = inCompletionOrder(dependencies);
   let nodes = firstNode;
   let closed = -1;
   let open = -1;
   let next = 0;
-  for (let t = 0; t < count; t++) {
+  for (let t = 0; t < transactions.count; t++) {
     if (present[t] === 0) continue;
-    for (; next < completed.length && completedAt[completed[next]!]! < invokedAt[t]!; next++) {
+    for (; next < completed.length; next++) {
+      const earlier = completed[next]!;
+      if (transactions.completedAt(earlier) >= transactions.invokedAt(t)) break;
       if (open === -1) {
         open = nodes++;
         if (closed !== -1) edges.add(closed, open, REALTIME);
       }
-      edges.add(completed[next]!, open, REALTIME);
+      edges.add(earlier, open, REALTIME);
     }
     if (open !== -1) closed = open;
     open = -1;
@@ -93,14 +106,15 @@ export function addRealtimeEdges(dependencies: Dependencies, edges: EdgeList, fi
  * comparison sort if they are few compared with its length.
  */
 export function inCompletionOrder({ transactions, present }: Dependencies): Int32Array {
-  const { historyLength, completedAt, outcome, count } = transactions;
+  const { historyLength, count } = transactions;
+  const isAcknowledged = (t: number): boolean => present[t] !== 0 && transactions.outcomeOf(t) === 'ok';
   let completed = 0;
-  for (let t = 0; t < count; t++) if (present[t] !== 0 && outcome[t] === 'ok') completed++;
+  for (let t = 0; t < count; t++) if (isAcknowledged(t)) completed++;
   const isSparse = completed < historyLength >> 4;
   const at = new Int32Array(isSparse ? count : historyLength).fill(-1);
-  for (let t = 0; t < count; t++) if (present[t] !== 0 && outcome[t] === 'ok') at[isSparse ? t : completedAt[t]!] = t;
+  for (let t = 0; t < count; t++) if (isAcknowledged(t)) at[isSparse ? t : transactions.completedAt(t)] = t;
   const order = compact(at, completed);
-  return isSparse ? order.sort((a, b) => completedAt[a]! - completedAt[b]!) : order;
+  return isSparse ? order.sort((a, b) => transactions.completedAt(a) - transactions.completedAt(b)) : order;
 }
 
 /** The entries other than -1, in order; there are at most `count`. */
@@ -171,16 +185,16 @@ export class VersionReaders {
   readonly #lastOfInitial: Int32Array;
 
   constructor(transactions: Transactions, readsFrom: Int32Array) {
-    const { opKind, opKey, keys } = transactions;
+    const { opCount, keys } = transactions;
     this.#transactions = transactions;
-    this.#last = new Int32Array(opKind.length).fill(-1);
-    this.#previous = new Int32Array(opKind.length).fill(-1);
+    this.#last = new Int32Array(opCount).fill(-1);
+    this.#previous = new Int32Array(opCount).fill(-1);
     this.#lastOfInitial = new Int32Array(keys.length).fill(-1);
-    for (let op = 0; op < opKind.length; op++) {
+    for (let op = 0; op < opCount; op++) {
       const write = readsFrom[op]!;
-      if (opKind[op] !== READ || write < INITIAL) continue;
+      if (transactions.isWrite(op) || write < INITIAL) continue;
       const chains = write === INITIAL ? this.#lastOfInitial : this.#last;
-      const at = write === INITIAL ? opKey[op]! : write;
+      const at = write === INITIAL ? transactions.keyOf(op) : write;
       this.#previous[op] = chains[at]!;
       chains[at] = op;
     }
@@ -197,7 +211,7 @@ export class VersionReaders {
   #collect(read: number): number[] {
     const readers: number[] = [];
     for (let op = read; op !== -1; op = this.#previous[op]!) {
-      const reader = this.#transactions.opTransaction[op]!;
+      const reader = this.#transactions.transactionOf(op);
       // Reads of one transaction are adjacent in the list.
       if (readers.at(-1) !== reader) readers.push(reader);
     }
@@ -206,12 +220,12 @@ export class VersionReaders {
 }
 
 /** For each key, the transactions that took effect and wrote it, each once, in the order of their invocations. */
-export function writersByKey({ opKind, opKey, opTransaction, keys }: Transactions, present: Uint8Array): number[][] {
-  const writers: number[][] = keys.map(() => []);
-  for (let op = 0; op < opKind.length; op++) {
-    const t = opTransaction[op]!;
-    const ofKey = writers[opKey[op]!]!;
-    if (opKind[op] === WRITE && present[t] === 1 && ofKey.at(-1) !== t) ofKey.push(t);
+export function writersByKey(transactions: Transactions, present: Uint8Array): number[][] {
+  const writers: number[][] = transactions.keys.map(() => []);
+  for (let op = 0; op < transactions.opCount; op++) {
+    const t = transactions.transactionOf(op);
+    const ofKey = writers[transactions.keyOf(op)]!;
+    if (transactions.isWrite(op) && present[t] === 1 && ofKey.at(-1) !== t) ofKey.push(t);
   }
   return writers;
 }

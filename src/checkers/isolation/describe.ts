@@ -1,13 +1,13 @@
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { Increment, ReadCondition } from './key-value/values.ts';
-import { listReadBy, READ, type Transactions } from './transactions.ts';
+import type { Moment, Transactions } from './transactions.ts';
 
 /**
  * The history index by which messages refer to a transaction. This is the index of its completion, or of its invocation
  * if the outcome is unknown.
  */
-export function citedIndex({ outcome, invokeIndex, completeIndex }: Transactions, transaction: number): number {
-  return outcome[transaction] === 'info' ? invokeIndex[transaction]! : completeIndex[transaction]!;
+export function citedIndex(transactions: Transactions, t: number): number {
+  return (transactions.outcomeOf(t) === 'info' ? transactions.invocationOf(t) : transactions.completionOf(t)).index;
 }
 
 /** `T15`: the transaction whose completion has index 15. */
@@ -17,15 +17,15 @@ export function nameOf(transactions: Transactions, transaction: number): Sentenc
 
 /** The name of the transaction that a micro-operation belongs to. */
 export function ownerOf(transactions: Transactions, op: number): Sentence {
-  return nameOf(transactions, transactions.opTransaction[op]!);
+  return nameOf(transactions, transactions.transactionOf(op));
 }
 
 const OUTCOMES = { ok: sentence``, fail: sentence`, failed`, info: sentence`, outcome unknown` };
 
 /** `T15 (client 3)`, with the outcome unless it is ok. */
 export function introduce(transactions: Transactions, transaction: number): Sentence {
-  const client = cite.client(transactions.process[transaction]!);
-  return sentence`${nameOf(transactions, transaction)} (${client}${OUTCOMES[transactions.outcome[transaction]!]})`;
+  const client = cite.client(transactions.processOf(transaction));
+  return sentence`${nameOf(transactions, transaction)} (${client}${OUTCOMES[transactions.outcomeOf(transaction)]})`;
 }
 
 /** `key x`. */
@@ -35,9 +35,9 @@ export function citeKey({ keys }: Transactions, key: number): Sentence {
 
 /** The value that a micro-operation read or wrote; undefined for a condition or an increment, which have none. */
 export function stepValueOf(transactions: Transactions, op: number): unknown {
-  const { workload, opKind, opValue } = transactions;
-  if (workload === 'list-append' && opKind[op] === READ) return listReadBy(transactions, op);
-  return opValue[op] instanceof ReadCondition || opValue[op] instanceof Increment ? undefined : opValue[op];
+  if (transactions.workload === 'list-append' && transactions.isRead(op)) return transactions.lists.listOf(op);
+  const value = transactions.valueOf(op);
+  return value instanceof ReadCondition || value instanceof Increment ? undefined : value;
 }
 
 /**
@@ -46,13 +46,13 @@ export function stepValueOf(transactions: Transactions, op: number): unknown {
  * @param focus position of the element that must be shown if a list is shortened
  */
 export function describeStep(transactions: Transactions, op: number, focus?: number): Sentence {
-  const { workload, opKind, opKey, opValue, lists } = transactions;
-  const key = citeKey(transactions, opKey[op]!);
-  const value = opValue[op];
+  const { workload, lists } = transactions;
+  const key = citeKey(transactions, transactions.keyOf(op));
+  const value = transactions.valueOf(op);
   if (value instanceof ReadCondition) return value.describe(key);
   if (value instanceof Increment) return sentence`added ${cite.literal(value.amount)} to ${key}`;
-  if (opKind[op] === READ)
-    return workload === 'list-append' && lists.length[op] === 0
+  if (transactions.isRead(op))
+    return workload === 'list-append' && lists.lengthOf(op) === 0
       ? sentence`read ${key} as empty`
       : sentence`read ${key} as ${cite.literal(stepValueOf(transactions, op), focus)}`;
   if (workload === 'list-append') return sentence`appended ${cite.literal(value)} to ${key}`;
@@ -61,14 +61,14 @@ export function describeStep(transactions: Transactions, op: number, focus?: num
 
 /** A micro-operation with its transaction and client: `T15 (client 3) read key x as 2`. */
 export function introduceStep(transactions: Transactions, op: number, focus?: number): Sentence {
-  return sentence`${introduce(transactions, transactions.opTransaction[op]!)} ${describeStep(transactions, op, focus)}`;
+  return sentence`${introduce(transactions, transactions.transactionOf(op))} ${describeStep(transactions, op, focus)}`;
 }
 
 /** A write as a noun phrase: `T15's append of 3 to key x`. */
 export function describeWrite(transactions: Transactions, write: number): Sentence {
   const writer = ownerOf(transactions, write);
-  const key = citeKey(transactions, transactions.opKey[write]!);
-  const value = transactions.opValue[write];
+  const key = citeKey(transactions, transactions.keyOf(write));
+  const value = transactions.valueOf(write);
   if (value instanceof Increment) return sentence`${writer}'s increment of ${key}`;
   if (transactions.workload === 'list-append') return sentence`${writer}'s append of ${cite.literal(value)} to ${key}`;
   return value === null
@@ -84,9 +84,4 @@ export function describeGap(from: Moment, to: Moment): Sentence {
   const micros = (to.time - from.time) / 1000;
   const isRecorded = from.time !== from.index || to.time !== to.index;
   return isRecorded && micros >= 1 ? sentence` ${cite.duration(micros)}` : sentence``;
-}
-
-interface Moment {
-  readonly index: number;
-  readonly time: number;
 }

@@ -4,7 +4,7 @@ import { citedIndex, citeKey, describeStep, describeWrite, nameOf } from './desc
 import { isOfAbsentRow } from './key-value/values.ts';
 import type { DependencyLink } from './links.ts';
 import { isNeverRead } from './lost-writes.ts';
-import { firstDifference, laterWrite, READ, type Transactions } from './transactions.ts';
+import { laterWrite, type Transactions } from './transactions.ts';
 
 const MAX_NAMED = 4;
 
@@ -37,12 +37,13 @@ export function lossIn(cycle: readonly DependencyLink[]): DependencyLink | undef
  * update.
  */
 function asLostUpdate(transactions: Transactions, links: readonly DependencyLink[]): Sentence | undefined {
-  const { opKey } = transactions;
-  const miss = links[0]!;
+  const [miss] = links;
+  if (miss?.label !== RW) return undefined;
+  const key = transactions.keyOf(miss.first);
   const isUpdate = ({ label, first }: DependencyLink): boolean =>
-    opKey[first] === opKey[miss.first] && (label === WW || (label === RW && laterWrite(transactions, first) !== -1));
-  if (miss.label !== RW || !links.every(isUpdate)) return undefined;
-  return sentence`Transaction ${nameOf(transactions, miss.from)} updated ${citeKey(transactions, opKey[miss.first]!)} based on a read that missed ${describeWrite(transactions, miss.second)} (lost update).`;
+    (label === WW || (label === RW && laterWrite(transactions, first) !== -1)) && transactions.keyOf(first) === key;
+  if (!links.every(isUpdate)) return undefined;
+  return sentence`Transaction ${nameOf(transactions, miss.from)} updated ${citeKey(transactions, key)} based on a read that missed ${describeWrite(transactions, miss.second)} (lost update).`;
 }
 
 /** The headline for a cycle without anti-dependencies. `links` must start with a data dependency. */
@@ -91,20 +92,19 @@ function asMissedWrite(transactions: Transactions, links: readonly DependencyLin
   const seen = describeWrite(transactions, last.first);
   if (path.length > 1)
     return sentence`Transaction ${reader} saw ${seen} but missed ${missed}, although ${writer} must precede ${nameOf(transactions, last.from)}.`;
-  if (transactions.opKey[last.second] === transactions.opKey[miss.first])
+  if (transactions.keyOf(last.second) === transactions.keyOf(miss.first))
     return asUnrepeatableRead(transactions, Math.min(miss.first, last.second), Math.max(miss.first, last.second));
-  const name = isOfAbsentRow(transactions.opValue[miss.first]) ? sentence`phantom` : sentence`read skew`;
+  const name = isOfAbsentRow(transactions.valueOf(miss.first)) ? sentence`phantom` : sentence`read skew`;
   return sentence`Transaction ${reader} saw ${seen} but missed ${missed} (${name}).`;
 }
 
 /** Two reads of one key by one transaction, which saw different versions. */
 export function asUnrepeatableRead(transactions: Transactions, first: number, second: number): Sentence {
-  const { opValue, opTransaction } = transactions;
-  const isPhantom = isOfAbsentRow(opValue[first]) || isOfAbsentRow(opValue[second]);
-  const focus = firstDifference(transactions, first, second);
+  const isPhantom = isOfAbsentRow(transactions.valueOf(first)) || isOfAbsentRow(transactions.valueOf(second));
+  const focus = transactions.lists.firstDifference(first, second);
   const before = describeStep(transactions, first, focus);
   const after = describeStep(transactions, second, focus);
-  return sentence`Transaction ${nameOf(transactions, opTransaction[first]!)} ${before}, but then ${after} (${isPhantom ? sentence`phantom` : sentence`non-repeatable read`}).`;
+  return sentence`Transaction ${nameOf(transactions, transactions.transactionOf(first))} ${before}, but then ${after} (${isPhantom ? sentence`phantom` : sentence`non-repeatable read`}).`;
 }
 
 /** The headline for a cycle with several anti-dependencies. `links` must start with one of them. */
@@ -116,13 +116,13 @@ function asSkew(transactions: Transactions, links: readonly DependencyLink[]): S
     sentence`${name(read.to)} saw ${describeWrite(transactions, read.first)} but missed ${missed(miss)}`;
   const [a, b, c, d] = links as readonly [DependencyLink, DependencyLink, DependencyLink, DependencyLink];
   if (shape === 'rw rw') {
-    const isPhantom = links.some(({ first }) => isOfAbsentRow(transactions.opValue[first]));
+    const isPhantom = links.some(({ first }) => isOfAbsentRow(transactions.valueOf(first)));
     return sentence`Transaction ${name(a.from)} missed ${missed(a)}, and ${name(b.from)} missed ${missed(b)} (write skew${isPhantom ? sentence` with a phantom` : sentence``}).`;
   }
   if (shape === 'rw wr rw wr') return sentence`Transaction ${saw(d, a)}, while ${saw(b, c)} (long fork).`;
   if (shape !== 'rw rw wr' && shape !== 'rw wr rw') return undefined;
   const [read, miss, earlier] = shape === 'rw rw wr' ? [c, a, b] : [b, c, a];
-  const suffix = isReadOnly(transactions, read.to) ? sentence` (read-only anomaly)` : sentence``;
+  const suffix = transactions.isReadOnly(read.to) ? sentence` (read-only anomaly)` : sentence``;
   return sentence`Transaction ${saw(read, miss)}, although ${name(earlier.from)} must precede ${name(earlier.to)}, whose write it missed${suffix}.`;
 }
 
@@ -144,8 +144,4 @@ function membersOf(transactions: Transactions, links: readonly DependencyLink[])
 
 function isOrder({ label }: DependencyLink): boolean {
   return label === PROCESS || label === REALTIME;
-}
-
-function isReadOnly({ opKind, opStart }: Transactions, t: number): boolean {
-  return opKind.subarray(opStart[t], opStart[t + 1]).every((kind) => kind === READ);
 }

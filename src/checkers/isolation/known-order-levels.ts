@@ -1,3 +1,18 @@
+// If the version order is known, each level forbids certain cycles, and needs no search for an order (Adya, 1999; Cerone
+// and Gotsman, PODC 2016):
+//
+//   read uncommitted             cycles of ww edges
+//   read committed               cycles of ww and wr edges
+//   parallel snapshot isolation  cycles with at most one rw edge
+//   prefix                       cycles in which every rw edge follows a wr edge
+//   snapshot isolation           cycles without two rw edges in a row
+//   serializable                 all cycles
+//
+// For example, write skew is the cycle T1 -rw-> T2 -rw-> T1, which only the last of these levels forbids:
+//
+//   T1: read(x) = [], append(y, 1)
+//   T2: read(y) = [], append(x, 1)
+
 import type { Graph } from '../core/graph/graph.ts';
 import { edgeSource, PathFinder, type StepBudget } from '../core/graph/path.ts';
 import {
@@ -11,6 +26,7 @@ import {
   type RespectedOrder,
 } from './cycle-search.ts';
 import { FAN, RW, WR, WR_BENEATH, WW } from './dependencies.ts';
+import { edgeLabel, edgeTarget } from './edges.ts';
 
 /** The verdict on a level; `cycle` is the witness of a violation. */
 export interface KnownDecision {
@@ -80,11 +96,11 @@ export class KnownOrderLevels {
 
   /** A shortest cycle through the first edge within a component. */
   #anyCycle(mask: number, component: Int32Array): Cycle {
-    const { targets, labels } = this.#graph;
-    for (let edge = 0; edge < targets.length; edge++) {
-      const from = edgeSource(this.#graph, edge);
-      const to = targets[edge]!;
-      if ((labels[edge]! & mask) === 0 || component[from] !== component[to]) continue;
+    const graph = this.#graph;
+    for (let edge = 0; edge < graph.targets.length; edge++) {
+      const from = edgeSource(graph, edge);
+      const to = edgeTarget(graph, edge);
+      if ((edgeLabel(graph, edge) & mask) === 0 || component[from] !== component[to]) continue;
       const path = this.#finder.find(to, from, mask, { stepsLeft: Infinity }, { within: component });
       if (path !== undefined) return this.#cycle([edge, ...path]);
     }
@@ -97,7 +113,7 @@ export class KnownOrderLevels {
     const finder = new PathFinder(graph);
     for (let edge = 0; edge < graph.targets.length; edge++) {
       const from = edgeSource(graph, edge);
-      const to = graph.targets[edge]!;
+      const to = edgeTarget(graph, edge);
       if (components.of[from] !== components.of[to]) continue;
       const path = finder.find(to, from, 0xff, { stepsLeft: Infinity }, { within: components.of });
       if (path !== undefined)
@@ -111,13 +127,13 @@ export class KnownOrderLevels {
    * cycle on their own.
    */
   #noSingle(mask: number, budget: StepBudget): KnownDecision {
-    const { targets, labels } = this.#graph;
+    const graph = this.#graph;
     const { of: within } = this.#search.components(mask | RW | FAN);
     const { of: order } = this.#search.components(mask | FAN);
-    for (let edge = 0; edge < targets.length; edge++) {
-      if (labels[edge] !== RW) continue;
-      const from = edgeSource(this.#graph, edge);
-      const to = targets[edge]!;
+    for (let edge = 0; edge < graph.targets.length; edge++) {
+      if (edgeLabel(graph, edge) !== RW) continue;
+      const from = edgeSource(graph, edge);
+      const to = edgeTarget(graph, edge);
       if (within[from] !== within[to]) continue;
       const path = this.#finder.find(to, from, mask | FAN, budget, { within, order });
       if (path !== undefined) return { verdict: 'violated', cycle: this.#cycle([edge, ...path]) };

@@ -42,15 +42,12 @@ export function linkOf(
 }
 
 function describeSession(transactions: Transactions, from: number, to: number): Sentence {
-  const client = cite.client(transactions.process[from]!);
+  const client = cite.client(transactions.processOf(from));
   return sentence`${client} ran ${nameOf(transactions, from)} before ${nameOf(transactions, to)}`;
 }
 
 function describeTime(transactions: Transactions, from: number, to: number): Sentence {
-  const { process, invokeIndex, completeIndex, invokeTime, completeTime } = transactions;
-  const completion = { index: completeIndex[from]!, time: completeTime[from]!, process: process[from]! };
-  const invoke = { index: invokeIndex[to]!, time: invokeTime[to]!, process: process[to]! };
-  const gap = describeGap(completion, invoke);
+  const gap = describeGap(transactions.completionOf(from), transactions.invocationOf(to));
   return sentence`${nameOf(transactions, from)} completed${gap} before ${nameOf(transactions, to)} began`;
 }
 
@@ -73,6 +70,6 @@ export function edgeOf(
   const type = TYPES[label] ?? 'order';
   const edge = { from: citedIndex(transactions, from), to: citedIndex(transactions, to), type, because };
   if (first === -1) return edge;
-  const key = transactions.keys[transactions.opKey[first]!];
+  const key = transactions.keys[transactions.keyOf(first)];
   return { ...edge, key, value: stepValueOf(transactions, first), nextValue: stepValueOf(transactions, second) };
 }

@@ -1,15 +1,21 @@
+// The anomalies of a list-append history that need no cycle, most of which Elle reports too. Each shows in one or two
+// reads, or in the version order of one key. The names G1a and G1b are Adya's (1999).
+//
+//   G1a                 T1: append(x, 1), which fails      T2: read(x) = [1]
+//   G1b                 T1: append(x, 1), append(x, 2)     T2: read(x) = [1]
+//   incompatible-order  T1: read(x) = [1 2]                T2: read(x) = [2 1]
+//   lost-update         T1: read(x) = [], append(x, 1)     T2: read(x) = [], append(x, 2)
+//   internal            T1: append(x, 1), read(x) = []
+//   future-read         T1: read(x) = [1], append(x, 1)
+//
+// A read that is a prefix of its key's longest read has no elements of its own to check, so elements are checked only in
+// the longest read, and in reads that contradict it.
+
 import { identityOf } from '../../history/canonical.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import type { Findings } from '../core/findings.ts';
 import { describeStep, introduceStep, ownerOf } from './describe.ts';
-import {
-  AFTER_OWN_APPEND,
-  DISORDERED,
-  IN_ORDER,
-  type ListVersions,
-  UNREAD,
-  type UsableReads,
-} from './list-versions.ts';
+import { AFTER_OWN_APPEND, DISORDERED, IN_ORDER, type ListVersions, type UsableReads } from './list-versions.ts';
 import type { LostAppends } from './lost-writes.ts';
 import {
   describeAborted,
@@ -19,18 +25,7 @@ import {
   describeLostUpdate,
   describeThinAir,
 } from './read-anomalies.ts';
-import {
-  elementOf,
-  firstDifference,
-  isPrefix,
-  lastElement,
-  laterWrite,
-  listReadBy,
-  READ,
-  shows,
-  type Transactions,
-  WRITE,
-} from './transactions.ts';
+import { laterWrite, type Transactions } from './transactions.ts';
 
 /**
  * Checks every list read against the version order, its own transaction, and the outcome of the appends that it saw.
@@ -43,12 +38,12 @@ export function checkListReads(
   lost: LostAppends,
   findings: Findings,
 ): UsableReads {
-  const { opKind, outcome, count } = transactions;
-  const marks = new Uint8Array(opKind.length);
+  const { opCount, count } = transactions;
+  const marks = new Uint8Array(opCount);
   const present = new Uint8Array(count);
-  for (let t = 0; t < count; t++) if (outcome[t] === 'ok') present[t] = 1;
+  for (let t = 0; t < count; t++) if (transactions.outcomeOf(t) === 'ok') present[t] = 1;
   const reads = new ListReads(transactions, versions, lost, findings, marks, present);
-  for (let t = 0; t < count; t++) if (outcome[t] === 'ok') reads.checkTransaction(t);
+  for (let t = 0; t < count; t++) if (transactions.outcomeOf(t) === 'ok') reads.checkTransaction(t);
   reads.checkLongest();
   return { marks, present };
 }
@@ -78,14 +73,14 @@ class ListReads {
   }
 
   checkTransaction(t: number): void {
-    const { opStart, opKind, opKey, lists } = this.#transactions;
-    const end = opStart[t + 1]!;
-    for (let op = opStart[t]!; op < end; op++) {
-      if (opKind[op] !== READ) continue;
-      const isInOrder = isPrefix(lists, op, this.#versions.longestRead[opKey[op]!]!);
+    const transactions = this.#transactions;
+    const { lists } = transactions;
+    for (let op = transactions.firstOp(t), end = transactions.endOp(t); op < end; op++) {
+      if (transactions.isWrite(op)) continue;
+      const isInOrder = lists.isPrefix(op, this.#versions.longestRead(transactions.keyOf(op)));
       if (!isInOrder) this.#incompatible(op);
       const ownAppends = this.#checkInternal(t, op);
-      if (lists.length[op]! > 0) {
+      if (lists.lengthOf(op) > 0) {
         this.#checkFuture(t, op);
         this.#checkIntermediate(t, op);
       }
@@ -96,44 +91,37 @@ class ListReads {
 
   /** Checks the elements of the longest lists: each must have been appended, by a transaction that did not fail. */
   checkLongest(): void {
-    const { longestRead, chain, chainStart, duplicates } = this.#versions;
-    for (let key = 0; key < longestRead.length; key++) {
-      const first = chainStart[key]!;
-      for (let at = first; at < chainStart[key + 1]!; at++)
-        this.#checkElement(longestRead[key]!, at - first, chain[at]!);
+    const versions = this.#versions;
+    for (let key = 0; key < this.#transactions.keys.length; key++) {
+      const read = versions.longestRead(key);
+      for (let i = 0, length = versions.lengthOf(key); i < length; i++)
+        this.#checkElement(read, i, versions.appendAt(key, i));
     }
-    for (const at of duplicates) {
-      const key = keyAt(chainStart, at);
-      this.#duplicate(longestRead[key]!, at - chainStart[key]!);
-    }
-  }
-
-  #element(read: number, i: number): unknown {
-    const { lists } = this.#transactions;
-    return elementOf(lists, lists.codes[lists.start[read]! + i]!);
+    for (const { key, position } of versions.duplicates) this.#duplicate(versions.longestRead(key), position);
   }
 
   #checkElement(read: number, i: number, append: number): void {
     const transactions = this.#transactions;
     if (append === -1) {
-      const element = this.#element(read, i);
+      const element = transactions.lists.elementAt(read, i);
       if (this.#appendOf(read, element) === -1)
         this.#findings.add('thin-air', () => describeThinAir(transactions, read, element, i));
       return;
     }
-    const writer = transactions.opTransaction[append]!;
-    if (transactions.outcome[writer] === 'info') this.#present[writer] = 1;
-    if (transactions.outcome[writer] === 'fail')
+    const writer = transactions.transactionOf(append);
+    if (transactions.outcomeOf(writer) === 'info') this.#present[writer] = 1;
+    if (transactions.outcomeOf(writer) === 'fail')
       this.#findings.add('G1a', () => describeAborted(transactions, read, append, i));
   }
 
   #incompatible(op: number): void {
     const transactions = this.#transactions;
-    const list = listReadBy(transactions, op);
-    const longest = this.#versions.longestRead[transactions.opKey[op]!]!;
-    const at = firstDifference(transactions, op, longest);
+    const { lists } = transactions;
+    const list = lists.listOf(op);
+    const longest = this.#versions.longestRead(transactions.keyOf(op));
+    const at = lists.firstDifference(op, longest);
     this.#findings.add('incompatible-order', () => {
-      const elements = [op, longest].map((read) => this.#element(read, at));
+      const elements = [op, longest].map((read) => lists.elementAt(read, at));
       const reads = [op, longest].map((read) => introduceStep(transactions, read, at));
       const difference = sentence`they first differ in ${cite.literal(elements[0])} and ${cite.literal(elements[1])}`;
       const witness = sentence`${cite.join(reads, ', but ')}: ${difference}, so no order of the appends explains both`;
@@ -155,28 +143,32 @@ class ListReads {
    * since its previous read of the key.
    */
   #checkInternal(t: number, op: number): number {
-    const { opStart, opKind, opKey, opValue, lists } = this.#transactions;
-    const key = opKey[op]!;
-    const length = lists.length[op]!;
+    const transactions = this.#transactions;
+    const { lists } = transactions;
+    const first = transactions.firstOp(t);
+    const key = transactions.keyOf(op);
+    const length = lists.lengthOf(op);
     let own = 0;
     let agrees = true;
     let previous = op - 1;
-    for (; previous >= opStart[t]!; previous--) {
-      if (opKey[previous] !== key) continue;
-      if (opKind[previous] === READ) break;
+    for (; previous >= first; previous--) {
+      if (transactions.keyOf(previous) !== key) continue;
+      if (transactions.isRead(previous)) break;
       own++;
-      agrees &&= own <= length && identityOf(opValue[previous]) === identityOf(this.#element(op, length - own));
+      agrees &&=
+        own <= length && identityOf(transactions.valueOf(previous)) === identityOf(lists.elementAt(op, length - own));
     }
-    const hasRead = previous >= opStart[t]!;
-    agrees &&= !hasRead || (lists.length[previous]! + own === length && isPrefix(lists, previous, op));
-    if (!agrees) this.#contradiction(Math.max(previous, opStart[t]!), op);
+    const hasRead = previous >= first;
+    agrees &&= !hasRead || (lists.lengthOf(previous) + own === length && lists.isPrefix(previous, op));
+    if (!agrees) this.#contradiction(Math.max(previous, first), op);
     return hasRead ? own + this.#appendsBefore(t, previous) : own;
   }
 
   #appendsBefore(t: number, op: number): number {
-    const { opStart, opKind, opKey } = this.#transactions;
+    const transactions = this.#transactions;
     let count = 0;
-    for (let at = opStart[t]!; at < op; at++) if (opKey[at] === opKey[op] && opKind[at] === WRITE) count++;
+    for (let at = transactions.firstOp(t); at < op; at++)
+      if (transactions.keyOf(at) === transactions.keyOf(op) && transactions.isWrite(at)) count++;
     return count;
   }
 
@@ -187,29 +179,30 @@ class ListReads {
     const transactions = this.#transactions;
     this.#findings.add('internal', () => {
       const between = Array.from({ length: read - first }, (_, i) => first + i);
-      const earlier = between.filter((op) => transactions.opKey[op] === transactions.opKey[read]);
+      const earlier = between.filter((op) => transactions.keyOf(op) === transactions.keyOf(read));
       return describeInternal(transactions, earlier, read);
     });
   }
 
   #checkFuture(t: number, op: number): void {
     const transactions = this.#transactions;
-    const { opStart, opKind, opKey, opValue, lists } = transactions;
-    for (let at = op + 1; at < opStart[t + 1]!; at++) {
-      if (opKey[at] !== opKey[op] || opKind[at] !== WRITE || this.#versions.position[at] === UNREAD) continue;
-      if (!shows(lists, op, opValue[at])) continue;
-      const focus = (): number => listReadBy(transactions, op).map(identityOf).indexOf(identityOf(opValue[at]));
+    const { lists } = transactions;
+    const key = transactions.keyOf(op);
+    for (let at = op + 1, end = transactions.endOp(t); at < end; at++) {
+      if (transactions.keyOf(at) !== key || transactions.isRead(at) || this.#versions.isUnread(at)) continue;
+      const element = transactions.valueOf(at);
+      if (!lists.shows(op, element)) continue;
+      const focus = (): number => lists.listOf(op).map(identityOf).indexOf(identityOf(element));
       this.#findings.add('future-read', () => describeFuture(transactions, op, at, focus()));
     }
   }
 
   #checkIntermediate(t: number, op: number): void {
     const transactions = this.#transactions;
-    const { opTransaction, lists } = transactions;
-    const last = this.#appendOf(op, lastElement(lists, op));
-    if (last === -1 || opTransaction[last] === t) return;
+    const last = this.#appendOf(op, transactions.lists.lastElementOf(op));
+    if (last === -1 || transactions.transactionOf(last) === t) return;
     const later = laterWrite(transactions, last);
-    if (later === -1 || transactions.outcome[opTransaction[last]!] === 'fail') return;
+    if (later === -1 || transactions.outcomeOfOp(last) === 'fail') return;
     this.#findings.add('G1b', () => describeIntermediate(transactions, op, last, later));
   }
 
@@ -221,24 +214,13 @@ class ListReads {
     this.#findings.add(
       'duplicate-elements',
       () =>
-        sentence`${introduceStep(this.#transactions, read, i)}, which contains ${cite.literal(this.#element(read, i))} more than once`,
+        sentence`${introduceStep(this.#transactions, read, i)}, which contains ${cite.literal(this.#transactions.lists.elementAt(read, i))} more than once`,
     );
   }
 
   #appendOf(read: number, element: unknown): number {
-    return this.#versions.appends.find(this.#transactions.opKey[read]!, element);
+    return this.#versions.appendOf(this.#transactions.keyOf(read), element);
   }
-}
-
-function keyAt(chainStart: Int32Array, at: number): number {
-  let low = 0;
-  let high = chainStart.length - 1;
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if (chainStart[middle]! <= at) low = middle;
-    else high = middle;
-  }
-  return low;
 }
 
 /**
@@ -258,48 +240,48 @@ export function checkListWrites(
 
 function checkWriteOrder(
   transactions: Transactions,
-  { position, longestRead }: ListVersions,
+  versions: ListVersions,
   present: Uint8Array,
   findings: Findings,
 ): void {
-  const { opStart, opKind, opKey, opValue, count } = transactions;
-  for (let t = 0; t < count; t++) {
+  for (let t = 0; t < transactions.count; t++) {
     if (present[t] === 0) continue;
-    for (let op = opStart[t]! + 1; op < opStart[t + 1]!; op++) {
-      if (opKind[op] !== WRITE || position[op] === UNREAD) continue;
+    for (let op = transactions.firstOp(t) + 1, end = transactions.endOp(t); op < end; op++) {
+      if (transactions.isRead(op) || versions.isUnread(op)) continue;
       const earlier = previousWrite(transactions, t, op);
-      if (earlier === -1 || (position[earlier] !== UNREAD && position[earlier]! < position[op]!)) continue;
+      if (earlier === -1) continue;
+      if (!versions.isUnread(earlier) && versions.positionOf(earlier) < versions.positionOf(op)) continue;
       findings.add('internal-write-order', () => {
-        const read = longestRead[opKey[op]!]!;
-        const flaw =
-          position[earlier] === UNREAD
-            ? sentence`with the second but without the first`
-            : sentence`in the opposite order`;
-        return sentence`${introduceStep(transactions, earlier)} and then ${cite.literal(opValue[op])}, but ${ownerOf(transactions, read)} ${describeStep(transactions, read, position[op])}, ${flaw}`;
+        const read = versions.longestRead(transactions.keyOf(op));
+        const flaw = versions.isUnread(earlier)
+          ? sentence`with the second but without the first`
+          : sentence`in the opposite order`;
+        return sentence`${introduceStep(transactions, earlier)} and then ${cite.literal(transactions.valueOf(op))}, but ${ownerOf(transactions, read)} ${describeStep(transactions, read, versions.positionOf(op))}, ${flaw}`;
       });
     }
   }
 }
 
-function previousWrite({ opStart, opKind, opKey }: Transactions, t: number, op: number): number {
-  for (let at = op - 1; at >= opStart[t]!; at--) if (opKind[at] === WRITE && opKey[at] === opKey[op]) return at;
+function previousWrite(transactions: Transactions, t: number, op: number): number {
+  const key = transactions.keyOf(op);
+  for (let at = op - 1; at >= transactions.firstOp(t); at--)
+    if (transactions.isWrite(at) && transactions.keyOf(at) === key) return at;
   return -1;
 }
 
 function checkDirtyUpdates(
   transactions: Transactions,
-  { chain, chainStart }: ListVersions,
+  versions: ListVersions,
   present: Uint8Array,
   findings: Findings,
 ): void {
-  const { opTransaction } = transactions;
-  for (let key = 0; key + 1 < chainStart.length; key++) {
+  for (let key = 0; key < transactions.keys.length; key++) {
     let aborted = -1;
-    for (let at = chainStart[key]!; at < chainStart[key + 1]!; at++) {
-      const append = chain[at]!;
+    for (let position = 0, length = versions.lengthOf(key); position < length; position++) {
+      const append = versions.appendAt(key, position);
       if (append === -1) continue;
-      const writer = opTransaction[append]!;
-      if (transactions.outcome[writer] === 'fail') aborted = append;
+      const writer = transactions.transactionOf(append);
+      if (transactions.outcomeOf(writer) === 'fail') aborted = append;
       if (aborted === -1 || present[writer] === 0) continue;
       const dirty = aborted;
       findings.add(
@@ -314,19 +296,19 @@ function checkDirtyUpdates(
 
 function checkLostUpdates(
   transactions: Transactions,
-  { chainStart }: ListVersions,
+  versions: ListVersions,
   { marks }: UsableReads,
   findings: Findings,
 ): void {
-  const { opKind, opKey, opTransaction, keys, lists } = transactions;
+  const { opCount, keys, lists } = transactions;
   // One slot for each version of each key, including the initial one.
-  const updater = new Int32Array(chainStart.at(-1)! + keys.length).fill(-1);
-  for (let op = 0; op < opKind.length; op++) {
+  const updater = new Int32Array(versions.size + keys.length).fill(-1);
+  for (let op = 0; op < opCount; op++) {
     if (marks[op] !== IN_ORDER) continue;
-    const t = opTransaction[op]!;
-    const key = opKey[op]!;
+    const t = transactions.transactionOf(op);
+    const key = transactions.keyOf(op);
     if (laterWrite(transactions, op) === -1) continue;
-    const version = chainStart[key]! + key + lists.length[op]!;
+    const version = versions.slotOf(key, lists.lengthOf(op)) + key;
     const other = updater[version]!;
     updater[version] = t;
     if (other === -1 || other === t) continue;

@@ -1,97 +1,135 @@
+// Infers the dependencies of a list-append history, as Elle does (Kingsbury and Alvaro, VLDB 2020). Elements are unique
+// and lists only grow, so the longest read of a key shows the order of its appends, and every other read must be a
+// prefix of it.
+//
+//   T1: append(x, 1)
+//   T2: append(x, 2)
+//   T3: read(x) = [1]
+//   T4: read(x) = [1 2]
+//   T5: append(x, 3)
+//
+// T4's read gives T1 -ww-> T2. Each read follows the append of its last element: T1 -wr-> T3, and T2 -wr-> T4. It also
+// precedes the next append, which it missed: T3 -rw-> T2. Nobody read 3, so T5 follows the longest list: T2 -ww-> T5,
+// and T4 -rw-> T5.
+
 import { HistoryError, show } from '../../history/history-error.ts';
-import { EdgeList } from '../core/graph/graph.ts';
 import { addFan, type Dependencies, INITIAL, RW, UNUSABLE, WR, WR_BENEATH, WW } from './dependencies.ts';
-import { elementOf, lastElement, type Transactions, WRITE, WriteIndex } from './transactions.ts';
+import { Edges } from './edges.ts';
+import type { ReadLists } from './read-lists.ts';
+import { type Transactions, WriteIndex } from './transactions.ts';
 
 /** Position of an append that the longest read does not contain. */
-export const UNREAD = -1;
+const UNREAD = -1;
 
 /**
  * The version order that list reads reveal: version i + 1 of a key is the result of appending the i-th element of its
  * longest read.
  */
-export interface ListVersions {
+export class ListVersions {
+  /** The places in the longest lists whose element occurred earlier in the same list. */
+  readonly duplicates: { readonly key: number; readonly position: number }[] = [];
+  /** The total length of the longest lists. */
+  readonly size: number;
+  readonly #appends: WriteIndex;
+  readonly #longestRead: Int32Array;
+  /** The appends of the longest lists' elements, key after key, and where each key starts. */
+  readonly #chain: Int32Array;
+  readonly #chainStart: Int32Array;
+  readonly #position: Int32Array;
+
+  /** @throws HistoryError if an element was appended twice to a key, which makes reads ambiguous */
+  constructor(transactions: Transactions) {
+    const { keys, lists, opCount } = transactions;
+    this.#appends = new WriteIndex(transactions);
+    this.#longestRead = new Int32Array(keys.length).fill(-1);
+    this.#indexOperations(transactions);
+    this.#chainStart = new Int32Array(keys.length + 1);
+    let size = 0;
+    this.#longestRead.forEach(
+      (read, key) => (this.#chainStart[key + 1] = size += read === -1 ? 0 : lists.lengthOf(read)),
+    );
+    this.size = size;
+    this.#chain = new Int32Array(size).fill(-1);
+    this.#position = new Int32Array(opCount).fill(UNREAD);
+    for (let key = 0; key < keys.length; key++) this.#placeAppends(lists, key);
+  }
+
   /**
-   * For each key, the micro-operation that read the longest list (the last to complete, if there are several); -1 if
-   * nothing was read.
+   * The micro-operation that read the longest list of a key (the last to complete, if there are several); -1 if nothing
+   * was read.
    */
-  readonly longestRead: Int32Array;
-  /** `chain[chainStart[key] + i]` is the append of the i-th element, or -1 if there is none. */
-  readonly chainStart: Int32Array;
-  readonly chain: Int32Array;
-  /** For each append, its first position in the longest list, or UNREAD. */
-  readonly position: Int32Array;
-  /** Finds the append of a value to a key. */
-  readonly appends: WriteIndex;
-  /** Positions in `chain` whose element occurred earlier in the same list. */
-  readonly duplicates: readonly number[];
-}
-
-/** The length of a key's longest list. */
-export function longestLength({ chainStart }: ListVersions, key: number): number {
-  return chainStart[key + 1]! - chainStart[key]!;
-}
-
-/** @throws HistoryError if an element was appended twice to a key, which makes reads ambiguous */
-export function orderListVersions(transactions: Transactions): ListVersions {
-  const { opKind, opKey, opTransaction, completedAt, keys, lists } = transactions;
-  const { length } = lists;
-  const completesLater = (a: number, b: number): boolean =>
-    completedAt[opTransaction[a]!]! >= completedAt[opTransaction[b]!]!;
-  const appends = new WriteIndex(transactions);
-  const longestRead = new Int32Array(keys.length).fill(-1);
-  for (let op = 0; op < opKind.length; op++) {
-    if (opKind[op] === WRITE) {
-      const before = appends.add(op);
-      if (before !== -1) throw appendedTwice(transactions, before, op);
-      continue;
-    }
-    const longest = longestRead[opKey[op]!]!;
-    if (longest !== -1) {
-      if (length[op]! < length[longest]!) continue;
-      if (length[op] === length[longest] && !completesLater(op, longest)) continue;
-    }
-    longestRead[opKey[op]!] = op;
+  longestRead(key: number): number {
+    return this.#longestRead[key]!;
   }
-  return { longestRead, appends, ...placeAppends(transactions, longestRead, appends) };
-}
 
-function placeAppends(
-  { opKind, lists }: Transactions,
-  longestRead: Int32Array,
-  appends: WriteIndex,
-): Pick<ListVersions, 'chainStart' | 'chain' | 'position' | 'duplicates'> {
-  const { codes, start, length } = lists;
-  const keyCount = longestRead.length;
-  const chainStart = new Int32Array(keyCount + 1);
-  for (let key = 0; key < keyCount; key++)
-    chainStart[key + 1] = chainStart[key]! + (longestRead[key] === -1 ? 0 : length[longestRead[key]!]!);
-  const chain = new Int32Array(chainStart[keyCount]!);
-  const position = new Int32Array(opKind.length).fill(UNREAD);
-  const duplicates: number[] = [];
-  for (let key = 0; key < keyCount; key++) {
-    const first = chainStart[key]!;
-    for (let at = first; at < chainStart[key + 1]!; at++) {
-      const code = codes[start[longestRead[key]!]! + at - first]!;
-      const append = appends.find(key, elementOf(lists, code));
-      chain[at] = append;
-      if (append === -1) continue;
-      if (position[append] === UNREAD) position[append] = at - first;
-      else {
-        duplicates.push(at);
-        chain[at] = -1;
+  /** The length of a key's longest list. */
+  lengthOf(key: number): number {
+    return this.slotOf(key + 1, 0) - this.slotOf(key, 0);
+  }
+
+  /** Numbers the elements of all the longest lists, from 0 to `size - 1`. */
+  slotOf(key: number, position: number): number {
+    return this.#chainStart[key]! + position;
+  }
+
+  /** The append of the element at a position of a key's longest list, or -1 if there is none. */
+  appendAt(key: number, position: number): number {
+    return this.#chain[this.slotOf(key, position)]!;
+  }
+
+  /** The append of an element to a key, or -1. */
+  appendOf(key: number, element: unknown): number {
+    return this.#appends.find(key, element);
+  }
+
+  /** An append's first position in the longest list, or UNREAD. */
+  positionOf(append: number): number {
+    return this.#position[append]!;
+  }
+
+  isUnread(append: number): boolean {
+    return this.positionOf(append) === UNREAD;
+  }
+
+  /** Indexes the appends, and finds the longest reads. */
+  #indexOperations(transactions: Transactions): void {
+    const { lists } = transactions;
+    const completionOf = (op: number): number => transactions.completedAt(transactions.transactionOf(op));
+    for (let op = 0; op < transactions.opCount; op++) {
+      if (transactions.isWrite(op)) {
+        const before = this.#appends.add(op);
+        if (before !== -1) throw appendedTwice(transactions, before, op);
+        continue;
       }
+      const key = transactions.keyOf(op);
+      const longest = this.longestRead(key);
+      if (longest !== -1) {
+        if (lists.lengthOf(op) < lists.lengthOf(longest)) continue;
+        if (lists.lengthOf(op) === lists.lengthOf(longest) && completionOf(op) < completionOf(longest)) continue;
+      }
+      this.#longestRead[key] = op;
     }
   }
-  return { chainStart, chain, position, duplicates };
+
+  #placeAppends(lists: ReadLists, key: number): void {
+    const read = this.longestRead(key);
+    for (let position = 0, length = this.lengthOf(key); position < length; position++) {
+      const append = this.appendOf(key, lists.elementAt(read, position));
+      if (append === -1) continue;
+      if (this.isUnread(append)) {
+        this.#position[append] = position;
+        this.#chain[this.slotOf(key, position)] = append;
+      } else this.duplicates.push({ key, position });
+    }
+  }
 }
 
 function appendedTwice(transactions: Transactions, first: number, second: number): HistoryError {
-  const { opKey, opValue, opTransaction, invokedAt } = transactions;
-  const [a, b] = [first, second].map((op) => invokedAt[opTransaction[op]!]!);
+  const invocationOf = (op: number): number => transactions.invokedAt(transactions.transactionOf(op));
+  const key = transactions.keys[transactions.keyOf(second)];
   return new HistoryError(
-    `${show(opValue[second])} is appended to key ${show(transactions.keys[opKey[second]!])} twice (first by operation ${a}); elements must be unique per key`,
-    { operation: b!, field: 'value' },
+    `${show(transactions.valueOf(second))} is appended to key ${show(key)} twice (first by operation ${invocationOf(first)}); elements must be unique per key`,
+    { operation: invocationOf(second), field: 'value' },
   );
 }
 
@@ -120,50 +158,51 @@ export function listDependencies(
   versions: ListVersions,
   usable: UsableReads,
 ): { dependencies: Dependencies; unread: number[][] } {
-  const { opKind, opKey, opTransaction, keys, lists } = transactions;
-  const { chain, chainStart, position } = versions;
+  const { opCount, keys, lists } = transactions;
   const { marks, present } = usable;
-  const edges = new EdgeList(opKind.length * 2);
-  const readsFrom = new Int32Array(opKind.length).fill(UNUSABLE);
-  const neighbours = presentNeighbours(versions, transactions, present);
-  const previousAppend = (append: number): number => neighbours.atOrBefore(opKey[append]!, position[append]! - 1);
+  const edges = new Edges(opCount * 2);
+  const readsFrom = new Int32Array(opCount).fill(UNUSABLE);
+  const tookEffect = (append: number): boolean => append !== -1 && present[transactions.transactionOf(append)] === 1;
+  const neighbours = presentNeighbours(versions, keys.length, tookEffect);
+  const previousAppend = (append: number): number =>
+    neighbours.atOrBefore(transactions.keyOf(append), versions.positionOf(append) - 1);
   const tails: Tail[] = [];
-  for (let op = 0; op < opKind.length; op++) {
-    const key = opKey[op]!;
-    const transaction = opTransaction[op]!;
-    if (opKind[op] === WRITE) {
-      if (position[op] === UNREAD && present[transaction] === 1)
+  for (let op = 0; op < opCount; op++) {
+    const key = transactions.keyOf(op);
+    const transaction = transactions.transactionOf(op);
+    if (transactions.isWrite(op)) {
+      if (versions.isUnread(op) && present[transaction] === 1)
         (tails[key] ??= { writers: [], readers: [] }).writers.push(transaction);
       continue;
     }
     if (marks[op] === 0) continue;
     if (marks[op] === DISORDERED) {
-      const last = versions.appends.find(key, lastElement(lists, op));
-      if (last === -1 || present[opTransaction[last]!] === 0) continue;
+      const last = versions.appendOf(key, lists.lastElementOf(op));
+      if (!tookEffect(last)) continue;
       readsFrom[op] = last;
-      edges.add(opTransaction[last]!, transaction, WR);
+      edges.add(transactions.transactionOf(last), transaction, WR);
       continue;
     }
-    const seen = Math.min(lists.length[op]!, longestLength(versions, key));
+    const seen = Math.min(lists.lengthOf(op), versions.lengthOf(key));
     const last = neighbours.atOrBefore(key, seen - 1);
     let source = last;
-    while (source !== INITIAL && opTransaction[source] === transaction) source = previousAppend(source);
+    while (source !== INITIAL && transactions.transactionOf(source) === transaction) source = previousAppend(source);
     readsFrom[op] = source;
     const endsInOwn = source !== last && marks[op] === AFTER_OWN_APPEND;
-    if (source !== INITIAL) edges.add(opTransaction[source]!, transaction, endsInOwn ? WR_BENEATH : WR);
+    if (source !== INITIAL) edges.add(transactions.transactionOf(source), transaction, endsInOwn ? WR_BENEATH : WR);
     // No rw edge is needed if the list ends with the reader's own append. The next writer already gets a ww edge from
     // the reader, which is stronger.
     if (endsInOwn) continue;
     const next = neighbours.atOrAfter(key, seen);
-    if (next !== -1) edges.add(transaction, opTransaction[next]!, RW);
+    if (next !== -1) edges.add(transaction, transactions.transactionOf(next), RW);
     else (tails[key] ??= { writers: [], readers: [] }).readers.push(transaction);
   }
   for (let key = 0; key < keys.length; key++) {
     let before = -1;
-    for (let at = chainStart[key]!; at < chainStart[key + 1]!; at++) {
-      const append = chain[at]!;
-      if (append === -1 || present[opTransaction[append]!] === 0) continue;
-      const writer = opTransaction[append]!;
+    for (let position = 0, length = versions.lengthOf(key); position < length; position++) {
+      const append = versions.appendAt(key, position);
+      if (!tookEffect(append)) continue;
+      const writer = transactions.transactionOf(append);
       if (before !== -1 && before !== writer) edges.add(before, writer, WW);
       before = writer;
     }
@@ -194,27 +233,25 @@ interface Neighbours {
 
 /** Skips elements that were never appended, or were appended by failed transactions. */
 function presentNeighbours(
-  { chain, chainStart }: ListVersions,
-  { opTransaction }: Transactions,
-  present: Uint8Array,
+  versions: ListVersions,
+  keyCount: number,
+  tookEffect: (append: number) => boolean,
 ): Neighbours {
-  const before = new Int32Array(chain.length);
-  const after = new Int32Array(chain.length);
-  for (let key = 0; key + 1 < chainStart.length; key++) {
-    const start = chainStart[key]!;
-    const end = chainStart[key + 1]!;
-    for (let at = start, last = -1; at < end; at++) {
-      const append = chain[at]!;
-      before[at] = last = append !== -1 && present[opTransaction[append]!] === 1 ? append : last;
+  const before = new Int32Array(versions.size);
+  const after = new Int32Array(versions.size);
+  for (let key = 0; key < keyCount; key++) {
+    const length = versions.lengthOf(key);
+    for (let index = 0, last = -1; index < length; index++) {
+      const append = versions.appendAt(key, index);
+      before[versions.slotOf(key, index)] = last = tookEffect(append) ? append : last;
     }
-    for (let at = end - 1, last = -1; at >= start; at--) {
-      const append = chain[at]!;
-      after[at] = last = append !== -1 && present[opTransaction[append]!] === 1 ? append : last;
+    for (let index = length - 1, last = -1; index >= 0; index--) {
+      const append = versions.appendAt(key, index);
+      after[versions.slotOf(key, index)] = last = tookEffect(append) ? append : last;
     }
   }
   return {
-    atOrBefore: (key, index) => (index < 0 ? -1 : before[chainStart[key]! + index]!),
-    atOrAfter: (key, index) =>
-      chainStart[key]! + index >= chainStart[key + 1]! ? -1 : after[chainStart[key]! + index]!,
+    atOrBefore: (key, index) => (index < 0 ? -1 : before[versions.slotOf(key, index)]!),
+    atOrAfter: (key, index) => (index >= versions.lengthOf(key) ? -1 : after[versions.slotOf(key, index)]!),
   };
 }

@@ -1,9 +1,21 @@
+// Looks for acknowledged writes that the store has lost. Levels without real time may allow that, but users want to know
+// anyway, so the verdict carries a warning. The rules are our own. Here, each transaction completes before the next
+// begins:
+//
+//   T1: append(x, 1)
+//   T2: append(x, 2)
+//   T3: read(x) = [2]
+//
+// The history is serializable, in the order T2, T3, T1. But T3's read can't just be stale, since it includes an append
+// that began after T1 was acknowledged: 1 is lost. Without T2, and with an empty read, 1 would only be missing at the
+// end, and the warning would say that the read may have been stale.
+
 import { sameValue } from '../../history/canonical.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { describeStep, describeWrite, ownerOf, stepValueOf } from './describe.ts';
 import { agrees } from './key-value/values.ts';
-import { type ListVersions, UNREAD } from './list-versions.ts';
-import { elementOf, isPrefix, listReadBy, READ, shows, type Transactions, WRITE } from './transactions.ts';
+import type { ListVersions } from './list-versions.ts';
+import type { Transactions } from './transactions.ts';
 
 /**
  * A key's final list: the read that returned it, and the most recently invoked append that it contains. Either field is
@@ -31,9 +43,9 @@ export class LostAppends {
 
   /** All lost appends, in the order of their invocations. */
   all(): readonly number[] {
-    const { opKind } = this.#transactions;
+    const transactions = this.#transactions;
     const lost: number[] = [];
-    for (let op = 0; op < opKind.length; op++) if (opKind[op] === WRITE && this.#isLost(op)) lost.push(op);
+    for (let op = 0; op < transactions.opCount; op++) if (transactions.isWrite(op) && this.#isLost(op)) lost.push(op);
     return lost;
   }
 
@@ -41,68 +53,86 @@ export class LostAppends {
   describe(append: number): Sentence | undefined {
     if (!this.#isLost(append)) return undefined;
     const transactions = this.#transactions;
-    const { invokedAt, completedAt, opTransaction, opKey, outcome } = transactions;
-    const { read } = this.#finalOf(opKey[append]!);
-    const appends = listReadBy(transactions, read).map((element) =>
-      this.#versions.appends.find(opKey[append]!, element),
-    );
+    const key = transactions.keyOf(append);
+    const { read } = this.#finalOf(key);
+    const appends = transactions.lists.listOf(read).map((element) => this.#versions.appendOf(key, element));
     // When the list is shortened, focus on the first later append, since that is where the gap shows.
-    const position = appends.findIndex((op) => {
-      const t = opTransaction[op];
-      return t !== undefined && outcome[t] !== 'fail' && invokedAt[t]! > completedAt[opTransaction[append]!]!;
-    });
+    const position = appends.findIndex(
+      (op) => op !== -1 && transactions.outcomeOfOp(op) !== 'fail' && beganAfter(transactions, op, append),
+    );
     const later = appends[position]!;
     const evidence = sentence`${ownerOf(transactions, read)} ${describeStep(transactions, read, position)}`;
-    return sentence`Transaction ${describeWrite(transactions, append)} was acknowledged and then lost: ${evidence}, which omits that element but includes the later append of ${cite.literal(transactions.opValue[later])}.`;
+    return sentence`Transaction ${describeWrite(transactions, append)} was acknowledged and then lost: ${evidence}, which omits that element but includes the later append of ${cite.literal(transactions.valueOf(later))}.`;
   }
 
   #isLost(append: number): boolean {
-    const { hasRealTime, outcome, opKey, opValue, opTransaction, invokedAt, completedAt, lists } = this.#transactions;
-    const writer = opTransaction[append]!;
-    if (!hasRealTime || outcome[writer] !== 'ok') return false;
-    const { read, append: newest } = this.#finalOf(opKey[append]!);
-    if (newest === -1 || invokedAt[opTransaction[newest]!]! < completedAt[writer]!) return false;
-    const { longestRead, position } = this.#versions;
-    return read === longestRead[opKey[append]!] ? position[append] === UNREAD : !shows(lists, read, opValue[append]);
+    const transactions = this.#transactions;
+    if (!transactions.hasRealTime || transactions.outcomeOfOp(append) !== 'ok') return false;
+    const key = transactions.keyOf(append);
+    const { read, append: newest } = this.#finalOf(key);
+    if (newest === -1 || !beganAfter(transactions, newest, append)) return false;
+    return read === this.#versions.longestRead(key)
+      ? this.#versions.isUnread(append)
+      : !transactions.lists.shows(read, transactions.valueOf(append));
   }
 
   #finalOf(key: number): FinalList {
     const known = this.#finals.get(key);
     if (known !== undefined) return known;
-    const { lists, opTransaction, outcome } = this.#transactions;
-    const last = (this.#lastReads ??= findLastReads(this.#transactions))[key]!;
-    const longest = this.#versions.longestRead[key]!;
+    const transactions = this.#transactions;
+    const { lists } = transactions;
+    const last = (this.#lastReads ??= findLastReads(transactions))[key]!;
+    const longest = this.#versions.longestRead(key);
     // If the last read is a prefix of the longest read, it may just be stale and proves no loss. Use the longest read
     // instead.
-    const read = last === -1 || isPrefix(lists, last, longest) ? longest : last;
+    const read = last === -1 || lists.isPrefix(last, longest) ? longest : last;
     let final: FinalList = { read, append: -1 };
-    for (let i = 0; read !== -1 && i < lists.length[read]!; i++) {
-      const append = this.#versions.appends.find(key, elementOf(lists, lists.codes[lists.start[read]! + i]!));
+    for (let i = 0; read !== -1 && i < lists.lengthOf(read); i++) {
+      const append = this.#versions.appendOf(key, lists.elementAt(read, i));
       // Micro-operations are numbered in the order of invocations.
-      if (append > final.append && outcome[opTransaction[append]!] !== 'fail') final = { read, append };
+      if (append > final.append && transactions.outcomeOfOp(append) !== 'fail') final = { read, append };
     }
     this.#finals.set(key, final);
     return final;
   }
 }
 
+/** Whether the transaction of `op` began after the transaction of `other` had completed. */
+function beganAfter(transactions: Transactions, op: number, other: number): boolean {
+  return (
+    transactions.invokedAt(transactions.transactionOf(op)) > transactions.completedAt(transactions.transactionOf(other))
+  );
+}
+
 /** For each key, the read that began last, or -1. */
-function findLastReads({ opKind, opKey, keys }: Transactions): Int32Array {
-  const last = new Int32Array(keys.length).fill(-1);
-  for (let op = 0; op < opKind.length; op++) if (opKind[op] === READ) last[opKey[op]!] = op;
+function findLastReads(transactions: Transactions): Int32Array {
+  const last = new Int32Array(transactions.keys.length).fill(-1);
+  for (let op = 0; op < transactions.opCount; op++) if (transactions.isRead(op)) last[transactions.keyOf(op)] = op;
   return last;
 }
 
 /** Whether the missed write is absent from the stale read and all later reads, and so may be lost. */
 export function isNeverRead(transactions: Transactions, write: number, staleRead: number): boolean {
-  const { workload, opKind, opKey, opValue, lists } = transactions;
+  const key = transactions.keyOf(write);
   const written = stepValueOf(transactions, write);
-  for (let op = staleRead + 1; op < opKind.length; op++) {
-    if (opKind[op] !== READ || opKey[op] !== opKey[write]) continue;
-    if (workload === 'list-append' ? shows(lists, op, written) : written === undefined || agrees(opValue[op], written))
-      return false;
-  }
+  const showsWrite = (read: number): boolean =>
+    transactions.workload === 'list-append'
+      ? transactions.lists.shows(read, written)
+      : written === undefined || agrees(transactions.valueOf(read), written);
+  for (let op = staleRead + 1; op < transactions.opCount; op++)
+    if (transactions.isRead(op) && transactions.keyOf(op) === key && showsWrite(op)) return false;
   return true;
+}
+
+/** How the history of a key ends. Each field is -1 if there is none. */
+interface KeyEnd {
+  lastWriter: number;
+  /** The last read, apart from those that follow their transaction's own write. */
+  read: number;
+  /** The last write that was acknowledged before that read began. */
+  write: number;
+  /** For a register, the latest history position at which the value of that read may have been written. */
+  sourceEnd: number;
 }
 
 /**
@@ -110,55 +140,51 @@ export function isNeverRead(transactions: Transactions, write: number, staleRead
  * was stale, and the history can't tell which. Levels without real time allow both. O(n).
  */
 export function describeMissingAtEnd(transactions: Transactions): Sentence | undefined {
-  const { hasRealTime, keys, opKind, opKey, opTransaction, outcome, invokedAt, completedAt } = transactions;
+  const { hasRealTime, keys, opCount, lists } = transactions;
   if (!hasRealTime) return undefined;
-  const lastRead = new Int32Array(keys.length).fill(-1);
-  const lastWriter = new Int32Array(keys.length).fill(-1);
-  for (let op = 0; op < opKind.length; op++) {
-    if (opKind[op] !== READ) lastWriter[opKey[op]!] = opTransaction[op]!;
-    else if (lastWriter[opKey[op]!] !== opTransaction[op]) lastRead[opKey[op]!] = op;
+  const ends = keys.map((): KeyEnd => ({ lastWriter: -1, read: -1, write: -1, sourceEnd: -1 }));
+  for (let op = 0; op < opCount; op++) {
+    const end = ends[transactions.keyOf(op)]!;
+    const t = transactions.transactionOf(op);
+    if (transactions.isWrite(op)) end.lastWriter = t;
+    else if (end.lastWriter !== t) end.read = op;
   }
   const isList = transactions.workload === 'list-append';
-  const latestWrite = new Int32Array(keys.length).fill(-1);
-  /**
-   * For each register, the latest history position at which the value of its last read may have been written, or -1 if
-   * nobody wrote that value.
-   */
-  const sourceEnd = new Float64Array(keys.length).fill(-1);
-  for (let op = 0; op < opKind.length; op++) {
-    const key = opKey[op]!;
-    const t = opTransaction[op]!;
-    const read = lastRead[key]!;
-    if (opKind[op] === READ || read === -1 || outcome[t] === 'fail') continue;
-    if (outcome[t] === 'ok' && completedAt[t]! < invokedAt[opTransaction[read]!]!) latestWrite[key] = op;
+  for (let op = 0; op < opCount; op++) {
+    if (transactions.isRead(op)) continue;
+    const end = ends[transactions.keyOf(op)]!;
+    const t = transactions.transactionOf(op);
+    const outcome = transactions.outcomeOf(t);
+    if (end.read === -1 || outcome === 'fail') continue;
+    if (outcome === 'ok' && beganAfter(transactions, end.read, op)) end.write = op;
     if (isList) continue;
     const written = stepValueOf(transactions, op);
     // An increment may lead to any value.
-    if (written === undefined) sourceEnd[key] = Infinity;
-    else if (sameValue(written, stepValueOf(transactions, read)))
-      sourceEnd[key] = Math.max(sourceEnd[key]!, outcome[t] === 'ok' ? completedAt[t]! : Infinity);
+    if (written === undefined) end.sourceEnd = Infinity;
+    else if (sameValue(written, stepValueOf(transactions, end.read)))
+      end.sourceEnd = Math.max(end.sourceEnd, outcome === 'ok' ? transactions.completedAt(t) : Infinity);
   }
-  const key = latestWrite.findIndex((write, k) => {
+  const missing = ends.find(({ read, write, sourceEnd }, key) => {
     if (write === -1) return false;
-    if (isList) return !shows(transactions.lists, lastRead[k]!, stepValueOf(transactions, write));
-    const value = stepValueOf(transactions, lastRead[k]!);
+    if (isList) return !lists.shows(read, stepValueOf(transactions, write));
+    const value = stepValueOf(transactions, read);
     if (value === undefined) return false;
-    if (sourceEnd[k] === -1) return sameValue(value, transactions.initial[k]);
-    return sourceEnd[k]! < invokedAt[opTransaction[write]!]!;
+    if (sourceEnd === -1) return sameValue(value, transactions.initial[key]);
+    return sourceEnd < transactions.invokedAt(transactions.transactionOf(write));
   });
-  if (key === -1) return undefined;
-  const read = lastRead[key]!;
-  const last = isList ? transactions.lists.length[read]! - 1 : undefined;
-  return sentence`Transaction ${describeWrite(transactions, latestWrite[key]!)} was acknowledged, but is missing from the last read of that key: ${ownerOf(transactions, read)} began later and ${describeStep(transactions, read, last)}. The write is lost, unless that read was stale.`;
+  if (missing === undefined) return undefined;
+  const { read, write } = missing;
+  const last = isList ? lists.lengthOf(read) - 1 : undefined;
+  return sentence`Transaction ${describeWrite(transactions, write)} was acknowledged, but is missing from the last read of that key: ${ownerOf(transactions, read)} began later and ${describeStep(transactions, read, last)}. The write is lost, unless that read was stale.`;
 }
 
 /** Whether any write had a visible effect: it was acknowledged, or a read returned a non-initial value. */
 export function hasEffectiveWrite(transactions: Transactions): boolean {
-  const { workload, opKind, opKey, opTransaction, outcome, lists, initial } = transactions;
-  return opKind.some((kind, op) => {
-    if (kind !== READ) return outcome[opTransaction[op]!] === 'ok';
-    if (workload === 'list-append') return lists.length[op]! > 0;
+  const showsEffect = (op: number): boolean => {
+    if (transactions.isWrite(op)) return transactions.outcomeOfOp(op) === 'ok';
+    if (transactions.workload === 'list-append') return transactions.lists.lengthOf(op) > 0;
     const value = stepValueOf(transactions, op);
-    return value !== undefined && !sameValue(value, initial[opKey[op]!]);
-  });
+    return value !== undefined && !sameValue(value, transactions.initial[transactions.keyOf(op)]);
+  };
+  return transactions.findOp(showsEffect) !== -1;
 }

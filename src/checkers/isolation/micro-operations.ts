@@ -149,13 +149,12 @@ export function assertSameMicroOperations(
       place,
     );
   for (let i = 0; i < done.length; i++) {
-    if (requested[i]!.length > 3)
-      throw invalid(`invalid step ${show(requested[i])} in the invocation; expected [f, key, value]`, operation);
-    if (isSameWork(requested[i]!, done[i]!)) continue;
-    throw new HistoryError(
-      `the completion has ${textOf(done[i]!)} where its invocation has ${textOf(requested[i]!)}`,
-      place,
-    );
+    const asked = requested[i]!;
+    const step = done[i]!;
+    if (asked.length > 3)
+      throw invalid(`invalid step ${show(asked)} in the invocation; expected [f, key, value]`, operation);
+    if (isSameWork(asked, step)) continue;
+    throw new HistoryError(`the completion has ${textOf(step)} where its invocation has ${textOf(asked)}`, place);
   }
 }
 

@@ -1,3 +1,19 @@
+// Per-key linearizability. Linearizability is local (Herlihy and Wing, TOPLAS 1990), so each key is cut out as a history
+// of its own, and checked for strict serializability.
+//
+// That is slow for a list-append history with many keys, so a shortcut of our own comes first. The version order of a
+// key suggests one order of its transactions. If that order respects real time, the key needs no further check:
+//
+//                                    version   turn                    rank = 3 × version + turn
+//   T1: append(x, 1)                    0      2 (only appends)          2
+//   T2: read(x) = [1], append(x, 2)     1      1 (reads and appends)     4
+//   T3: read(x) = [1]                   1      0 (only reads)            3
+//   T4: read(x) = [1 2]                 2      0                         6
+//
+// The version is the length of the list that the transaction found. The order is T1, T3, T2, T4. If T2 completed before
+// T3 began, the shortcut fails, and the full check of x reports T3's stale read.
+
+import { ByKey } from './access-list.ts';
 import type { Dependencies } from './dependencies.ts';
 import {
   collectAnomalies,
@@ -7,9 +23,8 @@ import {
   LevelPlacement,
   withinSteps,
 } from './level-placement.ts';
-import { type ListVersions, longestLength, UNREAD } from './list-versions.ts';
-import { type ByKey, sortByKey } from './sort-by-key.ts';
-import { READ, type Transactions } from './transactions.ts';
+import type { ListVersions } from './list-versions.ts';
+import type { Transactions } from './transactions.ts';
 
 /** Cost of analysing a key as a separate history, apart from searches. */
 const STEPS_PER_KEY = 3_000;
@@ -29,9 +44,11 @@ export function decidePerKey(
   analyse: (ofKey: Transactions) => IsolationAnalysis,
 ): LevelDecision {
   let verdict: 'holds' | 'unknown' = 'holds';
-  for (const ofKey of splitByKey(transactions, byKey, settled)) {
+  for (let key = 0; key < transactions.keys.length; key++) {
+    if (settled?.[key] === 1) continue;
     if (budget.steps.stepsLeft <= 0) return { verdict: 'unknown' };
-    budget.steps.stepsLeft -= STEPS_PER_KEY + STEPS_PER_OPERATION * ofKey.opKind.length;
+    const ofKey = transactions.restrictedTo(key, byKey.valuesOf(key));
+    budget.steps.stepsLeft -= STEPS_PER_KEY + STEPS_PER_OPERATION * ofKey.opCount;
     const analysis = analyse(ofKey);
     const placement = new LevelPlacement(analysis);
     const decision = placement.decide('strict-serializable', budget);
@@ -48,80 +65,28 @@ export function decidePerKey(
   return { verdict };
 }
 
-/** For each key, the transactions that accessed it, restricted to that key. */
-function* splitByKey(
-  transactions: Transactions,
-  { start, values: ops }: ByKey,
-  settled: Uint8Array | undefined,
-): Generator<Transactions> {
-  for (let key = 0; key < transactions.keys.length; key++)
-    if (settled?.[key] !== 1) yield ofKey(transactions, key, ops.subarray(start[key], start[key + 1]));
-}
-
-function ofKey(all: Transactions, key: number, ops: Int32Array): Transactions {
-  const members: number[] = [];
-  const opStart: number[] = [];
-  const opTransaction = new Int32Array(ops.length);
-  ops.forEach((op, i) => {
-    const t = all.opTransaction[op]!;
-    if (members.at(-1) !== t) {
-      members.push(t);
-      opStart.push(i);
-    }
-    opTransaction[i] = members.length - 1;
-  });
-  opStart.push(ops.length);
-  const pick = (column: Int32Array): Int32Array => Int32Array.from(members, (t) => column[t]!);
-  const pickFloats = (column: Float64Array): Float64Array => Float64Array.from(members, (t) => column[t]!);
-  return {
-    workload: all.workload,
-    assumed: all.assumed,
-    historyLength: all.historyLength,
-    hasRealTime: all.hasRealTime,
-    count: members.length,
-    outcome: members.map((t) => all.outcome[t]!),
-    process: pick(all.process),
-    invokedAt: pick(all.invokedAt),
-    completedAt: pick(all.completedAt),
-    invokeIndex: pickFloats(all.invokeIndex),
-    completeIndex: pickFloats(all.completeIndex),
-    invokeTime: pickFloats(all.invokeTime),
-    completeTime: pickFloats(all.completeTime),
-    opStart: Int32Array.from(opStart),
-    opKind: Uint8Array.from(ops, (op) => all.opKind[op]!),
-    opKey: new Int32Array(ops.length),
-    opValue: Array.from(ops, (op) => all.opValue[op]),
-    lists: {
-      ...all.lists,
-      start: Int32Array.from(ops, (op) => all.lists.start[op]!),
-      length: Int32Array.from(ops, (op) => all.lists.length[op]!),
-    },
-    opTransaction,
-    keys: [all.keys[key]],
-    initial: [all.initial[key]],
-  };
-}
-
 /** The micro-operations of each key, in invocation order. */
-export function groupByKey({ count, opStart, opKey, keys }: Transactions): ByKey {
-  const order = new Int32Array(count).map((_, t) => t);
-  return sortByKey(order, opStart, opKey, keys.length, (_, op) => op);
+export function groupByKey(transactions: Transactions): ByKey {
+  const order = new Int32Array(transactions.count).map((_, t) => t);
+  const ops = {
+    size: transactions.opCount,
+    startOf: (t: number) => transactions.firstOp(t),
+    endOf: (t: number) => transactions.endOp(t),
+    keyOf: (op: number) => transactions.keyOf(op),
+  };
+  return new ByKey(order, ops, transactions.keys.length, (_, op) => op);
 }
 
 /**
  * Finds keys of a list-append history that are linearizable without a search: their transactions, sorted by version and
  * then by invocation, respect real time. Other keys may be linearizable, too. The history must have no findings.
  */
-export function plainKeys(
-  dependencies: Dependencies,
-  versions: ListVersions,
-  { start, values: ops }: ByKey,
-): Uint8Array {
+export function plainKeys(dependencies: Dependencies, versions: ListVersions, byKey: ByKey): Uint8Array {
   const { transactions } = dependencies;
   const plain = new Uint8Array(transactions.keys.length);
-  const places = new Float64Array(ops.length);
+  const places = new Float64Array(transactions.opCount);
   for (let key = 0; key < plain.length; key++) {
-    const placed = placeAll(dependencies, versions, ops, start[key]!, start[key + 1]!, places);
+    const placed = placeAll(dependencies, versions, key, byKey.valuesOf(key), places);
     if (placed !== -1 && isInTime(transactions, places.subarray(0, placed).sort())) plain[key] = 1;
   }
   return plain;
@@ -136,30 +101,30 @@ export function plainKeys(
 function placeAll(
   { transactions, present }: Dependencies,
   versions: ListVersions,
+  key: number,
   ops: Int32Array,
-  start: number,
-  end: number,
   places: Float64Array,
 ): number {
-  const { opTransaction, opKind, opKey, count, lists } = transactions;
-  const { position } = versions;
+  const { count, lists } = transactions;
+  const unread = versions.lengthOf(key);
   let placed = 0;
-  for (let i = start; i < end;) {
-    const transaction = opTransaction[ops[i]!]!;
-    const unread = longestLength(versions, opKey[ops[i]!]!);
+  for (let i = 0; i < ops.length;) {
+    const transaction = transactions.transactionOf(ops[i]!);
+    // The version that the transaction read, and the one that it first appended to.
     let seen = -1;
     let first = -1;
     let writes = 0;
-    for (; i < end && opTransaction[ops[i]!] === transaction; i++) {
+    for (; i < ops.length; i++) {
       const op = ops[i]!;
-      if (opKind[op] === READ) {
+      if (transactions.transactionOf(op) !== transaction) break;
+      if (transactions.isRead(op)) {
         // Skip reads that follow the transaction's own append. Earlier checks ensure that they end with that append.
         if (writes > 0) continue;
-        const length = lists.length[op]!;
+        const length = lists.lengthOf(op);
         if (seen !== -1 && seen !== length) return -1;
         seen = length;
       } else {
-        const at = position[op] === UNREAD ? unread : position[op]!;
+        const at = versions.isUnread(op) ? unread : versions.positionOf(op);
         if (first === -1) first = at;
         else if (at !== first + writes && first !== unread) return -1;
         writes++;
@@ -170,18 +135,19 @@ function placeAll(
     // Within one version, readers come first, then transactions that read and append, then those that only append.
     // Appends that nobody read may share a rank.
     const turn = first === -1 ? 0 : seen === -1 ? 2 : 1;
-    places[placed++] = (3 * Math.max(first, seen) + turn) * count + transaction;
+    const rank = 3 * Math.max(first, seen) + turn;
+    places[placed++] = rank * count + transaction;
   }
   return placed;
 }
 
 /** Whether the order in `places` respects real time. */
-function isInTime({ invokedAt, completedAt, outcome, count }: Transactions, places: Float64Array): boolean {
+function isInTime(transactions: Transactions, places: Float64Array): boolean {
   let latest = -1;
   for (const place of places) {
-    const transaction = place % count;
-    if (outcome[transaction] === 'ok' && completedAt[transaction]! < latest) return false;
-    if (invokedAt[transaction]! > latest) latest = invokedAt[transaction]!;
+    const t = place % transactions.count;
+    if (transactions.outcomeOf(t) === 'ok' && transactions.completedAt(t) < latest) return false;
+    latest = Math.max(latest, transactions.invokedAt(t));
   }
   return true;
 }

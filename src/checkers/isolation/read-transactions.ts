@@ -15,7 +15,8 @@ import {
   SINGLE_SIGNATURES,
   assertSameMicroOperations,
 } from './micro-operations.ts';
-import { membersOf, READ, ReadListsBuilder, type Transactions, type TransactionKind, WRITE } from './transactions.ts';
+import { ReadLists, ReadListsBuilder } from './read-lists.ts';
+import { membersOf, READ, type TransactionColumns, type TransactionKind, Transactions, WRITE } from './transactions.ts';
 
 /**
  * Reads the transactions of a history. Skips other client operations, and names them in `assumed`.
@@ -29,7 +30,7 @@ export function readTransactions(
   initial?: InitialValues,
 ): Transactions {
   const builder = new TransactionsBuilder(workload, initial);
-  for (let position = 0; position < operations.length; position++) builder.push(operations[position]!);
+  for (const operation of operations) builder.push(operation);
   return builder.finish(hasRealTime);
 }
 
@@ -121,11 +122,10 @@ export class TransactionsBuilder {
       if (members.length < this.#count) members.forEach((t, i) => (column[i] = column[t]!));
       return column.subarray(0, members.length) as Column;
     };
-    return {
+    return new Transactions({
       workload: this.#workload,
       historyLength: this.#position,
       hasRealTime,
-      count: members.length,
       outcome: this.#outcome.filter((_, t) => this.#isOther[t] === 0),
       process: pick(this.#process),
       invokedAt: pick(this.#invokedAt),
@@ -138,7 +138,7 @@ export class TransactionsBuilder {
       keys: this.#keys,
       initial: this.#keys.map((key) => initialValueOf(this.#initial, key)),
       assumed: [...this.#assumed],
-    };
+    });
   }
 
   #begin({ index, time, process }: Operation, position: number): number {
@@ -215,7 +215,7 @@ export class TransactionsBuilder {
   /** Reorders the micro-operations from completion order to invocation order. */
   #sortOperations(
     members: Int32Array,
-  ): Pick<Transactions, 'opStart' | 'opKind' | 'opKey' | 'opValue' | 'opTransaction' | 'lists'> {
+  ): Pick<TransactionColumns, 'opStart' | 'opKind' | 'opKey' | 'opValue' | 'opTransaction' | 'lists'> {
     const size = this.#opCount;
     const opStart = new Int32Array(members.length + 1);
     const opKind = new Uint8Array(size);
@@ -225,7 +225,8 @@ export class TransactionsBuilder {
     const start = new Int32Array(size);
     const length = new Int32Array(size);
     for (let t = 0, at = 0; t < members.length; t++) {
-      for (let op = this.#firstOp[members[t]!]!; op < this.#endOp[members[t]!]!; op++, at++) {
+      const member = members[t]!;
+      for (let op = this.#firstOp[member]!; op < this.#endOp[member]!; op++, at++) {
         opKind[at] = this.#opKind[op]!;
         opKey[at] = this.#opKey[op]!;
         opTransaction[at] = t;
@@ -237,7 +238,7 @@ export class TransactionsBuilder {
       opStart[t + 1] = at;
     }
     const { codes, others } = this.#lists;
-    return { opStart, opKind, opKey, opValue, opTransaction, lists: { codes, others, start, length } };
+    return { opStart, opKind, opKey, opValue, opTransaction, lists: new ReadLists(codes, others, start, length) };
   }
 
   #growTransactions(): void {

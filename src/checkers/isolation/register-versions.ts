@@ -1,3 +1,16 @@
+// Infers the dependencies of a register history, as Elle does (Kingsbury and Alvaro, VLDB 2020). Values are unique, so a
+// read identifies the write that it saw. Unlike a list, it doesn't show which writes came before that one.
+//
+//   T1: write(x, 1)
+//   T2: read(x) = 1, write(x, 2)
+//   T3: read(x) = 1
+//   T4: read(x) = null
+//   T5: write(x, 3)
+//
+// The values give T1 -wr-> T2 and T1 -wr-> T3. T2 overwrote the version that T3 read: T3 -rw-> T2. T4 read the initial
+// state, so it has an rw edge to each of the three writers. Nothing shows whether T5 wrote before or after the other
+// two. That is left to the assumptions, or to the search.
+
 import { identityOf, sameValue } from '../../history/canonical.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
@@ -16,6 +29,7 @@ import {
   WW,
 } from './dependencies.ts';
 import { citeKey, describeStep, describeWrite, ownerOf, stepValueOf } from './describe.ts';
+import { Edges } from './edges.ts';
 import type { ExplainDependency } from './links.ts';
 import {
   describeAborted,
@@ -25,7 +39,7 @@ import {
   describeLostUpdate,
   describeThinAir,
 } from './read-anomalies.ts';
-import { laterWrites, READ, type Transactions, WRITE, WriteIndex } from './transactions.ts';
+import { laterWrites, type Transactions, WriteIndex } from './transactions.ts';
 
 /** States that one version of a key precedes another. A version is identified by its write's number, or INITIAL. */
 export interface VersionEdge {
@@ -49,26 +63,27 @@ export interface RegisterReads {
  * @throws HistoryError if a value is written twice to one key, or is its initial value
  */
 export function matchRegisterReads(transactions: Transactions, findings: Findings): RegisterReads {
-  const { opKind, opKey, opValue, opTransaction, outcome } = transactions;
   const readsFrom = findWrites(transactions, indexWrites(transactions));
-  const present = new Uint8Array(outcome.length).map((_, t) => (outcome[t] === 'ok' ? 1 : 0));
+  const present = new Uint8Array(transactions.count).map((_, t) => (transactions.outcomeOf(t) === 'ok' ? 1 : 0));
   const later = laterWrites(transactions);
   const lastOnKey = new Int32Array(transactions.keys.length).fill(-1);
   const updates: number[] = [];
-  for (let op = 0; op < opKind.length; op++) {
-    const last = lastOnKey[opKey[op]!]!;
-    lastOnKey[opKey[op]!] = op;
-    if (opKind[op] !== READ) continue;
+  for (let op = 0; op < transactions.opCount; op++) {
+    const key = transactions.keyOf(op);
+    const last = lastOnKey[key]!;
+    lastOnKey[key] = op;
+    if (transactions.isWrite(op)) continue;
+    const reader = transactions.transactionOf(op);
     const write = readsFrom[op]!;
     readsFrom[op] = UNUSABLE;
-    if (last !== -1 && opTransaction[last] === opTransaction[op]) checkInternal(transactions, last, op, findings);
-    else if (later[op] !== -1 && outcome[opTransaction[op]!] === 'ok') updates.push(op);
-    if (write === -1 && sameValue(opValue[op], transactions.initial[opKey[op]!])) readsFrom[op] = INITIAL;
-    else if (write === -1) findings.add('thin-air', () => describeThinAir(transactions, op, opValue[op]));
+    if (last !== -1 && transactions.transactionOf(last) === reader) checkInternal(transactions, last, op, findings);
+    else if (later[op] !== -1 && transactions.outcomeOf(reader) === 'ok') updates.push(op);
+    if (write === -1 && sameValue(transactions.valueOf(op), transactions.initial[key])) readsFrom[op] = INITIAL;
+    else if (write === -1) findings.add('thin-air', () => describeThinAir(transactions, op, transactions.valueOf(op)));
     else {
-      const writer = opTransaction[write]!;
-      if (outcome[writer] === 'info') present[writer] = 1;
-      const isOwn = writer === opTransaction[op] && write < op;
+      const writer = transactions.transactionOf(write);
+      if (transactions.outcomeOf(writer) === 'info') present[writer] = 1;
+      const isOwn = writer === reader && write < op;
       if (!isOwn && checkWriter(transactions, op, write, later[write]!, findings)) readsFrom[op] = write;
     }
   }
@@ -80,27 +95,28 @@ export function matchRegisterReads(transactions: Transactions, findings: Finding
  * Maps each read to the write of its value, or -1. Doing the lookups in their own tight loop lets the CPU overlap the
  * cache misses.
  */
-function findWrites({ opKind, opKey, opValue }: Transactions, writes: WriteIndex): Int32Array {
-  const found = new Int32Array(opKind.length).fill(UNUSABLE);
-  for (let op = 0; op < opKind.length; op++) if (opKind[op] === READ) found[op] = writes.find(opKey[op]!, opValue[op]);
+function findWrites(transactions: Transactions, writes: WriteIndex): Int32Array {
+  const found = new Int32Array(transactions.opCount).fill(UNUSABLE);
+  for (let op = 0; op < transactions.opCount; op++)
+    if (transactions.isRead(op)) found[op] = writes.find(transactions.keyOf(op), transactions.valueOf(op));
   return found;
 }
 
 function indexWrites(transactions: Transactions): WriteIndex {
-  const { opKind, opKey, opValue, opTransaction, invokedAt, keys, initial } = transactions;
+  const { opCount, keys, initial } = transactions;
+  const invocationOf = (op: number): number => transactions.invokedAt(transactions.transactionOf(op));
   const writes = new WriteIndex(transactions);
-  for (let op = 0; op < opKind.length; op++) {
-    if (opKind[op] !== WRITE) continue;
-    const key = opKey[op]!;
+  for (let op = 0; op < opCount; op++) {
+    if (transactions.isRead(op)) continue;
+    const key = transactions.keyOf(op);
+    const value = transactions.valueOf(op);
     const before = writes.add(op);
-    if (before === -1 && (initial[key] === null || !sameValue(opValue[op], initial[key]))) continue;
+    if (before === -1 && (initial[key] === null || !sameValue(value, initial[key]))) continue;
     const repetition =
-      before === -1
-        ? ', which starts with that value'
-        : ` twice (first by operation ${invokedAt[opTransaction[before]!]})`;
+      before === -1 ? ', which starts with that value' : ` twice (first by operation ${invocationOf(before)})`;
     throw new HistoryError(
-      `${show(opValue[op])} is written to key ${show(keys[key])}${repetition}; values must be unique per key, except in the key-value workload`,
-      { operation: invokedAt[opTransaction[op]!]!, field: 'value' },
+      `${show(value)} is written to key ${show(keys[key])}${repetition}; values must be unique per key, except in the key-value workload`,
+      { operation: invocationOf(op), field: 'value' },
     );
   }
   return writes;
@@ -108,8 +124,7 @@ function indexWrites(transactions: Transactions): WriteIndex {
 
 /** Compares a read with the transaction's previous operation on the key. */
 function checkInternal(transactions: Transactions, last: number, read: number, findings: Findings): void {
-  const { opValue } = transactions;
-  if (identityOf(opValue[last]) === identityOf(opValue[read])) return;
+  if (identityOf(transactions.valueOf(last)) === identityOf(transactions.valueOf(read))) return;
   findings.add('internal', () => describeInternal(transactions, [last], read));
 }
 
@@ -121,13 +136,12 @@ function checkWriter(
   later: number,
   findings: Findings,
 ): boolean {
-  const { opTransaction, outcome } = transactions;
-  const writer = opTransaction[write]!;
-  if (writer === opTransaction[read]) {
+  const writer = transactions.transactionOf(write);
+  if (writer === transactions.transactionOf(read)) {
     findings.add('future-read', () => describeFuture(transactions, read, write));
     return false;
   }
-  if (outcome[writer] === 'fail') {
+  if (transactions.outcomeOf(writer) === 'fail') {
     findings.add('G1a', () => describeAborted(transactions, read, write));
     return false;
   }
@@ -140,14 +154,14 @@ function checkWriter(
  * @param updates reads by committed transactions that are the first access to a key and are followed by a write to it
  */
 function checkLostUpdates(transactions: Transactions, updates: readonly number[], findings: Findings): void {
-  const { opKey, opValue, opTransaction } = transactions;
   const updaters = new Map<number, Map<unknown, number>>();
   for (const read of updates) {
-    let ofKey = updaters.get(opKey[read]!);
-    if (ofKey === undefined) updaters.set(opKey[read]!, (ofKey = new Map()));
-    const version = identityOf(opValue[read]);
+    const key = transactions.keyOf(read);
+    let ofKey = updaters.get(key);
+    if (ofKey === undefined) updaters.set(key, (ofKey = new Map()));
+    const version = identityOf(transactions.valueOf(read));
     const other = ofKey.get(version);
-    ofKey.set(version, opTransaction[read]!);
+    ofKey.set(version, transactions.transactionOf(read));
     if (other !== undefined) findings.add('lost-update', () => describeLostUpdate(transactions, other, read));
   }
 }
@@ -162,38 +176,38 @@ export function registerDependencies(
   assumed: readonly VersionEdge[],
   findings: Findings,
 ): Dependencies {
-  const { opKind, opTransaction, keys } = transactions;
   const { readsFrom, present } = reads;
-  const edges = new EdgeList(opKind.length * 2 + transactions.count * 3);
+  const edges = new Edges(transactions.opCount * 2 + transactions.count * 3);
   const versionReaders = new VersionReaders(transactions, readsFrom);
   let nodeCount = transactions.count;
   const overwriters = overwritersByVersion(transactions, readsFrom);
-  for (let op = 0; op < opKind.length; op++) {
-    const t = opTransaction[op]!;
-    if (opKind[op] === READ && readsFrom[op]! >= 0) edges.add(opTransaction[readsFrom[op]!]!, t, WR);
-    const next = opKind[op] === WRITE && present[t] === 1 ? overwriters.get(op) : undefined;
+  readsFrom.forEach((seen, op) => {
+    const t = transactions.transactionOf(op);
+    if (transactions.isRead(op) && seen >= 0) edges.add(transactions.transactionOf(seen), t, WR);
+    const next = transactions.isWrite(op) && present[t] === 1 ? overwriters.get(op) : undefined;
     if (next !== undefined) nodeCount = addFan(versionReaders.of(op), next.reverse(), edges, nodeCount);
-  }
-  const writers = writersByKey(transactions, present);
-  for (let key = 0; key < keys.length; key++) {
+  });
+  writersByKey(transactions, present).forEach((writers, key) => {
     const readers = versionReaders.ofInitial(key);
-    if (readers.length > 0) nodeCount = addFan(readers, writers[key]!, edges, nodeCount);
-  }
+    if (readers.length > 0) nodeCount = addFan(readers, writers, edges, nodeCount);
+  });
   addAssumed(transactions, assumed, versionReaders, edges, findings);
   return { transactions, present, readsFrom, edges, nodeCount };
 }
 
 /** For each write, the transactions that read it and also write its key. */
 function overwritersByVersion(transactions: Transactions, readsFrom: Int32Array): Map<number, number[]> {
-  const { count, opStart, opKind, opKey, keys } = transactions;
   const overwriters = new Map<number, number[]>();
-  const lastWriter = new Int32Array(keys.length).fill(-1);
-  for (let t = 0; t < count; t++) {
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) if (opKind[op] === WRITE) lastWriter[opKey[op]!] = t;
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
-      if (opKind[op] !== READ || readsFrom[op]! < 0 || lastWriter[opKey[op]!] !== t) continue;
-      const known = overwriters.get(readsFrom[op]!);
-      if (known === undefined) overwriters.set(readsFrom[op]!, [t]);
+  const lastWriter = new Int32Array(transactions.keys.length).fill(-1);
+  for (let t = 0; t < transactions.count; t++) {
+    const first = transactions.firstOp(t);
+    const end = transactions.endOp(t);
+    for (let op = first; op < end; op++) if (transactions.isWrite(op)) lastWriter[transactions.keyOf(op)] = t;
+    for (let op = first; op < end; op++) {
+      const seen = readsFrom[op]!;
+      if (transactions.isWrite(op) || seen < 0 || lastWriter[transactions.keyOf(op)] !== t) continue;
+      const known = overwriters.get(seen);
+      if (known === undefined) overwriters.set(seen, [t]);
       else if (known.at(-1) !== t) known.push(t);
     }
   }
@@ -211,13 +225,13 @@ function addAssumed(
   for (const [key, versions] of groupBy(assumed, (edge) => edge.key)) {
     if (reportCyclicVersions(transactions, key, versions, findings)) continue;
     for (const { before, after } of versions) {
-      const [writer, next] = [before, after].map((write) =>
-        write === INITIAL ? INITIAL : transactions.opTransaction[write]!,
-      );
-      if (next === INITIAL || writer === next) continue;
-      if (writer !== INITIAL) edges.add(writer!, next!, WW);
+      if (after === INITIAL) continue;
+      const writer = before === INITIAL ? INITIAL : transactions.transactionOf(before);
+      const next = transactions.transactionOf(after);
+      if (writer === next) continue;
+      if (writer !== INITIAL) edges.add(writer, next, WW);
       const readers = before === INITIAL ? versionReaders.ofInitial(key) : versionReaders.of(before);
-      for (const reader of readers) edges.add(reader, next!, RW);
+      for (const reader of readers) edges.add(reader, next, RW);
     }
   }
 }
@@ -245,7 +259,7 @@ function reportCyclicVersions(
   const version = (write: number): Sentence =>
     write === INITIAL
       ? sentence`the initial value`
-      : sentence`${cite.literal(transactions.opValue[write])} from ${ownerOf(transactions, write)}`;
+      : sentence`${cite.literal(transactions.valueOf(write))} from ${ownerOf(transactions, write)}`;
   const orders = inCycle.map(
     ({ before, after, source }) => sentence`${version(before)} precedes ${version(after)} by ${source}`,
   );
@@ -307,24 +321,23 @@ function registerPairs(
   to: number,
   label: number,
 ): RegisterPair[] {
-  const { opStart, opKind, opKey, opTransaction } = transactions;
   const readBy = (t: number, version: number): boolean => {
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++)
-      if (opKind[op] === READ && readsFrom[op] === version) return true;
+    for (let op = transactions.firstOp(t); op < transactions.endOp(t); op++)
+      if (transactions.isRead(op) && readsFrom[op] === version) return true;
     return false;
   };
   const pairs: RegisterPair[] = [];
-  for (let first = opStart[from]!; first < opStart[from + 1]!; first++) {
-    for (let second = opStart[to]!; second < opStart[to + 1]!; second++) {
-      const key = opKey[first]!;
-      if (key !== opKey[second]) continue;
-      const firstReads = opKind[first] === READ;
-      const secondReads = opKind[second] === READ;
+  for (let first = transactions.firstOp(from); first < transactions.endOp(from); first++) {
+    for (let second = transactions.firstOp(to); second < transactions.endOp(to); second++) {
+      const key = transactions.keyOf(first);
+      if (key !== transactions.keyOf(second)) continue;
+      const firstReads = transactions.isRead(first);
+      const secondReads = transactions.isRead(second);
       const seen = readsFrom[first]!;
       if (label === WR && !firstReads && secondReads && readsFrom[second] === first)
         pairs.push({ key, first, second, certain: true });
       else if (label === RW && firstReads && !secondReads && seen >= INITIAL) {
-        if (seen === INITIAL || opTransaction[seen] !== to)
+        if (seen === INITIAL || transactions.transactionOf(seen) !== to)
           pairs.push({ key, first, second, certain: seen === INITIAL || readBy(to, seen) });
       } else if (label !== RW && label !== WR && !firstReads && !secondReads)
         pairs.push({ key, first, second, certain: true });

@@ -1,31 +1,28 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { Outcome } from '../../history/history.ts';
-import { doubled } from '../../history/value-column.ts';
 import { powerOfTwoFrom } from '../core/capacity.ts';
+import type { ReadLists } from './read-lists.ts';
 
 export type TransactionKind = 'list-append' | 'rw-register' | 'key-value';
 
 export const READ = 0;
 export const WRITE = 1;
 
-/**
- * The transactions of a history in columns. Transactions are numbered in the order of their invocations,
- * micro-operations across all transactions; those of transaction t are `opStart[t] .. opStart[t + 1] - 1`. Reads of
- * transactions that are not ok are omitted, because their results are unknown.
- */
-export interface Transactions {
-  readonly workload: TransactionKind;
-  /** Number of operations in the history. */
-  readonly historyLength: number;
-  /** See `History.hasRealTime`. */
-  readonly hasRealTime: boolean;
-  readonly count: number;
+/** When an entry of the history was recorded: its index, and its time in nanoseconds. */
+export interface Moment {
+  readonly index: number;
+  readonly time: number;
+}
+
+/** The contents of `Transactions`, whose methods say what each column means. */
+export interface TransactionColumns extends Pick<
+  Transactions,
+  'workload' | 'historyLength' | 'hasRealTime' | 'lists' | 'keys' | 'initial' | 'assumed'
+> {
   readonly outcome: readonly Outcome[];
   readonly process: Int32Array;
-  /** Positions in the history; -1 if there is no completion. */
   readonly invokedAt: Int32Array;
   readonly completedAt: Int32Array;
-  /** Indices of invocation and completion, and their times in nanoseconds. */
   readonly invokeIndex: Float64Array;
   readonly completeIndex: Float64Array;
   readonly invokeTime: Float64Array;
@@ -33,18 +30,159 @@ export interface Transactions {
   readonly opStart: Int32Array;
   readonly opKind: Uint8Array;
   readonly opKey: Int32Array;
-  /**
-   * The written element or value, or the value that a register read returned; null if there is none. Results of list
-   * reads are in `lists`.
-   */
   readonly opValue: readonly unknown[];
-  readonly lists: ReadLists;
   readonly opTransaction: Int32Array;
+}
+
+/**
+ * The transactions of a history in columns. Transactions are numbered in the order of their invocations,
+ * micro-operations across all transactions; those of transaction t are `firstOp(t) .. endOp(t) - 1`. Reads of
+ * transactions that are not ok are omitted, because their results are unknown.
+ */
+export class Transactions {
+  readonly workload: TransactionKind;
+  /** Number of operations in the history. */
+  readonly historyLength: number;
+  /** See `History.hasRealTime`. */
+  readonly hasRealTime: boolean;
+  readonly count: number;
+  readonly opCount: number;
+  readonly lists: ReadLists;
   readonly keys: readonly unknown[];
   /** The value of each register before its first write. */
   readonly initial: readonly unknown[];
   /** The assumptions about operations that are not transactions, and about results that are not checked. */
   readonly assumed: readonly string[];
+  readonly #columns: TransactionColumns;
+
+  constructor(columns: TransactionColumns) {
+    this.workload = columns.workload;
+    this.historyLength = columns.historyLength;
+    this.hasRealTime = columns.hasRealTime;
+    this.count = columns.outcome.length;
+    this.opCount = columns.opKind.length;
+    this.lists = columns.lists;
+    this.keys = columns.keys;
+    this.initial = columns.initial;
+    this.assumed = columns.assumed;
+    this.#columns = columns;
+  }
+
+  outcomeOf(t: number): Outcome {
+    return this.#columns.outcome[t]!;
+  }
+
+  processOf(t: number): number {
+    return this.#columns.process[t]!;
+  }
+
+  /** The position of the invocation in the history. */
+  invokedAt(t: number): number {
+    return this.#columns.invokedAt[t]!;
+  }
+
+  /** The position of the completion in the history; -1 if there is none. */
+  completedAt(t: number): number {
+    return this.#columns.completedAt[t]!;
+  }
+
+  invocationOf(t: number): Moment {
+    return { index: this.#columns.invokeIndex[t]!, time: this.#columns.invokeTime[t]! };
+  }
+
+  completionOf(t: number): Moment {
+    return { index: this.#columns.completeIndex[t]!, time: this.#columns.completeTime[t]! };
+  }
+
+  firstOp(t: number): number {
+    return this.#columns.opStart[t]!;
+  }
+
+  endOp(t: number): number {
+    return this.firstOp(t + 1);
+  }
+
+  isReadOnly(t: number): boolean {
+    for (let op = this.firstOp(t); op < this.endOp(t); op++) if (this.isWrite(op)) return false;
+    return true;
+  }
+
+  transactionOf(op: number): number {
+    return this.#columns.opTransaction[op]!;
+  }
+
+  /** The outcome of the transaction that a micro-operation belongs to. */
+  outcomeOfOp(op: number): Outcome {
+    return this.outcomeOf(this.transactionOf(op));
+  }
+
+  isRead(op: number): boolean {
+    return this.#columns.opKind[op] === READ;
+  }
+
+  isWrite(op: number): boolean {
+    return this.#columns.opKind[op] === WRITE;
+  }
+
+  /** The number of a micro-operation's key, which indexes `keys` and `initial`. */
+  keyOf(op: number): number {
+    return this.#columns.opKey[op]!;
+  }
+
+  /**
+   * The written element or value, or the value that a register read returned; null if there is none. Results of list
+   * reads are in `lists`.
+   */
+  valueOf(op: number): unknown {
+    return this.#columns.opValue[op];
+  }
+
+  /** The first micro-operation that passes a test, or -1. */
+  findOp(test: (op: number) => boolean): number {
+    for (let op = 0; op < this.opCount; op++) if (test(op)) return op;
+    return -1;
+  }
+
+  withAssumed(assumed: readonly string[]): Transactions {
+    return new Transactions({ ...this.#columns, assumed });
+  }
+
+  /** The transactions that accessed a key, with only their micro-operations on that key, which are `ops`. */
+  restrictedTo(key: number, ops: Int32Array): Transactions {
+    const all = this.#columns;
+    const members: number[] = [];
+    const opStart: number[] = [];
+    const opTransaction = ops.map((op, i) => {
+      const t = this.transactionOf(op);
+      if (members.at(-1) !== t) {
+        members.push(t);
+        opStart.push(i);
+      }
+      return members.length - 1;
+    });
+    opStart.push(ops.length);
+    const pick = (column: Int32Array): Int32Array => Int32Array.from(members, (t) => column[t]!);
+    const pickFloats = (column: Float64Array): Float64Array => Float64Array.from(members, (t) => column[t]!);
+    return new Transactions({
+      ...all,
+      outcome: members.map((t) => this.outcomeOf(t)),
+      process: pick(all.process),
+      invokedAt: pick(all.invokedAt),
+      completedAt: pick(all.completedAt),
+      invokeIndex: pickFloats(all.invokeIndex),
+      completeIndex: pickFloats(all.completeIndex),
+      invokeTime: pickFloats(all.invokeTime),
+      completeTime: pickFloats(all.completeTime),
+      opStart: Int32Array.from(opStart),
+      opKind: Uint8Array.from(ops, (op) => (this.isRead(op) ? READ : WRITE)),
+      opKey: new Int32Array(ops.length),
+      opValue: Array.from(ops, (op) => this.valueOf(op)),
+      lists: this.lists.restrictedTo(ops),
+      opTransaction,
+      keys: [this.keys[key]],
+      initial: [this.initial[key]],
+    });
+  }
 }
 
 export function membersOf(
@@ -58,110 +196,31 @@ export function membersOf(
 }
 
 /** The next write of the same transaction to the same key, or -1. */
-export function laterWrite({ opStart, opKind, opKey, opTransaction }: Transactions, write: number): number {
-  const end = opStart[opTransaction[write]! + 1]!;
-  for (let op = write + 1; op < end; op++) if (opKind[op] === WRITE && opKey[op] === opKey[write]) return op;
+export function laterWrite(transactions: Transactions, write: number): number {
+  const key = transactions.keyOf(write);
+  const end = transactions.endOp(transactions.transactionOf(write));
+  for (let op = write + 1; op < end; op++) if (transactions.isWrite(op) && transactions.keyOf(op) === key) return op;
   return -1;
 }
 
 /** `laterWrite` for all micro-operations, in linear time even if a transaction loads the whole database. */
-export function laterWrites({ opKind, opKey, opTransaction, keys }: Transactions): Int32Array {
-  const later = new Int32Array(opKind.length);
-  const nextWrite = new Int32Array(keys.length).fill(-1);
-  for (let op = opKind.length - 1; op >= 0; op--) {
-    const next = nextWrite[opKey[op]!]!;
-    later[op] = next !== -1 && opTransaction[next] === opTransaction[op] ? next : -1;
-    if (opKind[op] === WRITE) nextWrite[opKey[op]!] = op;
+export function laterWrites(transactions: Transactions): Int32Array {
+  const later = new Int32Array(transactions.opCount);
+  const nextWrite = new Int32Array(transactions.keys.length).fill(-1);
+  for (let op = transactions.opCount - 1; op >= 0; op--) {
+    const key = transactions.keyOf(op);
+    const next = nextWrite[key]!;
+    later[op] = next !== -1 && transactions.transactionOf(next) === transactions.transactionOf(op) ? next : -1;
+    if (transactions.isWrite(op)) nextWrite[key] = op;
   }
   return later;
 }
 
 /** The last write of a transaction to a key, which must exist. */
-export function lastWriteOf({ opStart, opKind, opKey }: Transactions, transaction: number, key: number): number {
-  let op = opStart[transaction + 1]! - 1;
-  while (opKind[op] !== WRITE || opKey[op] !== key) op--;
+export function lastWriteOf(transactions: Transactions, transaction: number, key: number): number {
+  let op = transactions.endOp(transaction) - 1;
+  while (transactions.isRead(op) || transactions.keyOf(op) !== key) op--;
   return op;
-}
-
-/**
- * The lists that reads returned, concatenated into one column. Millions of lists as objects would burden the garbage
- * collector. Equal elements have equal codes.
- */
-interface ReadLists {
-  /** A non-negative 31-bit integer is its own code. The element with code `-1 - i` is `others[i]`. */
-  readonly codes: Int32Array;
-  readonly others: readonly unknown[];
-  /** Start and length of each micro-operation's list; 0 for those that did not read a list. */
-  readonly start: Int32Array;
-  readonly length: Int32Array;
-}
-
-const MAX_CODE = 0x7fffffff;
-
-/** Appends lists to the column. */
-export class ReadListsBuilder {
-  codes: Int32Array = new Int32Array(256);
-  size = 0;
-  readonly others: unknown[] = [];
-  readonly #codeOf = new Map<unknown, number>();
-
-  push(list: readonly unknown[]): void {
-    while (this.size + list.length > this.codes.length) this.codes = doubled(this.codes);
-    for (let i = 0; i < list.length; i++) this.codes[this.size + i] = this.#code(list[i]);
-    this.size += list.length;
-  }
-
-  #code(element: unknown): number {
-    if (typeof element === 'number' && Number.isInteger(element) && element >= 0 && element <= MAX_CODE) return element;
-    const identity = identityOf(element);
-    let code = this.#codeOf.get(identity);
-    if (code === undefined) {
-      code = -1 - this.others.length;
-      this.others.push(element);
-      this.#codeOf.set(identity, code);
-    }
-    return code;
-  }
-}
-
-/** The element with the given code. */
-export function elementOf({ others }: ReadLists, code: number): unknown {
-  return code >= 0 ? code : others[-1 - code];
-}
-
-/** The list that a micro-operation read, as values. Allocates; meant for messages. */
-export function listReadBy({ lists }: { readonly lists: ReadLists }, read: number): readonly unknown[] {
-  const start = lists.start[read]!;
-  return Array.from(lists.codes.subarray(start, start + lists.length[read]!), (code) => elementOf(lists, code));
-}
-
-/** The last element of a read's list, which must not be empty. */
-export function lastElement(lists: ReadLists, read: number): unknown {
-  return elementOf(lists, lists.codes[lists.start[read]! + lists.length[read]! - 1]!);
-}
-
-/** Whether a read returned an element. */
-export function shows(lists: ReadLists, read: number, element: unknown): boolean {
-  const identity = identityOf(element);
-  const start = lists.start[read]!;
-  for (let i = start; i < start + lists.length[read]!; i++)
-    if (identityOf(elementOf(lists, lists.codes[i]!)) === identity) return true;
-  return false;
-}
-
-/** Whether the list of `short` is a prefix of the list of `long`, which must be at least as long. */
-export function isPrefix({ codes, start, length }: ReadLists, short: number, long: number): boolean {
-  const offset = start[long]! - start[short]!;
-  for (let i = start[short]! + length[short]! - 1; i >= start[short]!; i--)
-    if (codes[i] !== codes[i + offset]) return false;
-  return true;
-}
-
-/** The first position at which the lists of two reads differ, or at which the shorter one ends. */
-export function firstDifference({ lists: { codes, start, length } }: Transactions, a: number, b: number): number {
-  let i = 0;
-  while (i < length[a]! && i < length[b]! && codes[start[a]! + i] === codes[start[b]! + i]) i++;
-  return i;
 }
 
 /**
@@ -181,12 +240,13 @@ export class WriteIndex {
 
   constructor(transactions: Transactions) {
     this.#transactions = transactions;
-    const { opKind, opKey, keys } = transactions;
-    const start = new Int32Array(keys.length + 1);
-    for (let op = 0; op < opKind.length; op++) if (opKind[op] === WRITE) start[opKey[op]! + 1]!++;
-    for (let key = 0; key < keys.length; key++) start[key + 1] = start[key]! + powerOfTwoFrom(2 * start[key + 1]! + 1);
-    this.#start = start;
-    this.#table = new Int32Array(start[keys.length]!);
+    const writeCounts = new Int32Array(transactions.keys.length);
+    for (let op = 0; op < transactions.opCount; op++)
+      if (transactions.isWrite(op)) writeCounts[transactions.keyOf(op)]!++;
+    this.#start = new Int32Array(writeCounts.length + 1);
+    let size = 0;
+    writeCounts.forEach((count, key) => (this.#start[key + 1] = size += powerOfTwoFrom(2 * count + 1)));
+    this.#table = new Int32Array(size);
   }
 
   /**
@@ -195,18 +255,18 @@ export class WriteIndex {
    * @returns the earlier write of the value, or -1
    */
   add(write: number): number {
-    const key = this.#transactions.opKey[write]!;
-    const value = this.#transactions.opValue[write];
+    const key = this.#transactions.keyOf(write);
+    const value = this.#transactions.valueOf(write);
     if (!Number.isInteger(value)) return this.#addOther(key, value, write);
     const slot = this.#slotOf(key, value as number);
-    if (this.#table[slot] !== 0) return this.#table[slot]! - 1;
-    this.#table[slot] = write + 1;
-    return -1;
+    const before = this.#writeIn(slot);
+    if (before === -1) this.#table[slot] = write + 1;
+    return before;
   }
 
   /** @returns the write of a value, or -1 */
   find(key: number, value: unknown): number {
-    if (Number.isInteger(value)) return this.#table[this.#slotOf(key, value as number)]! - 1;
+    if (Number.isInteger(value)) return this.#writeIn(this.#slotOf(key, value as number));
     return this.#others.get(key)?.get(identityOf(value)) ?? -1;
   }
 
@@ -220,13 +280,17 @@ export class WriteIndex {
 
   /** Returns the slot that holds this key and value, or the free slot where they should go. */
   #slotOf(key: number, value: number): number {
-    const { opValue } = this.#transactions;
-    const table = this.#table;
     const start = this.#start[key]!;
     const mask = this.#start[key + 1]! - start - 1;
     const mixed = Math.imul(value, 0x85ebca6b);
-    let slot = (mixed ^ (mixed >>> 15)) & mask;
-    for (; table[start + slot] !== 0; slot = (slot + 1) & mask) if (opValue[table[start + slot]! - 1] === value) break;
-    return start + slot;
+    for (let slot = (mixed ^ (mixed >>> 15)) & mask; ; slot = (slot + 1) & mask) {
+      const write = this.#writeIn(start + slot);
+      if (write === -1 || this.#transactions.valueOf(write) === value) return start + slot;
+    }
+  }
+
+  /** The write in a slot, or -1 if the slot is free. */
+  #writeIn(slot: number): number {
+    return this.#table[slot]! - 1;
   }
 }

@@ -8,7 +8,7 @@ import { citedIndex, describeWrite, introduce } from '../isolation/describe.ts';
 import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
 import { describeAborted, describeThinAir } from '../isolation/read-anomalies.ts';
 import { readTransactions } from '../isolation/read-transactions.ts';
-import { READ, WRITE, type Transactions } from '../isolation/transactions.ts';
+import type { Transactions } from '../isolation/transactions.ts';
 
 const LEVELS: WorkloadLevels = { workload: 'long-fork', forbiddenBy: ['prefix', 'repeatable-read'] };
 
@@ -57,13 +57,13 @@ export function checkLongFork(history: History, level = 'strict-serializable'): 
 
 /** The only write of each key, or -1. */
 function indexWrites(transactions: Transactions): readonly number[] {
-  const { keys, opKind, opKey, opTransaction, invokedAt } = transactions;
+  const { keys } = transactions;
   const writes: number[] = keys.map(() => -1);
-  for (let op = 0; op < opKind.length; op++) {
-    if (opKind[op] !== WRITE) continue;
-    const key = opKey[op]!;
+  for (let op = 0; op < transactions.opCount; op++) {
+    if (transactions.isRead(op)) continue;
+    const key = transactions.keyOf(op);
     if (writes[key] !== -1) {
-      const operation = invokedAt[opTransaction[op]!]!;
+      const operation = transactions.invokedAt(transactions.transactionOf(op));
       throw new HistoryError(`key ${show(keys[key])} is written twice; a long-fork workload writes each key once`, {
         operation,
         field: 'value',
@@ -80,18 +80,21 @@ function groupReads(
   writes: readonly number[],
   findings: Findings,
 ): ReadonlyMap<string, readonly GroupRead[]> {
-  const { count, outcome, opStart, opKind, opKey, opValue } = transactions;
   const groups = new Map<string, GroupRead[]>();
-  for (let t = 0; t < count; t++) {
-    const start = opStart[t]!;
-    const end = opStart[t + 1]!;
-    const keys = new Set(opKey.subarray(start, end));
-    if (outcome[t] !== 'ok') continue;
+  for (let t = 0; t < transactions.count; t++) {
+    if (transactions.outcomeOf(t) !== 'ok') continue;
+    const keys = new Set<number>();
     const seen = new Set<number>();
-    for (let op = start; op < end; op++)
-      if (opKind[op] === READ && opValue[op] !== null && isExplained(transactions, writes, op, findings))
-        seen.add(opKey[op]!);
-    if (keys.size < 2 || opKind.subarray(start, end).includes(WRITE)) continue;
+    for (let op = transactions.firstOp(t); op < transactions.endOp(t); op++) {
+      keys.add(transactions.keyOf(op));
+      if (
+        transactions.isRead(op) &&
+        transactions.valueOf(op) !== null &&
+        isExplained(transactions, writes, op, findings)
+      )
+        seen.add(transactions.keyOf(op));
+    }
+    if (keys.size < 2 || !transactions.isReadOnly(t)) continue;
     const name = [...keys].sort((a, b) => a - b).join(' ');
     const known = groups.get(name);
     if (known === undefined) groups.set(name, [{ transaction: t, seen }]);
@@ -101,12 +104,12 @@ function groupReads(
 }
 
 function isExplained(transactions: Transactions, writes: readonly number[], read: number, findings: Findings): boolean {
-  const { opKey, opValue, opTransaction, outcome } = transactions;
-  const write = writes[opKey[read]!]!;
-  const isWritten = write !== -1 && identityOf(opValue[write]) === identityOf(opValue[read]);
-  if (isWritten && outcome[opTransaction[write]!] !== 'fail') return true;
+  const value = transactions.valueOf(read);
+  const write = writes[transactions.keyOf(read)]!;
+  const isWritten = write !== -1 && identityOf(transactions.valueOf(write)) === identityOf(value);
+  if (isWritten && transactions.outcomeOfOp(write) !== 'fail') return true;
   if (isWritten) findings.add('aborted-read', () => describeAborted(transactions, read, write));
-  else findings.add('thin-air', () => describeThinAir(transactions, read, opValue[read]));
+  else findings.add('thin-air', () => describeThinAir(transactions, read, value));
   return false;
 }
 
@@ -139,7 +142,7 @@ function describeFork(
 ): Sentence {
   const saw = (reader: number, seen: number, missed: number): Sentence =>
     sentence`${introduce(transactions, reader)} saw ${describeWrite(transactions, writes[seen]!)} but not ${describeWrite(transactions, writes[missed]!)}`;
-  const writers = [a, b].map((key) => transactions.opTransaction[writes[key]!]!);
+  const writers = [a, b].map((key) => transactions.transactionOf(writes[key]!));
   return {
     ...sentence`${saw(first, a, b)}, while ${saw(second, b, a)}: no order of the two writes explains both reads`,
     operations: [...writers, first, second].map((t) => citedIndex(transactions, t)),

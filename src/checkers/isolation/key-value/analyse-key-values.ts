@@ -30,7 +30,7 @@ import {
 } from '../read-anomalies.ts';
 import { isSearched } from '../search/event-graph.ts';
 import { type OrderSearch, searchOrder } from '../search/search-order.ts';
-import { laterWrite, READ, type Transactions } from '../transactions.ts';
+import { laterWrite, type Transactions } from '../transactions.ts';
 import { groupReads, type SourceQuestion, type SourceRefutation, type Sources, SourceSearch } from './source-search.ts';
 import { type ValueAccesses, valueAccesses } from './value-accesses.ts';
 import { agrees, ANY_INTEGER, InvalidRow, isOfAbsentRow, ReadCondition } from './values.ts';
@@ -115,7 +115,7 @@ export function analyseKeyValues(transactions: Transactions): IsolationAnalysis 
       decide: () => ({ verdict: 'holds' }),
       ignored: absentRows,
     };
-    const steps = { stepsLeft: CERTAIN_STEPS_PER_OPERATION * transactions.opKind.length };
+    const steps = { stepsLeft: CERTAIN_STEPS_PER_OPERATION * transactions.opCount };
     return (certain = analyse(new SourceSearch(question, { steps, memoryBytes: Infinity }).certain()));
   }
 
@@ -175,10 +175,10 @@ function refutedBy(explain: Explain): LevelDecision {
  * own write to the key are excluded.
  */
 function findAbsentRows(versions: Versions): ReadonlySet<number> {
+  const { transactions } = versions;
   const reads = new Set<number>();
-  versions.transactions.opValue.forEach((result, op) => {
-    if (isOfAbsentRow(result) && versions.isExternal(op)) reads.add(op);
-  });
+  for (let op = 0; op < transactions.opCount; op++)
+    if (isOfAbsentRow(transactions.valueOf(op)) && versions.isExternal(op)) reads.add(op);
   return reads;
 }
 
@@ -191,8 +191,10 @@ function withPhantoms(anomaly: Anomaly, isRuledOut: IsRuledOut): Anomaly {
 }
 
 /** Drops reads of a transaction's own writes, because they do not order transactions. */
-function withoutOwnWrites({ transactions: { opTransaction } }: Versions, { readsFrom }: Sources): Int32Array {
-  return readsFrom.map((version, read) => (opTransaction[version] === opTransaction[read] ? UNUSABLE : version));
+function withoutOwnWrites({ transactions }: Versions, { readsFrom }: Sources): Int32Array {
+  return readsFrom.map((version, read) =>
+    version >= 0 && transactions.transactionOf(version) === transactions.transactionOf(read) ? UNUSABLE : version,
+  );
 }
 
 /**
@@ -201,11 +203,11 @@ function withoutOwnWrites({ transactions: { opTransaction } }: Versions, { reads
  */
 function findImpossibleReads(versions: Versions, findings: Findings): void {
   const { transactions } = versions;
-  const { opKind, opKey, opValue, opTransaction, outcome } = transactions;
-  const open = new Int32Array(opKind.length).fill(UNUSABLE);
-  for (let read = 0; read < opKind.length; read++) {
-    if (opKind[read] !== READ || outcome[opTransaction[read]!] !== 'ok') continue;
-    const result = opValue[read];
+  const open = new Int32Array(transactions.opCount).fill(UNUSABLE);
+  for (let read = 0; read < transactions.opCount; read++) {
+    if (transactions.isWrite(read) || transactions.outcomeOfOp(read) !== 'ok') continue;
+    const key = transactions.keyOf(read);
+    const result = transactions.valueOf(read);
     if (result instanceof InvalidRow) {
       findings.add(result.kind, () => introduceStep(transactions, read));
       continue;
@@ -217,13 +219,13 @@ function findImpossibleReads(versions: Versions, findings: Findings): void {
     }
     const [version] = versions.candidates(read, 'dirty', open, 1);
     if (version !== undefined) reportDirty(versions, read, version, findings);
-    else if (isOfAbsentRow(result) && transactions.initial[opKey[read]!] !== null)
+    else if (isOfAbsentRow(result) && transactions.initial[key] !== null)
       findings.add(
         'thin-air',
         () =>
-          sentence`${introduceStep(transactions, read)}, although its initial value was ${cite.literal(transactions.initial[opKey[read]!])} and no write explains its absence`,
+          sentence`${introduceStep(transactions, read)}, although its initial value was ${cite.literal(transactions.initial[key])} and no write explains its absence`,
       );
-    else if (result instanceof ReadCondition || versions.isIncremented(opKey[read]!))
+    else if (result instanceof ReadCondition || versions.isIncremented(key))
       findings.add(
         'thin-air',
         () =>
@@ -234,10 +236,10 @@ function findImpossibleReads(versions: Versions, findings: Findings): void {
 }
 
 function reportDirty({ transactions }: Versions, read: number, write: number, findings: Findings): void {
-  const writer = transactions.opTransaction[write]!;
-  if (writer === transactions.opTransaction[read])
+  const writer = transactions.transactionOf(write);
+  if (writer === transactions.transactionOf(read))
     findings.add('future-read', () => describeFuture(transactions, read, write));
-  else if (transactions.outcome[writer] === 'fail')
+  else if (transactions.outcomeOf(writer) === 'fail')
     findings.add('G1a', () => describeAborted(transactions, read, write));
   else findings.add('G1b', () => describeIntermediate(transactions, read, write, laterWrite(transactions, write)));
 }
@@ -254,29 +256,30 @@ function explainOrder(
 ): readonly [Anomaly, ...Anomaly[]] {
   const { question } = refutation;
   const { transactions } = question.versions;
-  const { opKind, opTransaction, outcome } = transactions;
   const byCases = (reduced: SourceQuestion, share: number) => {
     const result = withinSteps(budget, budget.steps.stepsLeft * share, (part) => new SourceSearch(reduced, part).run());
     return result.verdict === 'violated' ? explainSources(reduced, result.refutation, isRuledOut, budget) : undefined;
   };
   const whole = byCases(question, 1 / 8);
   if (whole !== undefined) return whole;
-  const reads = Array.from(opKind, (_, op) => op).filter(
-    (op) => opKind[op] === READ && outcome[opTransaction[op]!] === 'ok' && question.ignored?.has(op) !== true,
+  const reads = Array.from({ length: transactions.opCount }, (_, op) => op).filter(
+    (op) => transactions.isRead(op) && transactions.outcomeOfOp(op) === 'ok' && question.ignored?.has(op) !== true,
   );
   const needed = withinSteps(budget, budget.steps.stepsLeft * 0.75, (part) => neededReads(refutation, reads, part));
   const kept = new Set(needed);
   const ignored = new Set([...(question.ignored ?? []), ...reads.filter((read) => !kept.has(read))]);
   // If the budget ran out before the reads were narrowed down, show the reads that the original search blamed.
   const shown = needed.length > SHOWN_CASES && refutation.suspects.length > 0 ? refutation.suspects : needed;
-  const readers = new Set(needed.map((read) => opTransaction[read]!));
+  const readers = new Set(needed.map((read) => transactions.transactionOf(read)));
   return (
     byCases({ ...question, ignored }, 1 / 2) ?? [
       {
         kind: NO_SOURCE,
         ...sentence`no order of the transactions explains the reads of ${cite.count(readers.size, 'transaction')}`,
         operations: [
-          ...new Set(shown.slice(0, SHOWN_CASES).map((read) => citedIndex(transactions, opTransaction[read]!))),
+          ...new Set(
+            shown.slice(0, SHOWN_CASES).map((read) => citedIndex(transactions, transactions.transactionOf(read))),
+          ),
         ],
         steps: shown.slice(0, SHOWN_CASES).map((read) => introduceStep(transactions, read)),
       },
@@ -291,20 +294,21 @@ function neededReads(
   budget: LevelBudget,
 ): readonly number[] {
   const { transactions } = question.versions;
-  const { opKind, opKey, opTransaction, outcome } = transactions;
   const isRefutedBy = (subset: readonly number[]): boolean => {
     const kept = new Set(subset);
     const isIgnored = (op: number): boolean =>
-      outcome[opTransaction[op]!] === 'ok' ? !kept.has(op) : question.ignored?.has(op) === true;
-    budget.steps.stepsLeft -= STEPS_PER_OPERATION * opKind.length;
+      transactions.outcomeOfOp(op) === 'ok' ? !kept.has(op) : question.ignored?.has(op) === true;
+    budget.steps.stepsLeft -= STEPS_PER_OPERATION * transactions.opCount;
     const search = { accesses: valueAccesses(transactions, isIgnored), base, order };
     return withinSteps(budget, budget.steps.stepsLeft / 4, (part) => searchOrder(search, part)).verdict === 'violated';
   };
-  const suspectedKeys = new Set(suspects.map((read) => opKey[read]!));
-  const suspectedReaders = new Set(suspects.map((read) => opTransaction[read]!));
+  const suspectedKeys = new Set(suspects.map((read) => transactions.keyOf(read)));
+  const suspectedReaders = new Set(suspects.map((read) => transactions.transactionOf(read)));
   const guesses = [
-    reads.filter((read) => suspectedKeys.has(opKey[read]!) && suspectedReaders.has(opTransaction[read]!)),
-    reads.filter((read) => suspectedKeys.has(opKey[read]!)),
+    reads.filter(
+      (read) => suspectedKeys.has(transactions.keyOf(read)) && suspectedReaders.has(transactions.transactionOf(read)),
+    ),
+    reads.filter((read) => suspectedKeys.has(transactions.keyOf(read))),
   ];
   let needed = guesses.find((guess) => guess.length > 0 && isRefutedBy(guess)) ?? reads;
   for (let size = needed.length >>> 1; size >= 1; size >>>= 1)
@@ -342,7 +346,7 @@ function explainSources(
   const [{ headline }, ...others] = ends.map(({ anomaly }) => anomaly) as [Anomaly, ...Anomaly[]];
   const operations = [...new Set(ends.flatMap(({ anomaly }) => anomaly.operations))];
   const informative =
-    transactions.opValue[read] === ANY_INTEGER ? (exactRead(transactions, read, operations) ?? read) : read;
+    transactions.valueOf(read) === ANY_INTEGER ? (exactRead(transactions, read, operations) ?? read) : read;
   // Cases with impossible values cannot have happened, so only the others are reported.
   const isCommon =
     headline !== undefined &&
@@ -369,15 +373,13 @@ function explainSources(
 
 /** An increment's read has no recorded value, so find an explicit read of the same key in the cited transactions. */
 function exactRead(transactions: Transactions, increment: number, cited: readonly number[]): number | undefined {
-  const { opKind, opKey, opValue, opTransaction } = transactions;
-  const read = opValue.findLastIndex(
-    (value, op) =>
-      opKind[op] === READ &&
-      opKey[op] === opKey[increment] &&
-      !(value instanceof ReadCondition) &&
-      cited.includes(citedIndex(transactions, opTransaction[op]!)),
-  );
-  return read === -1 ? undefined : read;
+  const key = transactions.keyOf(increment);
+  for (let op = transactions.opCount - 1; op >= 0; op--) {
+    if (transactions.isWrite(op) || transactions.keyOf(op) !== key || transactions.valueOf(op) instanceof ReadCondition)
+      continue;
+    if (cited.includes(citedIndex(transactions, transactions.transactionOf(op)))) return op;
+  }
+  return undefined;
 }
 
 /**
@@ -386,10 +388,12 @@ function exactRead(transactions: Transactions, increment: number, cited: readonl
  */
 function explainValue({ versions, scope, ignored = new Set() }: SourceQuestion, read: number): Anomaly {
   const { transactions } = versions;
-  const { opValue } = transactions;
   const reads = [read, ...((scope === 'strict' ? groupReads(versions, ignored).get(read) : undefined) ?? [])];
-  const exact = reads.find((one) => !(opValue[one] instanceof ReadCondition));
-  const other = exact === undefined ? undefined : reads.find((one) => !agrees(opValue[one], opValue[exact]));
+  const exact = reads.find((one) => !(transactions.valueOf(one) instanceof ReadCondition));
+  const other =
+    exact === undefined
+      ? undefined
+      : reads.find((one) => !agrees(transactions.valueOf(one), transactions.valueOf(exact)));
   if (exact !== undefined && other !== undefined)
     return { kind: 'internal', ...describeInternal(transactions, [Math.min(exact, other)], Math.max(exact, other)) };
   const steps = cite.list([
@@ -457,5 +461,5 @@ function endsOf(
 function suppose({ transactions }: Versions, read: number, version: number): Sentence {
   const state =
     version === INITIAL ? sentence`in its initial state` : sentence`as ${ownerOf(transactions, version)} left it`;
-  return sentence`if ${ownerOf(transactions, read)} saw ${citeKey(transactions, transactions.opKey[read]!)} ${state}`;
+  return sentence`if ${ownerOf(transactions, read)} saw ${citeKey(transactions, transactions.keyOf(read))} ${state}`;
 }

@@ -53,16 +53,13 @@ export function readKeyValues(history: History, initial?: InitialValues): Transa
     builder.push(isBlank ? operation : { ...operation, key: undefined, value: perKey(own, { keys, includesEnd }) });
   });
   const transactions = builder.finish(hasRealTime);
-  return {
-    ...transactions,
-    assumed: [
-      ...new Set([
-        ...(includesEnd ? ['ranges include their upper bound, because a range query returned that key'] : []),
-        ...transactions.assumed,
-        ...uncheckedResults(history, steps),
-      ]),
-    ],
-  };
+  return transactions.withAssumed([
+    ...new Set([
+      ...(includesEnd ? ['ranges include their upper bound, because a range query returned that key'] : []),
+      ...transactions.assumed,
+      ...uncheckedResults(history, steps),
+    ]),
+  ]);
 }
 
 /**

@@ -1,9 +1,19 @@
+// Decides a level when values repeat, by backtracking over the write that each read saw. Once every read has a source,
+// the history is an ordinary register history. More sources only add dependencies, so a partial choice that violates
+// the level needs no further look. The search is our own.
+//
+//   T1: write(x, 1), write(y, 1)
+//   T2: write(x, 1), write(z, 1)
+//   T3: read(x) = 1, read(y) = null, read(z) = null
+//
+// The reads of y and z can only have seen the initial state. The read of x has two cases. If it saw T1, then T3 missed
+// T1's write to y, and if it saw T2, then T3 missed T2's write to z. Both violate read atomic, so the history does too.
+
 import type { StepBudget } from '../../core/graph/path.ts';
 import { noteSearchSteps } from '../../core/long-search.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
 import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import type { RegisterReads } from '../register-versions.ts';
-import { READ } from '../transactions.ts';
 import type { Versions, VersionScope } from './versions.ts';
 
 /** A partial assignment of sources to reads. A read's source is the version that it saw. */
@@ -77,7 +87,7 @@ export class SourceSearch {
     this.#budget = budget.steps;
     this.#ignored = ignored;
     this.#together = scope === 'strict' ? groupReads(versions, ignored) : new Map();
-    this.#spend(STEPS_PER_READ * versions.transactions.opKind.length);
+    this.#spend(STEPS_PER_READ * versions.transactions.opCount);
   }
 
   run(): SourceSearchResult {
@@ -88,9 +98,10 @@ export class SourceSearch {
 
   /** Assigns each read its most likely source. For most valid histories this guess works, and no search is needed. */
   #guess(): Sources | undefined {
-    const { opTransaction, completedAt } = this.#versions.transactions;
+    const { transactions } = this.#versions;
+    const completionOf = (read: number): number => transactions.completedAt(transactions.transactionOf(read));
     const draft = this.#begin();
-    draft.open.sort((a, b) => completedAt[opTransaction[a]!]! - completedAt[opTransaction[b]!]!);
+    draft.open.sort((a, b) => completionOf(a) - completionOf(b));
     // Choosing a source with an unknown outcome appends that transaction's reads to this list.
     for (const read of draft.open) {
       const versions = this.#candidates(read, draft);
@@ -111,30 +122,30 @@ export class SourceSearch {
 
   #begin(): Draft {
     const { transactions } = this.#versions;
-    const { opKind, outcome, count } = transactions;
+    const { opCount, count } = transactions;
     const draft: Draft = {
-      readsFrom: new Int32Array(opKind.length).fill(UNUSABLE),
+      readsFrom: new Int32Array(opCount).fill(UNUSABLE),
       present: new Uint8Array(count),
       open: [],
     };
-    for (let t = 0; t < count; t++) if (outcome[t] === 'ok') this.#include(draft, t);
+    for (let t = 0; t < count; t++) if (transactions.outcomeOf(t) === 'ok') this.#include(draft, t);
     return draft;
   }
 
   /** Records that transaction `t` took effect, and adds its reads to those that need a source. */
   #include({ present, open }: Draft, t: number): void {
-    const { opStart, opKind } = this.#versions.transactions;
+    const { transactions } = this.#versions;
     present[t] = 1;
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++)
-      if (opKind[op] === READ && !this.#ignored.has(op) && this.#together.get(op)?.length !== 0) open.push(op);
+    for (let op = transactions.firstOp(t); op < transactions.endOp(t); op++)
+      if (transactions.isRead(op) && !this.#ignored.has(op) && this.#together.get(op)?.length !== 0) open.push(op);
   }
 
   #search(draft: Draft): SourceSearchResult {
-    const { opKind } = this.#versions.transactions;
+    const { opCount } = this.#versions.transactions;
     const impossible = this.#settle(draft);
     if (impossible !== undefined) return { verdict: 'violated', refutation: { why: 'value', read: impossible } };
     if (this.#budget.stepsLeft <= 0) return { verdict: 'unknown' };
-    this.#spend(STEPS_PER_DECISION + STEPS_PER_OPERATION * opKind.length);
+    this.#spend(STEPS_PER_DECISION + STEPS_PER_OPERATION * opCount);
     const decision = this.#decide(draft);
     if (decision.verdict === 'unknown') return decision;
     if (decision.verdict === 'violated') return { verdict: 'violated', refutation: { why: 'level', decision } };
@@ -155,7 +166,8 @@ export class SourceSearch {
   }
 
   #fewestVersions(draft: Draft): { readonly read: number; readonly versions: readonly number[] } {
-    let best = { read: draft.open[0]!, versions: this.#candidates(draft.open[0]!, draft) };
+    const first = draft.open[0]!;
+    let best = { read: first, versions: this.#candidates(first, draft) };
     for (const read of draft.open) {
       if (best.versions.length <= 2 || this.#budget.stepsLeft <= 0) break;
       const versions = this.#candidates(read, draft, best.versions.length);
@@ -174,14 +186,14 @@ export class SourceSearch {
       progress = false;
       const open = draft.open.splice(0);
       for (const [i, read] of open.entries()) {
-        const versions = this.#candidates(read, draft, 2);
-        if (versions.length === 0) {
+        const [only, other] = this.#candidates(read, draft, 2);
+        if (only === undefined) {
           draft.open = draft.open.concat(open.slice(i));
           return read;
         }
-        if (versions.length > 1) draft.open.push(read);
+        if (other !== undefined) draft.open.push(read);
         else {
-          this.#assign(draft, read, versions[0]!);
+          this.#assign(draft, read, only);
           progress = true;
         }
       }
@@ -202,10 +214,9 @@ export class SourceSearch {
   }
 
   #assign(draft: Draft, read: number, version: number): void {
-    const { opTransaction } = this.#versions.transactions;
     for (const one of [read, ...(this.#together.get(read) ?? [])]) draft.readsFrom[one] = version;
     if (version === INITIAL) return;
-    const writer = opTransaction[version]!;
+    const writer = this.#versions.transactions.transactionOf(version);
     if (draft.present[writer] === 0) this.#include(draft, writer);
   }
 
@@ -237,14 +248,14 @@ function without(read: number, { readsFrom, present, open }: Draft): Draft {
  * the group, and each remaining read maps to an empty list.
  */
 export function groupReads(versions: Versions, ignored: ReadonlySet<number>): ReadonlyMap<number, readonly number[]> {
-  const { opStart, opKind, opKey, count } = versions.transactions;
+  const { transactions } = versions;
   const groups = new Map<number, number[]>();
-  for (let t = 0; t < count; t++) {
+  for (let t = 0; t < transactions.count; t++) {
     const first = new Map<number, number>();
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
-      if (opKind[op] !== READ || !versions.isExternal(op) || ignored.has(op)) continue;
-      const head = first.get(opKey[op]!);
-      if (head === undefined) first.set(opKey[op]!, op);
+    for (let op = transactions.firstOp(t); op < transactions.endOp(t); op++) {
+      if (transactions.isWrite(op) || !versions.isExternal(op) || ignored.has(op)) continue;
+      const head = first.get(transactions.keyOf(op));
+      if (head === undefined) first.set(transactions.keyOf(op), op);
       else {
         groups.set(head, [...(groups.get(head) ?? []), op]);
         groups.set(op, []);

@@ -166,6 +166,8 @@ function resultsOf(
   const results = new Map<unknown, unknown>();
   for (const [identity, alike] of groupBy((rows ?? []) as readonly Row[], ([key]) => identityOf(key))) {
     const values = (): Sentence => cite.list(alike.map(([, value]) => cite.literal(value)));
+    const row = alike[0]!;
+    const flaw = alike.length > 1 ? undefined : whyUnexpected(row);
     if (alike.length > 1)
       results.set(
         identity,
@@ -175,13 +177,13 @@ function resultsOf(
             sentence`got ${cite.count(alike.length, 'row')} for ${key} from ${query()}, with the values ${values()}`,
         ),
       );
-    else if (whyUnexpected(alike[0]!) === undefined) results.set(identity, alike[0]![1]);
+    else if (flaw === undefined) results.set(identity, row[1]);
     else
       results.set(
         identity,
         new InvalidRow(
           'unexpected-row',
-          (key) => sentence`got ${key} with the value ${values()} from ${query()}, ${whyUnexpected(alike[0]!)!}`,
+          (key) => sentence`got ${key} with the value ${values()} from ${query()}, ${flaw}`,
         ),
       );
   }
@@ -202,8 +204,8 @@ export function validateStep(step: KeyValueStep, place: HistoryPlace): void {
   const name = String(step[0]);
   if (!Object.hasOwn(KINDS, name))
     throw new HistoryError(`unknown step ${show(step)}; key-value supports ${Object.keys(KINDS).join(', ')}`, place);
-  if (!KINDS[name]!.fits(step))
-    throw new HistoryError(`invalid step ${show(step)}; expected ${KINDS[name]!.form}`, place);
+  const { fits, form } = KINDS[name]!;
+  if (!fits(step)) throw new HistoryError(`invalid step ${show(step)}; expected ${form}`, place);
 }
 
 /** The result of a range or a predicate. */

@@ -1,10 +1,23 @@
+// Prepares a key-value history for the search. Whatever a transaction does to one key amounts to a requirement on the
+// value that it found, and a value or an increment that it leaves behind. The reduction is our own.
+//
+//   steps on x                  must find        leaves
+//   write(x, 1), read(x) = 1    anything         1
+//   inc(x, 2), inc(x, 3)        null or integer  an increment by 5
+//   inc(x, 2), read(x) = 7      5                7
+//   read(x) = 1, read(x) = 2    the impossible   nothing
+//
+// If exactly one write can have produced the value that a read requires, it becomes the read's source. Otherwise the
+// source stays open, and the search chooses it.
+
 import { identityOf } from '../../../history/canonical.ts';
 import { sentence } from '../../../history/text/sentence.ts';
-import { EdgeList } from '../../core/graph/graph.ts';
 import { add, isInteger } from '../../core/operations/integer.ts';
+import { AccessList } from '../access-list.ts';
 import { INITIAL, WR } from '../dependencies.ts';
-import { type Accesses, type AccessValues, OPEN } from '../search/accesses.ts';
-import { membersOf, READ, type Transactions } from '../transactions.ts';
+import { Edges } from '../edges.ts';
+import { type Accesses, type AccessValues, OPEN, transactionOfMember } from '../search/accesses.ts';
+import { membersOf, type Transactions } from '../transactions.ts';
 import { ABSENT, agrees, Increment, ReadCondition } from './values.ts';
 
 export interface ValueAccesses extends Accesses {
@@ -31,49 +44,46 @@ interface KeyUse {
  * @param isIgnored whether a read imposes no constraint
  */
 export function valueAccesses(transactions: Transactions, isIgnored: (read: number) => boolean): ValueAccesses {
-  const { outcome, opStart, opKind, opKey, opValue, keys } = transactions;
-  const hasWrites = (t: number): boolean => opKind.subarray(opStart[t], opStart[t + 1]).some((kind) => kind !== READ);
-  const members = membersOf(transactions, (t) => outcome[t] === 'ok' || (outcome[t] === 'info' && hasWrites(t)));
-  const readStart = new Int32Array(members.length + 1);
-  const writeStart = new Int32Array(members.length + 1);
-  const [readOp, reader, writeKey, writer]: [number[], number[], number[], number[]] = [[], [], [], []];
-  const values = { results: [] as unknown[], written: [] as unknown[], isCounter: new Uint8Array(keys.length) };
+  const isOk = (t: number): boolean => transactions.outcomeOf(t) === 'ok';
+  const members = membersOf(
+    transactions,
+    (t) => isOk(t) || (transactions.outcomeOf(t) === 'info' && !transactions.isReadOnly(t)),
+  );
+  const reads = new AccessList(members.length, members.length);
+  const writes = new AccessList(members.length, members.length);
+  const readOp: number[] = [];
+  const values = {
+    results: [] as unknown[],
+    written: [] as unknown[],
+    isCounter: new Uint8Array(transactions.keys.length),
+  };
   members.forEach((t, member) => {
     const uses = new Map<number, KeyUse>();
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
-      if (opKind[op] === READ && isIgnored(op)) continue;
-      let use = uses.get(opKey[op]!);
-      if (use === undefined) uses.set(opKey[op]!, (use = { op: -1, result: undefined, written: undefined }));
-      if (opKind[op] === READ) applyRead(use, op, opValue[op] === ABSENT ? null : opValue[op]);
-      else applyWrite(use, op, opValue[op]);
+    for (let op = transactions.firstOp(t); op < transactions.endOp(t); op++) {
+      if (transactions.isRead(op) && isIgnored(op)) continue;
+      const key = transactions.keyOf(op);
+      const value = transactions.valueOf(op);
+      let use = uses.get(key);
+      if (use === undefined) uses.set(key, (use = { op: -1, result: undefined, written: undefined }));
+      if (transactions.isRead(op)) applyRead(use, op, value === ABSENT ? null : value);
+      else applyWrite(use, op, value);
     }
     for (const [key, { op, result, written }] of uses) {
       if (op !== -1) {
+        reads.add(key);
         readOp.push(op);
-        reader.push(member);
         values.results.push(result);
       }
       if (written === undefined) continue;
-      writeKey.push(key);
-      writer.push(member);
+      writes.add(key);
       values.written.push(written);
       if (written instanceof Increment) values.isCounter[key] = 1;
     }
-    readStart[member + 1] = reader.length;
-    writeStart[member + 1] = writer.length;
+    reads.close(member);
+    writes.close(member);
   });
-  return withSources(transactions, {
-    members,
-    isOptional: Uint8Array.from(members, (t) => (outcome[t] === 'ok' ? 0 : 1)),
-    readStart,
-    readOp: Int32Array.from(readOp),
-    readKey: Int32Array.from(readOp, (op) => opKey[op]!),
-    reader: Int32Array.from(reader),
-    writeStart,
-    writeKey: Int32Array.from(writeKey),
-    writer: Int32Array.from(writer),
-    values,
-  });
+  const isOptional = Uint8Array.from(members, (t) => (isOk(t) ? 0 : 1));
+  return withSources(transactions, { members, isOptional, reads, writes, readOp: Int32Array.from(readOp), values });
 }
 
 function applyRead(use: KeyUse, op: number, result: unknown): void {
@@ -115,21 +125,26 @@ function withSources(
   transactions: Transactions,
   accesses: Omit<ValueAccesses, 'source' | 'dependencies'>,
 ): ValueAccesses {
-  const { members, isOptional, readKey, reader, writeKey, writer, values } = accesses;
+  const { members, isOptional, reads, writes, values } = accesses;
   const versions = transactions.initial.map((value) => new Map([[identityOf(value), INITIAL]]));
-  writeKey.forEach((key, write) => {
+  values.written.forEach((value, write) => {
+    const key = writes.keyOf(write);
     if (values.isCounter[key] === 1) return;
-    const identity = identityOf(values.written[write]);
-    versions[key]!.set(identity, versions[key]!.has(identity) || isOptional[writer[write]!] === 1 ? OPEN : write);
+    const ofKey = versions[key]!;
+    const identity = identityOf(value);
+    ofKey.set(identity, ofKey.has(identity) || isOptional[writes.ownerOf(write)] === 1 ? OPEN : write);
   });
-  const edges = new EdgeList(reader.length);
-  const source = readKey.map((key, read) => {
+  const edges = new Edges(reads.size);
+  const source = new Int32Array(reads.size).map((_, read) => {
+    const key = reads.keyOf(read);
+    const reader = reads.ownerOf(read);
     const result = values.results[read];
-    if (values.isCounter[key] === 1 || result instanceof ReadCondition || isOptional[reader[read]!] === 1) return OPEN;
+    if (values.isCounter[key] === 1 || result instanceof ReadCondition || isOptional[reader] === 1) return OPEN;
     const version = versions[key]!.get(identityOf(result)) ?? OPEN;
     if (version < 0) return version;
-    if (writer[version] === reader[read]) return OPEN;
-    edges.add(members[writer[version]!]!, members[reader[read]!]!, WR);
+    const writer = writes.ownerOf(version);
+    if (writer === reader) return OPEN;
+    edges.add(transactionOfMember(accesses, writer), transactionOfMember(accesses, reader), WR);
     return version;
   });
   const present = new Uint8Array(transactions.count);

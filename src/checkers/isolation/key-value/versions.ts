@@ -1,7 +1,7 @@
 import { identityOf } from '../../../history/canonical.ts';
 import { add, type Integer } from '../../core/operations/integer.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
-import { laterWrites, READ, type Transactions, WRITE } from '../transactions.ts';
+import { laterWrites, type Transactions } from '../transactions.ts';
 import { ABSENT, agrees, Increment, ReadCondition } from './values.ts';
 
 /** Placeholder for a value that is not known yet, because it depends on a read whose source is undecided. */
@@ -54,7 +54,7 @@ export class Versions {
   }
 
   isIncremented(key: number): boolean {
-    return this.#keys[key]!.all.some((write) => this.transactions.opValue[write] instanceof Increment);
+    return this.#writesTo(key).all.some((write) => this.transactions.valueOf(write) instanceof Increment);
   }
 
   /** The previous write of a read's transaction to the key, or -1. */
@@ -68,27 +68,27 @@ export class Versions {
    * @param readsFrom for each read the version that it saw, or UNUSABLE if undetermined
    */
   valueOf(version: number, key: number, readsFrom: Int32Array): unknown {
-    const { opValue, initial } = this.transactions;
+    const { transactions } = this;
+    const valueIn = (write: number): unknown =>
+      write === INITIAL ? transactions.initial[key] : transactions.valueOf(write);
     let sum: Integer | undefined;
     let origin = version;
-    for (let depth = 0, written = opValue[origin]; written instanceof Increment; written = opValue[origin]) {
+    let value = valueIn(origin);
+    for (let depth = 0; value instanceof Increment; value = valueIn(origin)) {
       this.steps++;
-      if (depth++ > this.#keys[key]!.all.length) return IMPOSSIBLE;
-      sum = add(sum ?? 0, written.amount);
+      if (depth++ > this.#writesTo(key).all.length) return IMPOSSIBLE;
+      sum = add(sum ?? 0, value.amount);
       // If an increment is its transaction's first write, its implicit read is the preceding micro-operation.
-      origin = this.#ownWrite[origin] === -1 ? readsFrom[origin - 1]! : this.#ownWrite[origin]!;
+      origin = this.isExternal(origin) ? readsFrom[origin - 1]! : this.ownWrite(origin);
       if (origin === UNUSABLE) return OPEN;
-      if (origin === INITIAL) break;
     }
-    const value = origin === INITIAL ? initial[key] : opValue[origin];
     return sum === undefined ? value : (new Increment(sum).appliedTo(value) ?? IMPOSSIBLE);
   }
 
   /** Whether `read` may have returned `version`, judging by the values that are known so far. */
   canShow(read: number, version: number, readsFrom: Int32Array): boolean {
-    const { opKey, opValue } = this.transactions;
-    const value = this.valueOf(version, opKey[read]!, readsFrom);
-    const result = opValue[read] ?? null;
+    const value = this.valueOf(version, this.transactions.keyOf(read), readsFrom);
+    const result = this.transactions.valueOf(read) ?? null;
     // The value is not known yet, but it comes from an increment, so the key must exist.
     if (value === OPEN) return result !== null && result !== ABSENT;
     return value !== IMPOSSIBLE && agrees(result, value);
@@ -117,12 +117,13 @@ export class Versions {
 
   /** Sorts versions by likelihood. The most likely one was committed last before the read completed. */
   newestFirst(read: number, versions: readonly number[]): readonly number[] {
-    const { opTransaction, outcome, completedAt, invokedAt } = this.transactions;
-    const until = completedAt[opTransaction[read]!]!;
+    const { transactions } = this;
+    const until = transactions.completedAt(transactions.transactionOf(read));
     const placeOf = (version: number): number => {
       if (version === INITIAL) return -1;
-      const writer = opTransaction[version]!;
-      const at = outcome[writer] === 'ok' ? completedAt[writer]! : invokedAt[writer]!;
+      const writer = transactions.transactionOf(version);
+      const at =
+        transactions.outcomeOf(writer) === 'ok' ? transactions.completedAt(writer) : transactions.invokedAt(writer);
       return at < until ? at : -at;
     };
     return versions.toSorted((a, b) => placeOf(b) - placeOf(a));
@@ -130,50 +131,54 @@ export class Versions {
 
   /** The versions that a read may see. Other transactions' commits are filtered by the value that was read. */
   *#inScope(read: number, scope: VersionScope): Generator<number> {
-    const { opKey, opValue, opTransaction } = this.transactions;
-    const { all, byValue, increments } = this.#keys[opKey[read]!]!;
+    const { transactions } = this;
+    const { all, byValue, increments } = this.#writesTo(transactions.keyOf(read));
     if (scope === 'dirty') yield* all;
     else {
-      for (let own = this.#ownWrite[read]!; own !== -1; own = this.#ownWrite[own]!) {
+      for (let own = this.ownWrite(read); own !== -1; own = this.ownWrite(own)) {
         yield own;
         if (scope === 'strict') return;
       }
-      const result = opValue[read] === ABSENT ? null : (opValue[read] ?? null);
+      const reader = transactions.transactionOf(read);
+      const result = transactions.valueOf(read) === ABSENT ? null : (transactions.valueOf(read) ?? null);
       for (const writes of result instanceof ReadCondition ? byValue.values() : [byValue.get(identityOf(result)) ?? []])
-        for (const write of writes) if (opTransaction[write] !== opTransaction[read]) yield write;
-      for (const write of increments) if (opTransaction[write] !== opTransaction[read]) yield write;
+        for (const write of writes) if (transactions.transactionOf(write) !== reader) yield write;
+      for (const write of increments) if (transactions.transactionOf(write) !== reader) yield write;
     }
     yield INITIAL;
   }
+
+  #writesTo(key: number): KeyVersions {
+    return this.#keys[key]!;
+  }
 }
 
-function ownWrites({ opStart, opKind, opKey, count }: Transactions): Int32Array {
-  const own = new Int32Array(opKind.length).fill(-1);
+function ownWrites(transactions: Transactions): Int32Array {
+  const own = new Int32Array(transactions.opCount).fill(-1);
   const last = new Map<number, number>();
-  for (let t = 0; t < count; t++) {
+  for (let t = 0; t < transactions.count; t++) {
     last.clear();
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
-      own[op] = last.get(opKey[op]!) ?? -1;
-      if (opKind[op] === WRITE) last.set(opKey[op]!, op);
+    for (let op = transactions.firstOp(t); op < transactions.endOp(t); op++) {
+      own[op] = last.get(transactions.keyOf(op)) ?? -1;
+      if (transactions.isWrite(op)) last.set(transactions.keyOf(op), op);
     }
   }
   return own;
 }
 
 function collect(transactions: Transactions): readonly KeyVersions[] {
-  const { opKind, opKey, opValue, opTransaction, outcome, keys } = transactions;
   const later = laterWrites(transactions);
-  const versions = keys.map(() => ({
+  const versions = transactions.keys.map(() => ({
     byValue: new Map<unknown, number[]>(),
     increments: [] as number[],
     all: [] as number[],
   }));
-  for (let op = 0; op < opKind.length; op++) {
-    if (opKind[op] === READ) continue;
-    const { byValue, increments, all } = versions[opKey[op]!]!;
+  for (let op = 0; op < transactions.opCount; op++) {
+    if (transactions.isRead(op)) continue;
+    const { byValue, increments, all } = versions[transactions.keyOf(op)]!;
     all.push(op);
-    if (outcome[opTransaction[op]!] === 'fail' || later[op] !== -1) continue;
-    const value = opValue[op];
+    if (transactions.outcomeOfOp(op) === 'fail' || later[op] !== -1) continue;
+    const value = transactions.valueOf(op);
     if (value instanceof Increment) increments.push(op);
     else {
       const same = byValue.get(identityOf(value));

@@ -1,5 +1,18 @@
+// Reduces a history to what the search for an order needs. A transaction's writes to one key count as one write, since
+// others can only see the last. Each read points to its source, the write that it saw. Transactions that took no effect
+// are dropped, and the others, the members, are renumbered. The layout is our own.
+//
+//   transaction                                  member   reads                  writes
+//   T1: write(x, 1), write(x, 2), write(y, 1)      0                             0: x, 1: y
+//   T2: write(x, 3), which fails
+//   T3: read(x) = 2, read(z) = null, write(y, 2)   1      0: x from write 0,     2: y
+//                                                         1: z from INITIAL
+//
+// So `reads.ownerOf(0)` is member 1, `source[0]` is write 0, and `writes.ownerOf(0)` is member 0.
+
+import { AccessList } from '../access-list.ts';
 import { type Dependencies, INITIAL } from '../dependencies.ts';
-import { membersOf, READ, type Transactions } from '../transactions.ts';
+import { membersOf, type Transactions } from '../transactions.ts';
 
 /** The source of a read that several writes may explain. */
 export const OPEN = -2;
@@ -15,15 +28,11 @@ export interface Accesses {
   readonly members: Int32Array;
   /** 1 for members that may or may not have taken effect. Their reads count only if they did. */
   readonly isOptional: Uint8Array;
-  /** The reads of member t are `readStart[t] .. readStart[t + 1] - 1`; likewise its writes, one for each key. */
-  readonly readStart: Int32Array;
-  readonly readKey: Int32Array;
-  readonly reader: Int32Array;
+  /** The reads and writes of each member. A member has one write for each key that it wrote. */
+  readonly reads: AccessList;
+  readonly writes: AccessList;
   /** The write that each read saw, or INITIAL, or OPEN. Reads by or from optional members are OPEN. */
   readonly source: Int32Array;
-  readonly writeStart: Int32Array;
-  readonly writeKey: Int32Array;
-  readonly writer: Int32Array;
   /** Undefined if every source is known. */
   readonly values?: AccessValues;
 }
@@ -40,62 +49,41 @@ export interface AccessValues {
 /** The accesses of a history in which the source of each read is known. Omits reads from transactions that are not present. */
 export function accessesOf(dependencies: Dependencies): Accesses {
   const { transactions, present, readsFrom } = dependencies;
-  const { opStart, opKind, opKey } = transactions;
   const members = membersOf(transactions, (t) => present[t] === 1);
-  const { writeOf, ...writes } = collectWrites(transactions, members);
-  const capacity = opKind.length - writes.writer.length;
-  const readKey = new Int32Array(capacity);
-  const reader = new Int32Array(capacity);
+  const { writes, writeOf } = collectWrites(transactions, members);
+  const capacity = transactions.opCount - writes.size;
+  const reads = new AccessList(members.length, capacity);
   const source = new Int32Array(capacity);
-  const readStart = new Int32Array(members.length + 1);
-  let size = 0;
-  for (let member = 0; member < members.length; member++) {
-    const t = members[member]!;
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
+  members.forEach((t, member) => {
+    for (let op = transactions.firstOp(t); op < transactions.endOp(t); op++) {
       const seen = readsFrom[op]!;
-      if (opKind[op] !== READ || seen < INITIAL || (seen !== INITIAL && writeOf[seen] === -1)) continue;
-      readKey[size] = opKey[op]!;
-      reader[size] = member;
-      source[size++] = seen === INITIAL ? INITIAL : writeOf[seen]!;
+      if (transactions.isWrite(op) || seen < INITIAL || (seen !== INITIAL && writeOf[seen] === -1)) continue;
+      source[reads.add(transactions.keyOf(op))] = seen === INITIAL ? INITIAL : writeOf[seen]!;
     }
-    readStart[member + 1] = size;
-  }
-  return {
-    dependencies,
-    members,
-    isOptional: new Uint8Array(members.length),
-    readStart,
-    readKey: readKey.subarray(0, size),
-    reader: reader.subarray(0, size),
-    source: source.subarray(0, size),
-    ...writes,
-  };
+    reads.close(member);
+  });
+  const isOptional = new Uint8Array(members.length);
+  return { dependencies, members, isOptional, reads, writes, source: source.subarray(0, reads.size) };
 }
 
 /** Numbers the writes of the members. `writeOf` maps micro-operations to these numbers, or to -1. */
-function collectWrites(
-  { opStart, opKind, opKey, keys }: Transactions,
-  members: Int32Array,
-): Pick<Accesses, 'writeStart' | 'writeKey' | 'writer'> & { readonly writeOf: Int32Array } {
-  const writeOf = new Int32Array(opKind.length).fill(-1);
-  const latest = new Int32Array(keys.length).fill(-1);
-  const writeKey = new Int32Array(opKind.length);
-  const writer = new Int32Array(opKind.length);
-  const writeStart = new Int32Array(members.length + 1);
-  let size = 0;
-  for (let member = 0; member < members.length; member++) {
-    const t = members[member]!;
-    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
-      if (opKind[op] === READ) continue;
-      const key = opKey[op]!;
-      if (latest[key]! < writeStart[member]!) {
-        writeKey[size] = key;
-        writer[size] = member;
-        latest[key] = size++;
-      }
-      writeOf[op] = latest[key]!;
+function collectWrites(transactions: Transactions, members: Int32Array): { writes: AccessList; writeOf: Int32Array } {
+  const writes = new AccessList(members.length, transactions.opCount);
+  const writeOf = new Int32Array(transactions.opCount).fill(-1);
+  const latest = new Int32Array(transactions.keys.length).fill(-1);
+  members.forEach((t, member) => {
+    for (let op = transactions.firstOp(t); op < transactions.endOp(t); op++) {
+      if (transactions.isRead(op)) continue;
+      const key = transactions.keyOf(op);
+      const write = latest[key]!;
+      const isOwn = write >= writes.startOf(member);
+      writeOf[op] = latest[key] = isOwn ? write : writes.add(key);
     }
-    writeStart[member + 1] = size;
-  }
-  return { writeOf, writeStart, writeKey: writeKey.subarray(0, size), writer: writer.subarray(0, size) };
+    writes.close(member);
+  });
+  return { writes, writeOf };
+}
+
+export function transactionOfMember({ members }: Pick<Accesses, 'members'>, member: number): number {
+  return members[member]!;
 }

@@ -13,9 +13,9 @@ export interface CandidateOrder {
   readonly pruning: Pruning;
   /** The pruned graph with reversed edges. */
   readonly backward: Graph;
-  /** Each node's position in the current order (`rank`) and in the order that the search started with (`firstRank`). */
-  readonly rank: Int32Array;
-  readonly firstRank: Int32Array;
+  /** A node's position in the current order, and in the order that the search started with. */
+  readonly rankOf: (node: number) => number;
+  readonly firstRankOf: (node: number) => number;
   /**
    * 1 for each transaction that takes effect. An optional transaction takes effect only if the solver chooses to
    * include it.
@@ -38,11 +38,9 @@ export interface SourceChoice {
  * Maps statements about the history, such as "A precedes B", to solver literals. Variables are created on first use.
  */
 export class Literals {
-  /** The edge that each literal adds to the order, or -1. */
-  readonly from: number[] = [-1, -1];
-  readonly to: number[] = [-1, -1];
-  /** For each literal, the optional transaction that takes effect if the literal is true, or -1. */
-  readonly activated: number[] = [-1, -1];
+  readonly #from: number[] = [-1, -1];
+  readonly #to: number[] = [-1, -1];
+  readonly #activated: number[] = [-1, -1];
   readonly #pruning: Pruning;
   readonly #solver: Solver;
   readonly #budget: StepBudget;
@@ -56,6 +54,20 @@ export class Literals {
     this.#budget = budget;
   }
 
+  /** The ends of the edge that a literal adds to the order, or -1. */
+  earlierNode(literal: number): number {
+    return this.#from[literal]!;
+  }
+
+  laterNode(literal: number): number {
+    return this.#to[literal]!;
+  }
+
+  /** The optional transaction that takes effect if the literal is true, or -1. */
+  activatedBy(literal: number): number {
+    return this.#activated[literal]!;
+  }
+
   /** The literal for "`first` precedes `second`". The order is total, so its negation is the opposite edge. */
   precedes(first: number, second: number): number {
     const { clocks, graph } = this.#pruning;
@@ -67,8 +79,8 @@ export class Literals {
     this.#budget.stepsLeft -= 4;
     if (literal === undefined) {
       this.#orders.set(name, (literal = this.#add(first, second)));
-      this.from[literal ^ 1] = second;
-      this.to[literal ^ 1] = first;
+      this.#from[literal ^ 1] = second;
+      this.#to[literal ^ 1] = first;
     }
     return literal;
   }
@@ -79,7 +91,7 @@ export class Literals {
     let literal = this.#effects.get(member);
     if (literal === undefined) {
       this.#effects.set(member, (literal = this.#add(-1, -1)));
-      this.activated[literal] = member;
+      this.#activated[literal] = member;
     }
     return literal;
   }
@@ -90,12 +102,11 @@ export class Literals {
    */
   sourcesOf(read: number): readonly SourceChoice[] {
     const { graph, writers } = this.#pruning;
-    const { reader, writer } = graph.accesses;
     let choices = this.#sources.get(read);
     if (choices === undefined) {
       choices = writers.possibleSources(read, Infinity, this.#budget).map((write) => ({
         write,
-        literal: this.#add(write === INITIAL ? -1 : graph.commit(writer[write]!), graph.begin(reader[read]!)),
+        literal: this.#add(write === INITIAL ? -1 : graph.writeEvent(write), graph.readEvent(read)),
       }));
       this.#sources.set(read, choices);
     }
@@ -104,36 +115,45 @@ export class Literals {
   }
 
   #add(from: number, to: number): number {
-    this.from.push(from, -1);
-    this.to.push(to, -1);
-    this.activated.push(-1, -1);
+    this.#from.push(from, -1);
+    this.#to.push(to, -1);
+    this.#activated.push(-1, -1);
     return this.#solver.addVariable();
   }
 }
 
 /** The single copy of the data on which the search replays transactions. A version is a write or INITIAL. */
 export class ReplayStore {
-  /** The current version of each key. */
-  readonly current: Int32Array;
-  /** For each committed write, the version that it replaced. */
-  readonly previous: Int32Array;
-  /**
-   * For each increment that has begun, `found` is the version that it read, and `#origin` is the most recent version
-   * that was not an increment.
-   */
-  readonly found: Int32Array;
+  readonly #current: Int32Array;
+  readonly #previous: Int32Array;
+  readonly #found: Int32Array;
+  /** For each increment that has begun, the most recent version that was not an increment. */
   readonly #origin: Int32Array;
   readonly #values: unknown[];
   readonly #accesses: Accesses;
 
   constructor(accesses: Accesses) {
-    const { writer, values, dependencies } = accesses;
+    const { writes, values, dependencies } = accesses;
     this.#accesses = accesses;
-    this.current = new Int32Array(dependencies.transactions.keys.length).fill(INITIAL);
-    this.previous = new Int32Array(writer.length);
+    this.#current = new Int32Array(dependencies.transactions.keys.length).fill(INITIAL);
+    this.#previous = new Int32Array(writes.size);
     this.#values = values?.written.slice() ?? [];
-    this.found = new Int32Array(this.#values.length);
+    this.#found = new Int32Array(this.#values.length);
     this.#origin = new Int32Array(this.#values.length);
+  }
+
+  currentVersion(key: number): number {
+    return this.#current[key]!;
+  }
+
+  /** The version that a committed write replaced. */
+  replacedBy(write: number): number {
+    return this.#previous[write]!;
+  }
+
+  /** The version that an increment read when it began. */
+  foundBy(increment: number): number {
+    return this.#found[increment]!;
   }
 
   /** The value of a version. Undefined after an increment of anything but an integer. */
@@ -153,29 +173,30 @@ export class ReplayStore {
 
   /** Computes the results of a member's increments. */
   begin(member: number): void {
-    const { writeStart, writeKey, values } = this.#accesses;
+    const { writes, values } = this.#accesses;
     if (values === undefined) return;
-    for (let write = writeStart[member]!; write < writeStart[member + 1]!; write++) {
+    for (let write = writes.startOf(member); write < writes.endOf(member); write++) {
       const increment = this.incrementOf(write);
       if (increment === undefined) continue;
-      const found = (this.found[write] = this.current[writeKey[write]!]!);
+      const key = writes.keyOf(write);
+      const found = (this.#found[write] = this.currentVersion(key));
       this.#origin[write] = this.originOf(found);
-      this.#values[write] = increment.appliedTo(this.valueOf(found, writeKey[write]!));
+      this.#values[write] = increment.appliedTo(this.valueOf(found, key));
     }
   }
 
   commit(member: number): void {
-    const { writeStart, writeKey } = this.#accesses;
-    for (let write = writeStart[member]!; write < writeStart[member + 1]!; write++) {
-      this.previous[write] = this.current[writeKey[write]!]!;
-      this.current[writeKey[write]!] = write;
+    const { writes } = this.#accesses;
+    for (let write = writes.startOf(member); write < writes.endOf(member); write++) {
+      this.#previous[write] = this.currentVersion(writes.keyOf(write));
+      this.#current[writes.keyOf(write)] = write;
     }
   }
 
   /** Undoes the last commit. */
   rollBack(member: number): void {
-    const { writeStart, writeKey } = this.#accesses;
-    for (let write = writeStart[member]!; write < writeStart[member + 1]!; write++)
-      this.current[writeKey[write]!] = this.previous[write]!;
+    const { writes } = this.#accesses;
+    for (let write = writes.startOf(member); write < writes.endOf(member); write++)
+      this.#current[writes.keyOf(write)] = this.replacedBy(write);
   }
 }

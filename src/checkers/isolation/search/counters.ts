@@ -1,3 +1,14 @@
+// Repairs a read of a counter. Such a read has no single source: it returns the last plain write plus all increments
+// since. So instead of choosing a source, the clause lists every move that would change the sum in the right direction.
+// The method is our own.
+//
+//   T1: inc(c, 1)
+//   T2: inc(c, 2)
+//   T3: read(c) = 1
+//
+// In the order T1, T2, T3, the replay finds 3, which is too much. The clause is "T3 precedes T1, or T3 precedes T2". If
+// the solver picks the wrong one, the sum is still wrong, and the next replay reports another clause.
+
 import { compareIntegers, isInteger } from '../../core/operations/integer.ts';
 import { INITIAL } from '../dependencies.ts';
 import { ANY_INTEGER } from '../key-value/values.ts';
@@ -21,13 +32,13 @@ export function changeCounter(
   version: number,
   value?: unknown,
 ): number[] {
-  const { graph, store, literals, rank, solver, budget } = candidate;
-  const { readKey, writer, values } = graph.accesses;
-  const key = readKey[read]!;
+  const { graph, store, literals, rankOf, solver, budget } = candidate;
+  const { reads, writes, values } = graph.accesses;
+  const key = reads.keyOf(read);
   const found = new Set<number>();
   if (graph.base === 'prefix')
     // Prefix consistency allows lost increments, so follow the chain of versions that the increments actually read.
-    for (let [at, seen] = [event, version]; ; [at, seen] = [graph.begin(writer[seen]!), store.found[seen]!]) {
+    for (let [at, seen] = [event, version]; ; [at, seen] = [graph.begin(writes.ownerOf(seen)), store.foundBy(seen)]) {
       addChanges(candidate, { key, event: at, origin: seen, direction: 0 }, found);
       if (store.incrementOf(seen) === undefined) break;
     }
@@ -41,7 +52,8 @@ export function changeCounter(
   budget.stepsLeft -= 8 * found.size;
   const costOf = (literal: number): number => {
     if (solver.wasTrue(literal)) return -1;
-    return literals.from[literal] === -1 ? 0 : rank[literals.from[literal]!]! - rank[literals.to[literal]!]!;
+    const earlier = literals.earlierNode(literal);
+    return earlier === -1 ? 0 : rankOf(earlier) - rankOf(literals.laterNode(literal));
   };
   return [...found].sort((a, b) => costOf(a) - costOf(b));
 }
@@ -60,21 +72,21 @@ interface Sum {
  * sum in the wrong direction.
  */
 function addChanges(candidate: CandidateOrder, { key, origin, event, direction }: Sum, found: Set<number>): void {
-  const { graph, pruning, store, literals, rank, isActive, budget } = candidate;
-  const { writer } = graph.accesses;
-  const start = origin === INITIAL ? undefined : graph.commit(writer[origin]!);
+  const { graph, pruning, store, literals, rankOf, isActive, budget } = candidate;
+  const { writes } = graph.accesses;
+  const start = origin === INITIAL ? undefined : graph.writeEvent(origin);
   const concurrent = [event, start ?? []].flat().flatMap((node) => pruning.writers.concurrentWith(key, node, budget));
   // Among interchangeable increments, only the last one in the sum may leave it, and only the next one may enter.
   const leaving = new Map<unknown, number>();
   const entering = new Set<unknown>();
-  if (start !== undefined) leaving.set(origin, writer[origin]!);
+  if (start !== undefined) leaving.set(origin, writes.ownerOf(origin));
   budget.stepsLeft -= STEPS_PER_WRITE * concurrent.length;
   for (const write of new Set(concurrent)) {
-    const member = writer[write]!;
+    const member = writes.ownerOf(write);
     if (write === origin || member === graph.memberOf(event)) continue;
     const commit = graph.commit(member);
-    const isEarlier = start !== undefined && rank[commit]! < rank[start]!;
-    const isLater = rank[commit]! > rank[event]!;
+    const isEarlier = start !== undefined && rankOf(commit) < rankOf(start);
+    const isLater = rankOf(commit) > rankOf(event);
     const isIncluded = !isEarlier && !isLater && isActive[member] === 1;
     const amount = store.incrementOf(write)?.amount;
     const wanted = isIncluded ? -direction : direction;
@@ -100,11 +112,11 @@ function addChanges(candidate: CandidateOrder, { key, origin, event, direction }
  * they may overlap.
  */
 function isInterchangeable({ accesses, base, order }: EventGraph, member: number): boolean {
-  const { isOptional, readStart, writeStart, values } = accesses;
+  const { isOptional, reads, writes, values } = accesses;
   if (isOptional[member] === 0 || order === 'session' || base === 'prefix') return false;
-  const read = readStart[member]!;
-  const write = writeStart[member]!;
   return (
-    writeStart[member + 1] === write + 1 && readStart[member + 1] === read + 1 && values!.results[read] === ANY_INTEGER
+    writes.countOf(member) === 1 &&
+    reads.countOf(member) === 1 &&
+    values!.results[reads.startOf(member)] === ANY_INTEGER
   );
 }

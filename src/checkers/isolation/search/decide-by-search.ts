@@ -9,6 +9,7 @@ import { forbiddenCycles } from '../level.ts';
 import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import { type DependencyLink, edgeOf, type ExplainDependency, linkOf } from '../links.ts';
 import { lastWriteOf, type Transactions } from '../transactions.ts';
+import { transactionOfMember } from './accesses.ts';
 import { EventGraph } from './event-graph.ts';
 import { findProofs, type Proof, type ProofEdge, type WriterOrder } from './proof.ts';
 import { Pruning } from './pruning.ts';
@@ -38,8 +39,7 @@ function explainRefutation(
   explain: ExplainDependency,
   budget: LevelBudget,
 ): readonly [Anomaly, ...Anomaly[]] {
-  const { members, dependencies } = search.accesses;
-  const { transactions } = dependencies;
+  const { transactions } = search.accesses.dependencies;
   const proofs = prove(search, core, budget).sort((a, b) => a.forced.length - b.forced.length);
   const [first, ...rest] = [...groupBy(proofs, kindOfProof)].flatMap(([kind, alike]) =>
     alike.slice(0, REPORTED).map((proof) => describeProof(transactions, proof, kind, alike.length, explain)),
@@ -50,7 +50,7 @@ function explainRefutation(
     {
       kind: 'no-version-order',
       ...sentence`no order of the writes explains all reads: a complete search found a cycle in each order`,
-      operations: involved.map((t) => citedIndex(transactions, members[t]!)),
+      operations: involved.map((t) => citedIndex(transactions, transactionOfMember(search.accesses, t))),
     },
   ];
 }

@@ -1,8 +1,20 @@
+// Turns a cycle that pruning has closed into a proof that a person can check. The method is our own. A derived edge rests
+// on an order of two writers that the history doesn't show, so the proof first justifies that order, with the cycle that
+// the opposite order would close. Among several cycles, it prefers the one with the least to explain.
+//
+//   T1: write(x, 1), write(y, 1)
+//   T2: read(y) = 1, write(x, 2), write(z, 1)
+//   T3: read(x) = 1, read(z) = 1
+//
+//   forced:  T1 wrote x before T2. Otherwise T2 -ww-> T1 -wr-> T2 would be a cycle.
+//   cycle:   T3 -rw-> T2 -wr-> T3, because T3 missed T2's write to x, but saw its write to z.
+
 import { groupBy } from '../../../support/group-by.ts';
 import { buildGraph, findComponents } from '../../core/graph/graph.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import { IntHeap } from '../../core/int-heap.ts';
 import { FAN, INITIAL, PROCESS, REALTIME, RW, WW } from '../dependencies.ts';
+import { transactionOfMember } from './accesses.ts';
 import { type EventGraph, WITHIN } from './event-graph.ts';
 import { OVERWRITES, type Pruning, SEEN_BY_READER } from './pruning.ts';
 
@@ -54,9 +66,10 @@ export function findProofs(pruning: Pruning, budget: StepBudget): Proof[] {
   const { of } = findComponents(buildGraph(nodeCount, edges));
   const paths = new EvidencePaths(pruning, budget);
   const seeds: number[] = [];
-  for (let e = edges.size - 1; e >= paths.firstDerived; e--) if (of[edges.from[e]!] === of[edges.to[e]!]) seeds.push(e);
+  for (let e = edges.size - 1; e >= paths.firstDerived; e--)
+    if (of[edges.sourceOf(e)] === of[edges.targetOf(e)]) seeds.push(e);
   const proofs: Proof[] = [];
-  for (const component of groupBy(seeds, (e) => of[edges.from[e]!]).values()) {
+  for (const component of groupBy(seeds, (e) => of[edges.sourceOf(e)]).values()) {
     if (proofs.length > 0 && budget.stepsLeft <= 0) break;
     const proof = new ProofBuilder(pruning, paths).build(paths.lightestCycle(component.slice(0, MAX_SEEDS), of));
     if (proof !== undefined) proofs.push(proof);
@@ -90,11 +103,11 @@ class ProofBuilder {
    * simpler contradiction, it is used to force the opposite order, and the other contradiction becomes the witness.
    */
   #mostInformative(events: readonly number[]): ProofEdge[] | undefined {
-    const { label } = this.#pruning.graph.edges;
+    const { edges } = this.#pruning.graph;
     const edge = events.find((e) => this.#reasonOf(e)?.rule === SEEN_BY_READER);
     if (edge === undefined) return undefined;
     const { before, after, key, opposite, path } = this.#reasonOf(edge)!;
-    const antiDependencies = (edges: readonly number[]): number => edges.filter((e) => label[e] === RW).length;
+    const antiDependencies = (walk: readonly number[]): number => walk.filter((e) => edges.labelOf(e) === RW).length;
     const sight = path();
     if (antiDependencies(events) > antiDependencies(sight)) return undefined;
     const at = events.indexOf(edge);
@@ -110,15 +123,13 @@ class ProofBuilder {
    */
   #justifyAll(events: readonly number[]): ProofEdge[] {
     const { graph } = this.#pruning;
-    const { from, to, label } = graph.edges;
-    const transactionOf = (node: number): number =>
-      node < graph.eventCount ? graph.accesses.members[graph.memberOf(node)]! : -1;
+    const { edges } = graph;
     return events
-      .filter((e) => label[e] !== WITHIN)
+      .filter((e) => edges.labelOf(e) !== WITHIN)
       .map((e) => ({
-        from: transactionOf(from[e]!),
-        to: transactionOf(to[e]!),
-        label: label[e]!,
+        from: graph.transactionOf(edges.sourceOf(e)),
+        to: graph.transactionOf(edges.targetOf(e)),
+        label: edges.labelOf(e),
         key: this.#justify(e),
       }));
   }
@@ -144,33 +155,35 @@ class ProofBuilder {
    * which forms a cycle with `path`.
    */
   #reasonOf(edge: number) {
-    const { graph, reasons } = this.#pruning;
-    const { members, reader, source, writer, writeKey } = graph.accesses;
+    const pruning = this.#pruning;
+    const { graph, reasons } = pruning;
+    const { reads, writes } = graph.accesses;
     const i = edge - this.#paths.firstDerived;
     if (i < 0) return undefined;
-    const rule = reasons.label[i]!;
-    const cause = reasons.from[i]!;
-    const write = reasons.to[i]!;
-    const key = writeKey[write]!;
-    const other = writer[write]!;
+    const rule = reasons.labelOf(i);
+    const cause = reasons.sourceOf(i);
+    const write = reasons.targetOf(i);
+    const key = writes.keyOf(write);
+    const writerOf = (version: number): number => transactionOfMember(graph.accesses, writes.ownerOf(version));
+    const other = writerOf(write);
     if (rule === SEEN_BY_READER)
       return {
         rule,
         key,
-        before: members[other]!,
-        after: members[writer[source[cause]!]!]!,
-        opposite: { from: members[reader[cause]!]!, to: members[other]!, label: RW, key },
-        path: () => this.#paths.between(graph.commit(other), graph.begin(reader[cause]!), edge),
+        before: other,
+        after: writerOf(pruning.sourceOf(cause)),
+        opposite: { from: transactionOfMember(graph.accesses, reads.ownerOf(cause)), to: other, label: RW, key },
+        path: () => this.#paths.between(graph.writeEvent(write), graph.readEvent(cause), edge),
       };
-    const earlier = rule === OVERWRITES ? source[cause]! : cause;
-    const before = earlier === INITIAL ? INITIAL : members[writer[earlier]!]!;
+    const earlier = rule === OVERWRITES ? pruning.sourceOf(cause) : cause;
+    const before = earlier === INITIAL ? INITIAL : writerOf(earlier);
     return {
       rule,
       key,
       before,
-      after: members[other]!,
-      opposite: { from: members[other]!, to: before, label: WW, key, isAssumed: true },
-      path: () => this.#paths.between(graph.entry(writer[earlier]!), graph.commit(other), edge),
+      after: other,
+      opposite: { from: other, to: before, label: WW, key, isAssumed: true },
+      path: () => this.#paths.between(graph.entry(writes.ownerOf(earlier)), graph.writeEvent(write), edge),
     };
   }
 }
@@ -183,7 +196,8 @@ function joined(cycle: readonly ProofEdge[]): ProofEdge[] {
   const edges: ProofEdge[] = [];
   for (let n = 0; n < cycle.length; n++) {
     const i = (start + n) % cycle.length;
-    edges.push(continues(cycle[i]!, i) ? { ...edges.pop()!, to: cycle[i]!.to } : cycle[i]!);
+    const edge = cycle[i]!;
+    edges.push(continues(edge, i) ? { ...edges.pop()!, to: edge.to } : edge);
   }
   return edges;
 }
@@ -211,8 +225,8 @@ class EvidencePaths {
     this.#first = new Int32Array(nodeCount).fill(-1);
     this.#next = new Int32Array(edges.size);
     for (let e = edges.size - 1; e >= 0; e--) {
-      this.#next[e] = this.#first[edges.from[e]!]!;
-      this.#first[edges.from[e]!] = e;
+      this.#next[e] = this.#first[edges.sourceOf(e)]!;
+      this.#first[edges.sourceOf(e)] = e;
     }
     this.#seen = new Int32Array(nodeCount);
     this.#via = new Int32Array(nodeCount);
@@ -226,11 +240,13 @@ class EvidencePaths {
 
   /** The lightest cycle through any of the `seeds` edges, which are all in one strongly connected component. */
   lightestCycle(seeds: readonly number[], component: Int32Array): number[] {
-    const { from, to } = this.#graph.edges;
+    const { edges } = this.#graph;
     let [best, limit]: [number[], number] = [[], Infinity];
     for (const seed of seeds) {
-      const path = this.#search(to[seed]!, from[seed]!, (edge) => component[to[edge]!] === component[to[seed]!], limit);
-      if (path !== undefined) [best, limit] = [[seed, ...path], this.#weight[from[seed]!]!];
+      const from = edges.sourceOf(seed);
+      const to = edges.targetOf(seed);
+      const path = this.#search(to, from, (edge) => component[edges.targetOf(edge)] === component[to], limit);
+      if (path !== undefined) [best, limit] = [[seed, ...path], this.#weightOf(from)];
       if (this.#budget.stepsLeft <= 0) break;
     }
     return this.#withoutDetours(best);
@@ -242,14 +258,20 @@ class EvidencePaths {
    */
   #withoutDetours(cycle: number[]): number[] {
     const graph = this.#graph;
-    const { from, to, label } = graph.edges;
-    const arrivals = new Map(cycle.map((edge, i) => [to[edge]!, i]));
+    const { edges } = graph;
+    const arrivals = new Map(cycle.map((edge, i) => [edges.targetOf(edge), i]));
     for (const [i, edge] of cycle.entries()) {
-      const node = from[edge]!;
+      const node = edges.sourceOf(edge);
       const begin = graph.begin(graph.memberOf(node));
-      if (node >= graph.eventCount || node === begin || label[cycle.at(i - 1)!] === WITHIN || !arrivals.has(begin))
+      const arrival = arrivals.get(begin);
+      if (
+        node >= graph.eventCount ||
+        node === begin ||
+        edges.labelOf(cycle.at(i - 1)!) === WITHIN ||
+        arrival === undefined
+      )
         continue;
-      const length = ((arrivals.get(begin)! - i + cycle.length) % cycle.length) + 1;
+      const length = ((arrival - i + cycle.length) % cycle.length) + 1;
       // A member's begin-to-commit edge has the same number as the member.
       return this.#withoutDetours([...[...cycle, ...cycle].slice(i, i + length), graph.memberOf(node)]);
     }
@@ -257,11 +279,11 @@ class EvidencePaths {
   }
 
   #search(start: number, goal: number, isUsable: (edge: number) => boolean, limit: number): number[] | undefined {
-    const { from, to, label } = this.#graph.edges;
+    const { edges } = this.#graph;
     const round = ++this.#round;
     const queue = new IntHeap();
     const reach = (node: number, edge: number, weight: number): void => {
-      if (weight >= limit || (this.#seen[node] === round && this.#weight[node]! <= weight)) return;
+      if (weight >= limit || (this.#seen[node] === round && this.#weightOf(node) <= weight)) return;
       this.#seen[node] = round;
       this.#via[node] = edge;
       this.#weight[node] = weight;
@@ -273,12 +295,22 @@ class EvidencePaths {
       this.#budget.stepsLeft -= STEPS_PER_NODE;
       for (let e = this.#first[node]!; e !== -1; e = this.#next[e]!) {
         this.#budget.stepsLeft--;
-        const certain = (label[e]! & ORDER_LABELS) === 0 ? WEIGHTS.dependency : WEIGHTS.order;
-        if (isUsable(e)) reach(to[e]!, e, this.#weight[node]! + (e < this.firstDerived ? certain : WEIGHTS.derived));
+        const certain = (edges.labelOf(e) & ORDER_LABELS) === 0 ? WEIGHTS.dependency : WEIGHTS.order;
+        if (isUsable(e))
+          reach(edges.targetOf(e), e, this.#weightOf(node) + (e < this.firstDerived ? certain : WEIGHTS.derived));
       }
     }
     const path: number[] = [];
-    for (let node = goal; node !== start; node = from[this.#via[node]!]!) path.push(this.#via[node]!);
+    for (let node = goal; node !== start;) {
+      const edge = this.#via[node]!;
+      path.push(edge);
+      node = edges.sourceOf(edge);
+    }
     return path.reverse();
+  }
+
+  /** The weight of the lightest path to a node in the last search. */
+  #weightOf(node: number): number {
+    return this.#weight[node]!;
   }
 }

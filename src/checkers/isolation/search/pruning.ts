@@ -1,11 +1,24 @@
+// Settles as much of the version order as possible before the search, as Cobra does (Tan et al., OSDI 2020). If R read a
+// key from W, any other writer of that key must come before W or after R. Whenever the graph rules out one of the two,
+// the other becomes an edge, which may rule out more.
+//
+//   T1: write(x, 1), write(y, 1)
+//   T2: read(y) = 1, write(x, 2), write(z, 1)
+//   T3: read(x) = 1, read(z) = 1
+//
+// T3 read x from T1, so T2 comes before T1 or after T3. It can't come before T1, from which it read y, so pruning adds
+// T3 -rw-> T2. It can't come after T3, which read z from it, so pruning also adds T2 -ww-> T1. The graph now has a
+// cycle, and the history is refuted without a search.
+
 import { firstAtLeast } from '../../../support/binary-search.ts';
-import { buildGraph, EdgeList } from '../../core/graph/graph.ts';
+import { buildGraph, type EdgeList } from '../../core/graph/graph.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import { noteSearchSteps } from '../../core/long-search.ts';
+import { ByKey } from '../access-list.ts';
 import { INITIAL, RW, WR, WW } from '../dependencies.ts';
+import { Edges } from '../edges.ts';
 import { agrees, Increment } from '../key-value/values.ts';
 import type { LevelBudget } from '../level-placement.ts';
-import { sortByKey } from '../sort-by-key.ts';
 import { OPEN } from './accesses.ts';
 import { BYTES_PER_CLOCK_ENTRY, findChains, VectorClocks } from './clocks.ts';
 import { type EventGraph, sortTopologically } from './event-graph.ts';
@@ -49,13 +62,13 @@ export class Pruning {
    * Working copies of the arrays in `Accesses`, updated as pruning learns which write a read saw and which transactions
    * took effect.
    */
-  readonly source: Int32Array;
+  readonly #source: Int32Array;
   readonly isOptional: Uint8Array;
   /**
    * Records why each edge was derived. The entries correspond to the last edges of the graph. `label` is the rule,
    * `from` is the read (or the earlier write, for NO_OVERLAP), and `to` is the other write.
    */
-  readonly reasons: EdgeList = new EdgeList();
+  readonly reasons: Edges = new Edges();
   /** Edges with the same reachability as the graph. */
   reduced: EdgeList;
   /** A read without a possible source. */
@@ -70,19 +83,24 @@ export class Pruning {
     { steps, memoryBytes }: LevelBudget,
     { maxChains, focus = new Set() }: PruningOptions,
   ) {
-    const { source, isOptional, writer } = graph.accesses;
+    const { source, isOptional, writes } = graph.accesses;
     const affordable = Math.floor((MEMORY_SHARE * memoryBytes) / BYTES_PER_CLOCK_ENTRY / graph.nodeCount);
     this.graph = graph;
-    this.clocks = new VectorClocks(findChains(graph, Math.min(maxChains, affordable), focus));
+    this.clocks = new VectorClocks(findChains(graph, Math.min(maxChains, affordable), focus), graph.nodeCount);
     this.writers = new KeyWriters(graph, this.clocks);
-    this.source = source.slice();
+    this.#source = source.slice();
     this.isOptional = isOptional.slice();
     this.reduced = graph.edges;
     this.#steps = steps;
     this.#maxEdges = (MEMORY_SHARE * memoryBytes) / BYTES_PER_EDGE;
     this.#openReads = source.map((_, read) => read);
-    this.#openWrites = graph.base === 'snapshot-isolation' ? writer.map((_, write) => write) : new Int32Array(0);
-    steps.stepsLeft -= 4 * (graph.edges.size + source.length + writer.length);
+    this.#openWrites = new Int32Array(graph.base === 'snapshot-isolation' ? writes.size : 0).map((_, write) => write);
+    steps.stepsLeft -= 4 * (graph.edges.size + source.length + writes.size);
+  }
+
+  /** The write that a read is known to have seen, or INITIAL, or OPEN. */
+  sourceOf(read: number): number {
+    return this.#source[read]!;
   }
 
   /**
@@ -97,10 +115,11 @@ export class Pruning {
     for (let isLast = false; ;) {
       const stepsBefore = steps.stepsLeft;
       const edgesBefore = this.reasons.size;
-      const order = sortTopologically(buildGraph(this.graph.nodeCount, this.reduced));
+      const forward = buildGraph(this.graph.nodeCount, this.reduced);
+      const order = sortTopologically(forward);
       if (order === undefined) return false;
       if (isLast) return true;
-      this.reduced = this.clocks.update(order, this.reduced, steps);
+      this.reduced = this.clocks.update(order, forward, steps);
       this.#openReads = retain(this.#openReads, (read) => !mayContinue() || this.#checkRead(read));
       this.#openWrites = retain(this.#openWrites, (write) => !mayContinue() || this.#checkWrite(write));
       noteSearchSteps(stepsBefore - steps.stepsLeft);
@@ -111,8 +130,8 @@ export class Pruning {
 
   /** @returns whether a later round may derive more from the read */
   #checkRead(read: number): boolean {
-    if (this.isOptional[this.graph.accesses.reader[read]!] === 1) return true;
-    if (this.source[read] !== OPEN) return this.#orderWriters(read);
+    if (this.isOptional[this.graph.accesses.reads.ownerOf(read)] === 1) return true;
+    if (this.sourceOf(read) !== OPEN) return this.#orderWriters(read);
     const [only, other] = this.writers.possibleSources(read, 2, this.#steps);
     if (only === undefined) this.impossibleRead = read;
     else if (other === undefined) this.#setSource(read, only);
@@ -121,11 +140,10 @@ export class Pruning {
 
   #setSource(read: number, write: number): void {
     const { graph } = this;
-    const { reader, writer } = graph.accesses;
-    this.source[read] = write;
+    this.#source[read] = write;
     if (write === INITIAL) return void this.#orderWriters(read);
-    this.isOptional[writer[write]!] = 0;
-    this.#derive(graph.commit(writer[write]!), graph.begin(reader[read]!), ONLY_SOURCE, read, write);
+    this.isOptional[graph.accesses.writes.ownerOf(write)] = 0;
+    this.#derive(graph.writeEvent(write), graph.readEvent(read), ONLY_SOURCE, read, write);
   }
 
   /**
@@ -133,31 +151,38 @@ export class Pruning {
    * the reader begins. Returns whether a later round may derive more.
    */
   #orderWriters(read: number): boolean {
-    const { graph, writers } = this;
-    const { readKey, reader, writer } = graph.accesses;
-    const { before, after, chains } = this.clocks;
-    const { firstRun, runChain, runStart, writes, places } = writers;
+    const { graph, writers, clocks } = this;
     if (graph.base === 'parallel-snapshot-isolation') return false;
-    const key = readKey[read]!;
-    const source = this.source[read]!;
-    const begin = graph.begin(reader[read]!);
-    const entry = source === INITIAL ? -1 : graph.entry(writer[source]!);
-    const readerRow = begin * chains.count;
-    const sourceRow = entry * chains.count;
+    const key = graph.accesses.reads.keyOf(read);
+    const source = this.sourceOf(read);
+    const begin = graph.readEvent(read);
+    const entry = source === INITIAL ? -1 : graph.entry(graph.accesses.writes.ownerOf(source));
+    const endRun = writers.endRun(key);
     let isOpen = false;
-    this.#steps.stepsLeft -= STEPS_PER_RUN * (firstRun[key + 1]! - firstRun[key]! + 1);
-    for (let run = firstRun[key]!; run < firstRun[key + 1]! && runChain[run] !== -1; run++) {
-      const chain = runChain[run]!;
-      const first = source === INITIAL ? runStart[run]! : writers.firstFrom(run, after[sourceRow + chain]!);
-      const end = runStart[run + 1]!;
-      const later = first < end && writes[first] === source ? first + 1 : first;
-      if (later < end && places[later]! < after[readerRow + chain]!)
-        this.#derive(begin, graph.commit(writer[writes[later]!]!), OVERWRITES, read, writes[later]!);
-      if (first === runStart[run] || places[first - 1]! < before[sourceRow + chain]!) continue;
-      const unseen = Math.min(first, writers.firstFrom(run, before[readerRow + chain]!));
-      if (unseen > runStart[run]! && places[unseen - 1]! >= before[sourceRow + chain]!)
-        this.#derive(graph.commit(writer[writes[unseen - 1]!]!), entry, SEEN_BY_READER, read, writes[unseen - 1]!);
-      isOpen ||= unseen < first && places[unseen]! < after[readerRow + chain]!;
+    this.#steps.stepsLeft -= STEPS_PER_RUN * (endRun - writers.firstRun(key) + 1);
+    for (let run = writers.firstRun(key); run < endRun; run++) {
+      const chain = writers.chainOf(run);
+      if (chain === -1) break;
+      const start = writers.startOf(run);
+      const end = writers.endOf(run);
+      const afterReader = clocks.after(begin, chain);
+      // The first write that follows the source must follow the reader too.
+      const first = source === INITIAL ? start : writers.firstFrom(run, clocks.after(entry, chain));
+      const later = first < end && writers.writeAt(first) === source ? first + 1 : first;
+      if (later < end && writers.placeAt(later) < afterReader) {
+        const write = writers.writeAt(later);
+        this.#derive(begin, graph.writeEvent(write), OVERWRITES, read, write);
+      }
+      if (first === start) continue;
+      // The last write that precedes the reader must precede the source too.
+      const beforeSource = clocks.before(entry, chain);
+      if (writers.placeAt(first - 1) < beforeSource) continue;
+      const unseen = Math.min(first, writers.firstFrom(run, clocks.before(begin, chain)));
+      if (unseen > start && writers.placeAt(unseen - 1) >= beforeSource) {
+        const write = writers.writeAt(unseen - 1);
+        this.#derive(graph.writeEvent(write), entry, SEEN_BY_READER, read, write);
+      }
+      isOpen ||= unseen < first && writers.placeAt(unseen) < afterReader;
     }
     return isOpen;
   }
@@ -166,25 +191,29 @@ export class Pruning {
    * Derives edges from the rule that writers of a key cannot overlap. Returns whether a later round may derive more.
    */
   #checkWrite(write: number): boolean {
-    const { graph, writers } = this;
-    const { writeKey, writer } = graph.accesses;
-    const { before, after, chains } = this.clocks;
-    const { firstRun, runChain, runStart, writes, places } = writers;
-    if (this.isOptional[writer[write]!] === 1) return true;
-    const key = writeKey[write]!;
-    const begin = graph.begin(writer[write]!);
-    const commit = graph.commit(writer[write]!);
+    const { graph, writers, clocks } = this;
+    const { writes } = graph.accesses;
+    const member = writes.ownerOf(write);
+    if (this.isOptional[member] === 1) return true;
+    const key = writes.keyOf(write);
+    const begin = graph.begin(member);
+    const commit = graph.commit(member);
+    const ownChain = clocks.chains.chainOf(begin);
+    const endRun = writers.endRun(key);
     let isOpen = false;
-    this.#steps.stepsLeft -= STEPS_PER_RUN * (firstRun[key + 1]! - firstRun[key]! + 1);
-    for (let run = firstRun[key]!; run < firstRun[key + 1]! && runChain[run] !== -1; run++) {
-      const chain = runChain[run]!;
-      if (chain === chains.chain[begin]) continue;
-      const later = writers.firstFrom(run, after[begin * chains.count + chain]!);
-      // `places` holds commit positions. Subtract 1 to get the writer's begin, which directly precedes its commit on
+    this.#steps.stepsLeft -= STEPS_PER_RUN * (endRun - writers.firstRun(key) + 1);
+    for (let run = writers.firstRun(key); run < endRun; run++) {
+      const chain = writers.chainOf(run);
+      if (chain === -1) break;
+      if (chain === ownChain) continue;
+      const later = writers.firstFrom(run, clocks.after(begin, chain));
+      // `placeAt` gives commit positions. Subtract 1 to get the writer's begin, which directly precedes its commit on
       // the chain.
-      if (later < runStart[run + 1]! && places[later]! - 1 < after[commit * chains.count + chain]!)
-        this.#derive(commit, graph.begin(writer[writes[later]!]!), NO_OVERLAP, write, writes[later]!);
-      isOpen ||= later > runStart[run]! && places[later - 1]! >= before[begin * chains.count + chain]!;
+      if (later < writers.endOf(run) && writers.placeAt(later) - 1 < clocks.after(commit, chain)) {
+        const other = writers.writeAt(later);
+        this.#derive(commit, graph.begin(writes.ownerOf(other)), NO_OVERLAP, write, other);
+      }
+      isOpen ||= later > writers.startOf(run) && writers.placeAt(later - 1) >= clocks.before(begin, chain);
     }
     return isOpen;
   }
@@ -200,7 +229,7 @@ export class Pruning {
 /** Filters in place. */
 function retain(items: Int32Array, isKept: (item: number) => boolean): Int32Array {
   let size = 0;
-  for (let i = 0; i < items.length; i++) if (isKept(items[i]!)) items[size++] = items[i]!;
+  for (const item of items) if (isKept(item)) items[size++] = item;
   return items.subarray(0, size);
 }
 
@@ -210,50 +239,73 @@ function retain(items: Int32Array, isKept: (item: number) => boolean): Int32Arra
  * concurrent with it, or follow it.
  */
 class KeyWriters {
-  /** The runs of a key are `firstRun[key] .. firstRun[key + 1] - 1`. */
-  readonly firstRun: Int32Array;
-  readonly runChain: Int32Array;
-  /** The entries of a run are `runStart[run] .. runStart[run + 1] - 1`. */
-  readonly runStart: Int32Array;
-  /** For each entry, the write, and the position of its commit on the chain. */
-  readonly writes: Int32Array;
-  readonly places: Int32Array;
+  readonly #firstRun: Int32Array;
+  readonly #runChain: Int32Array;
+  readonly #runStart: Int32Array;
+  readonly #writes: Int32Array;
+  readonly #places: Int32Array;
   readonly #graph: EventGraph;
   readonly #clocks: VectorClocks;
 
   constructor(graph: EventGraph, clocks: VectorClocks) {
-    const { writeStart, writeKey, writer, dependencies } = graph.accesses;
-    const { chain, place } = clocks.chains;
+    const { writes, dependencies } = graph.accesses;
+    const { chains } = clocks;
     const keyCount = dependencies.transactions.keys.length;
+    const byKey = new ByKey(chains.members, writes, keyCount, (_, write) => write);
     this.#graph = graph;
     this.#clocks = clocks;
-    const { start, values } = sortByKey(
-      membersByChain(graph, clocks),
-      writeStart,
-      writeKey,
-      keyCount,
-      (_, write) => write,
-    );
-    this.writes = values;
-    this.places = new Int32Array(writeKey.length);
-    this.firstRun = new Int32Array(keyCount + 1);
-    this.runChain = new Int32Array(writeKey.length);
-    this.runStart = new Int32Array(writeKey.length + 1);
+    this.#writes = byKey.values;
+    this.#places = new Int32Array(writes.size);
+    this.#firstRun = new Int32Array(keyCount + 1);
+    this.#runChain = new Int32Array(writes.size);
+    this.#runStart = new Int32Array(writes.size + 1);
     let runs = 0;
-    for (let key = 0, i = 0; key < keyCount; key++) {
-      for (const first = i; i < start[key + 1]!; i++) {
-        const commit = graph.commit(writer[this.writes[i]!]!);
-        this.places[i] = place[commit]!;
-        if (i === first || chain[commit] !== this.runChain[runs - 1]) this.runChain[runs++] = chain[commit]!;
-        this.runStart[runs] = i + 1;
+    for (let key = 0; key < keyCount; key++) {
+      for (let entry = byKey.startOf(key); entry < byKey.endOf(key); entry++) {
+        const commit = graph.writeEvent(this.writeAt(entry));
+        const chain = chains.chainOf(commit);
+        this.#places[entry] = chains.placeOf(commit);
+        if (entry === byKey.startOf(key) || chain !== this.chainOf(runs - 1)) this.#runChain[runs++] = chain;
+        this.#runStart[runs] = entry + 1;
       }
-      this.firstRun[key + 1] = runs;
+      this.#firstRun[key + 1] = runs;
     }
+  }
+
+  /** The runs of a key are `firstRun(key) .. endRun(key) - 1`. */
+  firstRun(key: number): number {
+    return this.#firstRun[key]!;
+  }
+
+  endRun(key: number): number {
+    return this.firstRun(key + 1);
+  }
+
+  chainOf(run: number): number {
+    return this.#runChain[run]!;
+  }
+
+  /** The entries of a run are `startOf(run) .. endOf(run) - 1`. */
+  startOf(run: number): number {
+    return this.#runStart[run]!;
+  }
+
+  endOf(run: number): number {
+    return this.startOf(run + 1);
+  }
+
+  writeAt(entry: number): number {
+    return this.#writes[entry]!;
+  }
+
+  /** The position of an entry's commit on the chain. */
+  placeAt(entry: number): number {
+    return this.#places[entry]!;
   }
 
   /** The first entry of a run whose position is at least `place`, or the end of the run. */
   firstFrom(run: number, place: number): number {
-    return firstAtLeast(this.places, this.runStart[run]!, this.runStart[run + 1]!, place);
+    return firstAtLeast(this.#places, this.startOf(run), this.endOf(run), place);
   }
 
   /**
@@ -262,9 +314,9 @@ class KeyWriters {
    */
   concurrentWith(key: number, node: number, budget: StepBudget): number[] {
     const found: number[] = [];
-    for (let run = this.firstRun[key]!; run < this.firstRun[key + 1]!; run++) {
+    for (let run = this.firstRun(key); run < this.endRun(key); run++) {
       const end = this.#firstAfter(run, node);
-      for (let i = this.#firstNotBefore(run, node); i < end; i++) found.push(this.writes[i]!);
+      for (let i = this.#firstNotBefore(run, node); i < end; i++) found.push(this.writeAt(i));
       budget.stepsLeft -= STEPS_PER_RUN;
     }
     budget.stepsLeft -= found.length;
@@ -277,28 +329,29 @@ class KeyWriters {
    */
   possibleSources(read: number, limit: number, budget: StepBudget): number[] {
     const graph = this.#graph;
-    const { readKey, reader, writer, values, dependencies } = graph.accesses;
+    const { reads, writes, values, dependencies } = graph.accesses;
     const { results, written } = values!;
-    const key = readKey[read]!;
-    const begin = graph.begin(reader[read]!);
-    const firstRun = this.firstRun[key]!;
-    const endRun = this.firstRun[key + 1]!;
+    const key = reads.keyOf(read);
+    const reader = reads.ownerOf(read);
+    const begin = graph.begin(reader);
+    const firstRun = this.firstRun(key);
+    const endRun = this.endRun(key);
     const latest: number[] = [];
     for (let run = firstRun; run < endRun; run++) {
       const i = this.#firstNotBefore(run, begin);
-      if (i > this.runStart[run]!) latest.push(graph.commit(writer[this.writes[i - 1]!]!));
+      if (i > this.startOf(run)) latest.push(graph.writeEvent(this.writeAt(i - 1)));
     }
     const found = latest.length === 0 && agrees(results[read], dependencies.transactions.initial[key]) ? [INITIAL] : [];
     budget.stepsLeft -= 3 * STEPS_PER_RUN * (endRun - firstRun + 1);
     for (let run = firstRun; run < endRun && found.length < limit; run++) {
       const end = this.#firstAfter(run, begin);
-      let i = Math.max(this.runStart[run]!, this.#firstNotBefore(run, begin) - 1);
+      let i = Math.max(this.startOf(run), this.#firstNotBefore(run, begin) - 1);
       for (; i < end && found.length < limit; i++) {
-        const write = this.writes[i]!;
+        const write = this.writeAt(i);
         budget.stepsLeft--;
-        if (writer[write] === reader[read]) continue;
+        if (writes.ownerOf(write) === reader) continue;
         if (!(written[write] instanceof Increment) && !agrees(results[read], written[write])) continue;
-        const commit = graph.commit(writer[write]!);
+        const commit = graph.writeEvent(write);
         budget.stepsLeft -= latest.length >> 1;
         if (!this.#clocks.reaches(begin, commit) && !this.#isOverwritten(commit, latest)) found.push(write);
       }
@@ -312,32 +365,17 @@ class KeyWriters {
   }
 
   #firstNotBefore(run: number, node: number): number {
-    const { before, chains } = this.#clocks;
-    const chain = this.runChain[run]!;
-    if (chain === -1) return this.runStart[run]!;
+    const { chains } = this.#clocks;
+    const chain = this.chainOf(run);
+    if (chain === -1) return this.startOf(run);
     return this.firstFrom(
       run,
-      chain === chains.chain[node] ? chains.place[node]! : before[node * chains.count + chain]!,
+      chain === chains.chainOf(node) ? chains.placeOf(node) : this.#clocks.before(node, chain),
     );
   }
 
   #firstAfter(run: number, node: number): number {
-    const { after, chains } = this.#clocks;
-    const chain = this.runChain[run]!;
-    return chain === -1 ? this.runStart[run + 1]! : this.firstFrom(run, after[node * chains.count + chain]!);
+    const chain = this.chainOf(run);
+    return chain === -1 ? this.endOf(run) : this.firstFrom(run, this.#clocks.after(node, chain));
   }
-}
-
-/** Sorts the transactions by chain and position. Transactions that aren't on a chain come last. */
-function membersByChain(graph: EventGraph, { chains: { chain, place, lengths } }: VectorClocks): Int32Array {
-  const offsets = [0];
-  for (const length of lengths) offsets.push(offsets.at(-1)! + length);
-  const sorted = new Int32Array(graph.accesses.members.length);
-  // Chain positions are measured in events, so convert them to transaction positions with `memberOf`.
-  let loose = graph.memberOf(offsets.at(-1)!);
-  for (let t = 0; t < sorted.length; t++) {
-    const begin = graph.begin(t);
-    sorted[chain[begin] === -1 ? loose++ : graph.memberOf(offsets[chain[begin]!]! + place[begin]!)] = t;
-  }
-  return sorted;
 }

@@ -1,7 +1,21 @@
+// Searches for a valid order by trying one and repairing it. The approach is our own. Most pairs of writers never
+// matter, so instead of giving the solver a constraint for each pair, we run the transactions against a single copy of
+// the data, and report only the first thing that goes wrong.
+//
+//   T1: write(x, 1)
+//   T2: write(x, 2)
+//   T3: read(x) = 1
+//
+// In the order T1, T2, T3, the replay finds 2 where T3 read 1. It reports the clause "T2 precedes T1, or T3 precedes
+// T2". The solver picks one of the two, the order changes to respect it, and the replay goes on to the end. The final
+// order is the proof that the level holds.
+
 import { groupBy } from '../../../support/group-by.ts';
 import { buildGraph, type Graph } from '../../core/graph/graph.ts';
 import { IncrementalOrder } from '../../core/graph/incremental-order.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
+import { edgeTarget, endEdge, firstEdge } from '../edges.ts';
+import { transactionOfMember } from './accesses.ts';
 import { type CandidateOrder, Literals, ReplayStore } from './candidate.ts';
 import { CausalReads, checkOverlap, checkSnapshotReads } from './check-reads.ts';
 import { type EventGraph, reversed, sortTopologically } from './event-graph.ts';
@@ -25,12 +39,14 @@ export class Replay implements Theory {
     const { graph, reduced } = pruning;
     const edges = { forward: buildGraph(graph.nodeCount, reduced), backward: reversed(graph.nodeCount, reduced) };
     this.#order = new IncrementalOrder(firstOrder(pruning, edges.forward), edges, budget, (at) => this.#rewind(at));
+    const { rank } = this.#order;
+    const firstRank = rank.slice();
     this.#candidate = {
       graph,
       pruning,
       backward: edges.backward,
-      rank: this.#order.rank,
-      firstRank: this.#order.rank.slice(),
+      rankOf: (node) => rank[node]!,
+      firstRankOf: (node) => firstRank[node]!,
       isActive: pruning.isOptional.map((isOptional) => 1 - isOptional),
       store: new ReplayStore(graph.accesses),
       literals: new Literals(pruning, solver, budget),
@@ -42,26 +58,27 @@ export class Replay implements Theory {
   }
 
   assert(literal: number): Clause | undefined {
-    const { from, to, activated } = this.#candidate.literals;
-    if (activated[literal] !== -1) this.#setActive(activated[literal]!, 1);
-    const cycle = from[literal] === -1 ? undefined : this.#order.add(from[literal]!, to[literal]!, literal);
+    const { literals } = this.#candidate;
+    if (literals.activatedBy(literal) !== -1) this.#setActive(literals.activatedBy(literal), 1);
+    const from = literals.earlierNode(literal);
+    const cycle = from === -1 ? undefined : this.#order.add(from, literals.laterNode(literal), literal);
     return cycle && { literals: [literal, ...cycle].map((edge) => edge ^ 1) };
   }
 
   retract(literal: number): void {
-    const { from, to, activated } = this.#candidate.literals;
-    if (activated[literal] !== -1) this.#setActive(activated[literal]!, 0);
-    if (from[literal] !== -1) this.#order.removeLast();
+    const { literals, rankOf } = this.#candidate;
+    if (literals.activatedBy(literal) !== -1) this.#setActive(literals.activatedBy(literal), 0);
+    if (literals.earlierNode(literal) !== -1) this.#order.removeLast();
     // Undoing a choice of source requires replaying the reader, because causal reads depend on that choice as well as
     // on the order. Source literals are recognised by their negation having no edge.
-    if (this.#causalReads !== undefined && to[literal] !== -1 && to[literal ^ 1] === -1)
-      this.#rewind(this.#order.rank[to[literal]!]!);
+    if (this.#causalReads !== undefined && literals.laterNode(literal) !== -1 && literals.laterNode(literal ^ 1) === -1)
+      this.#rewind(rankOf(literals.laterNode(literal)));
   }
 
   findViolation(): Clause | undefined {
     const candidate = this.#candidate;
     const { graph, store, isActive, budget } = candidate;
-    const { readStart, writeStart } = graph.accesses;
+    const { reads, writes } = graph.accesses;
     const { nodes } = this.#order;
     for (; this.#position < nodes.length; this.#position++) {
       const node = nodes[this.#position]!;
@@ -69,13 +86,13 @@ export class Replay implements Theory {
       budget.stepsLeft--;
       if (node >= graph.eventCount || isActive[member] === 0) continue;
       if (node === graph.begin(member)) {
-        budget.stepsLeft -= readStart[member + 1]! - readStart[member]!;
+        budget.stepsLeft -= reads.countOf(member);
         const clause = this.#causalReads ? this.#causalReads.check(member) : checkSnapshotReads(candidate, member);
         if (clause !== undefined) return clause;
         store.begin(member);
       }
       if (node !== graph.commit(member)) continue;
-      budget.stepsLeft -= writeStart[member + 1]! - writeStart[member]!;
+      budget.stepsLeft -= writes.countOf(member);
       const clause = graph.base === 'snapshot-isolation' ? checkOverlap(candidate, member) : undefined;
       if (clause !== undefined) return clause;
       store.commit(member);
@@ -87,18 +104,19 @@ export class Replay implements Theory {
   commitOrder(): Int32Array {
     const { graph } = this.#candidate;
     const commits = this.#order.nodes.filter((node) => this.#isActiveCommit(node));
-    return commits.map((node) => graph.accesses.members[graph.memberOf(node)]!);
+    return commits.map((node) => graph.transactionOf(node));
   }
 
   /** The members whose order a clause is about. */
   membersOf({ literals }: Clause): number[] {
     const { graph, literals: meaning } = this.#candidate;
-    const events = literals.flatMap((literal) => [meaning.from[literal]!, meaning.to[literal]!]);
+    const events = literals.flatMap((literal) => [meaning.earlierNode(literal), meaning.laterNode(literal)]);
     return events.filter((node) => node !== -1).map((node) => graph.memberOf(node));
   }
 
   #setActive(member: number, isActive: number): void {
-    this.#rewind(this.#order.rank[this.#candidate.graph.begin(member)]!);
+    const { graph, rankOf } = this.#candidate;
+    this.#rewind(rankOf(graph.begin(member)));
     this.#candidate.isActive[member] = isActive;
   }
 
@@ -128,19 +146,19 @@ export class Replay implements Theory {
 function firstOrder(pruning: Pruning, forward: Graph): Int32Array {
   const { graph } = pruning;
   const { members, dependencies } = graph.accesses;
-  const { hasRealTime, outcome } = dependencies.transactions;
+  const { transactions } = dependencies;
   const times = new Float64Array(graph.nodeCount).fill(-Infinity);
-  if (hasRealTime || isInFileOrder(graph)) setRecordedTimes(graph, times);
+  if (transactions.hasRealTime || isInFileOrder(graph)) setRecordedTimes(graph, times);
   else if (graph.order === 'session') setTimesByClocks(pruning, times);
   else setTimesBySession(graph, times);
   // A transaction of unknown outcome takes effect as late as possible, where it disturbs the fewest reads.
   const isUnknown = (node: number): boolean =>
-    node < graph.eventCount && outcome[members[graph.memberOf(node)]!] !== 'ok';
-  if (members.some((t) => outcome[t] !== 'ok'))
+    node < graph.eventCount && transactions.outcomeOf(graph.transactionOf(node)) !== 'ok';
+  if (members.some((t) => transactions.outcomeOf(t) !== 'ok'))
     for (const node of sortTopologically(forward)!.filter(isUnknown).reverse()) {
       times[node] = Infinity;
-      for (let e = forward.offsets[node]!; e < forward.offsets[node + 1]!; e++)
-        times[node] = Math.min(times[node], times[forward.targets[e]!]!);
+      for (let e = firstEdge(forward, node); e < endEdge(forward, node); e++)
+        times[node] = Math.min(times[node], times[edgeTarget(forward, e)]!);
     }
   return sortTopologically(forward, times)!;
 }
@@ -149,28 +167,29 @@ function firstOrder(pruning: Pruning, forward: Graph): Int32Array {
  * Whether every read appears in the file after the write that it saw, as in a commit log. If so, file order can replace
  * the missing timestamps.
  */
-function isInFileOrder({ accesses: { source, reader, writer } }: EventGraph): boolean {
+function isInFileOrder({ accesses: { source, reads, writes } }: EventGraph): boolean {
   return (
-    source.some((write) => write >= 0) && source.every((write, read) => write < 0 || writer[write]! < reader[read]!)
+    source.some((write) => write >= 0) &&
+    source.every((write, read) => write < 0 || writes.ownerOf(write) < reads.ownerOf(read))
   );
 }
 
 function setRecordedTimes(graph: EventGraph, times: Float64Array): void {
   const { members, dependencies } = graph.accesses;
-  const { invokedAt, completedAt } = dependencies.transactions;
   members.forEach((transaction, t) => {
-    const invoked = invokedAt[transaction]!;
-    const completed = completedAt[transaction]!;
+    const invoked = dependencies.transactions.invokedAt(transaction);
+    const completed = dependencies.transactions.completedAt(transaction);
     times[graph.begin(t)] = invoked;
     times[graph.commit(t)] = graph.begin(t) === graph.commit(t) ? (invoked + completed) / 2 : completed;
   });
 }
 
 /** Places each node midway between the events that must precede it and the events that must follow it. */
-function setTimesByClocks({ graph, clocks: { before, after, chains } }: Pruning, times: Float64Array): void {
+function setTimesByClocks({ graph, clocks }: Pruning, times: Float64Array): void {
   for (let node = 0; node < graph.eventCount; node++) {
     let sum = 0;
-    for (let i = node * chains.count; i < (node + 1) * chains.count; i++) sum += before[i]! + after[i]!;
+    for (let chain = 0; chain < clocks.chains.count; chain++)
+      sum += clocks.before(node, chain) + clocks.after(node, chain);
     times[node] = sum;
   }
 }
@@ -178,7 +197,9 @@ function setTimesByClocks({ graph, clocks: { before, after, chains } }: Pruning,
 /** Assumes that all sessions ran from the start to the end, each at its own steady pace. */
 function setTimesBySession(graph: EventGraph, times: Float64Array): void {
   const { members, dependencies } = graph.accesses;
-  const sessions = groupBy([...members.keys()], (t) => dependencies.transactions.process[members[t]!]);
+  const sessions = groupBy([...members.keys()], (t) =>
+    dependencies.transactions.processOf(transactionOfMember(graph.accesses, t)),
+  );
   for (const session of sessions.values())
     session.forEach((t, i) => {
       times[graph.begin(t)] = i / session.length;

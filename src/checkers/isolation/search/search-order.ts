@@ -66,7 +66,7 @@ export function searchOrder({ accesses, base, order, maxChains }: OrderSearch, b
   );
 
   function refutedBy(reads: readonly number[], members: readonly number[]): OrderSearchResult {
-    const readers = reads.map((read) => accesses.reader[read]!);
+    const readers = reads.map((read) => accesses.reads.ownerOf(read));
     const core = { reads: [...new Set(reads)].sort((a, b) => a - b), members: new Set([...readers, ...members]) };
     return { verdict: 'violated', core };
   }

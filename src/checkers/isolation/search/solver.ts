@@ -1,3 +1,16 @@
+// A SAT solver whose clauses come from a theory, one at a time, as in DPLL(T) (Nieuwenhuis, Oliveras and Tinelli, JACM
+// 2006). It asks the theory for a clause that the current candidate violates, and makes one of its literals true. After
+// a conflict, it learns a clause that rules out the cause, and undoes decisions.
+//
+//   the theory reports   the solver
+//   a or b               decides a
+//   not a or c           derives c
+//   not a or not c       has a conflict, learns "not a", and undoes a and c
+//   a or b               derives b
+//   nothing              is done: the candidate is valid
+//
+// A conflict that depends on no decision proves that there is no solution.
+
 import { noteSearchSteps } from '../../core/long-search.ts';
 import type { LevelBudget } from '../level-placement.ts';
 
@@ -138,9 +151,14 @@ export class Solver {
     this.#budget.steps.stepsLeft -= STEPS_PER_ASSIGNMENT;
   }
 
+  /** The decision level at which a literal's variable was assigned. */
+  #levelOf(literal: number): number {
+    return this.#level[literal >> 1]!;
+  }
+
   #deepestLevel({ literals }: Clause, except: number): number {
     let deepest = 0;
-    for (const literal of literals) if (literal !== except) deepest = Math.max(deepest, this.#level[literal >> 1]!);
+    for (const literal of literals) if (literal !== except) deepest = Math.max(deepest, this.#levelOf(literal));
     this.#budget.steps.stepsLeft -= literals.length >> 1;
     return deepest;
   }
@@ -190,7 +208,6 @@ export class Solver {
 
   /** Learns the clause of the first unique implication point, and backjumps. Returns false if no decision is involved. */
   #learn(conflict: Clause, theory: Theory): boolean {
-    const level = this.#level;
     const deepest = this.#deepestLevel(conflict, FALSE);
     if (deepest === 0) return false;
     this.#backTo(deepest, theory);
@@ -198,26 +215,29 @@ export class Solver {
     const premises = [conflict];
     const earlier: number[] = [];
     let at = this.#trail.length;
-    for (let open = 0; ; premises.push(this.#reason[this.#trail[at]! >> 1]!)) {
-      const { literals } = premises.at(-1)!;
-      this.#budget.steps.stepsLeft -= STEPS_PER_CLAUSE + literals.length;
-      for (const literal of literals) {
+    // Walk back along the trail, and replace each literal of the deepest level by its reason, until only one is open.
+    let pivot: number;
+    for (let open = 0, clause = conflict; ;) {
+      this.#budget.steps.stepsLeft -= STEPS_PER_CLAUSE + clause.literals.length;
+      for (const literal of clause.literals) {
         if (this.#conflictOf[literal >> 1] === mark) continue;
         this.#conflictOf[literal >> 1] = mark;
-        if (level[literal >> 1] === deepest) open++;
-        else if (level[literal >> 1]! > 0) earlier.push(literal);
+        if (this.#levelOf(literal) === deepest) open++;
+        else if (this.#levelOf(literal) > 0) earlier.push(literal);
       }
-      do at--;
-      while (this.#conflictOf[this.#trail[at]! >> 1] !== mark || level[this.#trail[at]! >> 1] !== deepest);
+      do pivot = this.#trail[--at]!;
+      while (this.#conflictOf[pivot >> 1] !== mark || this.#levelOf(pivot) !== deepest);
       if (--open === 0) break;
+      clause = this.#reason[pivot >> 1]!;
+      premises.push(clause);
     }
-    earlier.sort((a, b) => level[b >> 1]! - level[a >> 1]!);
-    const learned = { literals: [this.#trail[at]! ^ 1, ...earlier], premises };
-    const target = earlier.length === 0 ? 0 : level[earlier[0]! >> 1]!;
+    const [latest] = earlier.sort((a, b) => this.#levelOf(b) - this.#levelOf(a));
+    const learned = { literals: [pivot ^ 1, ...earlier], premises };
+    const target = latest === undefined ? 0 : this.#levelOf(latest);
     this.#backTo(deepest - target > MAX_JUMP ? deepest - 1 : target, theory);
     if (earlier.length > 0)
       for (const literal of learned.literals.slice(0, 2)) (this.#watchers[literal] ??= []).push(learned);
-    this.#assign(learned.literals[0]!, learned);
+    this.#assign(pivot ^ 1, learned);
     this.#budget.steps.stepsLeft -= 4 * (STEPS_PER_ASSIGNMENT + earlier.length);
     this.#bytes += bytesOf(learned);
     for (const premise of premises)
@@ -234,13 +254,13 @@ export class Solver {
       const literal = this.#trail.pop()!;
       if (this.#trail.length < this.#asserted) theory.retract(literal);
       // A literal from a lower decision level can appear late on the trail. Keep it true, so that it is asserted again.
-      if (this.#level[literal >> 1]! <= level) kept.push(literal);
+      if (this.#levelOf(literal) <= level) kept.push(literal);
       else {
         this.#value[literal] = this.#value[literal ^ 1] = 0;
         this.#reason[literal >> 1] = undefined;
       }
     }
-    while (kept.length > 0) this.#trail.push(kept.pop()!);
+    for (const literal of kept.reverse()) this.#trail.push(literal);
     this.#levelStarts.length = level;
     this.#asserted = Math.min(this.#asserted, start);
   }
@@ -252,7 +272,7 @@ export class Solver {
       for (const premise of premises) used.add(premise);
       for (const literal of literals) {
         const reason = this.#reason[literal >> 1];
-        if (reason !== undefined && this.#level[literal >> 1] === 0 && !this.isTrue(literal)) used.add(reason);
+        if (reason !== undefined && this.#levelOf(literal) === 0 && !this.isTrue(literal)) used.add(reason);
       }
     }
     return [...used].filter(({ premises }) => premises === undefined);

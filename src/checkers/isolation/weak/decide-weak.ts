@@ -1,3 +1,15 @@
+// Decides the levels that only say which writes a transaction must see (Biswas and Enea, OOPSLA 2019). They share one
+// rule: if a reader sees a writer of some key, but read that key from another writer, then the one that it sees must have
+// committed first. What a transaction sees doesn't depend on the commit order, so no search is needed. It is enough to
+// collect these forced orders, and look for a cycle.
+//
+//   T1: write(x, 1), write(y, 1)
+//   T2: write(x, 2), write(y, 2)
+//   T3: read(x) = 1, read(y) = 2
+//
+// Under read atomic, T3 sees both writers. It read x from T1, which forces T2 before T1, and y from T2, which forces T1
+// before T2. That cycle is a fractured read.
+
 import { cite, sentence } from '../../../history/text/sentence.ts';
 import { buildGraph, EdgeList, findComponents } from '../../core/graph/graph.ts';
 import { edgeSource, PathFinder } from '../../core/graph/path.ts';
@@ -5,23 +17,22 @@ import type { Anomaly } from '../../core/verdict.ts';
 import { cycleKindOf, type RespectedOrder } from '../cycle-search.ts';
 import { addSessionEdges, type Dependencies, INITIAL, PROCESS, RW, WR, WW } from '../dependencies.ts';
 import { citeKey, describeStep, nameOf } from '../describe.ts';
+import { edgeLabel, edgeTarget } from '../edges.ts';
 import { describeCycle } from '../explain-cycle.ts';
 import { cycleHeadline } from '../headlines.ts';
 import type { BaseLevel } from '../level.ts';
 import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import { type DependencyLink, type ExplainDependency, linkOf } from '../links.ts';
-import { lastWriteOf, READ } from '../transactions.ts';
+import { lastWriteOf } from '../transactions.ts';
 import {
-  clockBytes,
   emitCausalOrders,
   emitCausalOrdersWithoutSessions,
   emitMonotonicViewOrders,
   type EmitOrder,
   emitReadAtomicOrders,
   type ForcedOrder,
-  numberSessions,
-  observe,
-  type ReadsAndWrites,
+  ReadsAndWrites,
+  Sessions,
 } from './views.ts';
 
 /** The edge label for an ordering that the isolation level requires, as opposed to a data dependency. */
@@ -82,13 +93,13 @@ function decideWeak(
   sessions: boolean,
   budget: LevelBudget,
 ): WeakDecision {
-  const causalSessions = level === 'causal' && sessions ? numberSessions(dependencies) : undefined;
-  if (causalSessions !== undefined && clockBytes(causalSessions) > budget.memoryBytes / 2)
+  const causalSessions = level === 'causal' && sessions ? new Sessions(dependencies) : undefined;
+  if (causalSessions !== undefined && causalSessions.clockBytes() > budget.memoryBytes / 2)
     return { verdict: 'unknown', exhausted: 'memory' };
-  const observations = observe(dependencies);
-  const edges = new EdgeList(2 * (observations.readKey.length + dependencies.transactions.count));
+  const observations = new ReadsAndWrites(dependencies);
+  const edges = new EdgeList(2 * (observations.reads.size + dependencies.transactions.count));
   const data = dependencies.edges;
-  for (let e = 0; e < data.size; e++) if (data.label[e] === WW) edges.add(data.from[e]!, data.to[e]!, WW);
+  for (let e = 0; e < data.size; e++) if (data.labelOf(e) === WW) edges.add(data.sourceOf(e), data.targetOf(e), WW);
   addReadEdges(observations, edges);
   if (sessions) addSessionEdges(dependencies, edges);
   const firstForced = edges.size;
@@ -119,7 +130,7 @@ function decideWeak(
   if (cyclicCount === 0) return { verdict: level === 'causal' && budget.steps.stepsLeft <= 0 ? 'unknown' : 'holds' };
   for (let edge = 0; edge < graph.targets.length; edge++) {
     const from = edgeSource(graph, edge);
-    const to = graph.targets[edge]!;
+    const to = edgeTarget(graph, edge);
     if (of[from] !== of[to]) continue;
     const path = finder.find(to, from, 0xff, unlimited, { within: of });
     if (path !== undefined) return { verdict: 'violated', steps: [edge, ...path].map(stepOf) };
@@ -128,8 +139,8 @@ function decideWeak(
 
   function stepOf(edge: number): WeakStep {
     const from = edgeSource(graph, edge);
-    const to = graph.targets[edge]!;
-    const label = graph.labels[edge]!;
+    const to = edgeTarget(graph, edge);
+    const label = edgeLabel(graph, edge);
     if (label !== FORCED) return { from, to, label };
     let at = firstForced;
     while (edges.from[at] !== from || edges.to[at] !== to) at++;
@@ -140,9 +151,13 @@ function decideWeak(
   }
 }
 
-function addReadEdges({ readStart, readWriter }: ReadsAndWrites, edges: EdgeList): void {
-  for (let t = 0; t < readStart.length - 1; t++)
-    for (let r = readStart[t]!; r < readStart[t + 1]!; r++) if (readWriter[r]! >= 0) edges.add(readWriter[r]!, t, WR);
+function addReadEdges(observations: ReadsAndWrites, edges: EdgeList): void {
+  const { reads, dependencies } = observations;
+  for (let t = 0; t < dependencies.transactions.count; t++)
+    for (let read = reads.startOf(t), end = reads.endOf(t); read < end; read++) {
+      const writer = observations.writerOf(read);
+      if (writer !== INITIAL) edges.add(writer, t, WR);
+    }
 }
 
 const KINDS: Readonly<Record<WeakLevel, string>> = {
@@ -190,8 +205,8 @@ function explainWeak(
 
 /** For a forced order, the reader's last read that returned the version written by `before`. */
 function readOf({ transactions, readsFrom }: Dependencies, { before, reader, key }: ForcedOrder): number {
-  const { opStart, opKind, opKey, opTransaction } = transactions;
-  let read = opStart[reader + 1]! - 1;
-  while (opKind[read] !== READ || opKey[read] !== key || opTransaction[readsFrom[read]!] !== before) read--;
+  const isFromBefore = (version: number): boolean => version >= 0 && transactions.transactionOf(version) === before;
+  let read = transactions.endOp(reader) - 1;
+  while (transactions.isWrite(read) || transactions.keyOf(read) !== key || !isFromBefore(readsFrom[read]!)) read--;
   return read;
 }

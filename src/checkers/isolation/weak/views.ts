@@ -1,10 +1,25 @@
+// Finds the commit orders that each weak level forces, with the algorithms of AWDIT (Møldrup and Pavlogiannis, PLDI
+// 2025). The levels differ in which writers a read must see:
+//
+//   monotonic atomic view   those that its transaction has read from so far
+//   read atomic             those that its transaction reads from at any point
+//   causal                  also everything that these saw, transitively
+//
+// For example, after T1: write(x, 1), write(y, 1) and T2: read(x) = 1, write(z, 1), the weakest level that forbids
+//
+//   read(x) = 1, read(y) = null   is monotonic atomic view,
+//   read(y) = null, read(x) = 1   is read atomic,
+//   read(z) = 1, read(y) = null   is causal consistency.
+//
+// Each algorithm saves time by skipping orders that follow from the others.
+
 import { doubled } from '../../../history/value-column.ts';
 import { firstAtLeast } from '../../../support/binary-search.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
+import { AccessList, ByKey } from '../access-list.ts';
 import { type Dependencies, INITIAL, UNUSABLE } from '../dependencies.ts';
-import { sortByKey } from '../sort-by-key.ts';
-import { membersOf, READ, WRITE } from '../transactions.ts';
+import { membersOf } from '../transactions.ts';
 
 /**
  * A placeholder key. A list read sees the writers of all its elements, but reads from only the last. Each earlier
@@ -18,20 +33,6 @@ const FEW_WRITES = 16;
 const CLOCK_ENTRIES_PER_STEP = 16;
 /** Sized so that a batch's clocks stay in the CPU cache while each session is checked against them. */
 const BATCH_READS = 256;
-
-/** Each transaction's reads and writes, for isolation levels that are defined by which writes a transaction can see. */
-export interface ReadsAndWrites {
-  readonly dependencies: Dependencies;
-  /** Usable reads of transaction t, in program order: `readStart[t] .. readStart[t + 1] - 1`. */
-  readonly readStart: Int32Array;
-  /** The key, or NO_KEY. */
-  readonly readKey: Int32Array;
-  /** The transaction that wrote the value, or INITIAL. */
-  readonly readWriter: Int32Array;
-  /** The distinct keys that transaction t wrote, if it took effect. Sorted if there are more than FEW_WRITES. */
-  readonly writeStart: Int32Array;
-  readonly writeKey: Int32Array;
-}
 
 /**
  * An ordering constraint implied by an isolation level. `reader` could see `seen`'s write to `key`, yet read `before`'s
@@ -47,71 +48,72 @@ export interface ForcedOrder {
 /** Receives the orders that a level forces. Returns false to stop. */
 export type EmitOrder = (seen: number, before: number, reader: number, key: number) => boolean;
 
-/** Collects the reads and writes of the transactions that are marked in `dependencies.present`. */
-export function observe(dependencies: Dependencies): ReadsAndWrites {
-  const { transactions, readsFrom, previousAppend, present } = dependencies;
-  const { opStart, opKind, opKey, opTransaction, count } = transactions;
-  const readStart = new Int32Array(count + 1);
-  const writeStart = new Int32Array(count + 1);
-  // Only list reads, which get several entries, can exceed this capacity.
-  let readKey = new Int32Array(opKind.length);
-  let readWriter = new Int32Array(opKind.length);
-  const writeKey = new Int32Array(opKind.length);
-  let readCount = 0;
-  let writeCount = 0;
-  const lastWriter = new Int32Array(transactions.keys.length).fill(-1);
-  const seenBy = new Int32Array(previousAppend === undefined ? 0 : count).fill(-1);
-  for (let t = 0; t < count; t++) {
-    for (let op = opStart[t]!; op < opStart[t + 1]! && present[t] === 1; op++) {
-      if (opKind[op] === WRITE) {
-        if (lastWriter[opKey[op]!] !== t) writeKey[writeCount++] = opKey[op]!;
-        lastWriter[opKey[op]!] = t;
-        continue;
-      }
-      if (opKind[op] !== READ || readsFrom[op] === UNUSABLE) continue;
-      const source = readsFrom[op]!;
-      if (source !== INITIAL && present[opTransaction[source]!] === 0) continue;
-      addRead(opKey[op]!, source === INITIAL ? INITIAL : opTransaction[source]!);
-      if (previousAppend === undefined || source === INITIAL) continue;
-      for (let append = previousAppend(source); append !== INITIAL; append = previousAppend(append)) {
-        const writer = opTransaction[append]!;
-        // Stop at an excluded writer: neither it nor any earlier writer can be in a cycle with this reader.
-        if (present[writer] === 0) break;
-        if (writer === t || seenBy[writer] === t) continue;
-        seenBy[writer] = t;
-        addRead(NO_KEY, writer);
-      }
-    }
-    if (writeCount - writeStart[t]! > FEW_WRITES) writeKey.subarray(writeStart[t], writeCount).sort();
-    readStart[t + 1] = readCount;
-    writeStart[t + 1] = writeCount;
-  }
-  return {
-    dependencies,
-    readStart,
-    readKey: readKey.subarray(0, readCount),
-    readWriter: readWriter.subarray(0, readCount),
-    writeStart,
-    writeKey: writeKey.subarray(0, writeCount),
-  };
+/** Each transaction's reads and writes, for isolation levels that are defined by which writes a transaction can see. */
+export class ReadsAndWrites {
+  readonly dependencies: Dependencies;
+  /** Usable reads of each transaction, in program order. Their key may be NO_KEY. */
+  readonly reads: AccessList;
+  /** The distinct keys that each transaction wrote, if it took effect. Sorted if there are more than FEW_WRITES. */
+  readonly writes: AccessList;
+  #writer: Int32Array;
 
-  function addRead(key: number, writer: number): void {
-    if (readCount === readKey.length) {
-      readKey = doubled(readKey);
-      readWriter = doubled(readWriter);
+  /** Collects the reads and writes of the transactions that are marked in `dependencies.present`. */
+  constructor(dependencies: Dependencies) {
+    const { transactions, readsFrom, previousAppend, present } = dependencies;
+    const { count, opCount } = transactions;
+    this.dependencies = dependencies;
+    // Only list reads, which get several entries, can exceed this capacity.
+    this.reads = new AccessList(count, opCount);
+    this.#writer = new Int32Array(opCount);
+    const writes = (this.writes = new AccessList(count, opCount));
+    const lastWriter = new Int32Array(transactions.keys.length).fill(-1);
+    const seenBy = new Int32Array(previousAppend === undefined ? 0 : count).fill(-1);
+    for (let t = 0; t < count; t++) {
+      for (let op = transactions.firstOp(t), end = transactions.endOp(t); op < end && present[t] === 1; op++) {
+        const key = transactions.keyOf(op);
+        if (transactions.isWrite(op)) {
+          if (lastWriter[key] !== t) writes.add(key);
+          lastWriter[key] = t;
+          continue;
+        }
+        const source = readsFrom[op]!;
+        if (source === UNUSABLE || (source !== INITIAL && present[transactions.transactionOf(source)] === 0)) continue;
+        this.#addRead(key, source === INITIAL ? INITIAL : transactions.transactionOf(source));
+        if (previousAppend === undefined || source === INITIAL) continue;
+        for (let append = previousAppend(source); append !== INITIAL; append = previousAppend(append)) {
+          const writer = transactions.transactionOf(append);
+          // Stop at an excluded writer: neither it nor any earlier writer can be in a cycle with this reader.
+          if (present[writer] === 0) break;
+          if (writer === t || seenBy[writer] === t) continue;
+          seenBy[writer] = t;
+          this.#addRead(NO_KEY, writer);
+        }
+      }
+      this.reads.close(t);
+      writes.close(t);
+      if (writes.countOf(t) > FEW_WRITES) writes.keys.subarray(writes.startOf(t), writes.endOf(t)).sort();
     }
-    readKey[readCount] = key;
-    readWriter[readCount++] = writer;
   }
-}
 
-/** Whether a transaction wrote a key. */
-function writes({ writeStart, writeKey }: ReadsAndWrites, t: number, key: number): boolean {
-  const end = writeStart[t + 1]!;
-  let at = writeStart[t]!;
-  if (end - at > FEW_WRITES) at = firstAtLeast(writeKey, at, end, key);
-  else while (at < end && writeKey[at] !== key) at++;
-  return at < end && writeKey[at] === key;
+  /** The transaction that wrote the value of a read, or INITIAL. */
+  writerOf(read: number): number {
+    return this.#writer[read]!;
+  }
+
+  /** Whether a transaction wrote a key. */
+  hasWritten(t: number, key: number): boolean {
+    const { keys } = this.writes;
+    const end = this.writes.endOf(t);
+    let at = this.writes.startOf(t);
+    if (end - at > FEW_WRITES) at = firstAtLeast(keys, at, end, key);
+    else while (at < end && keys[at] !== key) at++;
+    return at < end && keys[at] === key;
+  }
+
+  #addRead(key: number, writer: number): void {
+    if (this.reads.size === this.#writer.length) this.#writer = doubled(this.#writer);
+    this.#writer[this.reads.add(key)] = writer;
+  }
 }
 
 /**
@@ -122,30 +124,34 @@ function writes({ writeStart, writeKey }: ReadsAndWrites, t: number, key: number
  * only the next two writers of each key, since the remaining constraints follow by transitivity. O(n^1.5).
  */
 export function emitMonotonicViewOrders(observations: ReadsAndWrites, emit: EmitOrder): void {
-  const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
+  const { reads, writes, dependencies } = observations;
   const { count, keys } = dependencies.transactions;
   const next = new NextWriters(keys.length);
   const firstRead = new Int32Array(count).fill(-1);
   const keysSeen: number[] = [];
   for (let t = 0; t < count; t++) {
-    const start = readStart[t]!;
-    const end = readStart[t + 1]!;
+    const start = reads.startOf(t);
+    const end = reads.endOf(t);
     if (end - start < 2) continue;
-    for (let r = end - 1; r >= start; r--) if (readWriter[r]! >= 0) firstRead[readWriter[r]!] = r;
+    for (let read = end - 1; read >= start; read--) {
+      const seen = observations.writerOf(read);
+      if (seen !== INITIAL) firstRead[seen] = read;
+    }
     keysSeen.length = 0;
-    for (let r = end - 1; r >= start; r--) {
-      const seen = readWriter[r]!;
-      if (seen >= 0 && firstRead[seen] === r) {
-        const fewWrites = writeStart[seen + 1]! - writeStart[seen]! <= keysSeen.length;
-        const bound = fewWrites ? writeStart[seen + 1]! : keysSeen.length;
-        for (let i = fewWrites ? writeStart[seen]! : 0; i < bound; i++) {
-          const key = fewWrites ? writeKey[i]! : keysSeen[i]!;
-          if (!fewWrites && !writes(observations, seen, key)) continue;
+    for (let read = end - 1; read >= start; read--) {
+      const seen = observations.writerOf(read);
+      if (seen !== INITIAL && firstRead[seen] === read) {
+        const fewWrites = writes.countOf(seen) <= keysSeen.length;
+        const bound = fewWrites ? writes.endOf(seen) : keysSeen.length;
+        for (let i = fewWrites ? writes.startOf(seen) : 0; i < bound; i++) {
+          const key = fewWrites ? writes.keyOf(i) : keysSeen[i]!;
+          if (!fewWrites && !observations.hasWritten(seen, key)) continue;
           const before = next.otherThan(key, t, seen);
           if (before !== undefined && !emit(seen, before, t, key)) return;
         }
       }
-      if (readKey[r] !== NO_KEY && next.add(readKey[r]!, t, seen)) keysSeen.push(readKey[r]!);
+      const key = reads.keyOf(read);
+      if (key !== NO_KEY && next.add(key, t, seen)) keysSeen.push(key);
     }
   }
 }
@@ -188,50 +194,92 @@ class NextWriters {
  * over the smaller of the two key sets makes this O(n^1.5).
  */
 export function emitReadAtomicOrders(observations: ReadsAndWrites, sessions: boolean, emit: EmitOrder): void {
-  const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
-  const { count, process, outcome, keys } = dependencies.transactions;
-  const reader = new Int32Array(keys.length).fill(-1);
-  const writerRead = new Int32Array(keys.length);
-  const visited = new Int32Array(count).fill(-1);
+  const { reads, writes } = observations;
+  const { transactions } = observations.dependencies;
+  const reader = new Int32Array(transactions.keys.length).fill(-1);
+  const writerRead = new Int32Array(transactions.keys.length);
+  const visited = new Int32Array(transactions.count).fill(-1);
   const lastWriters = new Map<number, Map<number, number>>();
-  for (let t = 0; t < count; t++) {
-    const start = readStart[t]!;
-    const end = readStart[t + 1]!;
-    for (let r = end - 1; r >= start; r--) {
-      if (readKey[r] === NO_KEY) continue;
-      reader[readKey[r]!] = t;
-      writerRead[readKey[r]!] = readWriter[r]!;
+  for (let t = 0; t < transactions.count; t++) {
+    const start = reads.startOf(t);
+    const end = reads.endOf(t);
+    for (let read = end - 1; read >= start; read--) {
+      const key = reads.keyOf(read);
+      if (key === NO_KEY) continue;
+      reader[key] = t;
+      writerRead[key] = observations.writerOf(read);
     }
-    for (let r = start; r < end; r++) {
-      const seen = readWriter[r]!;
-      if (seen < 0 || visited[seen] === t) continue;
+    for (let read = start; read < end; read++) {
+      const seen = observations.writerOf(read);
+      if (seen === INITIAL || visited[seen] === t) continue;
       visited[seen] = t;
-      const fewWrites = writeStart[seen + 1]! - writeStart[seen]! <= end - start;
-      const bound = fewWrites ? writeStart[seen + 1]! : end;
-      for (let i = fewWrites ? writeStart[seen]! : start; i < bound; i++) {
-        const key = fewWrites ? writeKey[i]! : readKey[i]!;
-        if (fewWrites ? reader[key] !== t : !writes(observations, seen, key)) continue;
-        if (writerRead[key] !== seen && !emit(seen, writerRead[key]!, t, key)) return;
+      const fewWrites = writes.countOf(seen) <= end - start;
+      const bound = fewWrites ? writes.endOf(seen) : end;
+      for (let i = fewWrites ? writes.startOf(seen) : start; i < bound; i++) {
+        const key = fewWrites ? writes.keyOf(i) : reads.keyOf(i);
+        if (fewWrites ? reader[key] !== t : !observations.hasWritten(seen, key)) continue;
+        const before = writerRead[key]!;
+        if (before !== seen && !emit(seen, before, t, key)) return;
       }
     }
-    if (!sessions || outcome[t] !== 'ok') continue;
-    let own = lastWriters.get(process[t]!);
-    if (own === undefined) lastWriters.set(process[t]!, (own = new Map()));
-    for (let r = start; r < end; r++) {
-      const seen = own.get(readKey[r]!);
-      if (seen !== undefined && seen !== readWriter[r] && !emit(seen, readWriter[r]!, t, readKey[r]!)) return;
+    if (!sessions || transactions.outcomeOf(t) !== 'ok') continue;
+    let own = lastWriters.get(transactions.processOf(t));
+    if (own === undefined) lastWriters.set(transactions.processOf(t), (own = new Map()));
+    for (let read = start; read < end; read++) {
+      const key = reads.keyOf(read);
+      const seen = own.get(key);
+      const before = observations.writerOf(read);
+      if (seen !== undefined && seen !== before && !emit(seen, before, t, key)) return;
     }
-    for (let w = writeStart[t]!; w < writeStart[t + 1]!; w++) own.set(writeKey[w]!, t);
+    for (let write = writes.startOf(t); write < writes.endOf(t); write++) own.set(writes.keyOf(write), t);
   }
 }
 
-interface Sessions {
+export class Sessions {
   readonly count: number;
   /** The transactions that took effect, session by session. A transaction's rank is its position here. */
   readonly byRank: Int32Array;
-  readonly rank: Int32Array;
-  /** The session of each rank. */
-  readonly sessionAt: Int32Array;
+  readonly #rank: Int32Array;
+  readonly #session: Int32Array;
+
+  constructor({ transactions, present }: Dependencies) {
+    const members = membersOf(transactions, (t) => present[t] === 1);
+    const sessions = [...groupBy(members, (t) => transactions.processOf(t)).values()];
+    this.count = sessions.length;
+    this.byRank = new Int32Array(members.length);
+    this.#rank = new Int32Array(transactions.count);
+    this.#session = new Int32Array(members.length);
+    let next = 0;
+    for (const [session, own] of sessions.entries())
+      for (const t of own) {
+        this.byRank[next] = t;
+        this.#session[next] = session;
+        this.#rank[t] = next++;
+      }
+  }
+
+  rankOf(t: number): number {
+    return this.#rank[t]!;
+  }
+
+  transactionAt(rank: number): number {
+    return this.byRank[rank]!;
+  }
+
+  sessionAt(rank: number): number {
+    return this.#session[rank]!;
+  }
+
+  /** The previous transaction of the same session, or INITIAL. */
+  previousOf(t: number): number {
+    const rank = this.rankOf(t);
+    return rank > 0 && this.sessionAt(rank - 1) === this.sessionAt(rank) ? this.transactionAt(rank - 1) : INITIAL;
+  }
+
+  /** The memory that `emitCausalOrders` needs for its vector clocks. */
+  clockBytes(): number {
+    return Int32Array.BYTES_PER_ELEMENT * this.byRank.length * this.count;
+  }
 }
 
 /**
@@ -248,96 +296,86 @@ export function emitCausalOrders(
 ): void {
   const order = visibilityOrder(observations, sessions);
   if (order === undefined) return;
-  const { readStart, readKey, readWriter, writeStart, writeKey, dependencies } = observations;
-  budget.stepsLeft -= Math.floor(((readKey.length + order.length) * sessions.count) / CLOCK_ENTRIES_PER_STEP);
+  const { reads, writes, dependencies } = observations;
+  budget.stepsLeft -= Math.floor(((reads.size + order.length) * sessions.count) / CLOCK_ENTRIES_PER_STEP);
   if (budget.stepsLeft <= 0) return;
-  const { clocks, rowOf } = computeClocks(observations, sessions, order);
+  const clocks = new SessionClocks(observations, sessions, order);
   const keyCount = dependencies.transactions.keys.length;
-  const { rank, byRank, sessionAt, count: width } = sessions;
-  const rowOfSource = (_: number, r: number): number => (readWriter[r] === INITIAL ? INITIAL : rowOf[readWriter[r]!]!);
-  const { start: firstWrite, values: writers } = sortByKey(byRank, writeStart, writeKey, keyCount, (t) => rank[t]!);
-  const { start: firstRead, values: readers } = sortByKey(order, readStart, readKey, keyCount, (t) => rowOf[t]!);
-  const { values: sources } = sortByKey(order, readStart, readKey, keyCount, rowOfSource);
+  // For each key, the ranks of its writers, and the rows of its readers and of the transactions that they read from.
+  const writers = new ByKey(sessions.byRank, writes, keyCount, (t) => sessions.rankOf(t));
+  const readers = new ByKey(order, reads, keyCount, (t) => clocks.rowOf(t));
+  const sources = new ByKey(order, reads, keyCount, (_, read) => {
+    const writer = observations.writerOf(read);
+    return writer === INITIAL ? INITIAL : clocks.rowOf(writer);
+  });
+  const rankOfWriter = (w: number): number => writers.values[w]!;
+  const sessionOfWriter = (w: number): number => sessions.sessionAt(rankOfWriter(w));
   for (let key = 0; key < keyCount; key++) {
-    // The writers are sorted by rank, which groups them by session. Find where each session's group starts.
-    const bounds = [firstWrite[key]!];
-    for (let w = firstWrite[key]! + 1; w <= firstWrite[key + 1]!; w++)
-      if (w === firstWrite[key + 1] || sessionAt[writers[w]!] !== sessionAt[writers[w - 1]!]) bounds.push(w);
-    for (let from = firstRead[key]!; from < firstRead[key + 1]!; from += BATCH_READS) {
-      const to = Math.min(from + BATCH_READS, firstRead[key + 1]!);
-      for (let i = 1; i < bounds.length; i++)
-        if (budget.stepsLeft <= 0 || !emitForSession(key, bounds[i - 1]!, bounds[i]!, from, to)) return;
+    // The writers are sorted by rank, which groups them by session. Find where each session's group ends.
+    const ends: number[] = [];
+    for (let w = writers.startOf(key) + 1; w <= writers.endOf(key); w++)
+      if (w === writers.endOf(key) || sessionOfWriter(w) !== sessionOfWriter(w - 1)) ends.push(w);
+    for (let from = readers.startOf(key); from < readers.endOf(key); from += BATCH_READS) {
+      const to = Math.min(from + BATCH_READS, readers.endOf(key));
+      let start = writers.startOf(key);
+      for (const end of ends) {
+        if (budget.stepsLeft <= 0 || !emitForSession(key, start, end, from, to)) return;
+        start = end;
+      }
     }
   }
 
   /** Checks a key's reads `from .. to - 1` against one session's writers `start .. end - 1`. Returns false to stop. */
   function emitForSession(key: number, start: number, end: number, from: number, to: number): boolean {
     budget.stepsLeft -= to - from;
-    const session = sessionAt[writers[start]!]!;
+    const session = sessionOfWriter(start);
     // The last writer that the reader can see, and the first that it can't. Consecutive readers usually have the same
     // pair, which saves a binary search.
     let seen = -1;
-    let unseen = writers[start]!;
+    let unseen = rankOfWriter(start);
     let emittedFor: number | undefined;
     // Skip readers that come before the session's first writer in `order`, since they can't see any of its writes.
-    for (let r = firstAtLeast(readers, from, to, rowOf[byRank[unseen]!]!); r < to; r++) {
-      const visible = clocks[readers[r]! * width + session]!;
+    for (let r = firstAtLeast(readers.values, from, to, clocks.rowOf(sessions.transactionAt(unseen))); r < to; r++) {
+      const reader = readers.values[r]!;
+      const visible = clocks.firstUnseen(reader, session);
       if (visible <= seen || visible > unseen) {
-        const next = firstAtLeast(writers, start, end, visible);
-        seen = next === start ? -1 : writers[next - 1]!;
-        unseen = next === end ? byRank.length : writers[next]!;
+        const next = firstAtLeast(writers.values, start, end, visible);
+        seen = next === start ? -1 : rankOfWriter(next - 1);
+        unseen = next === end ? sessions.byRank.length : rankOfWriter(next);
         emittedFor = undefined;
       }
-      const source = sources[r]!;
+      const source = sources.values[r]!;
       // No new constraint is needed if the transaction that was read from had already seen this writer.
-      if (seen < (source === INITIAL ? 0 : clocks[source * width + session]!)) continue;
-      if (rowOf[byRank[seen]!] === source || source === emittedFor) continue;
+      if (seen < (source === INITIAL ? 0 : clocks.firstUnseen(source, session))) continue;
+      const writer = sessions.transactionAt(seen);
+      if (clocks.rowOf(writer) === source || source === emittedFor) continue;
       emittedFor = source;
-      if (!emit(byRank[seen]!, source === INITIAL ? INITIAL : order![source]!, order![readers[r]!]!, key)) return false;
+      const before = source === INITIAL ? INITIAL : clocks.transactionIn(source);
+      if (!emit(writer, before, clocks.transactionIn(reader), key)) return false;
     }
     return true;
   }
-}
-
-/** The memory that `emitCausalOrders` needs for its vector clocks. */
-export function clockBytes({ byRank, count }: Sessions): number {
-  return Int32Array.BYTES_PER_ELEMENT * byRank.length * count;
-}
-
-export function numberSessions({ transactions, present }: Dependencies): Sessions {
-  const members = membersOf(transactions, (t) => present[t] === 1);
-  const sessions = [...groupBy(members, (t) => transactions.process[t]).values()];
-  const byRank = new Int32Array(members.length);
-  const rank = new Int32Array(transactions.count);
-  const sessionAt = new Int32Array(members.length);
-  let next = 0;
-  for (const [session, own] of sessions.entries())
-    for (const t of own) {
-      byRank[next] = t;
-      sessionAt[next] = session;
-      rank[t] = next++;
-    }
-  return { count: sessions.length, byRank, rank, sessionAt };
 }
 
 const WAITING = 1;
 const ORDERED = 2;
 
 /** Sorts the transactions topologically by session order and read-from edges. Returns undefined if there is a cycle. */
-function visibilityOrder({ readStart, readWriter }: ReadsAndWrites, sessions: Sessions): Int32Array | undefined {
-  const { byRank, rank, sessionAt } = sessions;
-  const order = new Int32Array(byRank.length);
-  const state = new Uint8Array(rank.length);
+function visibilityOrder(observations: ReadsAndWrites, sessions: Sessions): Int32Array | undefined {
+  const { reads, dependencies } = observations;
+  const order = new Int32Array(sessions.byRank.length);
+  const state = new Uint8Array(dependencies.transactions.count);
   // Ignore self-dependencies: a corrupt list read can appear to read from its own transaction.
   const isSettled = (cause: number, t: number): boolean => cause === INITIAL || cause === t || state[cause] === ORDERED;
-  const nextRead = readStart.slice();
+  const nextRead = new Int32Array(state.length).map((_, t) => reads.startOf(t));
   const path: number[] = [];
   for (let size = 0, root = 0; size < order.length;) {
-    const t = path.pop() ?? byRank[root++]!;
+    const t = path.pop() ?? sessions.transactionAt(root++);
     if (state[t] === ORDERED) continue;
-    const own = rank[t]!;
-    let cause = own > 0 && sessionAt[own - 1] === sessionAt[own] ? byRank[own - 1]! : INITIAL;
-    while (isSettled(cause, t) && nextRead[t]! < readStart[t + 1]!) cause = readWriter[nextRead[t]!++]!;
+    let cause = sessions.previousOf(t);
+    let read = nextRead[t]!;
+    while (isSettled(cause, t) && read < reads.endOf(t)) cause = observations.writerOf(read++);
+    nextRead[t] = read;
     state[t] = isSettled(cause, t) ? ORDERED : WAITING;
     if (state[t] === ORDERED) order[size++] = t;
     else if (state[cause] === WAITING) return undefined;
@@ -346,34 +384,55 @@ function visibilityOrder({ readStart, readWriter }: ReadsAndWrites, sessions: Se
   return order;
 }
 
-/**
- * Computes vector clocks, with a row for each transaction in `order` and a column for each session. An entry of n means
- * that the transaction sees all of that session's transactions with a rank below n.
- */
-function computeClocks({ readStart, readWriter }: ReadsAndWrites, sessions: Sessions, order: Int32Array) {
-  const { count: width, byRank, rank, sessionAt } = sessions;
-  const clocks = new Int32Array(order.length * width);
-  const rowOf = new Int32Array(rank.length);
-  for (let row = 0; row < order.length; row++) {
-    const t = order[row]!;
-    const own = rank[t]!;
-    const start = row * width;
-    rowOf[t] = row;
-    if (own > 0 && sessionAt[own - 1] === sessionAt[own]) {
-      const previous = rowOf[byRank[own - 1]!]! * width;
-      clocks.copyWithin(start, previous, previous + width);
-      clocks[start + sessionAt[own]!] = own;
-    }
-    for (let r = readStart[t]!; r < readStart[t + 1]!; r++) {
-      if (readWriter[r] === INITIAL) continue;
-      const writer = rank[readWriter[r]!]!;
-      if (writer < clocks[start + sessionAt[writer]!]!) continue;
-      for (let to = start, from = rowOf[readWriter[r]!]! * width; to < start + width; to++, from++)
-        clocks[to] = Math.max(clocks[to]!, clocks[from]!);
-      clocks[start + sessionAt[writer]!] = writer + 1;
-    }
+/** Vector clocks, with a row for each transaction in `order` and a column for each session. */
+class SessionClocks {
+  readonly #order: Int32Array;
+  readonly #width: number;
+  readonly #entries: Int32Array;
+  readonly #row: Int32Array;
+
+  constructor(observations: ReadsAndWrites, sessions: Sessions, order: Int32Array) {
+    const { reads, dependencies } = observations;
+    const width = sessions.count;
+    const entries = new Int32Array(order.length * width);
+    this.#order = order;
+    this.#width = width;
+    this.#entries = entries;
+    this.#row = new Int32Array(dependencies.transactions.count);
+    order.forEach((t, row) => {
+      const start = row * width;
+      const previous = sessions.previousOf(t);
+      this.#row[t] = row;
+      if (previous !== INITIAL) {
+        const from = this.rowOf(previous) * width;
+        entries.copyWithin(start, from, from + width);
+        entries[start + sessions.sessionAt(sessions.rankOf(t))] = sessions.rankOf(t);
+      }
+      for (let read = reads.startOf(t); read < reads.endOf(t); read++) {
+        const writer = observations.writerOf(read);
+        if (writer === INITIAL) continue;
+        const rank = sessions.rankOf(writer);
+        const session = sessions.sessionAt(rank);
+        if (rank < this.firstUnseen(row, session)) continue;
+        for (let to = start, from = this.rowOf(writer) * width; to < start + width; to++, from++)
+          entries[to] = Math.max(entries[to]!, entries[from]!);
+        entries[start + session] = rank + 1;
+      }
+    });
   }
-  return { clocks, rowOf };
+
+  rowOf(t: number): number {
+    return this.#row[t]!;
+  }
+
+  transactionIn(row: number): number {
+    return this.#order[row]!;
+  }
+
+  /** The transaction in `row` sees all of the session's transactions with a rank below this. */
+  firstUnseen(row: number, session: number): number {
+    return this.#entries[row * this.#width + session]!;
+  }
 }
 
 /**
@@ -385,32 +444,31 @@ export function emitCausalOrdersWithoutSessions(
   budget: StepBudget,
   emit: EmitOrder,
 ): void {
-  const { readStart, readKey, readWriter, dependencies } = observations;
+  const { reads, dependencies } = observations;
   const { count } = dependencies.transactions;
   const visited = new Int32Array(count).fill(-1);
   for (let t = 0; t < count; t++) {
     const seen: number[] = [t];
     visited[t] = t;
-    for (let i = 0; i < seen.length && budget.stepsLeft > 0; i++) {
-      for (let r = readStart[seen[i]!]!; r < readStart[seen[i]! + 1]!; r++) {
-        const writer = readWriter[r]!;
+    // This loop also visits the writers that it appends.
+    for (const reader of seen) {
+      if (budget.stepsLeft <= 0) break;
+      for (let read = reads.startOf(reader), end = reads.endOf(reader); read < end; read++) {
+        const writer = observations.writerOf(read);
         budget.stepsLeft--;
-        if (writer < 0 || visited[writer] === t) continue;
+        if (writer === INITIAL || visited[writer] === t) continue;
         visited[writer] = t;
         seen.push(writer);
       }
     }
-    for (let r = readStart[t]!; r < readStart[t + 1]!; r++) {
-      if (readKey[r] === NO_KEY) continue;
+    for (let read = reads.startOf(t); read < reads.endOf(t); read++) {
+      const key = reads.keyOf(read);
+      const before = observations.writerOf(read);
+      if (key === NO_KEY) continue;
       for (let i = 1; i < seen.length && budget.stepsLeft > 0; i++) {
         budget.stepsLeft--;
         const other = seen[i]!;
-        if (
-          other !== readWriter[r] &&
-          writes(observations, other, readKey[r]!) &&
-          !emit(other, readWriter[r]!, t, readKey[r]!)
-        )
-          return;
+        if (other !== before && observations.hasWritten(other, key) && !emit(other, before, t, key)) return;
       }
     }
   }

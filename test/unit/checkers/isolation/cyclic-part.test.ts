@@ -1,5 +1,5 @@
+import { Edges } from '../../../../src/checkers/isolation/edges.ts';
 import { describe, expect, it } from 'vitest';
-import { EdgeList } from '../../../../src/checkers/core/graph/graph.ts';
 import { orderInTime } from '../../../../src/checkers/isolation/cyclic-part.ts';
 import { WR } from '../../../../src/checkers/isolation/dependencies.ts';
 import { readTransactions } from '../../../../src/checkers/isolation/read-transactions.ts';
@@ -9,7 +9,7 @@ import { shorthand } from '../../../helpers/isolation/shorthand.ts';
 /** An order of the transactions of a history under edges between them; nodes from their number on are helpers. */
 function order(history: History, edges: readonly (readonly [number, number])[], helpers = 0, absent = -1) {
   const transactions = readTransactions(history, 'list-append');
-  const list = new EdgeList();
+  const list = new Edges();
   for (const [from, to] of edges) list.add(from, to, WR);
   const found = orderInTime({
     transactions,

@@ -1,13 +1,6 @@
+import { ReadLists, ReadListsBuilder } from '../../../../src/checkers/isolation/read-lists.ts';
 import { describe, expect, it } from 'vitest';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
-import {
-  elementOf,
-  isPrefix,
-  lastElement,
-  listReadBy,
-  ReadListsBuilder,
-  shows,
-} from '../../../../src/checkers/isolation/transactions.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 
@@ -20,43 +13,47 @@ function collect(...lists: readonly (readonly unknown[])[]) {
     builder.push(list);
     return builder.size - list.length;
   });
-  const { codes, others } = builder;
-  return { codes, others, start, length: Int32Array.from(lists, (list) => list.length) };
+  const length = Int32Array.from(lists, (list) => list.length);
+  return new ReadLists(builder.codes, builder.others, start, length);
 }
 
 describe('lists in a column', () => {
   it('round-trip unchanged', () => {
     const lists = collect([], ELEMENTS, ELEMENTS.toReversed());
-    expect([0, 1, 2].map((read) => listReadBy({ lists }, read))).toEqual([[], ELEMENTS, ELEMENTS.toReversed()]);
-    expect([1, 2].map((read) => lastElement(lists, read))).toEqual([{ a: 1 }, 0]);
+    expect([0, 1, 2].map((read) => lists.listOf(read))).toEqual([[], ELEMENTS, ELEMENTS.toReversed()]);
+    expect([1, 2].map((read) => lists.lastElementOf(read))).toEqual([{ a: 1 }, 0]);
   });
 
   it('have equal codes for equal elements, and no others', () => {
     const again = [...ELEMENTS.slice(0, -2), { b: 2, a: 1 }, { a: 1 }];
-    const { codes, start, length } = collect(ELEMENTS, again);
-    const [first, second] = [0, 1].map((read) => [...codes.subarray(start[read], start[read]! + length[read]!)]);
+    const builder = new ReadListsBuilder();
+    builder.push(ELEMENTS);
+    builder.push(again);
+    const [first, second] = [0, ELEMENTS.length].map((start) => [
+      ...builder.codes.subarray(start, start + ELEMENTS.length),
+    ]);
     expect(second).toEqual(first);
     expect(new Set(first).size).toBe(ELEMENTS.length);
   });
 
   it('detect prefixes and contained elements', () => {
     const lists = collect(['a', 2], ['a', 2, 3], ['b', 2, 3], []);
-    const beginnings = [0, 1, 2, 3].filter((read) => isPrefix(lists, read, 1));
+    const beginnings = [0, 1, 2, 3].filter((read) => lists.isPrefix(read, 1));
     expect(beginnings).toEqual([0, 1, 3]);
-    expect([shows(lists, 0, 2), shows(lists, 0, 3), shows(lists, 0, 'a'), shows(lists, 3, 'a')]).toEqual([
+    expect([lists.shows(0, 2), lists.shows(0, 3), lists.shows(0, 'a'), lists.shows(3, 'a')]).toEqual([
       true,
       false,
       true,
       false,
     ]);
-    expect(elementOf(lists, lists.codes[0]!)).toBe('a');
+    expect(lists.elementAt(0, 0)).toBe('a');
   });
 
   it('outgrow their first column', () => {
     const long = Array.from({ length: 5_000 }, (_, i) => (i % 3 === 0 ? `e${i}` : i));
     const lists = collect(long.slice(0, 700), long);
-    expect(listReadBy({ lists }, 1)).toEqual(long);
-    expect(isPrefix(lists, 0, 1)).toBe(true);
+    expect(lists.listOf(1)).toEqual(long);
+    expect(lists.isPrefix(0, 1)).toBe(true);
   });
 });
 
