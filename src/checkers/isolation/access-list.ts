@@ -63,33 +63,23 @@ export class AccessList {
 export class ByKey {
   readonly values: Int32Array;
   readonly #start: Int32Array;
+  readonly #next: Int32Array;
 
-  /**
-   * Sorts reads or writes by key, and within a key by the given order of their transactions (counting sort).
-   *
-   * @param order must contain every transaction that has an access
-   * @param accesses those with a negative key are omitted
-   */
-  constructor(
-    order: Int32Array,
-    accesses: Pick<AccessList, 'size' | 'startOf' | 'endOf' | 'keyOf'>,
-    keyCount: number,
-    valueOf: (transaction: number, access: number) => number,
-  ) {
+  /** Reserves a place for each of the first `size` accesses, except those with a negative key. */
+  constructor(accesses: Pick<AccessList, 'keyOf'>, size: number, keyCount: number) {
     const start = (this.#start = new Int32Array(keyCount + 1));
-    for (let access = 0; access < accesses.size; access++) {
+    for (let access = 0; access < size; access++) {
       const key = accesses.keyOf(access);
       if (key >= 0) start[key + 1]!++;
     }
     for (let key = 0; key < keyCount; key++) start[key + 1]! += this.startOf(key);
-    const next = start.slice();
-    const values = (this.values = new Int32Array(this.startOf(keyCount)));
-    order.forEach((t) => {
-      for (let access = accesses.startOf(t), end = accesses.endOf(t); access < end; access++) {
-        const key = accesses.keyOf(access);
-        if (key >= 0) values[next[key]!++] = valueOf(t, access);
-      }
-    });
+    this.#next = start.slice();
+    this.values = new Int32Array(this.startOf(keyCount));
+  }
+
+  /** Fills the next place of a key. */
+  add(key: number, value: number): void {
+    this.values[this.#next[key]!++] = value;
   }
 
   startOf(key: number): number {
@@ -103,4 +93,27 @@ export class ByKey {
   valuesOf(key: number): Int32Array {
     return this.values.subarray(this.startOf(key), this.endOf(key));
   }
+}
+
+/**
+ * Sorts reads or writes by key, and within a key by the given order of their transactions (counting sort).
+ *
+ * @param order must contain every transaction that has an access
+ * @param accesses those with a negative key are omitted
+ */
+export function sortByKey(
+  order: Int32Array,
+  accesses: AccessList,
+  keyCount: number,
+  valueOf: (transaction: number, access: number) => number,
+): ByKey {
+  const sorted = new ByKey(accesses, accesses.size, keyCount);
+  for (let i = 0; i < order.length; i++) {
+    const t = order[i]!;
+    for (let access = accesses.startOf(t), end = accesses.endOf(t); access < end; access++) {
+      const key = accesses.keyOf(access);
+      if (key >= 0) sorted.add(key, valueOf(t, access));
+    }
+  }
+  return sorted;
 }

@@ -1,5 +1,5 @@
-// Decides the levels of a list-append history, in the manner of Elle (Kingsbury and Alvaro, VLDB 2020): infer the version
-// order, check each read, build the dependency graph, and look for the cycles that the level forbids.
+// Decides the levels of a list-append history, in the manner of Elle (Kingsbury and Alvaro, VLDB 2020): infer the
+// version order, check each read, build the dependency graph, and look for the cycles that the level forbids.
 //
 // One case needs more than cycles. Appends that nobody read have no known order, so the graph has no edge between them:
 //
@@ -7,8 +7,8 @@
 //   T2: read(z) = [], append(x, 2), append(y, 1)
 //
 // The only cycle is T1 -rw-> T2 -rw-> T1, which snapshot isolation allows. But one of the appends to x came first, and
-// either ww edge would close a cycle with a single rw edge. So the snapshot isolation levels also search for an order of
-// such appends, and here there is none.
+// either ww edge would close a cycle with a single rw edge. So the snapshot isolation levels also search for an order
+// of such appends, and here there is none.
 
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { Findings } from '../core/findings.ts';
@@ -65,9 +65,9 @@ export function analyseListAppend(transactions: Transactions, readsAreDirty = fa
     decide,
     explain,
   };
-  return usable.present.some((present, t) => present === 1 && transactions.outcomeOf(t) === 'info')
-    ? { ...analysis, withDirtyReads }
-    : analysis;
+  for (let t = 0; t < transactions.count; t++)
+    if (transactions.outcomeOf(t) === 'info' && isPresent(t)) return { ...analysis, withDirtyReads };
+  return analysis;
 
   function decide(level: IsolationLevel, budget: LevelBudget): LevelDecision {
     const base = baseOf(level);
@@ -146,9 +146,10 @@ function markNodes(nodeCount: number, nodes: Int32Array | undefined): Uint8Array
  */
 function withSources({ transactions, readsFrom }: Dependencies, kept: Uint8Array): Uint8Array {
   const wider = kept.slice();
-  readsFrom.forEach((write, read) => {
+  for (let read = 0; read < readsFrom.length; read++) {
+    const write = readsFrom[read]!;
     if (write >= 0 && kept[transactions.transactionOf(read)] === 1) wider[transactions.transactionOf(write)] = 1;
-  });
+  }
   return wider;
 }
 

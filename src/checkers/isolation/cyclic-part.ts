@@ -67,14 +67,14 @@ function invert(component: Int32Array, transactionCount: number): Int32Array {
 
 function cutPart(edges: Edges, component: Int32Array, componentCount: number): CyclicPart {
   const size = new Int32Array(componentCount);
-  component.forEach((own) => size[own]!++);
+  for (let v = 0; v < component.length; v++) size[component[v]!]!++;
   const partOf = new Int32Array(component.length).fill(-1);
   const nodeOf: number[] = [];
-  component.forEach((own, node) => {
-    if (size[own] === 1) return;
-    partOf[node] = nodeOf.length;
-    nodeOf.push(node);
-  });
+  for (let v = 0; v < component.length; v++) {
+    if (size[component[v]!] === 1) continue;
+    partOf[v] = nodeOf.length;
+    nodeOf.push(v);
+  }
   const kept = new EdgeList(edges.size >> 2);
   for (let e = 0; e < edges.size; e++) {
     const from = edges.sourceOf(e);

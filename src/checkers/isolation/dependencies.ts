@@ -107,12 +107,12 @@ export function addRealtimeEdges(dependencies: Dependencies, edges: EdgeList, fi
  */
 export function inCompletionOrder({ transactions, present }: Dependencies): Int32Array {
   const { historyLength, count } = transactions;
-  const isAcknowledged = (t: number): boolean => present[t] !== 0 && transactions.outcomeOf(t) === 'ok';
   let completed = 0;
-  for (let t = 0; t < count; t++) if (isAcknowledged(t)) completed++;
+  for (let t = 0; t < count; t++) if (present[t] !== 0 && transactions.outcomeOf(t) === 'ok') completed++;
   const isSparse = completed < historyLength >> 4;
   const at = new Int32Array(isSparse ? count : historyLength).fill(-1);
-  for (let t = 0; t < count; t++) if (isAcknowledged(t)) at[isSparse ? t : transactions.completedAt(t)] = t;
+  for (let t = 0; t < count; t++)
+    if (present[t] !== 0 && transactions.outcomeOf(t) === 'ok') at[isSparse ? t : transactions.completedAt(t)] = t;
   const order = compact(at, completed);
   return isSparse ? order.sort((a, b) => transactions.completedAt(a) - transactions.completedAt(b)) : order;
 }

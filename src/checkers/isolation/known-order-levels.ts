@@ -1,5 +1,5 @@
-// If the version order is known, each level forbids certain cycles, and needs no search for an order (Adya, 1999; Cerone
-// and Gotsman, PODC 2016):
+// If the version order is known, each level forbids certain cycles, and needs no search for an order (Adya, 1999;
+// Cerone and Gotsman, PODC 2016):
 //
 //   read uncommitted             cycles of ww edges
 //   read committed               cycles of ww and wr edges

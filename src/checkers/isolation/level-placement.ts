@@ -1,3 +1,12 @@
+// Places a history in the lattice of levels with as few checks as possible. A level that holds proves all weaker ones,
+// and a violated level refutes all stronger ones. The order of the checks is our own. For example, write skew:
+//
+//   T1: read(x) = [], append(y, 1)
+//   T2: read(y) = [], append(x, 1)
+//
+// Its cycle refutes repeatable read, and with it every form of serializability. If T1 and T2 overlap, strong snapshot
+// isolation holds, which proves causal consistency, read atomic and the other levels below it without a check.
+
 import type { Findings } from '../core/findings.ts';
 import type { StepBudget } from '../core/graph/path.ts';
 import type { Anomaly } from '../core/verdict.ts';

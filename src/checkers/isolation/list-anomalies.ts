@@ -8,8 +8,8 @@
 //   internal            T1: append(x, 1), read(x) = []
 //   future-read         T1: read(x) = [1], append(x, 1)
 //
-// A read that is a prefix of its key's longest read has no elements of its own to check, so elements are checked only in
-// the longest read, and in reads that contradict it.
+// A read that is a prefix of its key's longest read has no elements of its own to check, so elements are checked only
+// in the longest read, and in reads that contradict it.
 
 import { identityOf } from '../../history/canonical.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
@@ -82,7 +82,7 @@ class ListReads {
       const ownAppends = this.#checkInternal(t, op);
       if (lists.lengthOf(op) > 0) {
         this.#checkFuture(t, op);
-        this.#checkIntermediate(t, op);
+        this.#checkIntermediate(t, op, this.#lastAppendOf(op, isInOrder));
       }
       if (ownAppends === 0) this.#marks[op] = isInOrder ? IN_ORDER : DISORDERED;
       else if (isInOrder) this.#marks[op] = AFTER_OWN_APPEND;
@@ -197,9 +197,15 @@ class ListReads {
     }
   }
 
-  #checkIntermediate(t: number, op: number): void {
+  /** The append of a read's last element, or -1. For a read that is in order, the version order usually has it. */
+  #lastAppendOf(read: number, isInOrder: boolean): number {
+    const { lists } = this.#transactions;
+    const known = isInOrder ? this.#versions.appendAt(this.#transactions.keyOf(read), lists.lengthOf(read) - 1) : -1;
+    return known === -1 ? this.#appendOf(read, lists.lastElementOf(read)) : known;
+  }
+
+  #checkIntermediate(t: number, op: number, last: number): void {
     const transactions = this.#transactions;
-    const last = this.#appendOf(op, transactions.lists.lastElementOf(op));
     if (last === -1 || transactions.transactionOf(last) === t) return;
     const later = laterWrite(transactions, last);
     if (later === -1 || transactions.outcomeOfOp(last) === 'fail') return;

@@ -1,6 +1,6 @@
-// Looks for acknowledged writes that the store has lost. Levels without real time may allow that, but users want to know
-// anyway, so the verdict carries a warning. The rules are our own. Here, each transaction completes before the next
-// begins:
+// Looks for acknowledged writes that the store has lost. Levels without real time may allow that, but users want to
+// know anyway, so the verdict carries a warning. The rules are our own. Here, each transaction completes before the
+// next begins:
 //
 //   T1: append(x, 1)
 //   T2: append(x, 2)

@@ -1,5 +1,5 @@
-// Per-key linearizability. Linearizability is local (Herlihy and Wing, TOPLAS 1990), so each key is cut out as a history
-// of its own, and checked for strict serializability.
+// Per-key linearizability. Linearizability is local (Herlihy and Wing, TOPLAS 1990), so each key is cut out as a
+// history of its own, and checked for strict serializability.
 //
 // That is slow for a list-append history with many keys, so a shortcut of our own comes first. The version order of a
 // key suggests one order of its transactions. If that order respects real time, the key needs no further check:
@@ -67,14 +67,9 @@ export function decidePerKey(
 
 /** The micro-operations of each key, in invocation order. */
 export function groupByKey(transactions: Transactions): ByKey {
-  const order = new Int32Array(transactions.count).map((_, t) => t);
-  const ops = {
-    size: transactions.opCount,
-    startOf: (t: number) => transactions.firstOp(t),
-    endOf: (t: number) => transactions.endOp(t),
-    keyOf: (op: number) => transactions.keyOf(op),
-  };
-  return new ByKey(order, ops, transactions.keys.length, (_, op) => op);
+  const byKey = new ByKey(transactions, transactions.opCount, transactions.keys.length);
+  for (let op = 0; op < transactions.opCount; op++) byKey.add(transactions.keyOf(op), op);
+  return byKey;
 }
 
 /**

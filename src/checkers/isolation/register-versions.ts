@@ -1,5 +1,5 @@
-// Infers the dependencies of a register history, as Elle does (Kingsbury and Alvaro, VLDB 2020). Values are unique, so a
-// read identifies the write that it saw. Unlike a list, it doesn't show which writes came before that one.
+// Infers the dependencies of a register history, as Elle does (Kingsbury and Alvaro, VLDB 2020). Values are unique, so
+// a read identifies the write that it saw. Unlike a list, it doesn't show which writes came before that one.
 //
 //   T1: write(x, 1)
 //   T2: read(x) = 1, write(x, 2)
@@ -181,12 +181,13 @@ export function registerDependencies(
   const versionReaders = new VersionReaders(transactions, readsFrom);
   let nodeCount = transactions.count;
   const overwriters = overwritersByVersion(transactions, readsFrom);
-  readsFrom.forEach((seen, op) => {
+  for (let op = 0; op < transactions.opCount; op++) {
+    const seen = readsFrom[op]!;
     const t = transactions.transactionOf(op);
     if (transactions.isRead(op) && seen >= 0) edges.add(transactions.transactionOf(seen), t, WR);
     const next = transactions.isWrite(op) && present[t] === 1 ? overwriters.get(op) : undefined;
     if (next !== undefined) nodeCount = addFan(versionReaders.of(op), next.reverse(), edges, nodeCount);
-  });
+  }
   writersByKey(transactions, present).forEach((writers, key) => {
     const readers = versionReaders.ofInitial(key);
     if (readers.length > 0) nodeCount = addFan(readers, writers, edges, nodeCount);

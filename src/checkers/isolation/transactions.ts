@@ -54,6 +54,15 @@ export class Transactions {
   /** The assumptions about operations that are not transactions, and about results that are not checked. */
   readonly assumed: readonly string[];
   readonly #columns: TransactionColumns;
+  /** The columns that inner loops read have their own fields, which saves a load on each read. */
+  readonly #outcome: readonly Outcome[];
+  readonly #invokedAt: Int32Array;
+  readonly #completedAt: Int32Array;
+  readonly #opStart: Int32Array;
+  readonly #opKind: Uint8Array;
+  readonly #opKey: Int32Array;
+  readonly #opValue: readonly unknown[];
+  readonly #opTransaction: Int32Array;
 
   constructor(columns: TransactionColumns) {
     this.workload = columns.workload;
@@ -66,10 +75,18 @@ export class Transactions {
     this.initial = columns.initial;
     this.assumed = columns.assumed;
     this.#columns = columns;
+    this.#outcome = columns.outcome;
+    this.#invokedAt = columns.invokedAt;
+    this.#completedAt = columns.completedAt;
+    this.#opStart = columns.opStart;
+    this.#opKind = columns.opKind;
+    this.#opKey = columns.opKey;
+    this.#opValue = columns.opValue;
+    this.#opTransaction = columns.opTransaction;
   }
 
   outcomeOf(t: number): Outcome {
-    return this.#columns.outcome[t]!;
+    return this.#outcome[t]!;
   }
 
   processOf(t: number): number {
@@ -78,12 +95,12 @@ export class Transactions {
 
   /** The position of the invocation in the history. */
   invokedAt(t: number): number {
-    return this.#columns.invokedAt[t]!;
+    return this.#invokedAt[t]!;
   }
 
   /** The position of the completion in the history; -1 if there is none. */
   completedAt(t: number): number {
-    return this.#columns.completedAt[t]!;
+    return this.#completedAt[t]!;
   }
 
   invocationOf(t: number): Moment {
@@ -95,7 +112,7 @@ export class Transactions {
   }
 
   firstOp(t: number): number {
-    return this.#columns.opStart[t]!;
+    return this.#opStart[t]!;
   }
 
   endOp(t: number): number {
@@ -108,7 +125,7 @@ export class Transactions {
   }
 
   transactionOf(op: number): number {
-    return this.#columns.opTransaction[op]!;
+    return this.#opTransaction[op]!;
   }
 
   /** The outcome of the transaction that a micro-operation belongs to. */
@@ -117,16 +134,16 @@ export class Transactions {
   }
 
   isRead(op: number): boolean {
-    return this.#columns.opKind[op] === READ;
+    return this.#opKind[op] === READ;
   }
 
   isWrite(op: number): boolean {
-    return this.#columns.opKind[op] === WRITE;
+    return this.#opKind[op] === WRITE;
   }
 
   /** The number of a micro-operation's key, which indexes `keys` and `initial`. */
   keyOf(op: number): number {
-    return this.#columns.opKey[op]!;
+    return this.#opKey[op]!;
   }
 
   /**
@@ -134,7 +151,7 @@ export class Transactions {
    * reads are in `lists`.
    */
   valueOf(op: number): unknown {
-    return this.#columns.opValue[op];
+    return this.#opValue[op];
   }
 
   /** The first micro-operation that passes a test, or -1. */

@@ -79,7 +79,7 @@ export class Versions {
       if (depth++ > this.#writesTo(key).all.length) return IMPOSSIBLE;
       sum = add(sum ?? 0, value.amount);
       // If an increment is its transaction's first write, its implicit read is the preceding micro-operation.
-      origin = this.isExternal(origin) ? readsFrom[origin - 1]! : this.ownWrite(origin);
+      origin = this.ownWrite(origin) === -1 ? readsFrom[origin - 1]! : this.ownWrite(origin);
       if (origin === UNUSABLE) return OPEN;
     }
     return sum === undefined ? value : (new Increment(sum).appliedTo(value) ?? IMPOSSIBLE);

@@ -6,8 +6,8 @@
 //   T3: read(x) = 1
 //
 // Suppose that these are replayed one after the other. If reads come from a snapshot, T3 should have returned 2, so T2
-// must commit before T1 or after T3 begins. Parallel snapshot isolation accepts the order as it is, because nothing makes
-// T3 see T2. If T3 had also read y as 1, it would see T2, and its read of x would be wrong at that level too.
+// must commit before T1 or after T3 begins. Parallel snapshot isolation accepts the order as it is, because nothing
+// makes T3 see T2. If T3 had also read y as 1, it would see T2, and its read of x would be wrong at that level too.
 
 import { INITIAL } from '../dependencies.ts';
 import { edgeTarget, endEdge, firstEdge } from '../edges.ts';

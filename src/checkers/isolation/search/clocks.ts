@@ -1,6 +1,6 @@
-// Answers "must A come before B?" in constant time. The graph is covered with chains, which are paths such as a client's
-// session. A node that reaches one node of a chain reaches all later ones too, so one number per chain says everything.
-// These are the vector clocks of Fidge (1988) and Mattern (1989), with chains in place of processes.
+// Answers "must A come before B?" in constant time. The graph is covered with chains, which are paths such as a
+// client's session. A node that reaches one node of a chain reaches all later ones too, so one number per chain says
+// everything. These are the vector clocks of Fidge (1988) and Mattern (1989), with chains in place of processes.
 //
 //   chain 0:   A ──▶ B ──▶ C                   before   after
 //                    │                     A   [1 0]    [0 1]
@@ -209,10 +209,11 @@ function eachLink(graph: EventGraph, link: Link): void {
     if (edges.labelOf(e) === PROCESS) link(graph.memberOf(edges.sourceOf(e)), graph.memberOf(edges.targetOf(e)));
   // Link transactions that write first. Nobody reads from a read-only transaction, so it would end its chain.
   for (const needsWrites of [true, false])
-    source.forEach((write, read) => {
+    for (let read = 0; read < reads.size; read++) {
+      const write = source[read]!;
       const reader = reads.ownerOf(read);
       if (write >= 0 && (!needsWrites || writes.countOf(reader) > 0)) link(writes.ownerOf(write), reader);
-    });
+    }
 }
 
 /**

@@ -1,13 +1,13 @@
 // States a level as a question about the order of events: is there an order of begins and commits in which every read
-// returns the last value committed before its transaction began? Giving each transaction two nodes for snapshot
-// isolation follows Adya's start-ordered graphs (1999). For example, write skew:
+// returns the last value committed before its transaction began? Biswas and Enea (OOPSLA 2019) split transactions in
+// the same way, to reduce prefix consistency and snapshot isolation to serializability. For example, write skew:
 //
 //   T1: read(x) = null, write(y, 1)
 //   T2: read(y) = null, write(x, 1)
 //
 // Each transaction missed the other's write, so it began before the other committed. With separate nodes, the order
-// begin 1, begin 2, commit 1, commit 2 respects both edges, and snapshot isolation holds. For serializability, begin and
-// commit are one node, and the same two edges form a cycle.
+// begin 1, begin 2, commit 1, commit 2 respects both edges, and snapshot isolation holds. For serializability, begin
+// and commit are one node, and the same two edges form a cycle.
 
 import { buildGraph, type EdgeList, type Graph } from '../../core/graph/graph.ts';
 import { IntHeap } from '../../core/int-heap.ts';

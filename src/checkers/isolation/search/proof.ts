@@ -1,6 +1,6 @@
-// Turns a cycle that pruning has closed into a proof that a person can check. The method is our own. A derived edge rests
-// on an order of two writers that the history doesn't show, so the proof first justifies that order, with the cycle that
-// the opposite order would close. Among several cycles, it prefers the one with the least to explain.
+// Turns a cycle that pruning has closed into a proof that a person can check. The method is our own. A derived edge
+// rests on an order of two writers that the history doesn't show, so the proof first justifies that order, with the
+// cycle that the opposite order would close. Among several cycles, it prefers the one with the least to explain.
 //
 //   T1: write(x, 1), write(y, 1)
 //   T2: read(y) = 1, write(x, 2), write(z, 1)

@@ -1,20 +1,19 @@
-// Settles as much of the version order as possible before the search, as Cobra does (Tan et al., OSDI 2020). If R read a
-// key from W, any other writer of that key must come before W or after R. Whenever the graph rules out one of the two,
-// the other becomes an edge, which may rule out more.
+// Settles as much of the version order as possible before the search, as Cobra does (Tan et al., OSDI 2020). If R read
+// a key from W, any other writer of that key must come before W or after R. Whenever the graph rules out one of the
+// two, the other becomes an edge, which may rule out more.
 //
 //   T1: write(x, 1), write(y, 1)
 //   T2: read(y) = 1, write(x, 2), write(z, 1)
 //   T3: read(x) = 1, read(z) = 1
 //
 // T3 read x from T1, so T2 comes before T1 or after T3. It can't come before T1, from which it read y, so pruning adds
-// T3 -rw-> T2. It can't come after T3, which read z from it, so pruning also adds T2 -ww-> T1. The graph now has a
-// cycle, and the history is refuted without a search.
+// T3 -rw-> T2. But T3 read z from T2, so the graph now has a cycle, and the history is refuted without a search.
 
 import { firstAtLeast } from '../../../support/binary-search.ts';
 import { buildGraph, type EdgeList } from '../../core/graph/graph.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import { noteSearchSteps } from '../../core/long-search.ts';
-import { ByKey } from '../access-list.ts';
+import { sortByKey } from '../access-list.ts';
 import { INITIAL, RW, WR, WW } from '../dependencies.ts';
 import { Edges } from '../edges.ts';
 import { agrees, Increment } from '../key-value/values.ts';
@@ -251,7 +250,7 @@ class KeyWriters {
     const { writes, dependencies } = graph.accesses;
     const { chains } = clocks;
     const keyCount = dependencies.transactions.keys.length;
-    const byKey = new ByKey(chains.members, writes, keyCount, (_, write) => write);
+    const byKey = sortByKey(chains.members, writes, keyCount, (_, write) => write);
     this.#graph = graph;
     this.#clocks = clocks;
     this.#writes = byKey.values;

@@ -1,7 +1,7 @@
 // Decides the levels that only say which writes a transaction must see (Biswas and Enea, OOPSLA 2019). They share one
-// rule: if a reader sees a writer of some key, but read that key from another writer, then the one that it sees must have
-// committed first. What a transaction sees doesn't depend on the commit order, so no search is needed. It is enough to
-// collect these forced orders, and look for a cycle.
+// rule: if a reader sees a writer of some key, but read that key from another writer, then the one that it sees must
+// have committed first. What a transaction sees doesn't depend on the commit order, so no search is needed. It is
+// enough to collect these forced orders, and look for a cycle.
 //
 //   T1: write(x, 1), write(y, 1)
 //   T2: write(x, 2), write(y, 2)

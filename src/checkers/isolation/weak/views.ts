@@ -17,7 +17,7 @@ import { doubled } from '../../../history/value-column.ts';
 import { firstAtLeast } from '../../../support/binary-search.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
-import { AccessList, ByKey } from '../access-list.ts';
+import { AccessList, sortByKey } from '../access-list.ts';
 import { type Dependencies, INITIAL, UNUSABLE } from '../dependencies.ts';
 import { membersOf } from '../transactions.ts';
 
@@ -302,9 +302,9 @@ export function emitCausalOrders(
   const clocks = new SessionClocks(observations, sessions, order);
   const keyCount = dependencies.transactions.keys.length;
   // For each key, the ranks of its writers, and the rows of its readers and of the transactions that they read from.
-  const writers = new ByKey(sessions.byRank, writes, keyCount, (t) => sessions.rankOf(t));
-  const readers = new ByKey(order, reads, keyCount, (t) => clocks.rowOf(t));
-  const sources = new ByKey(order, reads, keyCount, (_, read) => {
+  const writers = sortByKey(sessions.byRank, writes, keyCount, (t) => sessions.rankOf(t));
+  const readers = sortByKey(order, reads, keyCount, (t) => clocks.rowOf(t));
+  const sources = sortByKey(order, reads, keyCount, (_, read) => {
     const writer = observations.writerOf(read);
     return writer === INITIAL ? INITIAL : clocks.rowOf(writer);
   });
