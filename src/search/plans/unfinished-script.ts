@@ -24,7 +24,7 @@ function whyNotInvoked({ when }: Step, i: number, { plan, invokedAt }: Run): str
   return `never happened: ${when ? `there was no ${eventText(when)}, or ` : ''}${client} was busy until the heal`;
 }
 
-function whyNotInjected(step: Step, i: number, { plan, history, misses }: Run): string | undefined {
+function whyNotInjected(step: Step, i: number, { plan, history, misses, eventKinds }: Run): string | undefined {
   // A step that repeats has happened only if its last fault has.
   const fault = plan.faults.findLast((one) => stepOf(one) === i);
   if (fault === undefined) {
@@ -37,8 +37,12 @@ function whyNotInjected(step: Step, i: number, { plan, history, misses }: Run): 
   if (miss !== undefined) return `had no effect: ${miss}`;
   if (!history.nemesis().some(({ value }) => isFields(value) && value['fault'] === fault.id))
     return `never happened${step.times === undefined ? '' : ` ${step.times} times`}: it was due after the heal`;
-  const isEndless = step.until !== undefined && step.for === undefined && fault.until === undefined;
-  return isEndless ? `never ended: there was no ${eventText(step.until!)}` : undefined;
+  if (step.until === undefined || fault.until !== undefined) return undefined;
+  if (step.for === undefined) return `never ended: there was no ${eventText(step.until)}`;
+  // The time may rightly come before the event. But a kind that the whole run lacks is probably misspelt.
+  const { event, kind } = step.until;
+  const isUnknown = kind !== undefined && eventKinds?.has(kind) === false;
+  return isUnknown ? `could not end at its event: the run had no ${eventText({ event, kind })} at all` : undefined;
 }
 
 /** Such as `message "append" from n1 to n3`. */
