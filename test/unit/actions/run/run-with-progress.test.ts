@@ -54,7 +54,7 @@ test('progress counts vacuous runs, and names the first failure before the next 
       await setImmediate();
       linesAtStart.set(request!.seed, lines.join(''));
       if (request!.seed > 1) return [OUTCOMES.violated(request!)];
-      const result = sampleSeedResult(request!);
+      const result = sampleSeedResult(request);
       return [{ result: { ...result, claimResult: { ...result.claimResult, verdict: 'vacuous' } } }];
     },
     close: () => Promise.resolve(),
