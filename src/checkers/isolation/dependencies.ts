@@ -32,7 +32,8 @@ export const WR_BENEATH = 128;
 
 /**
  * Special values of `readsFrom`: the read returned the initial state, or can't be used (an impossible value, or the
- * transaction's own write to a register).
+ * transaction's own write to a register). Writes are numbered from 0, and comparisons rely on the order
+ * UNUSABLE < INITIAL < 0: a read is usable if its entry is at least INITIAL.
  */
 export const INITIAL = -1;
 export const UNUSABLE = -2;

@@ -53,6 +53,7 @@ export interface VersionEdge {
 export interface RegisterReads {
   /** For each read a write, INITIAL, or UNUSABLE (the transaction's own write, or an impossible value). */
   readonly readsFrom: Int32Array;
+  /** 1 for transactions that took effect: acknowledged, or of unknown outcome with a write that was read. */
   readonly present: Uint8Array;
 }
 
@@ -128,7 +129,11 @@ function checkInternal(transactions: Transactions, last: number, read: number, f
   findings.add('internal', () => describeInternal(transactions, [last], read));
 }
 
-/** Whether a read saw the last write of a transaction that can have taken effect. Reports an anomaly otherwise. */
+/**
+ * Reports a future, aborted (G1a) or intermediate (G1b) read. Returns whether the read depends on the write, which an
+ * intermediate read still does.
+ * @param later the writer's later write to the key, or -1
+ */
 function checkWriter(
   transactions: Transactions,
   read: number,

@@ -1,6 +1,8 @@
 // Answers "must A come before B?" in constant time. The graph is covered with chains, which are paths such as a
 // client's session. A node that reaches one node of a chain reaches all later ones too, so one number per chain says
-// everything. These are the vector clocks of Fidge (1988) and Mattern (1989), with chains in place of processes.
+// which of them it reaches, and another says which reach it. These are the vector clocks of Fidge (1988) and Mattern
+// (1989), with chains in place of processes. Some nodes are on no chain. If neither A nor B is on one, `reaches`
+// returns false even if there is a path.
 //
 //   chain 0:   A ──▶ B ──▶ C                   before   after
 //                    │                     A   [1 0]    [0 1]

@@ -8,7 +8,8 @@
 //
 // In the order T1, T2, T3, the replay finds 2 where T3 read 1. It reports the clause "T2 precedes T1, or T3 precedes
 // T2". The solver picks one of the two, the order changes to respect it, and the replay goes on to the end. The final
-// order is the proof that the level holds.
+// order is the proof that the level holds. A clause lists every way to repair what went wrong (see `check-reads.ts`),
+// so if the clauses contradict each other, the level is violated.
 
 import { groupBy } from '../../../support/group-by.ts';
 import { buildGraph, type Graph } from '../../core/graph/graph.ts';

@@ -150,17 +150,18 @@ function describeSpent(
   { model, roots }: Subhistory,
   citeRow: CiteRow,
   table: CallTable,
-  failing: number,
+  failingClass: number,
   states: readonly number[],
 ): readonly Sentence[] {
   const classAt = (row: number): number => model.classAt(table, row);
   const [first] = roots;
+  // Unlike the configurations of `possibleAfterReturns`, a subhistory's own roots list rows of the table.
   const spent = (first?.done ?? []).filter(
     (row) => model.readOnly[classAt(row)] !== true && roots.every(({ done }) => done.includes(row)),
   );
   const after = (state: number, klass: number): readonly number[] => model.nextOf(model.step(state, klass));
   const helps = (row: number): boolean =>
-    states.some((state) => after(state, classAt(row)).some((next) => after(next, failing).length > 0));
+    states.some((state) => after(state, classAt(row)).some((next) => after(next, failingClass).length > 0));
   const named = [...spent.filter(helps), ...spent.filter((row) => !helps(row))]
     .slice(0, MAX_NAMED)
     .map((row) => sentence`${citeRow(row)} is still pending, but must already have taken effect`);

@@ -5,7 +5,8 @@
 //     |─ write 1 ─| |─ cas 1→2 ─| … 1,000 calls … |─ write 7 ─| |─ read 3 ─|
 //                                                             └── window ──┘ starts in state 7
 //
-// The reduction is delta debugging (see `shrink`), and the windows are our own.
+// Every linearization of the whole passes through one of those configurations, so a window that has no linearization
+// proves the violation. The reduction is delta debugging (see `shrink`), and the windows are our own.
 import { NEVER } from '../call-table.ts';
 import { type Configurations, RecordedFrontier } from '../search/configuration.ts';
 import { type Refutation, withCountedCrashes } from '../search/decision.ts';

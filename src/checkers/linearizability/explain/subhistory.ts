@@ -16,7 +16,7 @@ export interface SubhistoryCall extends ProblemCall {
  */
 export interface Subhistory {
   readonly model: MemoizedModel;
-  /** The possible configurations at the time `begin`; `done` are rows of pending calls that took effect before. */
+  /** The possible configurations at the time `begin`; `done` has rows of the object's table. */
   readonly roots: readonly Root[];
   /** The return at which the subhistory begins, as a position in the history; -1 for the start of the history. */
   readonly begin: number;
@@ -55,7 +55,7 @@ export function subhistoryOf(
   return { model, roots: [{ state: model.initial, done: [] }], begin: -1, lacksValues, calls };
 }
 
-/** Converts a subhistory into a problem for the search. */
+/** Converts a subhistory into a problem for the search. The problem's rows are positions in `calls`. */
 export function problemOf({ model, roots, calls }: Subhistory): Problem {
   const positions = new Map(roots.some(({ done }) => done.length > 0) ? calls.map(({ row }, at) => [row, at]) : []);
   const moved = roots.map(({ state, done }) => ({ state, done: done.flatMap((row) => positions.get(row) ?? []) }));
@@ -69,7 +69,10 @@ const STEPS_A_CONFIGURATION = 4;
 interface Possible {
   /** The calls, in the order of their returns. */
   readonly returns: readonly SubhistoryCall[];
-  /** The configurations at the start and after each return, up to the first return that no configuration allows. */
+  /**
+   * The configurations at the start and after each return, up to the first return that no configuration allows. `done`
+   * has positions in the subhistory's `calls`.
+   */
   readonly configurations: readonly (readonly Root[])[];
 }
 

@@ -10,8 +10,9 @@ const READ = 0;
  *     client 0   |─ append a ─|
  *     client 1                   |─ append b ─|  |─ read [b, a] ─|
  *
- * The read leaves one candidate: append b, append a, read. It contradicts real time, but would be a linearization if
- * the appends overlapped. Elle infers the order of appends from reads in the same way (Kingsbury and Alvaro, 2020).
+ * The read leaves one candidate: `append b`, `append a`, `read`. It contradicts real time, but would be a
+ * linearization if the appends overlapped. Elle infers the order of appends from reads in the same way (Kingsbury and
+ * Alvaro, 2020).
  */
 export function checkAppendOnlyLog(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   if ((initial as readonly unknown[]).length > 0) return inapplicable('the log is not initially empty');

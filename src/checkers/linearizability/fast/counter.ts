@@ -12,11 +12,14 @@ const READ = 0;
  * possible: when it returns, or when a `read` that needs it returns. If some increment returned the next value, it goes
  * next. Otherwise we pick the pending `add` that returns first.
  *
+ * Neither choice rules out a linearization. The counter never falls, so a low value keeps the most results possible.
+ * The adds are interchangeable, so using the first to return leaves those that can wait longest. The method is our own.
+ *
  *     client 0   |────────────── add 1 ──────────────|
  *     client 1      |─ read 1 ─|   |─ read 0 ─|
  *
  * When read 1 returns, the pending `add` has to take effect. Read 0 then begins with the counter at 1, so it is stale.
- * With the two reads swapped, the `add` would take effect between them. The method is our own.
+ * With the two reads swapped, the `add` would take effect between them.
  */
 export function checkCounter(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const { length } = calls;

@@ -11,8 +11,9 @@ import { type FastOutcome, violation } from './fast-checker.ts';
  *     client 0   |─ enqueue a ─|                   |─ dequeue b ─|
  *     client 1                    |─ enqueue b ─|                     |─ dequeue a ─|
  *
- * Here b overtook a: it was certainly enqueued later, and certainly dequeued earlier. If the enqueues or the dequeues
- * overlapped, there would be a linearization. Most of this file builds it, once none of the four has been found.
+ * Here `b` overtook `a`: it was certainly enqueued later, and certainly dequeued earlier. If the enqueues or the
+ * dequeues overlapped, there would be a linearization. Most of this file builds it, once none of the four has been
+ * found.
  */
 export function checkFifoQueue(calls: CallTable, values: ValueNumbers): FastOutcome {
   const collected = itemIntervals(calls, values);

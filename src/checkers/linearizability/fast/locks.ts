@@ -15,8 +15,8 @@ const USE = 1;
  *     owner a   |─ acquire ─|                   |─ release ─|
  *     owner b                  |─ acquire ─|                     |─ release ─|
  *
- * Each owner acquired the lock before the other began to release it, so the blocks conflict (see `blocks.ts`). Had b's
- * acquisition returned after a's release began, b's block would follow a's.
+ * Each owner acquired the lock before the other began to release it, so the blocks conflict (see `blocks.ts`). Had the
+ * acquisition by `b` returned after the release by `a` began, the block of `b` would follow that of `a`.
  */
 export function checkOwnerMutex(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   if (initial !== null) return inapplicable('the lock is initially held');
@@ -70,8 +70,8 @@ interface Hold {
 
 /**
  * Decides a lease with fencing tokens in O(n log n). Acquisitions are ordered by token, and so are uses. A token must
- * be issued before it is used or released. Each call takes effect at the latest invocation among the calls that must
- * precede it.
+ * be issued before it is used or released. Each call takes effect as early as it can: once it and all calls that must
+ * precede it have been invoked. If it has returned by then, there is no linearization.
  *
  *     client 0   |─ acquire 1 ─|                                |─ use 1 ─|
  *     client 1                    |─ acquire 2 ─|  |─ use 2 ─|

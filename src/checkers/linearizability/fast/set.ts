@@ -32,11 +32,15 @@ class Item {
  * as possible: when its call returns, or when a call that saw the change returns. Among pending calls, the first to
  * return takes effect first.
  *
+ * Neither choice rules out a linearization. A postponed change can still be applied when a call needs it, and more
+ * calls may have begun by then and can see it. Pending calls that make the same change are interchangeable, so using
+ * the first to return leaves those that can wait longest. The method is our own.
+ *
  *     client 0   |────────────────────── add x ──────────────────────|
  *     client 1      |─ contains x: true ─|  |─ contains x: false ─|
  *
  * When the first `contains` returns, the pending `add` has to take effect. The second one then needs a pending `remove`,
- * and there is none, so it is stale. The method is our own.
+ * and there is none, so it is stale.
  */
 export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
   if (calls.f.some((f, row) => f === FULL_READ && calls.hasReturned(row))) return checkGrowOnlySet(calls, values);
@@ -55,6 +59,7 @@ export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
     isDone[row] = 1;
     order.push(row);
   };
+  /** Flips the item with the pending call that returns first among those that can. False if there is none. */
   const change = (item: Item): boolean => {
     const row = item.changes[item.isIn === 1 ? TAKES_OUT : PUTS_IN].pop();
     if (row === undefined) return false;
@@ -80,6 +85,9 @@ export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
       const kind = kindOf(row);
       if (isDone[row] === 1 || kind === NO_EFFECT) return undefined;
       const item = itemOf(row);
+      // The call must take effect now. One that observed the item is waiting for the other state, which takes one
+      // change. One that changes the item is the first to return, so `change` picks it. It is blocked if the item is
+      // already in the state that it leads to, and then an opposite change must come first.
       const isBlocked = (kind === PUTS_IN && item.isIn === 1) || (kind === TAKES_OUT && item.isIn === 0);
       if ((!isBlocked || change(item)) && change(item)) return undefined;
       return violation(kind >= SAW_OUT ? 'stale-read' : 'lost-update', [calls.argumentOf(row)], rowsOn(calls, row));

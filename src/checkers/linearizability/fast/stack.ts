@@ -19,8 +19,8 @@ const PUSH = 2;
  *     client 0   |───── push a ─────|   |─ pop a ─|
  *     client 1      |─ push b ─|                      |─ pop b ─|
  *
- * Item b can be pushed first and popped last, so it is peeled, and then a. Had push b begun after push a returned,
- * neither item could be at the bottom: a would be pushed first, but b popped last.
+ * Item `b` can be pushed first and popped last, so it is peeled, and then `a`. Had `push b` begun after `push a`
+ * returned, neither item could be at the bottom: `a` would be pushed first, but `b` popped last.
  */
 export function checkStack(calls: CallTable, values: ValueNumbers): FastOutcome {
   const items = itemIntervals(calls, values);

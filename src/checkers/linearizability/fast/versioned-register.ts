@@ -32,8 +32,8 @@ interface Version {
  *     client 0   |─ write a: version 1 ─|  |─ write b: version 2 ─|
  *     client 1                                                       |─ read a: version 1 ─|
  *
- * The versions leave one candidate: write a, read a, write b. It contradicts real time, so the read is stale. An update
- * of unknown outcome gets its version from a read that returns its value. The method is our own.
+ * The versions leave one candidate: `write a`, `read a`, `write b`. It contradicts real time, so the read is stale. An
+ * update of unknown outcome gets its version from a read that returns its value. The method is our own.
  */
 export function checkVersionedRegister(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const { version, value: first, floor } = initial as Versioned;

@@ -4,7 +4,8 @@ import { bytesHeld, finishHash, mixHash } from './tables.ts';
 import type { ReturnOrder } from './timeline.ts';
 
 // Each arena entry consists of the fields below, a bit set of linearized calls and, for some specs, a bit set of
-// overwritten calls.
+// overwritten calls. These are pending writes that may have taken effect unobserved, right before another write (see
+// `Cursor`). A call's bit in either set is its slot (see `ReturnOrder`).
 const RANK = 0;
 const STATE = 1;
 const CRASHED = 2;
@@ -21,7 +22,7 @@ const NOTHING = -1;
 const INCLUDED = -1;
 const INITIAL_ENTRIES = 16;
 const COMPACT_ENTRIES = 1 << 15;
-const CACHED_SLOTS = 1 << 17;
+const CACHED_BUCKETS = 1 << 17;
 const WORK_OF_CACHE_MISSES = 24;
 
 /**
@@ -33,8 +34,9 @@ const WORK_OF_CACHE_MISSES = 24;
  *     client 2        |─ read 2 ─|
  *
  * Either write can explain the read. After both returns, the two configurations have the same rank, state and
- * linearized calls, so they are siblings in one slot of the table. The one that has not spent the crashed write
- * subsumes the other.
+ * linearized calls, so they belong in the same bucket of the table. The one that has not spent the crashed write
+ * subsumes the other, and only it is kept. Where neither of two such configurations subsumes the other, for example
+ * because they spent crashed writes of different values, they share the bucket as siblings.
  */
 export class ConfigurationStore {
   /** The length of the queue. */
@@ -54,7 +56,7 @@ export class ConfigurationStore {
   #highest = 0;
   #arena: Int32Array;
   #count = 0;
-  #slots = new Int32Array(2 * INITIAL_ENTRIES).fill(NOTHING);
+  #buckets = new Int32Array(2 * INITIAL_ENTRIES).fill(NOTHING);
   #compactAt = COMPACT_ENTRIES;
 
   /**
@@ -81,8 +83,8 @@ export class ConfigurationStore {
 
   get bytes(): number {
     const arena = bytesHeld(this.#arena, this.#count, this.#arena.length / this.#stride);
-    const slots = bytesHeld(this.#slots, this.#count, this.#slots.length / 2);
-    return arena + slots + this.#heads.byteLength + (this.#crashed?.bytes ?? 0);
+    const buckets = bytesHeld(this.#buckets, this.#count, this.#buckets.length / 2);
+    return arena + buckets + this.#heads.byteLength + (this.#crashed?.bytes ?? 0);
   }
 
   rankOf(entry: number): number {
@@ -138,28 +140,28 @@ export class ConfigurationStore {
   /** Adds a configuration to the visited set and the queue. Returns its entry, or -1 if a visited one subsumes it. */
   add(cursor: Cursor, parent: number, row: number): number {
     const { crashed } = cursor;
-    const limit = this.#slots.length - 1;
+    const mask = this.#buckets.length - 1;
     // Lookups in a table that exceeds the processor's caches take several times as long.
-    this.work += this.#words + (limit > CACHED_SLOTS ? WORK_OF_CACHE_MISSES : 0);
+    this.work += this.#words + (mask > CACHED_BUCKETS ? WORK_OF_CACHE_MISSES : 0);
     let hash = mixHash(cursor.rank, cursor.state);
     for (let word = 0; word < this.#words; word++) hash = mixHash(hash, cursor.linearized[word]!);
-    let slot = finishHash(hash) & limit;
+    let bucket = finishHash(hash) & mask;
     for (;;) {
-      const head = this.#slots[slot]!;
+      const head = this.#buckets[bucket]!;
       if (head === NOTHING) break;
       if (this.#holds(head, cursor)) {
-        if (!this.#makeRoom(head, slot, cursor)) return NOTHING;
+        if (!this.#makeRoom(head, bucket, cursor)) return NOTHING;
         break;
       }
-      slot = (slot + 1) & limit;
+      bucket = (bucket + 1) & mask;
     }
     // If `#makeRoom` merged the configuration with another, no single call leads to it from its parent, so record no
     // call.
     const entry = this.#append(cursor, parent, cursor.crashed === crashed ? row : NOTHING);
-    this.#arena[entry * this.#stride + SIBLING] = this.#slots[slot]!;
-    this.#slots[slot] = entry;
+    this.#arena[entry * this.#stride + SIBLING] = this.#buckets[bucket]!;
+    this.#buckets[bucket] = entry;
     this.#wait(entry);
-    if (this.#count * 2 > limit) this.#rehash(limit * 2 + 2, 0, undefined);
+    if (this.#count * 2 > mask) this.#rehash(mask * 2 + 2, 0, undefined);
     return entry;
   }
 
@@ -238,7 +240,7 @@ export class ConfigurationStore {
    * and has more overwritten calls, since A can then do everything that B can. Returns false if an entry subsumes the
    * new configuration. Otherwise drops the entries that the new configuration subsumes.
    */
-  #makeRoom(head: number, slot: number, cursor: Cursor): boolean {
+  #makeRoom(head: number, bucket: number, cursor: Cursor): boolean {
     for (let entry = head; entry !== NOTHING; entry = this.#siblingOf(entry)) {
       this.work += 2;
       if (this.#comparesOverwritten(entry, cursor, 1) && this.#usedAtMost(this.crashedOf(entry), cursor.crashed))
@@ -267,7 +269,7 @@ export class ConfigurationStore {
       }
       entry = sibling;
     }
-    this.#slots[slot] = kept;
+    this.#buckets[bucket] = kept;
     return true;
   }
 
@@ -332,17 +334,17 @@ export class ConfigurationStore {
    * entry indices to new ones.
    */
   #rehash(size: number, rank: number, moved: Int32Array | undefined): void {
-    const old = this.#slots;
-    this.#slots = new Int32Array(size).fill(NOTHING);
+    const old = this.#buckets;
+    this.#buckets = new Int32Array(size).fill(NOTHING);
     for (const head of old) {
       if (head === NOTHING) continue;
       const entry = moved === undefined ? head : moved[head]!;
       if (entry === NOTHING || this.rankOf(entry) < rank) continue;
       let hash = mixHash(this.rankOf(entry), this.stateOf(entry));
       for (let word = 0; word < this.#words; word++) hash = mixHash(hash, this.#linearizedWord(entry, word));
-      let slot = finishHash(hash) & (size - 1);
-      while (this.#slots[slot] !== NOTHING) slot = (slot + 1) & (size - 1);
-      this.#slots[slot] = entry;
+      let bucket = finishHash(hash) & (size - 1);
+      while (this.#buckets[bucket] !== NOTHING) bucket = (bucket + 1) & (size - 1);
+      this.#buckets[bucket] = entry;
     }
   }
 
@@ -374,7 +376,7 @@ export class ConfigurationStore {
     }
     for (let rank = this.#lowest; rank <= this.#highest; rank++) this.#heads[rank] = renumbered(this.#newestAt(rank));
     this.#count = kept;
-    this.#rehash(this.#slots.length, this.#lowest, moved);
+    this.#rehash(this.#buckets.length, this.#lowest, moved);
     this.#compactAt = Math.max(COMPACT_ENTRIES, kept * 2);
   }
 

@@ -86,7 +86,7 @@ export class Cursor {
   #overwritePending(): readonly number[] {
     const { pendingUpdates } = this.#timeline;
     const overwritten: number[] = [];
-    for (let i = pendingUpdates.startOf(this.rank), end = pendingUpdates.endOf(this.rank); i < end; i++) {
+    for (let i = pendingUpdates.startIndex(this.rank), end = pendingUpdates.endIndex(this.rank); i < end; i++) {
       const row = pendingUpdates.rowAt(i);
       if (this.isLinearized(row) || this.isOverwritten(row) || !this.#problem.overwrites(row)) continue;
       setBit(this.overwritten, this.#timeline.slotOf(row));
@@ -129,7 +129,7 @@ export class Cursor {
   }
 
   #linearizeReads(reads: PendingLists, order: number[] | undefined): void {
-    for (let i = reads.startOf(this.rank), end = reads.endOf(this.rank); i < end; i++) {
+    for (let i = reads.startIndex(this.rank), end = reads.endIndex(this.rank); i < end; i++) {
       const row = reads.rowAt(i);
       if (this.isLinearized(row) || this.#model.step(this.state, this.#problem.classOf(row)) !== this.state) continue;
       setBit(this.linearized, this.#timeline.slotOf(row));

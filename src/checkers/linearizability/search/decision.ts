@@ -15,8 +15,8 @@
 //     client 0   … 1,000 calls, many crashed … |─ write 2 ─|  |─ read 1 ─|
 //
 // Here the first span has only write 2, read 1, and the updates that may take effect between them, such as the crashed
-// ones. If none of those writes 1, the read is stale, whatever came before. The spans are our own; see `Limit` for the
-// source of the other two strategies.
+// ones. If none of those writes 1, the read is stale, whatever came before. The spans are our own. The other two
+// strategies come from decision diagrams (see `Limit` in `problem.ts`).
 import { NEVER } from '../call-table.ts';
 import { Problem, type ProblemCall } from './problem.ts';
 import { LinearizationSearch, type SearchState } from './search.ts';

@@ -67,7 +67,7 @@ export class Lookahead {
     const { pendingUpdates, crashedClasses } = this.#timeline;
     const problem = this.#problem;
     const klass = problem.classOf(read);
-    for (let i = pendingUpdates.startOf(cursor.rank), end = pendingUpdates.endOf(cursor.rank); i < end; i++) {
+    for (let i = pendingUpdates.startIndex(cursor.rank), end = pendingUpdates.endIndex(cursor.rank); i < end; i++) {
       const row = pendingUpdates.rowAt(i);
       if (!cursor.isLinearized(row) && problem.model.resets(problem.classOf(row), klass)) return true;
     }
@@ -123,10 +123,10 @@ export class UnreadStates {
   #mayBeRead(state: number, rank: number): boolean {
     const problem = this.#problem;
     const { returns, pendingReads, newReads } = this.#timeline;
-    for (let i = pendingReads.startOf(rank), end = pendingReads.endOf(rank); i < end; i++)
+    for (let i = pendingReads.startIndex(rank), end = pendingReads.endIndex(rank); i < end; i++)
       if (problem.model.leadsTo(state, problem.classOf(pendingReads.rowAt(i)))) return true;
-    const first = newReads.endOf(rank);
-    for (let i = first, end = newReads.startOf(returns.length); i < end; i++) {
+    const first = newReads.endIndex(rank);
+    for (let i = first, end = newReads.startIndex(returns.length); i < end; i++) {
       const read = newReads.rowAt(i);
       // It is safe to stop here. The cut-off is itself a return, so reads invoked between two consecutive returns are
       // all on the same side of it.

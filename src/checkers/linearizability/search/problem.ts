@@ -4,7 +4,10 @@ import type { MemoizedModel } from './memoized-model.ts';
 /** A configuration to start from. */
 export interface Root {
   readonly state: number;
-  /** Pending rows that have already taken effect. */
+  /**
+   * Pending calls that have already taken effect, as rows of the problem. In `Subhistory.roots` they are rows of the
+   * object's table instead, which stay valid when calls are removed.
+   */
   readonly done: readonly number[];
 }
 

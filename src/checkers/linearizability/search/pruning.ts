@@ -54,11 +54,11 @@ export class EnablingCalls {
     this.#state = store.stateOf(entry);
     this.#reads.length = 0;
     this.#updates.length = 0;
-    for (let i = pendingReads.startOf(rank), end = pendingReads.endOf(rank); i < end; i++) {
+    for (let i = pendingReads.startIndex(rank), end = pendingReads.endIndex(rank); i < end; i++) {
       const row = pendingReads.rowAt(i);
       if (!store.isLinearized(entry, this.#timeline.slotOf(row))) this.#reads.push(this.#problem.classOf(row));
     }
-    for (let i = pendingUpdates.startOf(rank), end = pendingUpdates.endOf(rank); i < end; i++) {
+    for (let i = pendingUpdates.startIndex(rank), end = pendingUpdates.endIndex(rank); i < end; i++) {
       const row = pendingUpdates.rowAt(i);
       const klass = this.#problem.classOf(row);
       if (!store.isLinearized(entry, this.#timeline.slotOf(row)) && !this.#overwrites(klass)) this.#updates.push(klass);

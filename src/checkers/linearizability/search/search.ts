@@ -239,7 +239,7 @@ export class LinearizationSearch {
     const { pendingUpdates } = timeline;
     const stamp = ++this.#stamp;
     let count = 0;
-    for (let i = pendingUpdates.startOf(rank), end = pendingUpdates.endOf(rank); i < end; i++) {
+    for (let i = pendingUpdates.startIndex(rank), end = pendingUpdates.endIndex(rank); i < end; i++) {
       const row = pendingUpdates.rowAt(i);
       const klass = this.#problem.classOf(row);
       if (this.#store.isLinearized(entry, timeline.slotOf(row))) continue;

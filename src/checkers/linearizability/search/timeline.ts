@@ -98,7 +98,7 @@ export class ReturnOrder {
 
 /**
  * The rows that are pending at each return, sorted by their own returns. The lists lie one after another in one array,
- * so that a search can walk from `startOf(rank)` to `endOf(rank)` without allocating.
+ * so that a search can call `rowAt` from `startIndex(rank)` to before `endIndex(rank)` without allocating.
  */
 export class PendingLists {
   readonly #starts: Int32Array;
@@ -113,16 +113,16 @@ export class PendingLists {
     return this.#starts.byteLength + this.#rows.byteLength;
   }
 
-  startOf(rank: number): number {
+  startIndex(rank: number): number {
     return this.#starts[rank]!;
   }
 
-  endOf(rank: number): number {
+  endIndex(rank: number): number {
     return this.#starts[rank + 1]!;
   }
 
   lengthAt(rank: number): number {
-    return this.endOf(rank) - this.startOf(rank);
+    return this.endIndex(rank) - this.startIndex(rank);
   }
 
   rowAt(index: number): number {
@@ -130,7 +130,7 @@ export class PendingLists {
   }
 
   listAt(rank: number): Int32Array {
-    return this.#rows.subarray(this.startOf(rank), this.endOf(rank));
+    return this.#rows.subarray(this.startIndex(rank), this.endIndex(rank));
   }
 }
 
