@@ -8,8 +8,9 @@ function setting(isLocal: boolean, claim: SettingClaim): StoreSetting {
     // Without pre-vote, which is off before etcd 3.5, a member that returns with an old log can spoil several elections.
     nodes: { n: etcd({ settings: { 'election-timeout': 500, 'pre-vote': 'true' } }) },
     cap: 'CP',
-    // An election takes up to a second, and a split vote needs a second one.
-    failoverMillis: 2_000,
+    // An election takes up to a second. It has only five timeouts to choose from, so members whose clocks tick together
+    // split the vote one time in five, and sometimes several times in a row.
+    failoverMillis: 4_000,
     timeoutMillis: 1_000,
     ...etcdRegisters('n', { serializable: isLocal }),
   });
