@@ -91,7 +91,7 @@ Examples:
   capcheck check history.jsonl --workload lin-kv        check a history that you have recorded
 
 Examples for your own software:
-  capcheck init                                         write a starter test for the service in this folder
+  capcheck init                                         write a starter test, which looks for races in your service
   capcheck run ./shop.ts --faults partition,crash       simulate your test, with seeds 1..30
   capcheck live ./shop.ts --faults partition,crash      run the same test with real processes
   capcheck maelstrom -w lin-kv --bin ./my-node          test a program that speaks Maelstrom's protocol`;

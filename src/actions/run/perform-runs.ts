@@ -27,6 +27,9 @@ import { runWithProgress, type StopConditions } from './run-with-progress.ts';
 export const DEFAULT_SEEDS = 30;
 export const DEFAULT_SLOW_SEEDS = 10;
 
+/** Up to this many runs of a system on one thread, full optimization costs more than it saves. */
+const FEW_RUNS = 1_000;
+
 /** Options of `performRuns`. */
 export interface PerformOptions extends ExecutorOptions, Omit<StopConditions, 'stopsIfBroken' | 'isPerSystem'> {
   /** Whether to save every run to disk. Real-time runs are always saved. */
@@ -72,7 +75,8 @@ export async function performRuns(
     deadline,
     ...(guarantee && { guarantee }),
   };
-  if (isAtomic || systems.some((system) => capabilitiesOf(system).reloadsCode)) tuneV8ForFewRuns();
+  const isShort = numbers.countInShard(head.shard) / new Set(systems).size / chooseWorkers(options) <= FEW_RUNS;
+  if (isShort || isAtomic || systems.some((system) => capabilitiesOf(system).reloadsCode)) tuneV8ForFewRuns();
   else tuneV8();
   if (!isNarrated && options.save !== true) {
     const url = chooseQueue(options);

@@ -65,7 +65,10 @@ export function inPlaceExecutor(systems: readonly System[], saving?: SaveOptions
     perform: async (batch) => {
       // Gives timers and signal handlers a chance to run.
       await setImmediate();
-      return runBatch(systems, batch, saving);
+      const outcomes = await runBatch(systems, batch, saving);
+      // A signal that came during the batch must be handled before the caller starts another.
+      await setImmediate();
+      return outcomes;
     },
     recall: (task) => performRecallTask(systems, task),
     close: () => Promise.resolve(),

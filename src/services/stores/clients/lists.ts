@@ -1,9 +1,11 @@
 import { NO_LOST_COMMIT } from '../../../checkers/commits/no-lost-commit.ts';
 import type { IsolationLevel } from '../../../checkers/isolation/level.ts';
+import { show } from '../../../history/history-error.ts';
 import { checkOptionNames } from '../../../support/unknown-name-error.ts';
 import { listAppend, type TransactionCalls } from '../../../workloads/catalogue/transactions.ts';
 import { Random } from '../../../workloads/random.ts';
 import { outcomeOfError, Refused } from '../../definition/clients/client-errors.ts';
+import { InvalidResultError } from '../../definition/tests/service-error.ts';
 import type { ClientContext } from '../../definition/tests/test-definition.ts';
 import { sleep } from '../requests.ts';
 import type { DatabaseClient } from './database-client.ts';
@@ -93,9 +95,18 @@ export function lists(
       const session = await connect(context);
       // `close` is required so that a timed-out transaction never shares its connection with the next transaction.
       if (typeof session.close !== 'function') throw new TypeError('clients.lists(): a session must have "close".');
-      return { txn: (steps) => transact(session, steps), close: () => session.close() };
+      return { txn: (steps) => transact(session, steps).then(requireLists), close: () => session.close() };
     },
   };
+}
+
+/** A history takes null for an empty list, so a read that has no result would look like lost data. */
+function requireLists(steps: readonly ListStep[]): readonly ListStep[] {
+  const invalid = steps.find(([kind, , list]) => kind === 'r' && !Array.isArray(list));
+  if (invalid === undefined) return steps;
+  throw new InvalidResultError(
+    `clients.lists(): read must return a list, not ${show(invalid[2])}; return [] for a key without a value.`,
+  );
 }
 
 /**

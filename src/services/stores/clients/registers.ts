@@ -41,7 +41,10 @@ export interface RegisterSession<Value = number> {
  *
  * @experimental
  */
-export type RegisterReplica<Value = number> = Pick<RegisterSession<Value>, 'read' | 'close'>;
+export interface RegisterReplica<Value = number> extends Pick<RegisterSession<Value>, 'read' | 'close'> {
+  /** Returns any JSON data that must be the same on all replicas, such as a checksum. */
+  state?(): unknown;
+}
 
 /**
  * Checks that the keys `x`, `y` and `z` in any store are linearizable and lose no writes. Half the clients only read.
@@ -94,17 +97,24 @@ export function registers<Padded extends boolean | number = false>(
       };
     },
     ...(replicas && {
-      replicas: Object.fromEntries(Object.entries(replicas).map(([role, open]) => [role, asReplica(open)])),
+      replicas: Object.fromEntries(Object.entries(replicas).map(([role, open]) => [role, asReplica(role, open)])),
     }),
   };
 }
 
 function asReplica<Value>(
+  role: string,
   open: (context: ReplicaContext) => Opened<RegisterReplica<Value> | null>,
 ): OpenReplica<CasRegisterCalls<true, Value>> {
+  if (typeof open !== 'function')
+    throw new TypeError(
+      `clients.registers(): "replicas.${role}" must be a function, such as ({ host }) => ({ read }).`,
+    );
   return async (context) => {
-    const session = await open(context);
-    return session && reading(session);
+    const replica = await open(context);
+    // Without `read`, there is nothing to adapt. The runner checks the result, and reports a misspelt name.
+    if (typeof replica?.read !== 'function') return replica as never;
+    return { ...reading(replica), ...(replica.state && { state: () => replica.state!() }) };
   };
 }
 

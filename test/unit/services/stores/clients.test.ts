@@ -54,6 +54,22 @@ test('a replica is read by key, like a session', async () => {
   expect(await open('arbiter')).toBeNull();
 });
 
+test('a replica keeps its state, and a misspelt function reaches the runner', async () => {
+  const open = (db: unknown) =>
+    clients.registers(() => ({}) as RegisterSession, { replicas: { db: db as never } }).replicas!['db']!;
+  const context = { host: 'db1', setup: undefined };
+  expect((await open(() => ({ read() {}, state: () => 7 }))(context))!.state!()).toBe(7);
+  expect(await open(() => ({ raed() {} }))(context)).toHaveProperty('raed');
+  expect(() => open({ read() {} })).toThrow('"replicas.db" must be a function');
+});
+
+test('a read of a list must return one', async () => {
+  const nothing = async () => null as never;
+  const session = { begin() {}, read: nothing, append: nothing, commit: nothing, rollBack: nothing, close() {} };
+  const client = await clients.lists(() => session).client(CONTEXT);
+  await expect(client.txn([['r', 1, null]])).rejects.toThrow('read must return a list, not null');
+});
+
 test('a transaction that reads must return its steps', () => {
   const contract = contractOf({ workload: workloads.listAppend(), client: () => ({}) });
   const complete = (steps: unknown) =>
