@@ -39,10 +39,12 @@ function whyNotInjected(step: Step, i: number, { plan, history, misses, eventKin
     return `never happened${step.times === undefined ? '' : ` ${step.times} times`}: it was due after the heal`;
   if (step.until === undefined || fault.until !== undefined) return undefined;
   if (step.for === undefined) return `never ended: there was no ${eventText(step.until)}`;
-  // The time may rightly come before the event. But a kind that the whole run lacks is probably misspelt.
+  // The time may rightly come before the event. But a kind that never occurs is probably misspelt.
   const { event, kind } = step.until;
   const isUnknown = kind !== undefined && eventKinds?.has(kind) === false;
-  return isUnknown ? `could not end at its event: the run had no ${eventText({ event, kind })} at all` : undefined;
+  return isUnknown
+    ? `could not end at its event: there was no ${eventText({ event, kind })} before the heal`
+    : undefined;
 }
 
 /** Such as `message "append" from n1 to n3`. */

@@ -139,7 +139,10 @@ describe('a run is vacuous, and names the step,', () => {
     [{ when: ELECTION, fault: 'crash' }, 'step 2 (crash) never happened: there was no election after step 1'],
     [{ when: NEVER, operation: WAVE }, 'step 2 (wave) never happened: there was no message "tick" from n3'],
     [{ fault: 'crash', target: N3, until: NEVER }, 'step 2 (crash) never ended: there was no message "tick" from n3'],
-    [{ fault: 'crash', for: '1s', until: { event: 'message', kind: 'tik' } }, 'the run had no message "tik" at all'],
+    [
+      { fault: 'crash', for: '1s', until: { event: 'message', kind: 'tik' } },
+      'there was no message "tik" before the heal',
+    ],
     [{ fault: 'crash', after: '9.9s' }, 'step 2 (crash) never happened: it was due after the heal'],
     [{ when: TICK, fault: 'copied-message', message: NEVER }, 'with an earlier message "tick" from n3'],
     [{ fault: 'early-timeout', target: N3, timer: 'ring' }, 'had no effect: n3 had not set a timer "ring"'],

@@ -70,6 +70,7 @@ test('the help lists the commands in groups, those for a first test first', asyn
     'Explore the reference systems',
     'Help',
     'Examples',
+    'Examples for your own software',
   ]);
   expect(sections['Test a system']?.slice(0, 3)).toEqual(['init', 'run', 'check']);
 });
