@@ -4,7 +4,7 @@ import { CallLog, isDenied } from './call-log.ts';
 import { placesOf } from './differences.ts';
 import { isRequest, operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
-import { isLostEffect, mayBeSkippedNumber } from './lost-calls.ts';
+import { isLostEffect, lostCallOfJob, mayBeSkippedNumber } from './lost-calls.ts';
 import { cellAfter } from './outcome.ts';
 
 /** Returns a sentence with the line of code that accepts a finding, if a correct service may have that finding. */
@@ -14,12 +14,19 @@ export function declarationFor(finding: Finding): string | undefined {
   const places = placesOf(differences).join(', ');
   const entries = (reason: string): string =>
     [...new Set(differences.map((one) => formatEntry(finding, one, reason)))].join(', ');
+  const remedy = lostCallOfJob(trial)
+    ? 'let a queue or a poller retry the job, and mark its work as done only after the effect'
+    : 'store it in the same transaction, and let a worker send it (an outbox)';
   if (isLostEffect(finding))
-    return `If the effect must not be lost, store it in the same transaction, and let a worker send it (an outbox). If you can do without ${places}, add ${entries('may be lost')} to "accept".`;
+    return `If the effect must not be lost, ${remedy}. If you can do without ${places}, add ${entries('may be lost')} to "accept".`;
   if (mayBeSkippedNumber(finding))
     return `If the retry only skipped a number, and ${places} hold no amounts, add ${entries('may have gaps')} to "accept".`;
   const [skip] = specification.unacceptedSkipsIn(trial);
-  if (skip !== undefined && diagnosis.kind !== 'lost-update') {
+  // A skip explains a lost update only if the stale read is the lock or the skip itself.
+  if (
+    skip !== undefined &&
+    (diagnosis.kind !== 'lost-update' || [skip.lock, skip.call].includes(diagnosis.calls[0]!))
+  ) {
     const entry = formatEntry(finding, { table: skip.table, damage: 'skipped-row' }, 'any free row will do');
     return `A call passed over a locked row of ${skip.table}. If that loses no work, add ${entry} to "accept".`;
   }
@@ -35,13 +42,21 @@ function refusalFor({ trial, differences, specification }: Finding): string | un
     if (!isRequest(actor) || actor.hasEffects || !log.writesOf(position).every(isDenied)) continue;
     if (!specification.isWrite(actor.operation)) continue;
     for (const { column, actual } of differences) {
-      if (!column?.match(/^body(\.[a-z_]\w*)*$/i) || actual?.change !== replies.get(actor)!.change) continue;
+      if (!column?.match(/^body(\.|$)/) || actual?.change !== replies.get(actor)!.change) continue;
       const { shape, generated, measures } = cellAfter(actual, column);
       if (!actual.has(column) || generated.length + measures.length > 0 || /^[[{]/.test(shape)) continue;
-      return `If this reply tells the client that nothing was done, add this line to ${actor.operation}: if (${column} === ${shape}) throw new Refused();`;
+      return `If this reply tells the client that nothing was done, add this line to ${actor.operation}: if (${formatField(column)} === ${shape}) throw new Refused();`;
     }
   }
   return undefined;
+}
+
+/** Turns a column such as `body.credit-result.code` into an expression. Other replies may lack a nested object. */
+function formatField(column: string): string {
+  const steps = [...column.matchAll(/\.(?:("(?:\\.|[^"\\])*")|([^.]*))/g)].map(([all, quoted, name]) =>
+    /^\.[a-z_]\w*$/i.test(all) ? all : `[${quoted ?? JSON.stringify(name)}]`,
+  );
+  return `body${steps.map((step, i) => (i === 0 ? step : step.replace(/^\.?/, '?.'))).join('')}`;
 }
 
 function formatEntry(

@@ -4,6 +4,8 @@ import { CallLog, includes, isDenied } from './call-log.ts';
 import { claimEndOf, claimOf, itemEndsOf, skippedLockOf } from './claims.ts';
 import { type Difference, rowOf } from './differences.ts';
 import { faultOf, isJob, isPoll, kindOf } from './experiment.ts';
+import { isFailedJob } from './flaws.ts';
+import { isMissingEffect, lostCallOfJob } from './lost-calls.ts';
 import { cellAfter, isReplyTable, type TrialOutcome } from './outcome.ts';
 import {
   FINISHED_JOBS,
@@ -13,6 +15,7 @@ import {
   jobStateOf,
   repliesOf,
   type Reply,
+  REMOVED,
   type RowChange,
   type Trial,
   type TrialCall,
@@ -63,7 +66,7 @@ export const EXCEPTIONS: readonly Exception[] = [
     name: 'a poll did nothing',
     allowsAbsence({ actors }, position) {
       const actor = actors[position]!;
-      return isPoll(actor) && (!actor.hasWritten || actor.isAborted === true);
+      return isPoll(actor) && (!actor.hasWritten || (actor.isAborted === true && !actor.hasEffects));
     },
   },
   { name: 'a job waited after claiming its work', allowsWaitAfter: claimEndOf },
@@ -113,8 +116,12 @@ export const EXCEPTIONS: readonly Exception[] = [
     allowsDifference: (difference, { trial, serial }) => isQueueRecord(difference, trial, serial),
   },
   {
-    name: 'an interrupted job repeated or skipped an effect',
-    allowsDifference: (difference, { trial, serial }) => isUncertainEffect(difference, trial, serial),
+    name: 'an interrupted job repeated an effect',
+    allowsDifference: (difference, { trial, serial }) => isExtraEffect(difference, trial, serial),
+  },
+  {
+    name: 'an interrupted job still owes an effect',
+    allowsDifference: (difference, { trial, serial }) => isMissingEffect(difference) && isStillOwed(trial, serial),
   },
   {
     name: 'finished jobs were judged by their work',
@@ -210,10 +217,6 @@ function wordsIn(value: unknown): readonly string[] {
   return Object.values(value ?? {}).flatMap(wordsIn);
 }
 
-function lostCallOfJob({ calls, actors }: Trial): TrialCall | undefined {
-  return calls?.find(({ fate, actor }) => fate === 'lost' && isJob(actors[actor]!));
-}
-
 /**
  * Whether a difference is just work that an interrupted job abandoned. The job must have applied none of its work,
  * unless the queue lists it as failed. If the request stored nothing, not even the job, this is a lost write instead.
@@ -222,7 +225,7 @@ function lostCallOfJob({ calls, actors }: Trial): TrialCall | undefined {
  */
 function isUndoneWork({ table, column, actual }: Difference, trial: Trial, serial: Trial): boolean {
   const lost = lostCallOfJob(trial);
-  if (lost === undefined || isRedone(lost, trial, serial) || isReplyTable(table)) return false;
+  if (lost === undefined || isRedone(lost, trial, serial) || isReplyTable(table) || isEffect(table)) return false;
   const isStored = trial.actors.some((actor) => !isJob(actor) && actor.hasWritten);
   if (!isStored && !repliesOf(trial).every(isGet)) return false;
   const claim = claimOf(trial, lost.actor);
@@ -268,13 +271,29 @@ function isQueueRecord(difference: Difference, trial: Trial, serial: Trial): boo
 }
 
 /**
- * An effect cannot be committed atomically with its record, so an interrupted job may repeat or skip its usual effects.
+ * An effect cannot be committed atomically with its record, so an interrupted job may repeat its usual effects.
  * Other effects, such as an alert, are allowed only if the job gives up.
  */
-function isUncertainEffect({ table, column }: Difference, trial: Trial, serial: Trial): boolean {
+function isExtraEffect({ table, damage }: Difference, trial: Trial, serial: Trial): boolean {
   const lost = lostCallOfJob(trial);
-  if (lost === undefined || !isEffect(table) || column !== undefined) return false;
+  if (lost === undefined || !isEffect(table) || damage !== 'extra-row') return false;
   return serial.changes.some((change) => change.table === table) || !isRedone(lost, trial, serial);
+}
+
+/**
+ * Whether the store still holds the work of an interrupted job: its queue has kept it, or it is a poll that committed
+ * nothing, so that the next poll finds the same rows. A row that nothing polls, or that was marked in any way, proves
+ * nothing. Such work counts as lost unless a repair completes it.
+ */
+function isStillOwed(trial: Trial, serial: Trial): boolean {
+  const lost = lostCallOfJob(trial);
+  if (lost === undefined) return false;
+  const job = trial.actors[lost.actor]!;
+  const keptJobsOf = ({ changes }: Trial): readonly RowChange[] =>
+    changes.filter(({ table, after }) => table.startsWith(JOBS) && after !== null && !(REMOVED in after));
+  // Some queues retry a job by scheduling it again.
+  const isQueued = keptJobsOf(trial).some(isFailedJob) || keptJobsOf(trial).length > keptJobsOf(serial).length;
+  return isQueued || (isPoll(job) && job.isAborted === true && !isRedone(lost, trial, serial));
 }
 
 /** If the serial run also leaves jobs waiting, they are part of the result and must not be lost or duplicated. */

@@ -3,7 +3,7 @@ import { isEffect } from '../../../history/effects.ts';
 import { includes } from './call-log.ts';
 import { type Difference, inData } from './differences.ts';
 import { faultOf, isJob } from './experiment.ts';
-import { JOBS, repliesOf, type Trial } from './trial.ts';
+import { JOBS, repliesOf, type Trial, type TrialCall } from './trial.ts';
 
 /** See `TrialComparison`. */
 interface Mismatch {
@@ -12,9 +12,9 @@ interface Mismatch {
   readonly differences: readonly Difference[];
 }
 
-/** Whether a request failed, and only an effect is missing, or a job along with its effect and its writes. */
+/** Whether a request failed or a job lost a call, and only an effect is missing, or a job along with its effect and its writes. */
 export function isLostEffect({ trial, serial, differences }: Mismatch): boolean {
-  if (!hasFailedAfterLostCall(trial)) return false;
+  if (!hasFailedAfterLostCall(trial) && lostCallOfJob(trial) === undefined) return false;
   const written = serial.actors.filter(isJob).flatMap(({ accesses }) => accesses.flatMap(({ writes }) => writes));
   const isOfJob = ({ table }: Difference): boolean => table.startsWith(JOBS) || includes(written, table);
   return differences.some(isMissingEffect) && differences.every((one) => isMissingEffect(one) || isOfJob(one));
@@ -35,6 +35,10 @@ export function omitsInterruptedRequest({ trial, serial }: Mismatch): boolean {
   if (!hasFailedAfterLostCall(trial)) return false;
   const { caller } = trial.actors[faultOf(trial.experiment)!.actor]!;
   return repliesOf(serial).every((reply) => reply.caller !== caller);
+}
+
+export function lostCallOfJob({ calls, actors }: Trial): TrialCall | undefined {
+  return calls?.find(({ fate, actor }) => fate === 'lost' && isJob(actors[actor]!));
 }
 
 function hasFailedAfterLostCall(trial: Trial): boolean {

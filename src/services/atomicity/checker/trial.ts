@@ -22,6 +22,9 @@ export interface RowChange {
 export const JOBS = 'jobs:';
 export const FINISHED_JOBS = 'finished-jobs:';
 
+/** A column that marks a failed job which its queue has deleted. */
+export const REMOVED = '(removed)';
+
 /** A job's state (see `JobTable.states`). Undefined for rows that have no job state. */
 export function jobStateOf({ before, after }: RowChange): unknown {
   return (after ?? before)?.['(state)'];

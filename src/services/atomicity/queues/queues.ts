@@ -1,7 +1,7 @@
 import type { ServiceCall } from '../../definition/calls/call.ts';
 import { isIdentifier } from '../../definition/calls/identifiers.ts';
 import { changesOfTable } from '../../definition/nodes/snapshot.ts';
-import { FINISHED_JOBS, JOBS, type Row, type RowChange } from '../checker/trial.ts';
+import { FINISHED_JOBS, JOBS, REMOVED, type Row, type RowChange } from '../checker/trial.ts';
 import { parseIfJson } from '../checker/values.ts';
 import type { JobQueue, JobTable } from './job-queue.ts';
 import { KNOWN_QUEUES } from './known-queues.ts';
@@ -188,7 +188,7 @@ class QueueInUse {
     return [
       ...changesOfTable(JOBS + this.label, [], open('before'), [
         ...open('after'),
-        ...(isDeleted ? [{ '(state)': 'failed' }] : []),
+        ...(isDeleted ? [{ '(state)': 'failed', [REMOVED]: true }] : []),
       ]),
       ...changesOfTable(FINISHED_JOBS + this.label, [], [], finished),
     ];

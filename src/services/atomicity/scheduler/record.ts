@@ -17,7 +17,7 @@ export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): Fini
     ...(ranOnTimer && { ranOnTimer }),
     ...(active.wasDelayed && { wasDelayed: true }),
     ...(active.hasEffects && { hasEffects: true }),
-    ...(!active.hasEffects && isAborted(calls) && { isAborted: true }),
+    ...(isAborted(calls) && { isAborted: true }),
     accesses: accessesOf(calls),
     hasWritten: hasWritten(active, scheduler),
   } as FinishedActor;
@@ -72,7 +72,7 @@ export function hasWritten(active: ActiveActor, scheduler: Scheduler): boolean {
 
 /** Whether a call failed, and no successful call made a write permanent. */
 function isAborted(calls: readonly DataCall[]): boolean {
-  const successes = calls.filter(({ reply }) => !reply?.isError);
+  const successes = calls.filter(({ reply, fate }) => fate !== 'lost' && !reply?.isError);
   return successes.length < calls.length && !successes.some((call) => isDurable(call, calls));
 }
 

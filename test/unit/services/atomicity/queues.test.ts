@@ -63,7 +63,7 @@ test('the counters of asynq are its own records, and a task that failed is a job
 test('a failed job counts even if the queue deletes it', () => {
   const queues = declare({ name: 'bullmq', prefix: 'bull:mails:' });
   queues.classify(redis('EVAL finish 2 bull:mails:metrics:failed bull:mails:active'));
-  expect(queues.withoutRecords([])).toEqual([inserted('jobs:mails', { '(state)': 'failed' })]);
+  expect(queues.withoutRecords([])).toEqual([inserted('jobs:mails', { '(state)': 'failed', '(removed)': true })]);
   expect(queues.withoutRecords([])).toEqual([]);
 });
 

@@ -5,7 +5,7 @@ import type { AcceptedDifference } from '../../../../src/services/atomicity/chec
 import { Refused } from '../../../../src/services/definition/clients/client-errors.ts';
 import type { Database } from '../../../helpers/toy-service/database.ts';
 import { checkToy } from '../../../helpers/toy-service/environment.ts';
-import { refuse, type Toy, type ToyContext } from '../../../helpers/toy-service/toy.ts';
+import { refuse, sleep, type Toy, type ToyContext } from '../../../helpers/toy-service/toy.ts';
 
 const ONE = { id: 1 };
 const accounts = [
@@ -82,6 +82,97 @@ describe('an effect after the commit', () => {
   });
 });
 
+describe('an effect of an interrupted job', () => {
+  type Relay = (context: ToyContext) => Promise<unknown>;
+  const NEW = { id: 1, state: 'new' };
+  const store = (db: Database) => db.insert('payouts', NEW, 'DO NOTHING');
+  const mark = async (db: Database, state: string) => (await db.update('payouts', NEW, { state })).length > 0;
+  const polled = (...pollers: Relay[]): Toy => ({
+    operations: { withdraw: ({ db }) => store(db).then(() => null) },
+    pollers,
+  });
+  const queued = (pay: Relay, retries: number): Toy => ({
+    operations: {
+      withdraw: ({ transaction }) =>
+        transaction(async (db) => {
+          if ((await store(db)).length > 0) await db.enqueue('pay');
+        }),
+    },
+    jobs: { pay },
+    retries,
+  });
+  const inBackground = (pay: Relay): Toy['operations'] => ({
+    async withdraw(context) {
+      await store(context.db);
+      void Promise.allSettled([sleep(10).then(() => pay(context))]);
+    },
+  });
+  const markThenSend: Relay = async ({ db, post }) => (await mark(db, 'sent')) && post('payout');
+  const sendThenMark: Relay = ({ transaction, post }) =>
+    transaction(async (db) => {
+      if ((await db.select('payouts', NEW, 'FOR UPDATE')).length === 0) return;
+      await post('payout', {}, 'key');
+      await mark(db, 'sent');
+    });
+
+  test.for<[string, Toy]>([
+    ['an outbox that marks a row before it sends', polled(markThenSend)],
+    [
+      'an outbox that deletes a row before it sends',
+      polled(async ({ db, post }) => (await db.delete('payouts', NEW)).length > 0 && post('payout')),
+    ],
+    [
+      'an outbox that never releases a claim',
+      polled(async ({ db, post }) => {
+        if (await mark(db, 'sending')) await post('payout').then(() => db.update('payouts', ONE, { state: 'sent' }));
+      }),
+    ],
+    ['a job whose retry finds the row marked', queued(markThenSend, 1)],
+    ['a job that swallows its error', queued((context) => sendThenMark(context).catch(() => {}), 1)],
+    ['background work that nothing retries', { operations: inBackground(sendThenMark) }],
+  ])('is lost by %s, which may be declared', async ([, toy]) => {
+    const declared = await declare(toy, 'interrupted');
+    expect(declared(toy).options!.accept).toEqual([
+      { operations: ['withdraw'], table: 'effect:payout', damage: 'missing-row', reason: 'may be lost' },
+    ]);
+  });
+
+  test.for<[string, Toy]>([
+    ['an outbox that sends before it marks a row', polled(sendThenMark)],
+    ['a job that is retried', queued(sendThenMark, 1)],
+    ['a job that its queue lists as failed', queued(sendThenMark, 0)],
+    ['background work that a poller completes', { operations: inBackground(sendThenMark), pollers: [sendThenMark] }],
+  ])('is not lost by %s', async ([, toy]) => {
+    await expectPass(toy);
+  });
+
+  test('is still owed by a rare poller that rolls back between two effects', async () => {
+    const relay: Relay = async ({ transaction, effect }) => {
+      await sleep(30_000);
+      await transaction(async (db) => {
+        if ((await db.select('payouts', NEW, 'SKIP LOCKED')).length === 0) return;
+        effect('payout');
+        await db.insert('audit', {});
+        effect('receipt');
+        await mark(db, 'sent');
+      });
+    };
+    expect(await expectPass(polled(relay))).toContain('still owes an effect');
+  });
+
+  test('is not lost behind a lease that expires within the repair time', async () => {
+    const toy = polled(async ({ db, post }) => {
+      const [row] = await db.select('payouts', NEW);
+      if (row === undefined || Date.parse(row.until) > Date.now()) return;
+      await db.update('payouts', NEW, { until: new Date(Date.now() + 20_000).toISOString() });
+      await post('payout', {}, 'key');
+      await db.update('payouts', NEW, { state: 'sent', until: null });
+    });
+    expect(await expectFailure(toy, 'poller interrupted')).toContain('set "repairMillis"');
+    await expectPass({ ...toy, options: { repairMillis: 30_000 } });
+  });
+});
+
 describe('a counter that a retry advances twice', () => {
   const numbering = (table: string, step: number, more?: (db: Database) => Promise<unknown>): Toy => ({
     tables: { [table]: [{ id: 1, n: 9 }], accounts },
@@ -131,6 +222,8 @@ describe('a write that loses a race and replies with 200', () => {
     { status: 'duplicate', credited: 7 },
     { status: 'done', credited: 0 },
     { status: 'done', credited: 7, isReplay: true },
+    { status: 'done', credited: 7, 'credit-result': 'busy' },
+    { status: 'done', credited: 7, 'v1.meta': { "it's": 'busy' } },
   ])('fails with %j until that reply is declared as a refusal', async (reply) => {
     const message = await expectFailure(
       depositing(() => reply),
@@ -193,6 +286,17 @@ describe('SKIP LOCKED', () => {
     ],
   ])('fails if it makes %s drop its work', async ([, toy, name]) => {
     expect(await expectFailure({ tables: { accounts }, ...toy }, name, 'none')).toContain("damage: 'skipped-row'");
+  });
+
+  test('may be declared if a request takes the next row instead, which looks like a lost update', async () => {
+    const creditAny = ({ transaction }: ToyContext) =>
+      transaction(async (db) => {
+        const [{ id }] = await db.select('accounts', {}, 'SKIP LOCKED');
+        await db.add('accounts', { id }, { balance: 3 });
+      });
+    const toy = { tables: { accounts }, operations: { creditAny } };
+    const declared = await declare(toy, 'lost-update', 'none');
+    expect(declared(toy).options!.accept).toMatchObject([{ table: 'accounts', damage: 'skipped-row' }]);
   });
 
   test('lets workers share a queue', async () => {

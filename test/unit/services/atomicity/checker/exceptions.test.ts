@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { AcceptedDifference } from '../../../../../src/services/atomicity/checker/accept.ts';
 import { EXCEPTIONS } from '../../../../../src/services/atomicity/checker/exceptions.ts';
 import { candidatesOf, orderKey } from '../../../../../src/services/atomicity/checker/orders.ts';
-import type { RowChange, Trial, TrialCall } from '../../../../../src/services/atomicity/checker/trial.ts';
+import type { Row, RowChange, Trial, TrialCall } from '../../../../../src/services/atomicity/checker/trial.ts';
 import {
   checkTrials,
   inserted,
@@ -178,7 +178,7 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
       scripted([A, POLL], [write(0, 't'), claim, write(1, 'queue', fields)], [updated('queue', { attempts, n })]);
     return { runs: [run({}, 1, 1)], inside: run(SLOW, 2, 1), outside: { 'a wrong result': run(SLOW, 2, 2) } };
   },
-  'an interrupted job repeated or skipped an effect'() {
+  'an interrupted job repeated an effect'() {
     const run = (request: Partial<TrialCall>, job: Partial<TrialCall>, ...changes: RowChange[]) =>
       scripted([A, JOB], [write(0, 't', request), write(1, 'u', job)], changes);
     return {
@@ -192,6 +192,20 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
           [write(0, 't'), write(1, 'u', LOST), write(1, 'u')],
           [MAIL, { ...MAIL, table: 'effect:refund' }],
         ),
+      },
+    };
+  },
+  'an interrupted job still owes an effect'() {
+    const job = (after: Row): RowChange => ({ table: 'jobs:mail', key: [], before: null, after });
+    const run = (fields: Partial<TrialCall>, ...changes: RowChange[]) =>
+      scripted([A, JOB], [write(0, 't'), write(1, 'u', fields)], [row('t'), ...changes]);
+    return {
+      runs: [run({}, MAIL)],
+      inside: run(LOST, job({ '(state)': 'failed' })),
+      outside: {
+        'a job that no queue lists': run(LOST),
+        'a failed job that its queue deleted': run(LOST, job({ '(state)': 'failed', '(removed)': true })),
+        'a slow job': run(SLOW, job({ '(state)': 'failed' })),
       },
     };
   },
@@ -249,7 +263,7 @@ describe.for(EXCEPTIONS.map(({ name }) => name))('%s', (name) => {
   test('is allowed, and counted in the notes', () => {
     expect(check(runs, inside, accept)).toMatchObject({
       verdict: 'holds',
-      notes: expect.stringContaining(`allowed by an exception: ${name} (3 trials)\n`),
+      notes: expect.stringMatching(`allowed by an exception: (.*; )?${name} \\(3 trials\\)\n`),
     });
   });
 
