@@ -76,13 +76,16 @@ export interface ProcessScope {
   readonly globals: object;
 }
 
-let currentScope = (): ProcessScope | undefined => undefined;
+/** The key of a global function, so that it also serves a test file that has another copy of this package. */
+const SCOPE = Symbol.for('capcheck:process-scope');
+
+const currentScope = (): ProcessScope | undefined => Reflect.get(globalThis, SCOPE)?.();
 /** A cache, since clients import their library at each connection. */
 const locations = new Map<string, string>();
 
 /** Lets `importPackage` and `ownGlobals` serve the simulated processes of this thread. */
 export function serveProcesses(scopeOfRunning: () => ProcessScope | undefined): void {
-  currentScope = scopeOfRunning;
+  Reflect.set(globalThis, SCOPE, scopeOfRunning);
 }
 
 /** The global variables of the calling process, which may be a simulated one. */
