@@ -7,7 +7,10 @@ import { readStableValues, type StableValue } from '../helpers/stable-values.ts'
 import { typeErrors } from '../helpers/type-errors.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-const PAGES = ['README.md', 'vendor/porcupine-ts/README.md', ...DOCS_PAGES];
+/** The guides for contributors add files to `src`, so `test/live/contributing.long.test.ts` runs their code instead. */
+const PAGES = ['README.md', 'vendor/porcupine-ts/README.md', ...DOCS_PAGES].filter(
+  (page) => !page.startsWith('docs/internals/adding-'),
+);
 const VALUES = readStableValues();
 
 /** The code of a page or a docstring as one module: later blocks continue where earlier ones ended. */

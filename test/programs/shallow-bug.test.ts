@@ -20,7 +20,7 @@ test('a search prints its verdict first, and then the command that leaves out th
   const cwd = project();
   const { code, out, err } = await runBuiltCli(['run', 'ids.ts', '--seeds', '1..2', '--json'], { cwd });
   expect(code, err).toBe(1);
-  expect(err).toMatch(/^ids, seed \d: unique-ids violated.*^shrinking seed/ms);
+  expect(err).toMatch(/^ids under default, seed \d: unique-ids violated.*^shrinking seed/ms);
   const [needs] = (JSON.parse(out) as RunDocument).faultNeeds;
   expect(needs).toMatchObject({ groups: [{ needs: ['power-loss'] }], whyUnknown: null });
   const without = await paste(cwd, needs!.leaveOut[0]!.command);
