@@ -71,7 +71,7 @@ function unpack(base64: string): string {
   return inflateRawSync(Buffer.from(base64, 'base64')).toString();
 }
 
-/** All files that the commands write, without what must differ: the code version, the sources' hashes and folder, and `--module`. */
+/** All files that the commands write, without what must differ: the code version, the sources' hashes and folder, and the module. */
 function outputsOf(project: Project, capcheck: Capcheck): ReadonlyMap<string, string> {
   capcheck('run kafka stripe --faults everything --seeds 1..10 --out out/correct', 0);
   for (const [system, variant] of Object.entries(VARIANTS))
@@ -85,6 +85,7 @@ function outputsOf(project: Project, capcheck: Capcheck): ReadonlyMap<string, st
     readFileSync(join(out, path), 'utf8')
       .replace(/(?<=id="run-data">)[^<]+/, unpack)
       .replace(/\s*"environment": ?\{[^}]*\},/, '')
+      .replaceAll(/"source":\{.*?\},(?="variants":)/g, '')
       .replaceAll(/\+[0-9a-f]{16}|capcheck\/src\/models\/| --module systems\.ts/g, '');
   return new Map(paths.sort().map((path) => [path, read(path)]));
 }

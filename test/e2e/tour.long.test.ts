@@ -90,7 +90,8 @@ describe('capcheck tour', () => {
       const needsNothing = plan.faults.length === 0 && shrunk?.conditions === undefined;
       expect(headline).toMatch(needsNothing ? /; no fault was required\.$/ : /; triggered by .*\.$/);
       expect(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8').includes(`>${headline}</h1>`)).toBe(true);
-      expect((await runCliIn(cwd, command.split(' '))).out).toContain(headline);
+      // The sources have another code version than the build, so this replay would mark the overview as outdated.
+      expect((await runCliIn(cwd, [...command.split(' '), '--out', 'replayed'])).out).toContain(headline);
     }
   });
 

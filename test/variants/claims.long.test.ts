@@ -5,13 +5,15 @@ import MARKS from '../../histories/marks.json' with { type: 'json' };
 import { readTopology } from '../../src/checkers/core/cluster/topology.ts';
 import { History } from '../../src/history/history.ts';
 import type { CheckedRun } from '../../src/search/plans/check-run.ts';
+import type { RunResult } from '../../src/search/plans/run-result.ts';
 import { drawPlan, simulate, SYSTEMS } from '../helpers/bundled.ts';
 import { expectRun, keepsClaim } from '../helpers/expect-run.ts';
 import { findUnreadFields } from '../helpers/models/unread-fields.ts';
 
 const SEEDS = 60;
 const DEAD_NODE_SEEDS = 12;
-const MAJORITY_SERVES = 'majority-serves';
+/** These guarantees need a fault that outlasts a failover or a lease, and `everything` has mostly short ones. */
+const OF_LASTING_FAULTS = ['majority-serves', 'dependencies-suffice', 'minority-refuses'];
 /** The small sample can fall below a third by chance; then this one decides. */
 const MANY_SEEDS = 300;
 /** Any change to a model changes all of its runs, and a rare mark may then need many more seeds. */
@@ -30,7 +32,7 @@ const UNREAD: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'isDegraded',
     'matters only on a minority side or during a lasting fault, which few runs have',
   ),
-  dynamodb: fieldsOf(['append', 'delete', 'write'], 'attempts', 'only excuses throttling, which few runs depend on'),
+  dynamodb: fieldsOf(['append', 'delete'], 'attempts', 'only excuses throttling, which few runs depend on'),
 };
 
 function fieldsOf(operations: readonly string[], field: string, reason: string): Readonly<Record<string, string>> {
@@ -38,7 +40,8 @@ function fieldsOf(operations: readonly string[], field: string, reason: string):
 }
 
 describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
-  const run = (seed: number): CheckedRun => expectRun(drawPlan({ system, seed, preset: 'everything' }), keepsClaim);
+  const run = (seed: number, preset = 'everything'): CheckedRun =>
+    expectRun(drawPlan({ system, seed, preset }), keepsClaim);
   let runs: readonly CheckedRun[];
 
   beforeAll(() => {
@@ -46,30 +49,22 @@ describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
     return () => void (runs = []);
   });
 
-  test('exercises each guarantee in at least a third of the runs', () => {
-    const results = runs.map(({ result }) => result);
-    const findRare = (): readonly string[] => {
-      const held = results
-        .flatMap(({ claimResult }) => claimResult.guarantees)
-        .filter(({ verdict }) => verdict.verdict === 'holds');
-      const names = claim.guarantees.map(({ name }) => name).filter((name) => name !== MAJORITY_SERVES);
-      return names.filter((name) => 3 * held.filter((one) => one.name === name).length < results.length);
+  test('exercises each guarantee in at least a third of the runs, or of those with a dead node', () => {
+    const isCommon = (name: string, results: readonly RunResult[]): boolean => {
+      const verdicts = results.flatMap(({ claimResult }) => claimResult.guarantees);
+      return (
+        3 * verdicts.filter((one) => one.name === name && one.verdict.verdict === 'holds').length >= results.length
+      );
     };
-    if (findRare().length > 0) while (results.length < MANY_SEEDS) results.push(run(results.length + 1).result);
-    expect(findRare()).toEqual([]);
+    const results = runs.map(({ result }) => result);
+    let rare = claim.guarantees.map(({ name }) => name).filter((name) => !isCommon(name, results));
+    if (rare.some((name) => OF_LASTING_FAULTS.includes(name))) {
+      const lasting = Array.from({ length: DEAD_NODE_SEEDS }, (_, at) => run(at + 1, 'dead-node').result);
+      rare = rare.filter((name) => !(OF_LASTING_FAULTS.includes(name) && isCommon(name, lasting)));
+    }
+    if (rare.length > 0) while (results.length < MANY_SEEDS) results.push(run(results.length + 1).result);
+    expect(rare.filter((name) => !isCommon(name, results))).toEqual([]);
   });
-
-  // Only a fault that outlasts the failover tests this guarantee, and `everything` has mostly short ones.
-  test.each(claim.guarantees.filter(({ name }) => name === MAJORITY_SERVES))(
-    'exercises $name in at least a third of the runs with a dead node',
-    () => {
-      const verdicts = Array.from({ length: DEAD_NODE_SEEDS }, (_, at) =>
-        expectRun(drawPlan({ system, seed: at + 1, preset: 'dead-node' }), keepsClaim),
-      ).flatMap(({ result }) => result.claimResult.guarantees);
-      const held = verdicts.filter(({ name, verdict }) => name === MAJORITY_SERVES && verdict.verdict === 'holds');
-      expect(3 * held.length).toBeGreaterThanOrEqual(DEAD_NODE_SEEDS);
-    },
-  );
 
   test('still reaches every coverage mark that scripts/cases/marks.ts recorded', () => {
     let missing: readonly string[] = MARKS[system as keyof typeof MARKS];
@@ -94,8 +89,13 @@ describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
   });
 });
 
+/** Blanks the entries of servers. They keep their places, since some entries of the nemesis cite others by index. */
 function seenByClients(history: History): History {
   const servers = new Set<unknown>(readTopology(history)?.servers.map(({ name }) => name));
-  const entries = history.operations.filter(({ process }) => !servers.has(process));
-  return new History(entries.map((entry, index) => ({ ...entry, index })));
+  return new History(
+    history.operations.map((entry) => {
+      const { index, time, process, type } = entry;
+      return servers.has(process) ? { index, time, process, type, f: 'hidden', value: null } : entry;
+    }),
+  );
 }

@@ -35,7 +35,10 @@ test.each([
     system,
     variant,
     preset,
-    seeds.find((seed) => violatedBy(planOf(system, variant, preset, seed)).length >= broken.length),
+    seeds.find((seed) => {
+      const violated = violatedBy(planOf(system, variant, preset, seed));
+      return broken.every((name) => violated.includes(name));
+    }),
   );
   expect(violatedBy(plan)).toEqual(expect.arrayContaining([...broken]));
   expect(violatedBy({ ...plan, faults: [] })).toEqual([]);
